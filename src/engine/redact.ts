@@ -1,4 +1,4 @@
-import { SecretFragments } from './secret-fragments.ts';
+import { FILE_LENGTH, SecretFragments } from './secret-fragments.ts';
 
 const REDACTED = '[redacted]';
 /** Shorter values are not real secrets, and replacing them would make every line unreadable. */
@@ -17,6 +17,7 @@ export class Redactor {
   /** The longest first. A secret inside another one would otherwise leave the rest of that one. */
   #sorted: readonly string[] | undefined;
   readonly #fragments = new SecretFragments();
+  readonly #ofFiles = new SecretFragments(FILE_LENGTH);
 
   /** Redacts the value, its random-looking parts, and its escaped and base64 forms from now on. */
   add(bytes: Uint8Array): void {
@@ -38,10 +39,15 @@ export class Redactor {
     this.#fragments.add(Buffer.from(bytes).toString('utf8'));
   }
 
+  /** For a file of unknown format, in which any word may be the secret. `redactOutput` then removes its parts too. */
+  addFile(bytes: Uint8Array): void {
+    this.add(bytes);
+    this.#ofFiles.addFile(Buffer.from(bytes).toString('utf8'));
+  }
+
   /** Only for what programs print. Names and IDs must stay, also if they share some characters with a secret. */
   redactOutput(text: string): string {
-    const between = this.redact(text).split(REDACTED);
-    return between.map((part) => this.#fragments.replace(part, REDACTED)).join(REDACTED);
+    return [this.#ofFiles, this.#fragments].reduce(withoutFragments, this.redact(text));
   }
 
   redact(text: string): string {
@@ -50,6 +56,11 @@ export class Redactor {
     for (const needle of this.#sorted) result = result.replaceAll(needle, REDACTED);
     return result;
   }
+}
+
+function withoutFragments(text: string, fragments: SecretFragments): string {
+  const between = text.split(REDACTED);
+  return between.map((part) => fragments.replace(part, REDACTED)).join(REDACTED);
 }
 
 /** The text as programs write it into JSON and URLs. Go's JSON also escapes the characters of HTML. */

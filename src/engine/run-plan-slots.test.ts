@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { AppError } from '../errors/app-error.ts';
 import { slotId } from '../plan/plan.ts';
 import { fakeStep, type FakeStep } from './testing/fake-world.ts';
 import { after, doing, token, secret, tryRun } from './testing/try-run.ts';
@@ -38,6 +39,27 @@ describe('slots', () => {
     expect(JSON.stringify(events)).not.toContain('9xyz');
     expect(events).toContainEqual(expect.objectContaining({ type: 'action.output', step: 'shop' }));
     expect(result.failed[0]?.error.details).toEqual(['unknown anchor [redacted] referenced']);
+  });
+
+  it.each([
+    ['bad line: 2 MD5 hunter two', 'bad line: [redacted] [redacted] [redacted] [redacted]'],
+    ['unknown pin "4711" in line 3', 'unknown pin [redacted] in line 3'],
+    ['cannot parse `correct...`', 'cannot parse [redacted]'],
+    ['exit code 1, pid 147110', 'exit code 1, pid 147110'],
+  ])('redacts the parts of a secret file that a unit quotes: %s', async (line, shown) => {
+    const given = new Map([[slotId('user-file/1'), Buffer.from('1 MD5 correcthorse\n2 MD5 hunter two\nkey=4711\n')]]);
+    const steps = [fakeStep('files', { actions: doing({ fails: true, says: () => [line] }) })];
+    const { events, result } = await tryRun({ steps, given });
+    expect(events).toContainEqual(expect.objectContaining({ type: 'action.output', line: shown }));
+    expect(result.failed[0]?.error.details).toEqual([shown]);
+  });
+
+  it('redacts a line of a secret file in the cause of a failure', async () => {
+    const given = new Map([[slotId('user-file/1'), Buffer.from('A=1\nB=hunter2\n')]]);
+    const cause = new AppError('step-failed', 'it ends: B=hunter2', { found: { code: 'kubelet-flags', node: 'n-1' } });
+    const steps = [fakeStep('files', { actions: doing({ fails: true }) })];
+    const { result } = await tryRun({ steps, given, explain: () => Promise.resolve(cause) });
+    expect(result.failed[0]?.error.message).toBe('it ends: [redacted]');
   });
 
   it('keeps the ID of a step if a Secret has the same word, such as the name of a user', async () => {

@@ -1,4 +1,4 @@
-import { TEMPLATED_SLOTS, type Plan, type Slot, type SlotId } from '../plan/plan.ts';
+import { TEMPLATED_SLOTS, USER_FILE_SLOTS, type Plan, type Slot, type SlotId } from '../plan/plan.ts';
 import { systemClock, type Clock } from './clock.ts';
 import { stampEvents, type RunEvent } from './events.ts';
 import { SlotStore } from './outputs.ts';
@@ -56,6 +56,7 @@ export async function runPlanWith<A, G>(
   const isSecret = secretSlots(plan, options.slotsOf);
   for (const [slot, bytes] of options.given ?? []) {
     if (slot.startsWith(TEMPLATED_SLOTS)) redactor.addTemplated(bytes);
+    else if (slot.startsWith(USER_FILE_SLOTS)) redactor.addFile(bytes);
     else if (isSecret(slot)) redactor.add(bytes);
     outputs.provide(slot, bytes);
   }

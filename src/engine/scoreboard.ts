@@ -143,7 +143,8 @@ export class Scoreboard<S extends AnyStep> {
 
 /** A redacted error loses its `cause`, because that may contain the same secrets. */
 function redactError(error: AppError, redactor: Redactor): AppError {
-  const message = redactor.redact(error.message);
+  // The message about a cause that was found often quotes a log.
+  const message = error.found === undefined ? redactor.redact(error.message) : redactor.redactOutput(error.message);
   const details = error.details.map((line) => redactor.redactOutput(line));
   if (message === error.message && details.every((line, index) => line === error.details[index])) return error;
   return new AppError(error.code, message, {

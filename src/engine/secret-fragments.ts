@@ -1,5 +1,7 @@
 /** So many characters in a row make a secret recognisable. */
 const PLAIN_LENGTH = 4;
+/** The same for a whole file. It has many ordinary words, and shorter fragments would match most output. */
+export const FILE_LENGTH = 6;
 /** The same for base64 and hexadecimal digits. */
 const ENCODED_LENGTH = 8;
 
@@ -20,13 +22,24 @@ function unescaped(text: string): string {
 /** Finds parts of secrets that templates and parsers have cut, quoted or encoded. It may find innocent words too. */
 export class SecretFragments {
   readonly #byLength = new Map<number, Set<string>>();
+  readonly #plainLength: number;
+
+  constructor(plainLength = PLAIN_LENGTH) {
+    this.#plainLength = plainLength;
+  }
 
   add(secret: string): void {
     const bytes = Buffer.from(secret);
     const inQuery = new URLSearchParams([['', secret]]).toString().slice(1);
     const base64 = [0, 1, 2].map((skipped) => bytes.subarray(skipped).toString('base64'));
-    for (const form of [secret, unescaped(secret), inQuery]) this.#addForm(form, PLAIN_LENGTH);
+    for (const form of [secret, unescaped(secret), inQuery]) this.#addForm(form, this.#plainLength);
     for (const form of [...base64, bytes.toString('hex')]) this.#addForm(form, ENCODED_LENGTH);
+  }
+
+  /** Programs quote a line of a file, or a word. */
+  addFile(text: string): void {
+    const parts = new Set([...text.split('\n'), ...text.split(/\s+/), ...text.split(/[^\p{L}\p{N}]+/u)]);
+    for (const part of parts) if (part.length >= PLAIN_LENGTH) this.#addForm(part, this.#plainLength);
   }
 
   #addForm(form: string, mostLength: number): void {
@@ -56,7 +69,7 @@ export class SecretFragments {
     for (const [length, fragments] of this.#byLength)
       for (let at = 0; at + length <= text.length; at += 1) {
         const end = at + length;
-        const isInsideWord = length < PLAIN_LENGTH && (continues(at, at - 1) || continues(end - 1, end));
+        const isInsideWord = length < this.#plainLength && (continues(at, at - 1) || continues(end - 1, end));
         if (!isInsideWord && fragments.has(text.slice(at, end))) yield* wordAt.slice(at, end);
       }
   }

@@ -82,6 +82,8 @@ export function slotId(value: string): SlotId {
 
 /** Slots with this prefix are secrets that pass through templates, so programs may print any part of them. */
 export const TEMPLATED_SLOTS = 'templated/';
+/** Slots with this prefix are the user's secret files, of which programs may quote any line. */
+export const USER_FILE_SLOTS = 'user-file/';
 
 export function toHostId(value: string): HostId {
   return value as HostId;

@@ -23,6 +23,7 @@ import { verifyCluster } from '../inspect/verify.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { journalDirectory, lastJournal } from '../journal/run-journal.ts';
 import { chooseNodes } from './choose-nodes.ts';
+import { readableSecrets } from '../files/operator-secrets.ts';
 import { knownSecrets } from './known-secrets.ts';
 import { Scrubber } from './scrubber.ts';
 import { nodeListFiles } from '../files/node-list.ts';
@@ -61,7 +62,8 @@ export async function diagnose(request: DiagnoseRequest): Promise<DiagnosisJson>
   const name = `diagnose-${cluster.wide.name}-${time.replaceAll(/:|\.\d+/g, '')}`;
   const path = request.out ?? `${name}.tar.gz`;
   await checkRequest(request, path);
-  const scrubber = new Scrubber(await knownSecrets(loaded, signal));
+  const secretFiles = readableSecrets([...(loaded.cluster.userFiles?.secrets.values() ?? [])]);
+  const scrubber = new Scrubber(await knownSecrets(loaded, signal), secretFiles);
   const missing: Missing[] = [];
   const attempt: Attempt = (about, work) =>
     work().catch((error: unknown) => {
@@ -137,7 +139,7 @@ async function filesOf(
   const isControlPlane = role === 'control-plane';
   const answer = await host.read(evidenceScript(isControlPlane), { signal, timeoutMs: NODE_TIMEOUT_MS });
   const scrubbed = (file: string, text: string): string =>
-    file.endsWith('.yaml') ? scrubber.yaml(text) : scrubber.text(text);
+    file.endsWith('.yaml') ? scrubber.yaml(text) : scrubber.log(text);
   return parseEvidence(answer, isControlPlane).map(([file, text]) => [
     `nodes/${name.slice(0, LONGEST_FOLDER - 10)}/${file}`,
     scrubbed(file, text),

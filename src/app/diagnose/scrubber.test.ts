@@ -52,6 +52,11 @@ describe('in logs', () => {
     );
   });
 
+  it('removes a line of a secret file from a log', () => {
+    const log = new Scrubber([], ['A=1\nLOGIN=hunter2\n']).log('started\ninvalid line LOGIN=hunter2\nended');
+    expect(log).toBe('started\ninvalid line [redacted]\nended');
+  });
+
   it.each(['//:', 'eyJ-', 'token ', 'token=" ', '-----BEGIN PRIVATE KEY----- '])(
     'is quick with half a megabyte of %j',
     (piece) => {

@@ -43,8 +43,15 @@ const WHOLE_VALUES: readonly RegExp[] = [
 export class Scrubber {
   readonly #known = new Redactor();
 
-  constructor(secrets: readonly string[]) {
+  /** `files`: the secrets of `os.files`. */
+  constructor(secrets: readonly string[], files: readonly string[] = []) {
     for (const secret of secrets) this.#known.add(Buffer.from(secret));
+    for (const file of files) this.#known.addFile(Buffer.from(file));
+  }
+
+  /** Programs may have quoted a part of a secret file. */
+  log(text: string): string {
+    return this.#known.redactOutput(this.text(text));
   }
 
   text(text: string): string {

@@ -6,7 +6,7 @@ import { shownText } from '../../facts/machine/credentials.ts';
 import { USER_FILE_LIST, parseFileList, printFileList, type ListedFile } from '../../facts/machine/user-file-list.ts';
 import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import type { UserFile } from '../../model/node-system.ts';
-import { slotId, type Slot, type Planned } from '../../plan/plan.ts';
+import { slotId, USER_FILE_SLOTS, type Slot, type Planned } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { goal, means } from '../board/step-types.ts';
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';
@@ -15,7 +15,7 @@ import { secretFile } from './secret-file.ts';
 
 export function userFileSlot(key: string): Slot<'text'> {
   return {
-    slot: slotId(`user-file/${sha256(key).slice(0, 16)}`),
+    slot: slotId(`${USER_FILE_SLOTS}${sha256(key).slice(0, 16)}`),
     type: 'text',
     secret: true,
     shown: `secret for ${key}`,
