@@ -4,7 +4,7 @@ import { error, warning } from './problem-code-entry.ts';
 export const documentProblemCodes = {
   'file-empty': error('the file is empty', 'a cluster file is one YAML map', 'start from examples/minimal.yaml'),
   'file-too-large': error(
-    'the file is above 1 MiB',
+    'the file is above 8 MiB',
     'a cluster file of 1,000 nodes has 100 KiB, so this is another file',
     'name the cluster file with -f FILE',
   ),
@@ -46,7 +46,8 @@ export const documentProblemCodes = {
   'nodes-from-unfit': error(
     'the file of nodesFrom has no readable list of nodes',
     'kubewright takes all nodes from it',
-    'write a list like that of spec.nodes, or define the output kubewright_nodes and run tofu output -json > FILE',
+    'write a list like that of spec.nodes, or define the output kubewright_nodes ' +
+      'and run tofu output -json kubewright_nodes > FILE',
   ),
   'nodes-twice': error(
     'the file has both nodes and nodesFrom',

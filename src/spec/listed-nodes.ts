@@ -1,4 +1,4 @@
-import { isMap, isScalar, isSeq, visit } from 'yaml';
+import { isMap, isScalar, isSeq, visit, type Pair } from 'yaml';
 import { valueAt } from './document-path.ts';
 import { toProblem, type Problem } from './problem.ts';
 import { readDocument, type ReadDocument } from './read-document.ts';
@@ -34,12 +34,14 @@ export function readWithListedNodes(text: string, file: string, readNodes = NOT_
   const listText = onlyTheList(withLineFeeds(source.text), source.file);
   const list = typeof listText === 'string' ? readDocument(listText, source.file) : { problems: [listText] };
   if (list.located === undefined) return list;
-  // OpenTofu writes null for every optional attribute that is not set.
-  visit(list.located.document, {
-    Pair: (_key, { value }) => (isScalar(value) && value.value === null ? visit.REMOVE : undefined),
-  });
+  visit(list.located.document, { Pair: (_key, pair) => (isUnset(pair) ? visit.REMOVE : undefined) });
   located.document.setIn(NODES, list.located.document.contents);
   return { located: { ...located, nodeList: list.located }, raw: located.document.toJS(), problems: list.problems };
+}
+
+/** OpenTofu writes `null` for every optional attribute that is not set. A key without a value is a mistake. */
+function isUnset({ value }: Pair): boolean {
+  return isScalar(value) && value.value === null && value.source !== '';
 }
 
 /** The text with blanks in place of all other outputs. They may be secrets, so no later message can quote them. */

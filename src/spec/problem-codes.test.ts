@@ -7,7 +7,7 @@ import { componentCases } from './testing/component-problem-cases.ts';
 import { nodeCases } from './testing/node-problem-cases.ts';
 import { flags, kubelet, kubeProxy, nodeKubelet, spec, network, dns, nodes } from './testing/problem-texts.ts';
 
-const BYTES_ABOVE_A_MEBIBYTE = 1024 * 1024 + 1;
+const TOO_MANY_BYTES = 8 * 1024 * 1024 + 1;
 const HOST_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`;
 const NESTED = 65;
 
@@ -36,7 +36,7 @@ const upload = (settings: string): string =>
 /** A file for each code. `¦` marks the expected position of the problem. */
 const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'file-empty': ['¦', '¦# nothing but a comment\n', '¦~\n'],
-  'file-too-large': [`¦${'#'.repeat(BYTES_ABOVE_A_MEBIBYTE)}`, `¦${'#'.repeat(5 * BYTES_ABOVE_A_MEBIBYTE)}`],
+  'file-too-large': [`¦${'#'.repeat(TOO_MANY_BYTES)}`, `¦${'#'.repeat(2 * TOO_MANY_BYTES)}`],
   'file-several-documents': [`${clusterText()}¦---\nkind: Cluster\n`],
   'file-too-deep': [`${'['.repeat(NESTED - 1)}¦[`],
   'yaml-syntax': ['metadata: { name: demo\n¦'],

@@ -3,7 +3,8 @@ const MIB = 1024 * KIB;
 
 /** The largest size of each input, in bytes. `docs/input-files.md` states them. */
 export const INPUT_LIMITS = {
-  clusterFile: MIB,
+  // Also for the file of `nodesFrom`. For 5,000 nodes, `tofu output -json` prints about 3 MiB.
+  clusterFile: 8 * MIB,
   controlPlaneFile: MIB,
   sudoPassword: 4 * KIB,
   secret: 4 * MIB,

@@ -1,4 +1,4 @@
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -10,14 +10,19 @@ import { nodeListFiles } from './node-list.ts';
 
 /** What OpenTofu printed for examples/opentofu/existing, with two more outputs that contain "hunter2". */
 const OUTPUT = readFileSync(new URL('../testing/tofu-output.txt', import.meta.url), 'utf8');
+const CLUSTER = readFileSync(new URL('../../../examples/opentofu/cluster.yaml', import.meta.url), 'utf8');
 
-function load(list: string, ...edits: readonly NodeEdit[]): Promise<LoadedCluster> {
+/** Returns the path of a cluster file with this list. */
+function placed(list: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'kw-nodes-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  copyFileSync(new URL('../../../examples/opentofu/cluster.yaml', import.meta.url), join(folder, 'cluster.yaml'));
+  writeFileSync(join(folder, 'cluster.yaml'), CLUSTER);
   writeFileSync(join(folder, 'nodes.json'), list);
-  return readClusterFile(join(folder, 'cluster.yaml'), undefined, { edits });
+  return join(folder, 'cluster.yaml');
 }
+
+const load = (list: string, ...edits: readonly NodeEdit[]): Promise<LoadedCluster> =>
+  readClusterFile(placed(list), undefined, { edits });
 
 const namesOf = ({ cluster }: LoadedCluster): string => cluster.nodes.map(({ name }) => name).join(' ');
 const errorOf = (loading: Promise<unknown>): Promise<string> =>
@@ -59,6 +64,34 @@ it.each([
   const error = await errorOf(load(text));
   expect(error).toMatch(new RegExp(`nodes.json:${line}:${column}: error: .*${code}`));
   expect(error).not.toContain('hunter2');
+});
+
+it.each(['labels: { gpu: }', 'kubelet: { extraArgs: { v: } }', 'pool: '])(
+  'reports %s as in spec.nodes',
+  async (field) => {
+    const list = `[{ name: cp-1, address: 10.0.0.1, role: control-plane, ${field} }]`;
+    const text = CLUSTER.replace('nodesFrom: nodes.json', `nodes: ${list}`);
+    const [, words] = /error: (.*)/.exec(await errorOf(readClusterFile('cluster.yaml', undefined, { text })))!;
+    expect(await errorOf(load(list))).toContain(words);
+  },
+);
+
+it('reads the output of OpenTofu for 5,000 nodes', async () => {
+  const value = Array.from({ length: 5000 }, (_, index) => {
+    const address = `10.0.${Math.floor(index / 250)}.${(index % 250) + 1}`;
+    const labels = { 'topology.kubernetes.io/zone': 'fsn1-dc14', 'node.kubernetes.io/instance-type': 'ccx33' };
+    const ssh = { host: `node-${index}.machines.example.com` };
+    return { name: `node-${index}`, address, role: index < 3 ? 'control-plane' : 'worker', labels, ssh };
+  });
+  const item = { name: 'string', address: 'string', role: 'string', labels: ['map', 'string'], ssh: ['map', 'string'] };
+  const type = ['tuple', value.map(() => ['object', item])];
+  const output = JSON.stringify({ kubewright_nodes: { sensitive: false, type, value } }, undefined, 2);
+  const text = `${CLUSTER}  network: { podCIDR: 10.128.0.0/11 }\n`;
+  expect((await readClusterFile(placed(output), undefined, { text })).cluster.nodes).toHaveLength(5000);
+}, 120_000);
+
+it('names a shorter output if the file is too large', async () => {
+  expect(await errorOf(load(' '.repeat(9 * 1024 * 1024)))).toMatch(/8 MiB[^]*tofu output -json kubewright_nodes/);
 });
 
 it('blames the item, not the list, for a bare address', async () => {

@@ -7,15 +7,20 @@ import { readWithListedNodes, type ReadNodes } from '../../spec/listed-nodes.ts'
 import { clusterFileError } from '../../spec/problem.ts';
 import { absolutePath } from '../../spec/resolve-cluster.ts';
 import type { LocatedDocument } from '../../spec/yaml-document.ts';
-import { readControlPlaneFile } from './read-control-plane-file.ts';
+import { withoutYamlComments } from '../../spec/yaml-comments.ts';
+import { decodeText } from '../../util/decode-text.ts';
+import { INPUT_LIMITS } from '../../util/input-limits.ts';
+import { readRegularFile } from './read-bounded-file.ts';
 import { stringify } from 'yaml';
 
 /** Reads the list that this cluster file names. */
 export function nodeListReader(clusterFile: string): ReadNodes {
   return (named) => {
     const path = absolutePath(clusterFile, homedir())(named);
-    const read = readControlPlaneFile(path);
-    return 'why' in read ? read : { file: isAbsolute(clusterFile) ? path : relative('.', path), text: read.text };
+    const bytes = readRegularFile(path, INPUT_LIMITS.clusterFile);
+    const read = 'refused' in bytes ? bytes : decodeText(bytes, withoutYamlComments);
+    if ('refused' in read) return { why: read.refused };
+    return { file: isAbsolute(clusterFile) ? path : relative('.', path), text: read.text };
   };
 }
 

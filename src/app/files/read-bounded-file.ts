@@ -1,9 +1,10 @@
-import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, constants, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import { addAbortSignal } from 'node:stream';
 import { AppError } from '../../errors/app-error.ts';
 import { decodeText, type Decoded, type WithoutComments } from '../../util/decode-text.ts';
 import { pollUntil } from '../../util/poll.ts';
+import { systemWords } from '../../util/system-words.ts';
 import { limitWords } from '../../util/input-limits.ts';
 
 const CHUNK_BYTES = 64 * 1024;
@@ -38,6 +39,15 @@ export function readBoundedBytes(path: string, limitBytes: number): Buffer | { r
     return tooLarge(limitBytes);
   } finally {
     closeSync(file);
+  }
+}
+
+/** For a file that the cluster file names. Never throws. */
+export function readRegularFile(path: string, limitBytes: number): Buffer | { readonly refused: string } {
+  try {
+    return statSync(path).isFile() ? readBoundedBytes(path, limitBytes) : { refused: 'it is not a regular file' };
+  } catch (cause) {
+    return { refused: systemWords(cause) };
   }
 }
 
