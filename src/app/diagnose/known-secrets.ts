@@ -1,13 +1,7 @@
 import type { ReadFile } from '../../spec/files/read-files.ts';
 import { readClusterFile, secretSources, type LoadedCluster } from '../files/cluster-file.ts';
-import { readControlPlaneFile } from '../files/read-control-plane-file.ts';
+import { readControlPlaneFile, secretsIn } from '../files/read-control-plane-file.ts';
 import { readableSecrets } from '../files/operator-secrets.ts';
-
-/**
- * API servers log the URL of a webhook that fails, and it may be the only secret of that webhook.
- * A pattern also finds it in a kubeconfig that is not valid.
- */
-const OF_KUBECONFIG = /\b(?:server|token|password)"?:\s*["']?([^\s"',}]{8,})/g;
 
 /** The secrets that a cluster file refers to, as far as they can be read. */
 export async function knownSecrets(
@@ -17,18 +11,10 @@ export async function knownSecrets(
   const secrets = [...readableSecrets(secretSources(cluster))];
   const readFile: ReadFile = (file) => {
     const read = readControlPlaneFile(file);
-    if ('text' in read) secrets.push(...secretsIn(read.text.trim()));
+    if ('text' in read) secrets.push(...secretsIn(read.text));
     return read;
   };
   // The cluster has none of its files for control planes if one is missing or wrong, so they are read again.
   if (cluster.fileSources !== undefined) await readClusterFile(path, signal, { text, readFile });
   return secrets;
-}
-
-/** A file of one line may be the `tokenFile` of a kubeconfig. */
-function secretsIn(text: string): readonly string[] {
-  return [
-    ...(text.includes('\n') ? [] : [text]),
-    ...[...text.matchAll(OF_KUBECONFIG)].flatMap(([, value]) => value ?? []),
-  ];
 }

@@ -2,10 +2,12 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { fakeStep } from '../../engine/testing/fake-world.ts';
+import { doing, tryRun } from '../../engine/testing/try-run.ts';
 import type { AppError } from '../../errors/app-error.ts';
 import { clusterText } from '../../spec/testing/cluster-texts.ts';
 import { readClusterFile } from './cluster-file.ts';
-import { secretOf } from './operator-secrets.ts';
+import { operatorSecrets, secretOf } from './operator-secrets.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'kw-input-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -24,6 +26,14 @@ const outputFor = (spec: string, encoding: BufferEncoding = 'utf8'): Promise<str
     ({ message, details }: AppError) => [message, ...details].join('\n'),
   );
 const values = (text: string): string => `addons: { charts: { a: { chart: ./a, values: ${text} } } }`;
+const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{ level: Metadata }]\n';
+const webhook = (login: string): string => `apiVersion: v1
+kind: Config
+clusters: [{ name: a, cluster: { server: https://audit.example/abc } }]
+users: [{ name: a, user: { ${login} } }]
+contexts: [{ name: a, context: { cluster: a, user: a } }]
+current-context: a
+`;
 const secretIn = (path: string): string => secretOf({ from: 'file', path }, 'it', 'any text');
 
 it.each(['3082fffe804142', '70e473730a', '4100c3fe80414243'])('rejects the secret %s, which is no text', (hex) => {
@@ -45,6 +55,31 @@ it('rejects a huge secret', () => {
 it('accepts another encoding only in the comments of a cluster file', async () => {
   expect(await outputFor('# München', 'latin1')).toBe('');
   expect(await outputFor(values('{ a: "# München" }'), 'latin1')).toContain('line 7 is not UTF-8');
+});
+
+it.each([
+  ['os: { files: { /etc/a.conf: { source: a.conf } } }', 'a = 1\n# München\n', 'a.conf cannot be read: line 2'],
+  [
+    'controlPlane: { files: { auditWebhook: hook.yaml, auditPolicy: policy.yaml } }',
+    'a #ü',
+    'a.conf cannot be read: line 1',
+  ],
+])('rejects another encoding after a # in a file that is no YAML: %s', async (spec, text, words) => {
+  written('a.conf', Buffer.from(text, 'latin1'));
+  written('hook.yaml', webhook('tokenFile: a.conf'));
+  written('policy.yaml', POLICY);
+  expect(await outputFor(spec)).toContain(`${words} is not UTF-8`);
+});
+
+it('a run redacts the URL and the token of a webhook on their own', async () => {
+  written('hook.yaml', webhook('token: hunter2hunter2'));
+  written('policy.yaml', POLICY);
+  const text = clusterText({ spec: 'controlPlane: { files: { auditWebhook: hook.yaml, auditPolicy: policy.yaml } }' });
+  const { cluster } = await readClusterFile(join(root, 'cluster.yaml'), undefined, { text, secrets: true });
+  const says = (): readonly string[] => ['Post "https://audit.example/abc": token hunter2hunter2 has expired'];
+  const steps = [fakeStep('api', { actions: doing({ fails: true, says }) })];
+  const { result } = await tryRun({ steps, given: operatorSecrets(cluster) });
+  expect(result.failed[0]?.error.details).toEqual(['Post "[redacted]": token [redacted] has expired']);
 });
 
 it('warns only of values that Helm would read differently', async () => {

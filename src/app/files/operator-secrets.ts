@@ -1,6 +1,6 @@
 import type { Cluster } from '../../model/cluster.ts';
 import type { SecretSource } from '../../model/secret-source.ts';
-import type { SlotId } from '../../plan/plan.ts';
+import { slotId, type SlotId } from '../../plan/plan.ts';
 import { loginSlot } from '../../planners/files/registries.ts';
 import { ACCESS_KEY_ID_SLOT, SECRET_ACCESS_KEY_SLOT } from '../../planners/files/snapshot-uploads.ts';
 import { userFileSlot } from '../../planners/machine/user-files.ts';
@@ -11,6 +11,7 @@ import { sha256 } from '../../util/sha256.ts';
 import { fileSlot } from '../../planners/machine/control-plane-files.ts';
 import { INPUT_LIMITS } from '../../util/input-limits.ts';
 import { readBoundedBytes } from './read-bounded-file.ts';
+import { secretsIn } from './read-control-plane-file.ts';
 import { kubeVipSlot } from '../../planners/files/kube-vip.ts';
 
 const LONGEST_SECRET = 64 * 1024;
@@ -79,7 +80,7 @@ export function operatorSecrets({
       hint: 'kubewright plan shows why',
     });
   return new Map([
-    ...[...(fileSources?.secrets ?? [])].map(([path, text]) => [fileSlot(path).slot, Buffer.from(text)] as const),
+    ...[...(fileSources?.secrets ?? [])].flatMap(([path, text]) => withItsSecrets(fileSlot(path).slot, text)),
     ...[...(userFiles?.secrets ?? [])].map(
       ([key, source]) =>
         [userFileSlot(key).slot, Buffer.from(secretOf(source, `the text for ${key}`, 'whole file'))] as const,
@@ -105,6 +106,12 @@ export function operatorSecrets({
           ] as const,
         ]),
   ]);
+}
+
+/** No step reads the further slots. The run only learns from them what to redact. */
+function withItsSecrets(slot: SlotId, text: string): readonly (readonly [SlotId, Uint8Array])[] {
+  const inner = secretsIn(text).map((secret, index) => [slotId(`${slot}/${index}`), Buffer.from(secret)] as const);
+  return [[slot, Buffer.from(text)], ...inner];
 }
 
 /** Throws `cluster-file-invalid` if the secret is missing. */

@@ -24,12 +24,19 @@ interface FileText {
   readonly text: string;
   /** It looks as if it contains a credential. */
   readonly isSecret: boolean;
+  /** The text differs from the file after a `#`, where that has bytes of another encoding. */
+  readonly whyChanged?: string;
 }
 
 /**
  * Reads a file of the workstation. `key` names it in the cluster file, and is absent if only another file refers to it.
  */
 export type ReadFile = (path: string, key?: ControlPlaneFileKey) => FileText | { readonly why: string };
+
+/** For a file of unknown format, in which a `#` may start no comment. */
+export function unchanged(read: ReturnType<ReadFile>): ReturnType<ReadFile> {
+  return 'text' in read && read.whyChanged !== undefined ? { why: read.whyChanged } : read;
+}
 
 interface FilesRequest {
   readonly cluster: string;
@@ -138,7 +145,8 @@ function textOf(found: Found, wanted: Wanted): FileText | undefined {
       fix: 'move the text into a file, and write its path',
     });
   }
-  const read = found.read(source, wanted.isNamed ? wanted.key : undefined);
+  const decoded = found.read(source, wanted.isNamed ? wanted.key : undefined);
+  const read = wanted.form === 'secret' ? unchanged(decoded) : decoded;
   if ('why' in read) return report(found, wanted, { code: 'file-missing', says: `cannot be read: ${read.why}` });
   found.originals.set(source, read.text);
   return read;

@@ -9,7 +9,7 @@ import { sourceOf } from '../resolve-registries.ts';
 import type { ClusterFile, NodeEntry } from '../schema.ts';
 import { secretIn } from '../shown-value.ts';
 import type { WrittenFile } from '../system-schema.ts';
-import type { ReadFile } from './read-files.ts';
+import { unchanged, type ReadFile } from './read-files.ts';
 
 interface Workstation {
   readonly absolute: (path: string) => string;
@@ -81,7 +81,7 @@ function contentOf(
 }
 
 function readSource(found: Found, source: string, key: string, path: DocumentPath): UserFile['content'] {
-  const read = found.readFile?.(source) ?? { why: 'this command reads no files' };
+  const read = unchanged(found.readFile?.(source) ?? { why: 'this command reads no files' });
   if ('why' in read)
     found.findings.push({
       code: 'file-missing',
