@@ -104,6 +104,32 @@ describe('CRDs', () => {
     expect(fieldsOf(await addon.apply(wider))).toContain('depth: undefined -> 2');
   });
 
+  it.each([
+    ['chart', 'Gadget', 'kubectl-patch'],
+    ['chart', 'Gizmo', 'operator'],
+    ['manifests', 'Doodad', 'operator'],
+  ])('get a new field while somebody has changed another one: %s, %s, %s', async (type, kind, manager) => {
+    const addon = new ChangingAddon(bench, kind.toLowerCase(), type);
+    await addon.apply([resource(kind, { size: 1, old: 1 }), crd(kind, ['v1'], ['size', 'old'])]);
+    addon.kubectl('patch', kind, 'one', '--type=merge', '-p', '{"size":5}', `--field-manager=${manager}`);
+    addon.kubectl('patch', kind, 'one', '--type=merge', '-p', '{"old":5}');
+    const plan = await addon.apply([
+      resource(kind, { size: 1, depth: 2 }),
+      crd(kind, ['v1'], ['size', 'old', 'depth']),
+    ]);
+    expect(fieldsOf(plan)).toEqual(expect.arrayContaining(['size: 5 -> 1', 'old: 5 -> undefined']));
+    expect(plan.changes[0]?.objects.flatMap(({ owners = [] }) => owners)).toEqual([`size from ${manager}`]);
+    expect(addon.kubectl('get', kind, 'one', '-o', 'jsonpath={.size},{.depth},{.old}')).toBe('1,2,');
+  });
+
+  it('get a new version while somebody has changed a field', async () => {
+    const addon = new ChangingAddon(bench, 'version');
+    await addon.apply([resource('Thing'), crd('Thing')]);
+    addon.kubectl('patch', 'Thing', 'one', '--type=merge', '-p', '{"size":5}');
+    await addon.apply([{ ...resource('Thing'), apiVersion: 'example.com/v2' }, crd('Thing', ['v1', 'v2'])]);
+    expect(addon.kubectl('get', 'Thing', 'one', '-o', 'jsonpath={.size}')).toBe('1');
+  });
+
   it('may be in several subcharts and releases while they are equal', async () => {
     const templates = [configMap('{{ .Release.Name }}')];
     const subchart = (name: string): object => ({

@@ -58,11 +58,20 @@ const NOT_YET = new RegExp(
     'no (Priority|Runtime)Class|violates PodSecurity|does not support dry run',
 );
 
+/** Without a dry run, nobody knows the conflicts. The step forces only those that the plan has named. */
+const BLIND_UPDATE = { change: 'update', owners: ['the fields of its file from any other manager'] } as const;
+
 /** Compares an object with the cluster, by the API server's dry run. */
 export function judgeObject(object: ApiObject, run: Trial | undefined, context: ObjectContext): ObjectVerdict {
   const words = objectWords(refOf(object));
   if (run === undefined)
-    return { change: { object: words, change: context.exists ? 'update' : 'create', unchecked: context.unchecked } };
+    return {
+      change: {
+        object: words,
+        ...(context.exists ? BLIND_UPDATE : { change: 'create' }),
+        unchecked: context.unchecked,
+      },
+    };
   const { live, result, conflicts } = run;
   const change = live === undefined ? 'create' : 'update';
   if ('object' in result)

@@ -1,5 +1,6 @@
 import type { DryRun, DryRunRequest } from '../facts/dry-run.ts';
 import { below, isMap, isWorkload, type ApiObject } from '../../model/api-object.ts';
+import { expectedConflicts } from './expected-conflicts.ts';
 import { isImmutable } from './judge-object.ts';
 import { mergeApplied } from './merge-applied.ts';
 import { leftStrategy, nextManagers, type Applying } from './next-managers.ts';
@@ -51,12 +52,15 @@ function asTheStepDoes(candidate: Candidate, trial: Trial): FollowUp {
   if (managers === undefined && !isClientSide && 'object' in trial.result) return settled(trial);
   const strategy = leftStrategy(live, object);
   const merged = mergeApplied(live, withPlainData(object), manager, isClientSide ? undefined : managers);
-  if (!isClientSide && (managers === undefined || needsClientSide(trial))) return settled({ ...trial, merged });
+  const ofManagers = managers && { metadata: { managedFields: managers } };
+  if (!isClientSide && needsClientSide(trial))
+    return settled({ ...trial, merged, patch: ofManagers, conflicts: expectedConflicts(live, merged, manager) });
+  if (!isClientSide && managers === undefined) return settled({ ...trial, merged });
   const spec =
     strategy === undefined
       ? undefined
       : { [strategy]: { ...(below(object, 'spec', strategy) as object), rollingUpdate: null } };
-  const patch = isClientSide ? spec && { spec } : { metadata: { managedFields: managers } };
+  const patch = isClientSide ? spec && { spec } : ofManagers;
   const body = difference(live, { ...merged, ...(spec && { spec: { ...(merged['spec'] as object), ...spec } }) });
   return {
     requests: [{ path, manager, object: body, method: 'merge' }],
