@@ -53,6 +53,43 @@ it('a release keeps all its values, and those that reach a Secret leave the fold
   expect(merged(inputs.values, secretTree(inputs.secrets))).toEqual({ ...config, upgradeCompatibility: '1.19' });
 });
 
+async function committedValues(config: object): Promise<string> {
+  const { files } = await draftOf('cilium', { revision: { chart: { metadata: { version: '1.19.6' } }, config } });
+  return files.find(({ path }) => path.endsWith('/values.yaml'))!.text;
+}
+
+const ENV = [{ name: 'ETCD_PASSWORD', value: '471147' }];
+
+it.each([
+  { extraEnv: ENV },
+  { extraEnv: [{ name: 'HTTPS_PROXY', value: 'http://ops:471147@proxy:3128' }] },
+  { env: { AWS_SECRET_ACCESS_KEY: '471147' } },
+  { proxy: 'http://ops:471147@proxy:3128' },
+  { proxy: 'ops:471147@proxy:3128' },
+  { oidc: { clientSecret: '471147' } },
+  { extraArgs: ['--etcd-password=4711'] },
+  { extraArgs: ['--etcd-password', '4711'] },
+  { config: 'user: ops\npassword: 471147\n' },
+])('a credential that reaches no Secret leaves the folder too: %j', async (config) => {
+  expect(await committedValues(config)).not.toContain('4711');
+});
+
+it.each([
+  { extraEnv: [{ name: 'A_TOKEN', valueFrom: { secretKeyRef: { name: 'a4711', key: 'token' } } }] },
+  { tls: { existingSecret: 'a4711' } },
+  { extraArgs: ['--token-file=/a4711', '--use-token', '--v=4711'] },
+  { image: { override: 'quay.io/a:v1@sha256:4711' } },
+  { proxy: 'http://proxy:4711' },
+])('a value without a credential stays: %j', async (config) => {
+  expect(await committedValues(config)).toContain('4711');
+});
+
+it('names the manifests whose containers have a credential', async () => {
+  const spec = { template: { spec: { containers: [{ name: 'main', env: ENV }] } } };
+  const objects = [{ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name: 'flannel' }, spec }];
+  expect(JSON.stringify(await draftOf('flannel', { objects }))).toContain('DaemonSet flannel may have a credential');
+});
+
 it('texts of objects stay texts, and fields of the server go', async () => {
   const texts = ['Off', 'y', '0644', '0o7', '1e3', '1_0', '1:30', '~', '2026-01-01', '', ' a\n\tb \n', '---\n', '<<'];
   const data = Object.fromEntries(texts.map((text, index) => [`key${index}`, text]));
