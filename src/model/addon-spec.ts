@@ -1,3 +1,4 @@
+import type { Feature } from './features.ts';
 import type { RegistryLogin, SecretSource } from './secret-source.ts';
 import { compareVersions } from './kubernetes-version.ts';
 
@@ -62,6 +63,8 @@ export interface ChartSpec extends CommonSpec {
   readonly from: LocalSource | RemoteChart;
   /** Later ones override earlier ones: a preset's values, files, values, secret values. */
   readonly presetValues: Values;
+  /** Further values of the preset, for clusters that have these defaults. */
+  readonly newerValues?: readonly (readonly [Feature, Values])[];
   readonly valuesFiles: readonly string[];
   readonly values: Values;
   readonly secretValues: readonly SecretValue[];

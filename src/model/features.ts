@@ -22,6 +22,8 @@ const SINCE = {
   'machine-resolver': 6,
   'no-needrestart': 6,
   'certificate-timer': 7,
+  'cilium-host-ports': 8,
+  'hubble-renewal': 8,
 } as const;
 
 export type Feature = keyof typeof SINCE;

@@ -5,7 +5,7 @@ import {
   STORAGE_HELPER,
   type PresetChart,
 } from '../catalogue/presets.ts';
-import type { ManifestsSpec, PresetKey, Values } from '../model/addon-spec.ts';
+import type { ChartSpec, ManifestsSpec, PresetKey, Values } from '../model/addon-spec.ts';
 import type { ClusterWide } from '../model/cluster.ts';
 import type { ClusterFile } from './schema.ts';
 
@@ -19,7 +19,7 @@ interface Preset {
   readonly namespace: string;
 }
 
-export type ChartPreset = Preset & PresetChart & { readonly values: Values };
+export type ChartPreset = Preset & PresetChart & Pick<ChartSpec, 'newerValues'> & { readonly values: Values };
 export type ManifestsPreset = Preset & Pick<ManifestsSpec, 'from'>;
 
 /** The names of the add-ons that each preset stands for. */
@@ -42,6 +42,19 @@ export function presetNames(
 }
 
 /**
+ * Cilium serves `hostPort` itself only if it replaces kube-proxy.
+ * With any chained plugin, its chart would turn off the transparent DNS proxy.
+ */
+const HOST_PORTS = { cni: { chainingMode: 'portmap' }, dnsProxy: { enableTransparentMode: true } };
+
+/** By default, the chart makes certificates for one year, and keeps them in every upgrade. */
+const HUBBLE_RENEWAL = {
+  hubble: { tls: { auto: { method: 'cronJob' } } },
+  // `apply` waits for the first Job, also if all workers have taints.
+  certgen: { tolerations: [{ key: 'node-role.kubernetes.io/control-plane', operator: 'Exists' }] },
+};
+
+/**
  * Agents reach the API through the proxy of their node, so they need neither kube-proxy nor a certain control plane.
  */
 function cilium({ nodes }: Spec, { network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset {
@@ -59,7 +72,11 @@ function cilium({ nodes }: Spec, { network, endpoint, kubeProxyMode }: ClusterWi
     rollOutCiliumPods: true,
     envoy: { rollOutPods: true },
   };
-  return { ...presetCharts.cilium, isNetwork: true, values };
+  const newerValues = [
+    ['cilium-host-ports', kubeProxyMode === 'none' ? {} : HOST_PORTS],
+    ['hubble-renewal', HUBBLE_RENEWAL],
+  ] as const;
+  return { ...presetCharts.cilium, isNetwork: true, values, newerValues };
 }
 
 /** The images that the operator starts with these values. */

@@ -70,6 +70,7 @@ function chartOf(
     type: 'chart',
     from: chartSource(written, preset, surroundings),
     presetValues: preset?.values ?? {},
+    ...(preset?.newerValues !== undefined && { newerValues: preset.newerValues }),
     valuesFiles: written.valuesFiles.map(absolute),
     values: written.values,
     ...(written.skipCrds && { skipsCrds: true }),

@@ -22,6 +22,7 @@ import { runProgram } from '../../src/process/run-program.ts';
 import { HELM } from '../../src/shell/addon-shell.ts';
 import { API_ACCESS } from '../../src/shell/api-requests.ts';
 import { pollUntil } from '../../src/util/poll.ts';
+import { ALL_FEATURES } from '../../src/model/features.ts';
 import { LocalPrograms } from './local-programs.ts';
 
 const NEVER = new AbortController().signal;
@@ -213,7 +214,7 @@ export class AddonBench {
       upgradesTo: [],
       builtIn: [],
       architectures: ['amd64'],
-      encryptsSecrets: true,
+      defaults: ALL_FEATURES,
       ownImages: [],
       registries: [],
       locked: [],

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { Redactor } from '../../src/engine/redact.ts';
 import { TEMPLATED_SLOTS } from '../../src/plan/plan.ts';
 import { chartFiles, configMap, crd, resource, SHOP_TEMPLATES } from '../lab-support/own-charts.ts';
+import { NO_FEATURES } from '../../src/model/features.ts';
 import { AddonBench } from './addon-bench.ts';
 import { chart, flags, manifests, objects, refusal } from './addon-files.ts';
 
@@ -29,7 +30,7 @@ describe('a chart', () => {
   it('becomes an ordinary release, and is not rendered again', async () => {
     vi.stubEnv('SHOP_PASSWORD', PASSWORD);
     const file = shop({ greeting: '{{ .Release.Name }} ${HOME}', maps: ['old'] });
-    const first = await bench.apply(file, { encryptsSecrets: false });
+    const first = await bench.apply(file, { defaults: NO_FEATURES });
     expect(first.changes).toMatchObject([
       {
         operation: 'install',

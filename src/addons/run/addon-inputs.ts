@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
-import { dottedPath, type AddonSpec, type SecretValue, type Values } from '../../model/addon-spec.ts';
+import { dottedPath, type AddonSpec, type ChartSpec, type SecretValue, type Values } from '../../model/addon-spec.ts';
 import { isMap } from '../../model/api-object.ts';
+import { ALL_FEATURES, type Features } from '../../model/features.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { secretOf } from '../../app/files/operator-secrets.ts';
@@ -38,11 +39,13 @@ export async function readInputs(
   entry: AddonSpec,
   remote: Remote | undefined,
   release?: ReleaseImages,
+  defaults = ALL_FEATURES,
 ): Promise<AddonInputs> {
   const { name, type, namespace, from, ignored, isPrivileged } = entry;
   const files = await sourceFiles(entry);
   const written = [...(await valuesFiles(entry))].map(([file, bytes]) => valuesIn(name, file, bytes));
-  const values = type === 'chart' ? overPreset(entry.presetValues, [...written, entry.values].reduce(merged)) : {};
+  const values =
+    type === 'chart' ? overPreset(presetFor(entry, defaults), [...written, entry.values].reduce(merged)) : {};
   if (hasRoundedNumber(values))
     throw invalidAddon(name, 'a number in its values has more than 15 digits', { hint: 'write it in quotes' });
   const secrets = (type === 'chart' ? entry.secretValues : []).map(({ path, source }) => ({
@@ -82,6 +85,10 @@ export async function readInputs(
     digest: digestOf(files),
     ...(whole && { earlierDigest: digestOf(whole) }),
   };
+}
+
+function presetFor({ presetValues, newerValues = [] }: ChartSpec, defaults: Features): Values {
+  return newerValues.flatMap(([name, values]) => (defaults.has(name) ? [values] : [])).reduce(merged, presetValues);
 }
 
 function valuesIn(addon: string, file: string, bytes: Buffer): Values {

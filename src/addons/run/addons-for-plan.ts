@@ -2,11 +2,10 @@ import { join } from 'node:path';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { recordedFeatures } from '../../facts/recorded-features.ts';
-import { withAsked } from '../../model/features.ts';
 import { fullImageName } from '../../model/image-name.ts';
 import { known } from '../../plan/fact.ts';
-import { plannedParts, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import { partsOf } from '../../parts/parts-of.ts';
+import { plannedDefaults, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../../app/releases/artifact-source.ts';
 import { addonsWithoutHooks } from '../../app/consents/addon-consents.ts';
@@ -37,7 +36,8 @@ export async function addonsForPlan(
   const { source, obtained, fleet, signal, onProgress, lockedAddons = [], lastVersion } = context;
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const kubernetes: string = cluster.wide.kubernetesVersion;
-  const parts = plannedParts(input);
+  const defaults = plannedDefaults(input);
+  const parts = partsOf({ wide: cluster.wide, defaults });
   await using localTools = new LocalTools(workstationPrograms(source, obtained, context), signal, {
     isOffline: source.bundle !== undefined,
   });
@@ -57,8 +57,7 @@ export async function addonsForPlan(
       objects,
     })),
     architectures: [...obtained.keys()],
-    encryptsSecrets:
-      seen === undefined || withAsked(recordedFeatures(seen), cluster.wide.defaults).has('encrypted-secrets'),
+    defaults: restoration?.defaults ?? defaults,
     isAdopted: seen !== undefined && adoptionStateOf(seen) !== 'none',
     ownImages: Object.values(source.release.images).map(fullImageName),
     registries: cluster.wide.registries.map(({ name }) => name),

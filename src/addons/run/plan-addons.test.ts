@@ -12,6 +12,7 @@ import { addonsWithoutHooks, checkAddonConsents } from '../../app/consents/addon
 import { checkConsents } from '../../app/consents/check-consents.ts';
 import { PREVIEW } from '../../app/consents/purpose.ts';
 import { backedUpFiles } from '../../operations/backup/run/backed-up-files.ts';
+import { ALL_FEATURES } from '../../model/features.ts';
 import { deletionConsents } from './deletions.ts';
 import { parseObjects } from './parse-objects.ts';
 import { planAddons, type AddonPlan, type AddonRequest } from './plan-addons.ts';
@@ -48,7 +49,7 @@ function plan(entries: readonly AddonSpec[], changes: Partial<AddonRequest> = {}
     upgradesTo: [],
     builtIn: [],
     architectures: [],
-    encryptsSecrets: true,
+    defaults: ALL_FEATURES,
     ownImages: [],
     registries: [],
     locked: [],

@@ -8,6 +8,7 @@ import { NOTHING_LIVE, type LiveAddons } from '../facts/live-addons.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { AddonSpec } from '../../model/addon-spec.ts';
 import { kindsIn, stableKinds } from '../../model/api-kinds.ts';
+import type { Features } from '../../model/features.ts';
 import type { SlotId } from '../../plan/plan.ts';
 import type { AddonWork } from '../../planners/planning/addon-work.ts';
 import type { AddonConsent } from '../../app/consents/addon-consents.ts';
@@ -47,7 +48,8 @@ export interface AddonRequest extends SupplyContext, Offline {
   /** Built-in add-ons and their objects. */
   readonly builtIn: readonly Owner[];
   readonly architectures: readonly Architecture[];
-  readonly encryptsSecrets: boolean;
+  /** Those of the cluster after this plan. */
+  readonly defaults: Features;
   /** Another tool has made the cluster, with its network plugin. */
   readonly isAdopted?: boolean;
   /** Names of add-ons whose removal runs no hooks. */
@@ -77,7 +79,9 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
   const supply = await openSupply(request);
   const [live, inputs] = await Promise.all([
     host === undefined ? NOTHING_LIVE : readLive(host, request, signal),
-    Promise.all(entries.map(async (entry) => readInputs(entry, await supply.remoteOf(entry), request))),
+    Promise.all(
+      entries.map(async (entry) => readInputs(entry, await supply.remoteOf(entry), request, request.defaults)),
+    ),
   ]);
   const addonStatuses = await Promise.all(
     inputs.map((each) => afterComparison(comparisons, addonStatusOf(each, recordIn(records, each.entry.name), live))),
@@ -170,7 +174,7 @@ function refuse(problems: readonly string[]): void {
   });
 }
 
-function notesOf({ work }: Verdict, { encryptsSecrets }: AddonRequest, renderings: Renderings): readonly string[] {
+function notesOf({ work }: Verdict, { defaults }: AddonRequest, renderings: Renderings): readonly string[] {
   if (!('entry' in work)) return [];
   const { entry } = work;
   const rendering = renderings.get(entry.name);
@@ -180,7 +184,7 @@ function notesOf({ work }: Verdict, { encryptsSecrets }: AddonRequest, rendering
       ? ['this preset is untested: an API server has accepted its objects, but its pods have never run with kubewright']
       : []),
     ...unmarkedController(entry, rendering === undefined ? [] : objectsOf(rendering)),
-    ...(hasSecrets && !encryptsSecrets
+    ...(hasSecrets && !defaults.has('encrypted-secrets')
       ? ['etcd stores its secret values unencrypted. To change that, add encrypted-secrets to spec.defaults']
       : []),
   ];

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ALL_FEATURES, featuresOfVersion, withAsked } from '../../model/features.ts';
 import { valueAt } from '../../spec/document-path.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
@@ -27,4 +28,23 @@ it.each([
 it("passes null on where it also removes the chart's default", async () => {
   const values = { whisker: { enabled: null }, tolerations: null };
   expect(await calicoWith(JSON.stringify(values))).toMatchObject(values);
+});
+
+const RELEASED = featuresOfVersion(7);
+const OWN_CHAIN = 'addons: { charts: { cilium: { values: { cni: { chainingMode: none } } } } }';
+
+it.each([
+  ['a new cluster', '', ALL_FEATURES, ['portmap', 'cronJob']],
+  ['a new cluster without kube-proxy', 'kubeProxy: { mode: none }', ALL_FEATURES, [undefined, 'cronJob']],
+  ['a running cluster', '', RELEASED, [undefined, undefined]],
+  ['a running cluster that asks', '', withAsked(RELEASED, ['cilium-host-ports']), ['portmap', undefined]],
+  ['own values', OWN_CHAIN, ALL_FEATURES, ['none', 'cronJob']],
+])("Cilium's host ports and certificates for %s", async (_what, more, defaults, expected) => {
+  const spec = `network: { plugin: cilium }\n${more}`;
+  const result = loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions);
+  if (!result.ok) throw new Error(JSON.stringify(result.problems));
+  const { values } = await readInputs(result.cluster.addonSpecs![0]!, undefined, undefined, defaults);
+  const at = (path: string): unknown => valueAt(values, path.split('.'));
+  expect([at('cni.chainingMode'), at('hubble.tls.auto.method')]).toEqual(expected);
+  expect(at('hubble.peerService.clusterDomain')).toBe('cluster.local');
 });

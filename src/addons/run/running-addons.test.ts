@@ -10,6 +10,7 @@ import { addonActions } from '../plan/addon-actions.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
 import { sha256 } from '../../util/sha256.ts';
+import { ALL_FEATURES } from '../../model/features.ts';
 import { planAddons, type AddonPlan, type AddonRequest } from './plan-addons.ts';
 import { LocalTools } from './local-tools.ts';
 
@@ -96,7 +97,7 @@ class Site {
       upgradesTo: [],
       builtIn: [],
       architectures: [],
-      encryptsSecrets: true,
+      defaults: ALL_FEATURES,
       ownImages: [],
       registries: [],
       locked: [],

@@ -243,17 +243,18 @@ function defaultsFrom(board: DraftBoard, start: Start, { defaults }: Pick<Cluste
 }
 
 /** The parts of the plan for these machines. It needs only their artifacts. */
-export function plannedParts({
+export function plannedParts(input: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): Parts {
+  return partsOf({ wide: input.cluster.wide, defaults: plannedDefaults(input) });
+}
+
+export function plannedDefaults({
   cluster,
   restoration,
   ...input
-}: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): Parts {
+}: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): Features {
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board, snapshot } = beginBoard({ ...input, restoration }, contexts);
-  return partsOf({
-    wide: cluster.wide,
-    defaults: defaultsFrom(board, decideStart(board, contexts, { snapshot, restoration }), cluster.wide),
-  });
+  return defaultsFrom(board, decideStart(board, contexts, { snapshot, restoration }), cluster.wide);
 }
 
 /** Whether the plan for these machines runs `kubeadm init`. */
