@@ -57,7 +57,7 @@ kw_replace() {
   beside=\${1%/*}/.\${1##*/}.kubewright-new
   if [ -e "$beside" ] || [ -L "$beside" ]; then rm -f "$beside"; fi
   (umask 077; exec cp "$KW_IN/new" "$beside") && chown "\${3:-root:root}" "$beside" && chmod "$2" "$beside" &&
-    mv -fT "$beside" "$1" || { rm -f "$beside"; return 1; }
+    mv -fT "$beside" "$1" || { set -- $?; rm -f "$beside"; return "$1"; }
   kw_label "$1"; rm -f "$KW_IN/new"
 }
 kw_program() {
