@@ -4,7 +4,6 @@ import { traitsOf, type Planning } from '../../planners/planning/planning.ts';
 import { kubeletConfiguration } from '../../planners/documents/kubeadm-shared.ts';
 import { ownKubeletSettings } from '../../planners/documents/patches.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
-import { isBefore } from '../../model/kubernetes-version.ts';
 
 /** The settings that the file gives the kubelet of this node. */
 export function wantedKubelet(planning: Pick<Planning, 'board' | 'wide' | 'defaults'>, context: NodeContext): Fields {
@@ -13,6 +12,3 @@ export function wantedKubelet(planning: Pick<Planning, 'board' | 'wide' | 'defau
     traits === undefined ? {} : ownKubeletSettings(context.node.kubeletConfig.openFor(context.node.name), traits);
   return mergePatch(kubeletConfiguration(planning.wide, planning.defaults) as unknown as Fields, own);
 }
-
-/** Whether a kubelet of this version marks its pods as not ready when it starts, until their probes pass (KEP 4781). */
-export const pausesReadiness = (version: string): boolean => isBefore(version, '1.35');

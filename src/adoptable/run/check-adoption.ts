@@ -16,8 +16,7 @@ import { readFlags } from '../plan/checks/read-flags.ts';
 import { readKubeProxy } from '../plan/checks/read-kube-proxy.ts';
 import { readKubelets } from '../plan/checks/read-kubelets.ts';
 import { readRuntimes } from '../plan/checks/read-runtime.ts';
-import { isMemberOf, membersOf } from '../plan/etcd-move.ts';
-import { controlPlanesOf, hasEtcdUnit, type FoundCluster } from '../plan/found-cluster.ts';
+import type { FoundCluster } from '../plan/found-cluster.ts';
 import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { plainVersion } from '../../util/plain-version.ts';
@@ -28,10 +27,10 @@ import type { SettleContext } from '../../app/look/observe-settled.ts';
 import { creatorProbes, isMadeByKubewright } from '../../app/refusals/refuse-foreign-cluster.ts';
 import { completeFile, type CompletedFile } from './complete-file.ts';
 import { afterEtcdMove, lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
-import { pausesReadiness } from '../plan/wanted-kubelet.ts';
+import { apiPauseReasons, pausesReadiness, untriedParts, type AdoptionTraits } from '../../model/adoption-risks.ts';
 import { readNodeNeeds } from '../plan/checks/read-node-needs.ts';
 import { readHardening } from '../plan/checks/read-hardening.ts';
-import { untriedParts } from '../plan/checks/untried.ts';
+import { adoptionTraitsOf } from '../plan/checks/adoption-traits.ts';
 import { readKubeVip } from '../plan/checks/read-kube-vip.ts';
 import { readableSecrets } from '../../app/files/operator-secrets.ts';
 
@@ -73,10 +72,11 @@ export async function checkAdoption(
       ? undefined
       : (await judgePreflight(loaded, afterEtcdMove(snapshot, found), { ...context, isAdopting: true }, [])).report;
   const isConverted = adoptionStateOf(found.facts) === 'converted';
+  const traits = adoptionTraitsOf(found);
   const all: readonly FindingJson[] = [
     ...[...notes.findings(), ...moveWarnings(found)].map(({ repair: _repair, ...finding }) => finding),
-    ...(isResumed ? [] : untried(found)),
-    ...(isConverted ? [] : [...pauses(found), ...readinessPause(plainVersion(found.facts.version))]),
+    ...(isResumed ? [] : untried(traits)),
+    ...(isConverted ? [] : [...pauses(traits), ...readinessPause(traits.version)]),
     // That rule takes the old path of the key for Secrets for a manual change. `readCluster` has judged every flag.
     ...(preflight?.findings ?? []).filter(({ code }) => code !== flagsDropped.code),
     ...dnsLoop(found),
@@ -141,10 +141,10 @@ export function readCluster(
     return { loaded: undefined, findings: [] };
   }
   readClusterSettings(found, held, notes);
-  // The running plugin stays, so the values that `import` wrote for its preset go with the preset.
-  for (const addon of given.cluster.addonSpecs ?? [])
-    if (addon.type === 'chart' && addon.isNetwork && Object.keys(addon.presetValues).length > 0)
-      notes.set(['spec', 'addons', 'charts', addon.name], undefined);
+  // The running plugin stays, so the entries that `import` wrote for the plugin of a new cluster are removed.
+  for (const { type, name, needs } of given.cluster.addonSpecs?.filter(({ isNetwork }) => isNetwork) ?? [])
+    for (const entry of type === 'chart' ? [name] : [name, ...needs])
+      notes.set(['spec', 'addons', type === 'chart' ? 'charts' : 'manifests', entry], undefined);
   readFlags({ found, held, notes });
   readKubelets(found, notes);
   readHardening(found, notes);
@@ -164,8 +164,8 @@ export function readCluster(
 }
 
 /** The warning for clusters whose other control planes cannot serve while one restarts. */
-function pauses(found: FoundCluster): readonly FindingJson[] {
-  const evidence = pauseReasons(found);
+function pauses(traits: AdoptionTraits): readonly FindingJson[] {
+  const evidence = apiPauseReasons(traits);
   if (evidence.length === 0) return [];
   return [
     {
@@ -177,22 +177,6 @@ function pauses(found: FoundCluster): readonly FindingJson[] {
       fix: `choose a quiet time, and add --allow ${API_PAUSE}`,
     },
   ];
-}
-
-function pauseReasons(found: FoundCluster): readonly string[] {
-  const controlPlanes = controlPlanesOf(found);
-  if (controlPlanes.length <= 2)
-    return [
-      controlPlanes.length === 1
-        ? 'the cluster has one control plane'
-        : 'two members of etcd have no majority while one of them restarts',
-    ];
-  const old = membersOf(found).filter(
-    (member) => !controlPlanes.some((node) => node.etcd === 'joins' && isMemberOf(node, member)),
-  );
-  return old.length === 1 && controlPlanes.some(hasEtcdUnit)
-    ? ['all API servers use one member of etcd, which restarts before they use the new ones']
-    : [];
 }
 
 /** The warning for clusters whose pods leave their services while a kubelet restarts. */
@@ -215,8 +199,8 @@ function readinessPause(version: string): readonly FindingJson[] {
 }
 
 /** The warning for conversions that have run only in the simulation. The cluster must still have its old layout. */
-function untried(found: FoundCluster): readonly FindingJson[] {
-  const evidence = untriedParts(found);
+function untried(traits: AdoptionTraits): readonly FindingJson[] {
+  const evidence = untriedParts(traits);
   if (evidence.length === 0) return [];
   return [
     {

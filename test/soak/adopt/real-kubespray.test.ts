@@ -59,8 +59,7 @@ describe.skipIf(!canRun)('the life of a cluster of Kubespray, with Calico and it
     const cluster = await open();
     const { operator } = cluster;
     rmSync(cluster.file, { force: true });
-    await mustKubewright(['import', inventoryIn(directory), '--out', cluster.file]);
-    cluster.edit('metadata.name', LAB.name);
+    await mustKubewright(['import', inventoryIn(directory), '--out', cluster.file, '--name', LAB.name]);
     cluster.edit('spec.ssh.knownHostsFile', labPaths(LAB.name).knownHostsFile);
     expect(await cluster.run('adopt', '--check')).toContain('dns-loop');
     const corefile = await kubectl(operator, ...SYSTEM, 'get', 'configmap/coredns', '-o=jsonpath={.data.Corefile}');

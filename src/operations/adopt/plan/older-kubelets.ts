@@ -5,7 +5,7 @@ import type { Planned } from '../../../plan/plan.ts';
 import { RUNTIME_SOCKET } from '../../../shell/ledger-shell.ts';
 import { means } from '../../../planners/board/step-types.ts';
 import { keepingPods } from '../../../planners/machine/keeping-pods.ts';
-import { pausesReadiness } from '../../../adoptable/plan/wanted-kubelet.ts';
+import { pausesReadiness } from '../../../model/adoption-risks.ts';
 
 /**
  * A step's title and its actions, which restart the kubelet.

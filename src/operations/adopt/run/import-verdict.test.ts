@@ -14,7 +14,7 @@ import { SimOperator } from '../../../sim/sim-operator.ts';
 import { mergeTrees, type Tree } from '../../../util/merge-trees.ts';
 import type { BLOCKERS } from '../../import/inventory/kubespray/blockers.ts';
 import { imported } from '../../import/testing/import-bench.ts';
-import { contextOf, draft, foreign, load } from '../testing/adopting.ts';
+import { checkOn, contextOf, draft, foreign, load } from '../testing/adopting.ts';
 import { encryptLikeKubespray } from '../testing/foreign-world.ts';
 
 const world = foreign('kubespray');
@@ -144,7 +144,9 @@ it.each(Object.entries(CASES))(
   'import and adopt agree that %s blocks',
   async (name, [value, change, reason, others]) => {
     const { report } = await importWith({ [name]: value, ...others });
-    expect(report).toMatch(new RegExp(`verdict: 1 setting will block .*\n  ${name}  group_vars/all.json:1  .*\n$`));
+    expect(report).toMatch(
+      new RegExp(`verdict: 1 setting will block .*\n  ${name}  group_vars/all.json:1  .*\nadopt needs`),
+    );
     expect(reasons(change(found))).toContain(reason);
   },
 );
@@ -163,8 +165,16 @@ it.each([
     containerd_additional_runtimes: [{ name: 'a', type: 'io.containerd.runc.v2' }],
   },
   { kube_encryption_algorithm: 'aescbc', kubelet_custom_flags: ['--v=4'], preinstall_selinux_state: 'enforcing' },
+  { kube_network_plugin: 'custom_cni', custom_cni_manifests: ['a.yaml', 'b.yaml'] },
 ])('adopt takes the file that import writes for %j', async (variables) => {
   const { text, report } = await importWith(variables);
   expect(report).toContain('found nothing that blocks');
   expect(reasons(found, await load(text))).toBe('');
+});
+
+it("import and adopt agree on the --allow for Kubespray's defaults", async () => {
+  const { report } = await importWith({});
+  const { flags, report: checked } = await checkOn(world);
+  expect(report.match(/--allow [\w-]+/g)).toEqual(flags);
+  expect(report).toContain(checked.findings.find(({ code }) => code === 'adopt-untried')!.evidence.join(', '));
 });

@@ -13,6 +13,20 @@ export const importCommand = buildCommand<ImportFlags, [string]>({
         placeholder: 'FILE',
         brief: 'output file, or - for standard output',
       },
+      name: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'NAME',
+        brief: 'name of the cluster, which cannot change later',
+      },
+      playbookDir: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'DIR',
+        brief: 'folder of your playbook, to read its group_vars and host_vars too',
+      },
     },
     positional: {
       kind: 'tuple',
@@ -26,8 +40,9 @@ export const importCommand = buildCommand<ImportFlags, [string]>({
     text: [
       'Reads a Kubespray inventory with its group_vars and host_vars, and writes a cluster file with comments. ' +
         'It needs no Ansible, connects to no machine, and replaces no file.',
-      "It reports the variables that differ from Kubespray's defaults, and those that will block adopt. " +
-        'Comments with TODO mark values that you must fill in. ' +
+      'It reports the variables that are not in the file, those that will block adopt, ' +
+        'and each --allow that adopt needs. ' +
+        'Comments with TODO mark missing values. adopt fills in those that the cluster knows. ' +
         'Use the file for kubewright adopt or audit, or as the start for a new cluster.',
     ].join('\n'),
     examples: [

@@ -10,6 +10,7 @@ const CALICO = 'addons.charts.calico.values';
 const NETWORK = `${CALICO}.installation.calicoNetwork`;
 const CILIUM = 'addons.charts.cilium.values';
 const VIP = 'kube_vip_enabled: true, kube_vip_address: 192.0.2.100';
+const CUSTOM = 'kube_network_plugin: custom_cni';
 const OIDC = 'kube_oidc_auth: true, kube_oidc_client_id: k';
 const pools = (second: string, more = ''): string =>
   'metallb_enabled: true, metallb_config: { address_pools: ' +
@@ -43,7 +44,45 @@ it.each<[variables: string, path: string, value: unknown]>([
     '/var/log/kubernetes/audit/a.json',
   ],
   ['tls_min_version: VersionTLS13', 'controlPlane.scheduler.extraArgs', { 'tls-min-version': 'VersionTLS13' }],
-  ['kubelet_cpu_manager_policy: static', 'kubelet.config.kubeReserved', { cpu: '100m' }],
+  ['kubelet_cpu_manager_policy: static', 'kubelet.config.kubeReserved.cpu', '100m'],
+  [
+    'kube_memory_reserved: 1Gi',
+    'kubelet.config',
+    { kubeReserved: { cpu: '100m', memory: '1Gi', 'ephemeral-storage': '500Mi', pid: '1000' } },
+  ],
+  ['etcd_heartbeat_interval: 500', 'controlPlane.etcd.extraArgs.election-timeout', '5000'],
+  ['kube_proxy_remove: "{{ a | bool }}", kube_proxy_strict_arp: true', 'kubeProxy', { mode: null }],
+  ['kube_proxy_mode: "{{ a | lower }}"', 'kubeProxy', { mode: null }],
+  ['metrics_server_enabled: "{{ a | bool }}"', 'addons.metricsServer', { enabled: null }],
+  ['remove_anonymous_access: "{{ a | bool }}"', 'controlPlane', { clusterInfo: null }],
+  [`${CUSTOM}, custom_cni_manifests: [a.yaml]`, 'network.plugin', 'addon'],
+  [
+    `${CUSTOM}, custom_cni_manifests: [a.yaml, b.yaml.j2]`,
+    'addons.manifests',
+    {
+      'custom-cni-1': { path: 'a.yaml', namespace: 'kube-system' },
+      'custom-cni-2': { path: null, namespace: 'kube-system', networkPlugin: true, needs: ['custom-cni-1'] },
+    },
+  ],
+  [
+    `${CUSTOM}, custom_cni_chart_release_name: a, custom_cni_chart_ref: b/c, custom_cni_chart_values: { d: 1 }, ` +
+      'custom_cni_chart_repository_url: "https://a.example", custom_cni_chart_version: 1.2.3',
+    'addons.charts.a',
+    {
+      chart: 'c',
+      repository: 'https://a.example',
+      version: '1.2.3',
+      namespace: 'kube-system',
+      networkPlugin: true,
+      values: { d: 1 },
+    },
+  ],
+  ['', 'kubelet', { listenOn: 'node-address' }],
+  ['kubelet_bind_address: 0.0.0.0', 'kubelet.listenOn', undefined],
+  ['kube_scheduler_bind_address: "{{ main_ip }}"', 'controlPlane.scheduler', { listenOn: 'node-address' }],
+  ['kube_kubeadm_apiserver_extra_args: { bind-address: 192.0.2.1 }', 'controlPlane.apiServer.listenOn', 'node-address'],
+  ['kube_cert_validity_period: 17520h', 'controlPlane', { certificateLifetimeDays: 730 }],
+  ['kube_cert_validity_period: 1440h', 'controlPlane', { certificateLifetimeDays: 60, certificateRenewalDays: 30 }],
   ['kubelet_shutdown_grace_period: 120s', 'kubelet.config.shutdownGracePeriodCriticalPods', '20s'],
   ['kubelet_fail_swap_on: "false"', 'nodes.1.kubelet.config.memorySwap', { swapBehavior: 'LimitedSwap' }],
   ['apiserver_loadbalancer_domain_name: lb.example', 'endpoint', undefined],
@@ -104,18 +143,13 @@ it.each([
   ['kube_proxy_conntrack_min: 131072', /found nothing that blocks/],
   ['kube_version: v1.29.1', /will block adopt.*\n {2}kube_version {2}group_vars\/all.yml:1/],
   ['kube_scheduler_extenders: [{ urlPrefix: "https://a.example", tlsConfig: { caFile: /a } }]', /TODO: .*copy it from/],
-  [
-    'ndots: "2", kube_log_level: 4, kubeadm_patches: []',
-    /^not listed: 2 .*\n.*\nleft out.*\n {2}kube_log_level .*\nnote/,
-  ],
+  ['ndots: "2", kube_log_level: 4, kubeadm_patches: []', /^left out: kube_log_level [^]*\nnot listed: 2 /],
 ])('reports %s', async (variables, words) => expect((await importWith(variables)).report).toMatch(words));
 
-it('says that it has not read the variables next to a playbook', async () => {
-  const files = { 'inventory/hosts.ini': HOSTS.replace(/kube_version.*/, ''), 'group_vars/all.yml': 'ndots: 1' };
-  const { report } = await imported(files, 'inventory/hosts.ini');
-  expect(report).toContain('found no variables');
-  expect(report).toContain('did not read group_vars');
-});
+it('gives no verdict on an inventory without variables', async () =>
+  expect((await imported({ 'hosts.ini': HOSTS.replace(/kube_version.*/, '') })).report).toMatch(
+    /verdict: none.*\n.*no variables/,
+  ));
 
 it.each(['-i a -i b', 'a b'])('names the way to merge the inventories in %s', async (words) =>
   expect((await runOnBench(['import', ...words.split(' ')], { verbs })).stderr).toContain('ansible-inventory'),

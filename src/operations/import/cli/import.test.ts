@@ -44,7 +44,7 @@ describe('import', () => {
       'group_vars/k8s_cluster.yml':
         'kube_network_plugin: flannel\nmetallb_enabled: true\nkube_proxy_mode: iptables\nenable_nodelocaldns: no',
     });
-    expect(text).toMatchInlineSnapshot(`
+    expect(text.replace(/name: import-.*/, 'name: NAME')).toMatchInlineSnapshot(`
       "# Written by kubewright import from a Kubespray inventory. It was not compared with the running cluster.
       # kubewright adopt takes over that cluster, and completes this file from it.
       # docs/cluster-file.md describes every key.
@@ -52,8 +52,8 @@ describe('import', () => {
       apiVersion: kubewright.dev/v1alpha1
       kind: Cluster
       metadata:
-        # From cluster_name. You may choose another name, but it cannot change later.
-        name: cluster-local
+        # You may choose another name, but it cannot change later.
+        name: NAME
       spec:
         kubernetes:
           # TODO: fill in version. The inventory has no kube_version, and the default depends on the release of Kubespray. kubectl version shows it
@@ -67,6 +67,8 @@ describe('import', () => {
             enabled: false
         ssh:
           user: ops
+        kubelet:
+          listenOn: node-address
         nodes:
           - name: cp-1
             # A guess from the address for SSH. Compare it with kubectl get nodes -o wide.
@@ -81,21 +83,18 @@ describe('import', () => {
       "
     `);
     expect(report).toMatchInlineSnapshot(`
-      "converted: kube_network_plugin, kube_proxy_mode
-      left out: another definition overrides it, or it applies to no node
-        ip  hosts.ini:1
-        kube_network_plugin  hosts.ini:10
-      left out: import does not convert this add-on. Add it under spec.addons
-        metallb_enabled  group_vars/k8s_cluster.yml:2
-      left out: spec.dns has no such setting. kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are
-        enable_nodelocaldns  group_vars/k8s_cluster.yml:4
-      note: cp-1, w-1: no ip in the inventory. Kubespray took the address of the default route, so check the address in the file
+      "left out: metallb_enabled  group_vars/k8s_cluster.yml:2  import does not convert this add-on. Add it under spec.addons
+      note: cp-1: no ip in the inventory. Kubespray took the address of the default route, so check the address in the file
       note: db: only etcd runs here, so these hosts are not in spec.nodes. kubewright does not log in to them
       note: cp-1: no etcd member runs here. kubewright runs one on every control plane
-      line 12: TODO: fill in version. The inventory has no kube_version, and the default depends on the release of Kubespray. kubectl version shows it
-      line 29: TODO: fill in address. The host has no ip. kubectl get nodes -o wide shows the address
+      TODO for a new cluster: version, address. adopt asks the running cluster
+      converted: kube_network_plugin, kube_proxy_mode
+      not listed: 3 variables without a consequence
       verdict: 1 setting will block adopt. adopt --check decides
         the group etcd  hosts.ini:1  adopt moves etcd only to 3 or more control planes, and the inventory has 1. Add control planes with Kubespray first
+      adopt needs --allow adopt-untried: etcd moves to other machines
+      adopt needs --allow api-pause: the cluster has one control plane
+      adopt may need --allow readiness-pause: if Kubernetes is older than 1.35
       "
     `);
   });
@@ -205,7 +204,7 @@ describe('import', () => {
   ])('leaves out the secret in %j', async (variables) => {
     const { text, report } = await imported({ 'hosts.ini': HOSTS, 'group_vars/all.yml': variables });
     expect(`${text}${report}`).not.toContain('hunter2');
-    expect(report).toContain(`may be a secret\n  ${variables.split(':')[0]}`);
+    expect(report).toMatch(new RegExp(`left out: ${variables.split(':')[0]}.*may be a secret`));
   });
 
   it('takes the limits of EventRateLimit with the plugin, or asks for them', async () => {
@@ -218,9 +217,7 @@ describe('import', () => {
           `kube_apiserver_admission_event_rate_limits: ${limits}`,
       });
     const { text } = await withLimits('{ one: { type: Namespace, qps: "50", burst: 100, cache_size: 2000 } }');
-    expect(text).toContain(
-      '"kind":"Configuration","limits":[{"type":"Namespace","qps":50,"burst":100,"cacheSize":2000}]',
-    );
+    expect(text).toMatch(/content: \|\n[^]*- type: Namespace\n +qps: 50\n +burst: 100\n +cacheSize: 2000\n/);
     expect(text).not.toContain('TODO');
     expect((await withLimits('"{{ a | b }}"')).text).toContain('TODO: fill in admission');
   });
@@ -231,7 +228,7 @@ describe('import', () => {
       'group_vars/all.yml': 'loadbalancer_apiserver: { address: 192.0.2.9, port: "{{ a | int }}" }',
     });
     expect(spec).not.toHaveProperty('endpoint');
-    expect(report).toContain('only Ansible can evaluate\n  loadbalancer_apiserver (port)');
+    expect(report).toMatch(/loadbalancer_apiserver \(port\) .*only Ansible can evaluate/);
   });
 
   it("asks for no work on the defaults of Kubespray's sample", async () => {
@@ -239,7 +236,7 @@ describe('import', () => {
       'hosts.ini': HOSTS,
       'group_vars/all.yml': 'dns_domain: "{{ cluster_name }}"\nmetallb_enabled: false',
     });
-    expect(report).toMatch(/^not listed: 2 variables with Kubespray's default\nconverted: kube_version\nnote:/);
+    expect(report).toMatch(/^(note: .*\n)+converted: kube_version\nnot listed: 2 variables with Kubespray's default\n/);
   });
 
   it.each<[Files, string]>([

@@ -9,23 +9,28 @@ type Imported = Awaited<ReturnType<typeof convert>>;
 
 export interface ImportFlags {
   readonly out: string;
+  readonly name?: string;
+  readonly playbookDir?: string;
 }
 
 const STANDARD_OUTPUT = '-';
 
-export async function runImport(this: CliContext, { out }: ImportFlags, inventory: string): Promise<void> {
+export async function runImport(this: CliContext, { out, ...flags }: ImportFlags, inventory: string): Promise<void> {
   const { terminal } = this;
   const { importInventory } = await this.verbs.import();
-  const imported = await importInventory(inventory, {
-    signal: this.interruption.signal,
-  });
-  const { text, nodeCount, notes, todos } = imported;
+  const imported = await importInventory(inventory, { ...flags, signal: this.interruption.signal });
+  const { text, nodeCount, leftOut, notes, converted } = imported;
   const isFile = out !== STANDARD_OUTPUT;
   if (isFile) await writeNewClusterFile(out, text);
   else terminal.stdout.write(text);
-  for (const line of variableLines(imported)) say(terminal, line);
+  for (const { names, places, why } of leftOut)
+    say(terminal, `left out: ${names.join(', ')}  ${placeOf(places)}  ${why}`);
   for (const note of notes) say(terminal, `note: ${note}`);
+  const todos = imported.todos.filter(({ keyForAdopt }) => keyForAdopt === undefined);
   for (const todo of todos) say(terminal, `${isFile ? `${out}:` : 'line '}${todo.line}: TODO: ${todo.text}`);
+  for (const line of adoptTodoLines(imported)) say(terminal, line);
+  if (converted.length > 0) say(terminal, `converted: ${converted.join(', ')}`);
+  for (const line of countLines(imported)) say(terminal, line);
   const check = `kubewright adopt --check -f ${quote(out)}`;
   if (isFile)
     say(
@@ -39,25 +44,40 @@ export async function runImport(this: CliContext, { out }: ImportFlags, inventor
 const placeOf = (places: readonly string[]): string =>
   `${places[0]}${places.length > 1 ? ` and ${count(places.length - 1, 'other place')}` : ''}`;
 
-function variableLines({ defaultCount, converted, leftOut }: Imported): readonly string[] {
-  return [
-    ...(defaultCount === 0 ? [] : [`not listed: ${count(defaultCount, 'variable')} with Kubespray's default`]),
-    ...(converted.length === 0 ? [] : [`converted: ${converted.join(', ')}`]),
-    ...leftOut.flatMap(({ why, variables }) => [
-      `left out: ${why}`,
-      ...variables.map(({ name, places }) => `  ${name}  ${placeOf(places)}`),
-    ]),
-  ];
+function adoptTodoLines({ todos }: Imported): readonly string[] {
+  const times = new Map<string, number>();
+  for (const { keyForAdopt: key } of todos) if (key !== undefined) times.set(key, (times.get(key) ?? 0) + 1);
+  const keys = [...times].map(([key, number]) => (number === 1 ? key : `${key} (${number} times)`));
+  return keys.length === 0 ? [] : [`TODO for a new cluster: ${keys.join(', ')}. adopt asks the running cluster`];
 }
 
-function verdictLines({ obstacles }: Imported): readonly string[] {
-  if (obstacles.length === 0) return ['verdict: import found nothing that blocks adopt. adopt --check decides'];
-  return [true, false].flatMap((isCertain) => {
+function countLines({ defaultCount, harmlessCount }: Imported): readonly string[] {
+  const counts = [
+    ...(defaultCount === 0 ? [] : [`${count(defaultCount, 'variable')} with Kubespray's default`]),
+    ...(harmlessCount === 0 ? [] : [`${count(harmlessCount, 'variable')} without a consequence`]),
+  ];
+  return counts.length === 0 ? [] : [`not listed: ${counts.join(', ')}`];
+}
+
+function verdictLines({ obstacles, consents, unread }: Imported): readonly string[] {
+  const lineOf = ({ name, places, why }: Imported['obstacles'][number]): string =>
+    `  ${name}  ${placeOf(places)}  ${why}`;
+  if (unread.length > 0)
+    return [
+      'verdict: none, because import has not read all variables. adopt --check decides',
+      ...unread.map((line) => `  ${line}`),
+      ...obstacles.map(lineOf),
+    ];
+  const groups = [true, false].flatMap((isCertain) => {
     const group = obstacles.filter((obstacle) => obstacle.isCertain === isCertain);
     if (group.length === 0) return [];
     return [
       `verdict: ${count(group.length, 'setting')} ${isCertain ? 'will' : 'may'} block adopt. adopt --check decides`,
-      ...group.map(({ name, places, why }) => `  ${name}  ${placeOf(places)}  ${why}`),
+      ...group.map(lineOf),
     ];
   });
+  return [
+    ...(groups.length === 0 ? ['verdict: import found nothing that blocks adopt. adopt --check decides'] : groups),
+    ...consents.map(({ code, why, isCertain }) => `adopt ${isCertain ? 'needs' : 'may need'} --allow ${code}: ${why}`),
+  ];
 }

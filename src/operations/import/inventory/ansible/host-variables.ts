@@ -9,18 +9,25 @@ export interface VariableFiles {
 }
 
 /**
- * Adds the definitions of the files to the inventory. Returns the dictionaries of a host. Earlier ones have precedence.
+ * Adds the definitions of the files to the inventory: first those next to it, then those next to the playbook.
+ * Returns the dictionaries of a host. Earlier ones have precedence.
  */
-export function readHostVariables(inventory: Inventory, files: VariableFiles): (host: Host) => readonly Dictionary[] {
-  const [ofGroups, ofHosts] = [dictionariesOf(inventory, files.groups), dictionariesOf(inventory, files.hosts)];
+export function readHostVariables(
+  inventory: Inventory,
+  folders: readonly VariableFiles[],
+): (host: Host) => readonly Dictionary[] {
+  const ofGroups = folders.map(({ groups }) => dictionariesOf(inventory, groups));
+  const ofHosts = folders.map(({ hosts }) => dictionariesOf(inventory, hosts));
   return (host) => {
     const groups = inventory.groupsOf(host);
+    const named = groups.filter(({ name }) => name !== 'all');
     // Files in group_vars win over all groups in the sources, even group_vars/all.
     const rising = [
       ...groups.map(({ variables }) => variables),
-      ...groups.map(({ name }) => ofGroups.get(name)),
+      ...ofGroups.map((files) => files.get('all')),
+      ...ofGroups.flatMap((files) => named.map(({ name }) => files.get(name))),
       host.variables,
-      ofHosts.get(host.name),
+      ...ofHosts.map((files) => files.get(host.name)),
     ];
     return rising.filter((dictionary) => dictionary !== undefined).reverse();
   };
@@ -37,9 +44,7 @@ function dictionariesOf(inventory: Inventory, files: VariableFiles['groups']): R
 
 function variablesIn(inventory: Inventory, file: TextFile): readonly Variable[] {
   if (isVault(file.text)) {
-    inventory.notes.push(
-      `${file.path} is encrypted with Ansible Vault. Its variables are missing, and they may override imported ones`,
-    );
+    inventory.unread.push(`${file.path} is encrypted with Ansible Vault`);
     return [];
   }
   const variables = [...readYaml(file).values()];

@@ -33,6 +33,8 @@ export class Inventory {
   readonly definitions = new Set<Variable>();
   /** Parts of the input that were skipped, one line each. */
   readonly notes: string[] = [];
+  /** Files and folders with variables that Ansible may read and import did not, one line each. */
+  readonly unread: string[] = [];
   #entries = 0;
 
   constructor(place: Place) {

@@ -17,7 +17,7 @@ const filesOf = (texts: Texts) =>
 
 function read(text: string, path = 'hosts', groups: Texts = {}, hosts: Texts = {}) {
   const inventory = readSources(path, [{ path, text }]);
-  const dictionariesOf = readHostVariables(inventory, { groups: filesOf(groups), hosts: filesOf(hosts) });
+  const dictionariesOf = readHostVariables(inventory, [{ groups: filesOf(groups), hosts: filesOf(hosts) }]);
   return Object.fromEntries(
     [...inventory.hosts].map(([name, host]) => [
       name,

@@ -2,9 +2,11 @@ import { AppError } from '../../../../errors/app-error.ts';
 import type { LoadOptions } from '../../../../spec/load-cluster.ts';
 import { readHostVariables, type VariableFiles } from '../ansible/host-variables.ts';
 import type { Inventory } from '../ansible/inventory.ts';
+import { consentsOf, type NeededConsent } from './consents.ts';
 import { differencesOf } from './differences.ts';
 import { draftCluster } from './draft-cluster.ts';
 import { draftComponents } from './draft-components.ts';
+import { draftName } from './draft-name.ts';
 import { draftNodes, isControlPlane, isEtcdMember } from './draft-nodes.ts';
 import { draftDualStack, draftKubeProxy } from './draft-services.ts';
 import { draftSsh } from './draft-ssh.ts';
@@ -18,9 +20,7 @@ import { isDefault } from './is-default.ts';
 import { obstaclesOf, type Obstacle } from './verdict.ts';
 
 const OF_HOSTS = /^(ansible_|(access_)?ip6?$|etcd_member_name$)/;
-const NO_VARIABLES =
-  'found no variables of Kubespray, so the file and the verdict assume its defaults. ' +
-  'If your group_vars are next to a playbook, copy them next to the inventory';
+const NO_VARIABLES = 'the inventory has no variables of Kubespray. If they are next to a playbook, add --playbook-dir';
 
 export interface Imported extends WrittenDraft {
   readonly nodeCount: number;
@@ -29,9 +29,14 @@ export interface Imported extends WrittenDraft {
   readonly leftOut: readonly LeftOut[];
   /** The number of definitions that only repeat a default of Kubespray. */
   readonly defaultCount: number;
+  /** The number of other definitions without which a new cluster lacks nothing. */
+  readonly harmlessCount: number;
   /** The other variables that are in the file, without those for addresses and logins. */
   readonly converted: readonly string[];
   readonly obstacles: readonly Obstacle[];
+  readonly consents: readonly NeededConsent[];
+  /** Variables that may exist and were not read, one line each. They could change every part of a verdict. */
+  readonly unread: readonly string[];
 }
 
 interface ConvertOptions extends LoadOptions {
@@ -39,13 +44,15 @@ interface ConvertOptions extends LoadOptions {
   readonly path: string;
   /** Absolute path of its folder. */
   readonly folder: string;
+  /** Of the cluster. */
+  readonly name: string | undefined;
 }
 
 /** Makes a cluster file from an inventory that has Kubespray's groups. Throws `inventory-invalid`. */
 export function convertInventory(
   inventory: Inventory,
-  files: VariableFiles,
-  { path, folder, ...loadOptions }: ConvertOptions,
+  files: readonly VariableFiles[],
+  { path, folder, name: clusterName, ...loadOptions }: ConvertOptions,
 ): Imported {
   const draft = new Draft();
   const dictionariesOf = readHostVariables(inventory, files);
@@ -70,6 +77,7 @@ export function convertInventory(
     });
   const etcd = machines.find(isEtcdMember) ?? first;
   const bastion = machines.find(({ name, groups }) => name === 'bastion' || groups.has('bastion'));
+  draftName(draft, first, folder, clusterName);
   draftCluster(draft, first);
   draftNodes(draft, nodes);
   draftSsh(draft, nodes, bastion);
@@ -80,18 +88,14 @@ export function convertInventory(
   draftSystem(draft, nodes, first);
   const written = writeDraft(draft, loadOptions);
   const hasSettings = [...inventory.definitions].some(({ name }) => !OF_HOSTS.test(name));
-  const notes = [
-    ...(hasSettings ? [] : [NO_VARIABLES]),
-    ...inventory.notes,
-    ...differencesOf(machines, first),
-    ...new Set(draft.notes),
-  ];
   return {
     ...written,
-    ...fatesOf(inventory, draft, nodes, etcd),
+    ...fatesOf(inventory, draft, nodes, machines.filter(isEtcdMember)),
     nodeCount: nodes.length,
-    notes,
+    notes: [...differencesOf(machines, first), ...new Set(draft.notes), ...inventory.notes],
     obstacles: obstaclesOf(machines, draft),
+    consents: consentsOf(machines, first),
+    unread: hasSettings || inventory.unread.length > 0 ? inventory.unread : [NO_VARIABLES],
   };
 }
 
@@ -99,12 +103,12 @@ function fatesOf(
   { definitions }: Inventory,
   draft: Draft,
   nodes: readonly Machine[],
-  etcd: Machine,
-): Pick<Imported, 'defaultCount' | 'converted' | 'leftOut'> {
+  members: readonly Machine[],
+): Pick<Imported, 'defaultCount' | 'harmlessCount' | 'converted' | 'leftOut'> {
   const effectiveOn = (machine: Machine) => machine.effective().map((variable) => [variable, machine] as const);
   const effective = new Map([
     ...nodes.flatMap(effectiveOn),
-    ...effectiveOn(etcd).filter(([{ name }]) => name.startsWith('etcd_')),
+    ...members.flatMap(effectiveOn).filter(([{ name }]) => name.startsWith('etcd_')),
   ]);
   const changed = [...definitions].filter((variable) => !isDefault(variable));
   const left = new Set(draft.left.map(({ variable }) => variable));
@@ -112,6 +116,6 @@ function fatesOf(
   return {
     defaultCount: definitions.size - changed.length,
     converted: [...new Set(whole.map(({ name }) => shownName(name)))].filter((name) => !OF_HOSTS.test(name)),
-    leftOut: leftOutOf(draft, changed, effective),
+    ...leftOutOf(draft, changed, effective, nodes),
   };
 }

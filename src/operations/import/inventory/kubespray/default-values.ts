@@ -34,7 +34,8 @@ const OFF = names([
   'nodelocaldns_bind_metrics_host_ip ntp_enabled ntp_manage_config nvidia_accelerator_enabled',
   'persistent_volumes_enabled rbd_provisioner_enabled registry_enabled remove_anonymous_access',
   'remove_default_searchdomains skip_http_proxy_on_os_packages sysctl_ignore_unknown_keys system_reserved',
-  'typha_enabled typha_secure unsafe_show_logs volume_cross_zone_attachment',
+  'dynamic_kubelet_configuration podsecuritypolicy_enabled typha_enabled typha_secure',
+  'unsafe_show_logs volume_cross_zone_attachment',
 ]);
 
 const ON = names([

@@ -1,6 +1,8 @@
-import { LEAST_CONTROL_PLANES_FOR_MOVE } from '../../../../model/quorum.ts';
+import { isIPv4Address } from '../../../../model/ranges.ts';
 import { count } from '../../../../util/count.ts';
-import { isControlPlane, isEtcdMember, isNode, movesEtcd } from './draft-nodes.ts';
+import { textOf } from '../ansible/variable.ts';
+import { isControlPlane, isEtcdMember, isNode } from './draft-nodes.ts';
+import { sshHostOf } from './draft-ssh.ts';
 import type { Machine } from './machine.ts';
 
 const MOST_NAMES = 10;
@@ -22,7 +24,7 @@ export function differencesOf(machines: readonly Machine[], first: Machine): rea
   const ungrouped = machines.filter(({ groups }) => groups.has('ungrouped')).length;
   return [
     ...about(
-      (each) => isNode(each) && each.peek('ip') === undefined,
+      (each) => isNode(each) && each.peek('ip') === undefined && isIPv4Address(textOf(sshHostOf(each).value) ?? ''),
       'no ip in the inventory. Kubespray took the address of the default route, so check the address in the file',
     ),
     ...about(
@@ -40,10 +42,6 @@ export function differencesOf(machines: readonly Machine[], first: Machine): rea
     ...about(
       (each) => isControlPlane(each) && !isEtcdMember(each),
       'no etcd member runs here. kubewright runs one on every control plane',
-    ),
-    ...ifSo(
-      movesEtcd(machines) && machines.filter(isControlPlane).length >= LEAST_CONTROL_PLANES_FOR_MOVE,
-      'adopt moves etcd to the control planes. That needs --allow move-etcd, and cannot be undone',
     ),
     ...about(
       (each) => isOpen(each) && !machines.filter(isControlPlane).every(isOpen),

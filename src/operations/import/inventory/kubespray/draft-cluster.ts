@@ -1,6 +1,6 @@
-import { isClusterName } from '../../../../spec/value-forms.ts';
 import { plainVersion } from '../../../../util/plain-version.ts';
 import { isTrue, isUnknown, textOf } from '../ansible/variable.ts';
+import { draftCustomPlugin } from './draft-custom-plugin.ts';
 import { draftDns } from './draft-dns.ts';
 import { withText, type Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
@@ -9,10 +9,10 @@ import { draftRegistries } from './draft-registries.ts';
 import { draftHardening } from './draft-hardening.ts';
 
 const NETWORK = ['spec', 'network'];
+const VIRTUAL_ADDRESS = ['spec', 'endpoint', 'virtualAddress'];
 
 /** Writes the settings that exist once in a cluster. They come from the variables of one control plane. */
 export function draftCluster(draft: Draft, first: Machine): void {
-  draftName(draft, first);
   const version = first.take('kube_version');
   const versionPath = ['spec', 'kubernetes', 'version'];
   if (version === undefined)
@@ -30,33 +30,18 @@ export function draftCluster(draft: Draft, first: Machine): void {
   draftProxy(draft, first);
   if (first.hasContainerd()) draftRegistries(draft, first);
   const metrics = first.take('metrics_server_enabled');
-  draft.set(['spec', 'addons', 'metricsServer', 'enabled'], metrics && withText(metrics, isTrue));
-}
-
-function draftName(draft: Draft, first: Machine): void {
-  const path = ['metadata', 'name'];
-  const name = withText(first.take('cluster_name') ?? { value: 'cluster.local' }, (text) =>
-    text.toLowerCase().replaceAll(/[._]/g, '-'),
-  );
-  draft.set(path, name, 'needed');
-  if (isClusterName(textOf(name.value) ?? ''))
-    draft.comments.push({ path, text: 'From cluster_name. You may choose another name, but it cannot change later.' });
+  draft.set(['spec', 'addons', 'metricsServer', 'enabled'], metrics && withText(metrics, isTrue), 'needed');
 }
 
 function draftNetwork(draft: Draft, first: Machine): void {
   const path = [...NETWORK, 'plugin'];
   const plugin = first.take('kube_network_plugin') ?? { value: 'none' };
   const name = textOf(plugin.value) ?? '';
-  draft.set(
-    path,
-    isUnknown(plugin.value) ? plugin : { ...plugin, value: /^(flannel|calico|cilium)$/.test(name) ? name : 'none' },
-    'needed',
-  );
-  if (/^(weave|canal|kube-ovn|kube-router|macvlan|custom_cni)$/.test(name))
-    draft.comments.push({
-      path,
-      text: `The cluster uses ${name}. kubewright has no preset for it. With none, you install the plugin yourself.`,
-    });
+  const isAddon = name === 'custom_cni' && draftCustomPlugin(draft, first);
+  const own = /^(flannel|calico|cilium)$/.test(name) ? name : 'none';
+  draft.set(path, isUnknown(plugin.value) ? plugin : { ...plugin, value: isAddon ? 'addon' : own }, 'needed');
+  if (!isAddon && /^(weave|canal|kube-ovn|kube-router|macvlan|custom_cni)$/.test(name))
+    draft.notes.push(`kubewright has no preset for ${name}. In a new cluster, you install the plugin yourself`);
   draft.set([...NETWORK, 'podCIDR'], first.take('kube_pods_subnet'), 'needed');
   draft.set([...NETWORK, 'serviceCIDR'], first.take('kube_service_addresses'), 'needed');
 }
@@ -64,11 +49,11 @@ function draftNetwork(draft: Draft, first: Machine): void {
 /** The addresses for people. Nodes use their own proxies, whatever they used before. */
 function draftEndpoint(draft: Draft, first: Machine): void {
   const balancer = new Map(draft.entriesOf(first.take('loadbalancer_apiserver')));
-  const floating = kubeVipAddress(first);
+  const floating = kubeVipAddress(draft, first);
   // kubewright announces its address with ARP, which reaches only the network of the control planes.
   const isRouted = first.isOn('kube_vip_bgp_enabled') && !first.isOn('kube_vip_arp_enabled');
   const virtual = isRouted ? undefined : floating;
-  draft.set(['spec', 'endpoint', 'virtualAddress'], virtual);
+  draft.set(VIRTUAL_ADDRESS, virtual);
   const unlessVirtual = (found: Found | undefined): Found | undefined =>
     found?.value === virtual?.value ? undefined : found;
   const address = unlessVirtual(balancer.get('address'));
@@ -84,10 +69,11 @@ function draftEndpoint(draft: Draft, first: Machine): void {
 }
 
 /** Undefined if kube-vip does not run, or only for services. */
-function kubeVipAddress(first: Machine): Found | undefined {
-  if (!first.isOn('kube_vip_enabled') || !first.takeSwitch('kube_vip_controlplane_enabled')) return undefined;
-  first.take('kube_vip_enabled');
-  first.take('kube_vip_arp_enabled');
+function kubeVipAddress(draft: Draft, first: Machine): Found | undefined {
+  const switches = ['kube_vip_enabled', 'kube_vip_controlplane_enabled'];
+  if (switches.some((name) => !first.isOn(name) && !first.isUnknown(name))) return undefined;
+  if (draft.asksFor(VIRTUAL_ADDRESS, first, ...switches, 'kube_vip_address')) return undefined;
+  for (const name of [...switches, 'kube_vip_arp_enabled']) first.take(name);
   return first.take('kube_vip_address');
 }
 

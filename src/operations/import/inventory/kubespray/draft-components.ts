@@ -1,5 +1,7 @@
 import { CONTROL_PLANE_PROGRAMS } from '../../../../model/control-plane-components.ts';
 import { classifyFlag, withValue } from '../../../../model/flag-table.ts';
+import { LISTEN_SETTINGS, ON_NODE_ADDRESS } from '../../../../model/listen-on.ts';
+import type { DocumentPath } from '../../../../spec/document-path.ts';
 import { isEmpty, isList, isUnknown, textOf } from '../ansible/variable.ts';
 import { usesOidcFlags } from './draft-files.ts';
 import { kubeletOf } from './draft-kubelet.ts';
@@ -62,6 +64,9 @@ const ETCD: Names = {
   metrics: 'etcd_metrics',
   'log-level': 'etcd_log_level',
 };
+/** etcd rejects a timeout of less than five heartbeats, so one variable brings the default of the other. */
+const ETCD_TIMING = ['etcd_heartbeat_interval', 'etcd_election_timeout'];
+const OWN_ADDRESS = /^\{\{ *(main_)?ip *\}\}$/;
 /** Only the unit of etcd gets these. */
 const ETCD_UNIT: Names = { 'cipher-suites': 'etcd_tls_cipher_suites', 'max-wals': 'etcd_max_wals' };
 /** Each component with the word for it in the names of variables. */
@@ -76,20 +81,61 @@ const NEEDED = ['oidc-issuer-url', 'oidc-client-id'];
 /** Writes flags and configuration of the components. A value that differs between nodes goes below each node. */
 export function draftComponents(draft: Draft, nodes: readonly Machine[], etcd: Machine): void {
   const placed = nodes.map((node, index) => ({ node, path: ['spec', 'nodes', index] }));
-  draft.spread(
+  const controlPlanes = placed.filter(({ node }) => isControlPlane(node));
+  spreadWithListeners(
+    draft,
     ['spec', 'controlPlane'],
-    placed.filter(({ node }) => isControlPlane(node)).map(({ node, path }) => [path, flagsOf(draft, node)]),
+    controlPlanes.map((each) => ({ ...each, settings: flagsOf(draft, each.node) })),
+    COMPONENTS.map(([component]) => component),
   );
   if (nodes.filter(isControlPlane).every(({ groups }) => groups.has('kube_node')))
     draft.set(['spec', 'controlPlane', 'schedulable'], { value: true });
   if (etcd.isChanged('etcd_data_dir'))
     draft.set(['spec', 'controlPlane', 'etcd', 'dataDir'], etcd.take('etcd_data_dir'));
   const isUnit = etcd.peek('etcd_deployment_type') !== 'kubeadm';
-  for (const [flag, name] of Object.entries({ ...ETCD, ...(isUnit && ETCD_UNIT) }))
-    draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], joined(etcd.take(name)));
-  draft.spread(
+  const hasTiming = ETCD_TIMING.some((name) => etcd.peek(name) !== undefined);
+  for (const [flag, name] of Object.entries({ ...ETCD, ...(isUnit && ETCD_UNIT) })) {
+    const found = hasTiming && ETCD_TIMING.includes(name) ? etcd.takeOrDefault(name) : etcd.take(name);
+    draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], joined(found));
+  }
+  spreadWithListeners(
+    draft,
     ['spec'],
-    placed.map(({ node, path }) => [path, kubeletOf(draft, node)]),
+    placed.map((each) => ({ ...each, settings: kubeletOf(draft, each.node) })),
+    ['kubelet'],
+  );
+}
+
+interface NodeSettings {
+  readonly node: Machine;
+  readonly path: DocumentPath;
+  readonly settings: readonly Setting[];
+}
+
+/** A component that listens on the address of each node gets `listenOn`, which also applies to later nodes. */
+function spreadWithListeners(
+  draft: Draft,
+  shared: DocumentPath,
+  nodes: readonly NodeSettings[],
+  components: readonly (keyof typeof LISTEN_SETTINGS)[],
+): void {
+  const replaced = components.flatMap((component) => {
+    const addresses = nodes.map(({ settings }) =>
+      settings.find(({ path }) => path[0] === component && path[2] === LISTEN_SETTINGS[component]),
+    );
+    const isRule = nodes.every(({ node }, index) => {
+      const found = addresses[index]?.found;
+      // Kubespray's kubelets do that by default.
+      if (found === undefined) return component === 'kubelet';
+      return found.value === node.peek('ip') || OWN_ADDRESS.test(textOf(found.variable?.value) ?? '');
+    });
+    if (isRule) draft.set([...shared, component, 'listenOn'], { ...addresses[0]?.found, value: ON_NODE_ADDRESS });
+    return isRule ? addresses : [];
+  });
+  const isReplaced = new Set(replaced);
+  draft.spread(
+    shared,
+    nodes.map(({ path, settings }) => [path, settings.filter((setting) => !isReplaced.has(setting))]),
   );
 }
 

@@ -22,7 +22,7 @@ export function usesOidcFlags(node: Machine): boolean {
   );
 }
 
-/** Writes the files that Kubespray makes from variables. Each has one line, as JSON. */
+/** Writes the files that Kubespray makes from variables. */
 export function draftFiles(draft: Draft, first: Machine): void {
   if (usesOidcFlags(first)) draftOidcCa(draft, first);
   if (first.takeSwitch('kubernetes_audit')) draftAudit(draft, first);
@@ -61,8 +61,7 @@ function draftFile(
   const given = variables.filter((found) => found !== undefined);
   const why = given.map(({ value }) => whyUnwritable(value)).find((reason) => reason !== undefined);
   if (why !== undefined) for (const found of given) draft.leave(found, why);
-  else if (given[0] !== undefined)
-    draft.set([...FILES, key, 'content'], { ...given[0], value: JSON.stringify(document()) }, 'needed');
+  else if (given[0] !== undefined) draft.setDocument([...FILES, key, 'content'], given[0], document(), 'needed');
 }
 
 /** The CA is a file on the control planes, or has several lines. */
@@ -104,14 +103,16 @@ function draftAudit(draft: Draft, first: Machine): void {
   for (const [flag, name] of Object.entries(AUDIT_FLAGS))
     draft.set(['spec', 'controlPlane', 'apiServer', 'extraArgs', flag], first.take(name));
   const found = first.take('audit_policy_custom_rules');
-  if (found === undefined) return;
+  if (found === undefined)
+    return void draft.notes.push("a new cluster gets kubewright's audit policy, not that of Kubespray");
   const parsed = parseDocument(textOf(found.value) ?? '');
   const rules: unknown = parsed.errors.length === 0 && !/[&*]\w/.test(String(parsed)) ? parsed.toJS() : undefined;
   if (!Array.isArray(rules))
     return draft.leave(found, isUnknown(found.value) ? found.value.unknown : 'it is not a text with a list of rules');
-  draft.set([...FILES, 'auditPolicy', 'content'], {
-    ...found,
-    value: JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules }),
+  draft.setDocument([...FILES, 'auditPolicy', 'content'], found, {
+    apiVersion: 'audit.k8s.io/v1',
+    kind: 'Policy',
+    rules,
   });
 }
 

@@ -6,6 +6,7 @@ import type { Machine } from './machine.ts';
 
 /** Variables that Kubespray's kubelet-config.v1beta1.yaml.j2 writes without a condition, by their field. */
 const FIELDS = {
+  address: 'kubelet_bind_address',
   maxPods: 'kubelet_max_pods',
   podPidsLimit: 'kubelet_pod_pids_limit',
   readOnlyPort: 'kube_read_only_port',
@@ -69,15 +70,17 @@ function namedFields(draft: Draft, node: Machine): readonly Setting[] {
   ];
 }
 
-/** The amounts that the inventory names. Kubespray's defaults follow if it asks for reservations, or needs them. */
+/** Kubespray writes all four amounts of a scope, so one variable brings the defaults of the others. */
 function reservationsOf(node: Machine): readonly Setting[] {
   const pinsCpus = node.peek('kubelet_cpu_manager_policy') === 'static';
-  return ['kube', 'system'].flatMap((scope) =>
-    ['cpu', 'memory', 'ephemeral-storage', 'pid'].flatMap((resource) => {
-      const name = `${scope}_${resource.replace('-', '_')}_reserved`;
-      const isNeeded = node.isOn(`${scope}_reserved`) || (pinsCpus && resource === 'cpu');
-      const found = isNeeded ? node.takeOrDefault(name) : node.take(name);
+  const resources = ['cpu', 'memory', 'ephemeral-storage', 'pid'];
+  return ['kube', 'system'].flatMap((scope) => {
+    const nameOf = (resource: string): string => `${scope}_${resource.replace('-', '_')}_reserved`;
+    const isNamed = resources.some((resource) => node.peek(nameOf(resource)) !== undefined);
+    if (!isNamed && !pinsCpus && !node.isOn(`${scope}_reserved`)) return [];
+    return resources.flatMap((resource) => {
+      const found = node.takeOrDefault(nameOf(resource));
       return settingAt([`${scope}Reserved`, resource], found && withText(found));
-    }),
-  );
+    });
+  });
 }

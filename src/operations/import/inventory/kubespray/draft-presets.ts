@@ -11,7 +11,9 @@ const ONE_POOL = 'the preset of MetalLB has one pool on layer 2, and gives each 
 export function draftPresets(draft: Draft, first: Machine): void {
   if (first.hasPlugin('calico')) draftCalico(draft, first);
   if (first.hasPlugin('cilium')) draftCilium(draft, first);
+  draft.asksFor([...ADDONS, 'loadBalancer'], first, 'metallb_enabled');
   if (first.isOn('metallb_enabled')) draftMetalLb(draft, first);
+  draft.asksFor([...ADDONS, 'storage'], first, 'local_path_provisioner_enabled');
   if (!first.takeSwitch('local_path_provisioner_enabled')) return;
   const root = first.takeOrDefault('local_path_provisioner_claim_root');
   draft.set([...ADDONS, 'storage', 'path'], root && withText(root, (path) => path.replace(/\/+$/, '')));

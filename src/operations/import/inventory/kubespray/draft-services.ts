@@ -2,7 +2,7 @@ import { NODE_IPV6_PREFIX, fittingIpv6Prefix, isIPv6Range } from '../../../../mo
 import { textOf } from '../ansible/variable.ts';
 import { asYaml, withText, type Draft } from './draft.ts';
 import { gatesOf } from './feature-gates.ts';
-import type { Found, Machine } from './machine.ts';
+import { DUAL_STACK_SWITCHES, type Found, type Machine } from './machine.ts';
 
 const KUBE_PROXY = ['spec', 'kubeProxy'];
 const IPV6 = ['spec', 'network', 'ipv6'];
@@ -38,13 +38,22 @@ const REPLACEMENTS = new Map([
   ['kube-router', 'kube_router_run_service_proxy'],
 ]);
 
-/** Writes the mode of kube-proxy with its settings. Kubespray's default is ipvs. */
-export function draftKubeProxy(draft: Draft, first: Machine): void {
+/** The switch that removes kube-proxy, or whose value is unknown. */
+export function kubeProxyRemovalOf(first: Machine): string | undefined {
   const switches = [
     REPLACEMENTS.get(textOf(first.peek('kube_network_plugin')) ?? '') ?? [],
     'kube_proxy_remove',
   ].flat();
-  const removal = switches.find((name) => first.isOn(name) || first.peek(name) === 'strict');
+  return (
+    switches.find((name) => first.isOn(name) || first.peek(name) === 'strict') ??
+    switches.find((name) => first.isUnknown(name))
+  );
+}
+
+/** Writes the mode of kube-proxy with its settings. Kubespray's default is ipvs. */
+export function draftKubeProxy(draft: Draft, first: Machine): void {
+  const removal = kubeProxyRemovalOf(first);
+  if (draft.asksFor([...KUBE_PROXY, 'mode'], first, removal ?? 'kube_proxy_mode')) return;
   if (removal !== undefined) return draft.set([...KUBE_PROXY, 'mode'], { ...first.take(removal), value: 'none' });
   const mode = first.take('kube_proxy_mode');
   if (mode?.value !== 'iptables') draft.set([...KUBE_PROXY, 'mode'], mode);
@@ -64,8 +73,9 @@ function nodePortRanges(first: Machine): Found | undefined {
 
 /** Writes the IPv6 ranges and the second address of each node, if the cluster has both families. */
 export function draftDualStack(draft: Draft, nodes: readonly Machine[], first: Machine): void {
+  if (draft.asksFor(IPV6, first, ...DUAL_STACK_SWITCHES)) return;
   if (!first.hasIpv6() || !first.isOn('ipv4_stack')) return;
-  draft.set(IPV6, { ...first.take('ipv6_stack', 'enable_dual_stack_networks'), value: new Map() }, 'needed');
+  draft.set(IPV6, { ...first.take(...DUAL_STACK_SWITCHES), value: new Map() }, 'needed');
   const pods = first.takeOrDefault('kube_pods_subnet_ipv6');
   const range = textOf(pods?.value) ?? '';
   draft.set([...IPV6, 'podCIDR'], pods);

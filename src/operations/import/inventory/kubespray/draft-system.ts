@@ -97,7 +97,6 @@ function containerdOf(draft: Draft, node: Machine): readonly Setting[] {
       return [];
     },
   );
-  // Every value of an imported file has one line.
   const config = fields[0] && {
     ...fields[0].found,
     value: `plugins."io.containerd.cri.v1.runtime" = { ${fields.map(({ text }) => text).join(', ')} }`,

@@ -1,3 +1,4 @@
+import { stringify } from 'yaml';
 import { formatPath, type DocumentPath } from '../../../../spec/document-path.ts';
 import { secretIn } from '../../../../spec/shown-value.ts';
 import { HIDDEN_CHARACTER } from '../../../../util/hidden-characters.ts';
@@ -13,7 +14,7 @@ import {
   type Value,
   type Variable,
 } from '../ansible/variable.ts';
-import type { Found } from './machine.ts';
+import type { Found, Machine } from './machine.ts';
 
 const UNWRITABLE = new RegExp(`${HIDDEN_CHARACTER}|[\\n\\t]|\\$\\{|\\{\\{|^__proto__$`, 'u');
 
@@ -60,6 +61,21 @@ export class Draft {
   ask(path: DocumentPath, why: string): void {
     this.settings.push({ path, found: { value: null }, kind: 'needed' });
     this.comments.push({ path, text: `fill in ${String(path.at(-1))}. ${why}`, isTodo: true });
+  }
+
+  /** Asks for a key if only Ansible knows one of the variables that decide it. A default could be wrong. */
+  asksFor(path: DocumentPath, machine: Machine, ...names: readonly string[]): boolean {
+    const name = names.find((each) => machine.isUnknown(each));
+    if (name !== undefined) this.set(path, machine.take(name), 'needed');
+    return name !== undefined;
+  }
+
+  /** Writes the content of a file as a block of YAML. */
+  setDocument(path: DocumentPath, found: Found, document: object, kind?: Setting['kind']): void {
+    const asJson = { ...found, value: JSON.stringify(document) };
+    if (whyUnwritable(asJson.value) !== undefined) return this.set(path, asJson, kind);
+    const value = stringify(document, { compat: 'yaml-1.1', lineWidth: 0, aliasDuplicateObjects: false });
+    this.settings.push({ path, found: { ...found, value }, ...(kind !== undefined && { kind }) });
   }
 
   leave({ variable, part }: Found, why: string): void {

@@ -15,6 +15,8 @@ const IMPLIED = new Set([
   'metrics_server_enabled',
 ]);
 
+export const DUAL_STACK_SWITCHES = ['ipv6_stack', 'enable_dual_stack_networks'];
+
 /** The value of a variable for one host, or a part of it. */
 export interface Found {
   readonly value: Value;
@@ -79,6 +81,11 @@ export class Machine {
     return this.isOn(name) && this.takeOrDefault(name) !== undefined;
   }
 
+  /** Whether only Ansible knows the value. */
+  isUnknown(name: string): boolean {
+    return isUnknown(this.peek(name));
+  }
+
   /** Whether the inventory gives the variable another value than Kubespray's default. */
   isChanged(name: string): boolean {
     const variable = this.definition(name);
@@ -91,7 +98,7 @@ export class Machine {
   }
 
   hasContainerd(): boolean {
-    return !this.isChanged('container_manager') || isUnknown(this.peek('container_manager'));
+    return !this.isChanged('container_manager') || this.isUnknown('container_manager');
   }
 
   hasIpv6(): boolean {

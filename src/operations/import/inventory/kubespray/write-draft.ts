@@ -1,5 +1,6 @@
 import { Document } from 'yaml';
 import { formatPath, valueAt, type DocumentPath } from '../../../../spec/document-path.ts';
+import { isKnownToCluster } from '../../../../spec/known-to-cluster.ts';
 import { loadCluster, type LoadOptions } from '../../../../spec/load-cluster.ts';
 import { isError, type Problem } from '../../../../spec/problem.ts';
 import { readDocument } from '../../../../spec/read-document.ts';
@@ -12,6 +13,7 @@ const HEAD = [
   '# docs/cluster-file.md describes every key.',
   '',
 ];
+const LABELS = { error: '', warning: 'Warning: ', notice: 'Notice: ' };
 const FILE = 'cluster.yaml';
 /** Lets the loader judge the files for control planes. A path in them is one of a node, not of the workstation. */
 const WITHOUT_FILES: Partial<LoadOptions> = {
@@ -19,10 +21,18 @@ const WITHOUT_FILES: Partial<LoadOptions> = {
   whyMissing: () => undefined,
 };
 
+interface Todo {
+  /** That of its comment. */
+  readonly line: number;
+  readonly text: string;
+  /** The key, if `adopt` fills it in. */
+  readonly keyForAdopt?: string | undefined;
+}
+
 export interface WrittenDraft {
   readonly text: string;
-  /** What the user must fill in or correct before commands accept the file. `line`: that of its comment. */
-  readonly todos: readonly { readonly line: number; readonly text: string }[];
+  /** What must be filled in or corrected before commands accept the file. */
+  readonly todos: readonly Todo[];
 }
 
 interface Checked {
@@ -42,6 +52,7 @@ export function writeDraft(draft: Draft, options: LoadOptions): WrittenDraft {
     ...draft.comments.map((comment) => ({
       ...comment,
       line: located === undefined ? 1 : locate(located, comment.path, 'key').line,
+      keyForAdopt: isKnownToCluster(comment.path) ? String(comment.path.at(-1)) : undefined,
     })),
     ...problems
       .filter(({ path }) => !asked.has(path))
@@ -56,7 +67,7 @@ function wordsOf(problem: Problem): string {
       `${problem.message}. To audit the running cluster, use kubewright audit --host. ` +
       `For a new cluster, ${problem.fix}`
     );
-  return `${isError(problem) ? '' : 'Warning: '}${problem.message}. Fix: ${problem.fix}`;
+  return `${LABELS[problem.severity]}${problem.message}. Fix: ${problem.fix}`;
 }
 
 function withoutRejected(draft: Draft, settings: readonly Setting[], options: LoadOptions): Checked {
@@ -129,19 +140,16 @@ function put(tree: object, [key = '', ...rest]: DocumentPath, value: unknown): v
   put(child, rest, value);
 }
 
-/** Every value has one line, so a comment can stand above any line. */
-function withComments(
-  text: string,
-  comments: readonly (Omit<Comment, 'path'> & { readonly line: number })[],
-): WrittenDraft {
+/** Problems point to the first line of a value, so no comment gets into a block of text. */
+function withComments(text: string, comments: readonly (Todo & Pick<Comment, 'isTodo'>)[]): WrittenDraft {
   const byLine = new Map<number, typeof comments>();
   for (const comment of comments) byLine.set(comment.line, [...(byLine.get(comment.line) ?? []), comment]);
   const lines = [...HEAD];
-  const todos: { line: number; text: string }[] = [];
+  const todos: Todo[] = [];
   for (const [index, line] of text.split('\n').entries()) {
-    for (const { text: words, isTodo = false } of byLine.get(index + 1) ?? []) {
+    for (const { text: words, isTodo = false, keyForAdopt } of byLine.get(index + 1) ?? []) {
       lines.push(`${/^ */.exec(line)?.[0] ?? ''}# ${isTodo ? 'TODO: ' : ''}${words.replaceAll(/\s+/g, ' ')}`);
-      if (isTodo) todos.push({ line: lines.length, text: words });
+      if (isTodo) todos.push({ line: lines.length, text: words, keyForAdopt });
     }
     lines.push(line);
   }

@@ -1,0 +1,101 @@
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { runOnBench } from '../../../cli/testing/cli-bench.ts';
+import { folderWith, HOSTS, imported, verbs } from '../testing/import-bench.ts';
+
+const THREE =
+  '[kube_control_plane]\ncp-1 ip=192.0.2.1\ncp-2 ip=192.0.2.2\ncp-3 ip=192.0.2.3\n' +
+  '[etcd:children]\nkube_control_plane\n[kube_node]\nw-1 ip=192.0.2.4\n[backup]\nb-1\n' +
+  '[all:vars]\nansible_user=ops\nkube_version=1.36.3\nenable_nodelocaldns=false\nkube_proxy_mode=iptables\n';
+const reportOf = async (variables: string, hosts = THREE): Promise<string> =>
+  (await imported({ 'hosts.ini': hosts, 'group_vars/all.yml': `{ ${variables} }` })).report;
+
+it('starts with what a new cluster lacks, and only counts variables without a consequence', async () => {
+  const { report } = await imported({
+    'hosts.ini': THREE,
+    'group_vars/backup.yml': 'backup_hour: 3',
+    'group_vars/all.yml': [
+      'access_ip: "{{ ip }}"\nansible_become: true\nkubeconfig_localhost: true\nauto_renew_certificates: true',
+      'ingress_nginx_secure_port: 8443\nmetallb_config: { layer2: [a] }\ncilium_mtu: 1400',
+      'dashboard_enabled: true\ncert_manager_enabled: true\ncert_manager_dns_config: { nameservers: [192.0.2.53] }',
+    ].join('\n'),
+  });
+  expect(report).toMatchInlineSnapshot(`
+    "left out: dashboard_enabled, cert_manager_enabled, cert_manager_dns_config  group_vars/all.yml:8 and 2 other places  import does not convert this add-on. Add it under spec.addons
+    note: b-1: in no group of the cluster, so not in spec.nodes
+    converted: kube_version, kube_proxy_mode
+    not listed: 9 variables without a consequence
+    verdict: import found nothing that blocks adopt. adopt --check decides
+    "
+  `);
+});
+
+it.each([
+  ['my_ipv6_gateway: "fd00::1", ipv6_stack: true', /my_ipv6_gateway .*no setting/],
+  ['my_dns: a, my_dir: /a, my_csi_class: b', /my_dns, my_dir, my_csi_class .*no setting/],
+  ['calico_version: 3.30.2', /calico_version .*version of its chart/],
+  ['helm_enabled: true', /helm_enabled .*installs no/],
+  ['docker_image_repo: a.example, files_repo: "https://a.example"', /docker_image_repo, files_repo .*spec.registries/],
+  ['ansible_become_method: su', /ansible_become_method .*with sudo/],
+  ['ingress_nginx_enabled: "{{ a | bool }}", ingress_nginx_class: a', /ingress_nginx_class .*spec.addons/],
+  ['nri_enabled: false', /left out: nri_enabled/],
+  ['bin_dir: /opt/bin', /may block adopt.*\n {2}bin_dir {2}group_vars\/all.yml:1 .*Flatcar/],
+])('gives a true reason for %s', async (variables, words) => expect(await reportOf(variables)).toMatch(words));
+
+it.each([
+  ['', THREE, []],
+  ['kube_network_plugin: cilium', THREE, ['needs --allow adopt-untried']],
+  ['kube_version: 1.34.1', THREE, ['needs --allow readiness-pause']],
+  ['kube_version: ""', THREE, ['may need --allow adopt-untried', 'may need --allow readiness-pause']],
+  ['kube_vip_enabled: "{{ a | bool }}"', THREE, ['may need --allow adopt-untried']],
+  ['', HOSTS, ['needs --allow adopt-untried', 'needs --allow api-pause']],
+  [
+    '',
+    THREE.replace('[etcd:children]\nkube_control_plane', '[etcd]\ncp-1'),
+    ['needs --allow adopt-untried', 'needs --allow api-pause', 'needs --allow move-etcd'],
+  ],
+])('names each --allow for %j (%#)', async (variables, hosts, words) =>
+  expect((await reportOf(variables, hosts)).match(/(needs|may need) --allow [\w-]+/g) ?? []).toEqual(words),
+);
+
+it.each([
+  [{ 'group_vars/all.yml': 'ndots: 1' }, 'group_vars'],
+  [{ 'a/host_vars/cp-1.yml': 'ndots: 1' }, 'a/host_vars'],
+  [{ 'a/b/group_vars/all.yml': '$ANSIBLE_VAULT;1.1;AES256\n00' }, 'a/b/group_vars/all.yml'],
+])('gives no verdict if it has not read %j', async (files, unread) => {
+  const { report } = await imported({ 'a/b/hosts.ini': HOSTS, ...files }, 'a/b/hosts.ini');
+  expect(report.match(/^verdict[^]*/m)?.[0]).toMatch(new RegExp(`^verdict: none.*\n  ${unread} .*\n$`));
+});
+
+it("reads the variables of --playbook-dir, with Ansible's precedence", async () => {
+  const folder = await folderWith({
+    'inventory/hosts.ini': THREE,
+    'inventory/group_vars/all.yml': 'container_manager: containerd',
+    'inventory/group_vars/k8s_cluster.yml': 'ansible_user: of-group',
+    'group_vars/all.yml': 'container_manager: crio\nansible_user: of-all',
+  });
+  const words = ['import', join(folder, 'inventory/hosts.ini'), '--out', '-', '--playbook-dir'];
+  expect(await runOnBench([...words, folder], { verbs })).toMatchObject({
+    stdout: expect.stringContaining('user: of-group'),
+    stderr: expect.stringMatching(/will block adopt.*\n {2}container_manager/),
+  });
+  expect((await runOnBench([...words, join(folder, 'missing')], { verbs })).exitCode).toBe(3);
+});
+
+it('gives two inventories with the default cluster_name two names, also in folders of one name', async () => {
+  const nameOf = async (hosts: string) =>
+    /^ {2}name: (.*)/m.exec((await imported({ 'My_Prod/hosts.ini': hosts }, 'My_Prod/hosts.ini')).text)?.[1];
+  const names = [await nameOf(HOSTS), await nameOf(HOSTS), await nameOf(`${HOSTS}cluster_name=a.example`)];
+  expect(names).toEqual([expect.stringMatching(/^my-prod-\w{6}$/), expect.stringMatching(/^my-prod-/), 'a-example']);
+  expect(names[0]).not.toBe(names[1]);
+});
+
+it('takes --name', async () => {
+  const words = ['import', join(await folderWith({ hosts: HOSTS }), 'hosts'), '--out', '-', '--name', 'shop'];
+  expect((await runOnBench(words, { verbs })).stdout).toContain('metadata:\n  name: shop\n');
+});
+
+it('has one line for all values that adopt fills in', async () => {
+  const report = await reportOf('kube_version: ""', THREE.replaceAll(/ ip=.*/g, ''));
+  expect(report.match(/.*(TODO|no ip).*/g)).toEqual([expect.stringMatching(/version, address \(4 times\).*adopt/)]);
+});
