@@ -39,11 +39,18 @@ const CARRIED_OUT = new RegExp(
   ].join('|')}))(\\.|$)`,
 );
 const SHOWN_CHARACTERS = 160;
+/** The comment of `import` above a key without a value. A valid file has no such key. */
+const TODO_LINE = /^ *# TODO: fill in .*\n/gm;
 
 /** Writes what the check has read into the text of the file. The running cluster wins over the file. Comments stay. */
-export function completeFile({ path, text }: LoadedCluster, notes: Notes): CompletedFile {
-  const document = parseDocument(text, { merge: true });
-  const evidence = notes.settings.flatMap((setting) => write(document, setting, notes));
+export function completeFile({ path, text, cluster }: LoadedCluster, notes: Notes): CompletedFile {
+  const document = parseDocument(text.replaceAll(TODO_LINE, ''), { merge: true });
+  const listed = valueAt(document.toJS(), ['spec', 'nodes']);
+  const open = Array.isArray(listed) ? listed.filter((node) => valueAt(node, ['address']) === null) : [];
+  const addresses = cluster.nodes
+    .filter(({ name }) => open.some((node) => valueAt(node, ['name']) === name))
+    .map(({ name, address }) => ({ node: name, path: ['address'], value: address.openFor(name) }));
+  const evidence = [...addresses, ...notes.settings].flatMap((setting) => write(document, setting, notes));
   for (const key of new Set(keysOf(document.toJS()).filter((each) => !CARRIED_OUT.test(each))))
     notes.reject('adopt-file', `${path} has ${key}`, {
       fix: 'remove it for now, and add it again after adopt --finish',
@@ -81,7 +88,7 @@ function write(document: Document, { node, path: below, value }: FileSetting, no
   const path = node === undefined ? below : ['spec', 'nodes', index, ...below];
   const place = node === undefined ? below.join('.') : `${below.join('.')} of ${node}`;
   const was = valueAt(document.toJS(), path);
-  if (canonicalJson(was ?? null) === canonicalJson(value ?? null)) return [];
+  if (was !== null && canonicalJson(was ?? null) === canonicalJson(value ?? null)) return [];
   try {
     if (value === undefined) document.deleteIn(path);
     else document.setIn(path, document.createNode(value, { aliasDuplicateObjects: false }));
@@ -94,7 +101,7 @@ function write(document: Document, { node, path: below, value }: FileSetting, no
     JSON.stringify(each).replace(new RegExp(`^(.{${SHOWN_CHARACTERS}}).{4,}$`), '$1...');
   return [
     `${place}: ${value === undefined ? 'removed' : shown(value)}` +
-      (was === undefined ? '' : ` (the file has ${shown(was)})`),
+      (was === undefined || was === null ? '' : ` (the file has ${shown(was)})`),
   ];
 }
 

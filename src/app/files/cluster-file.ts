@@ -91,7 +91,7 @@ export async function readClusterFile(
     recorded,
   }: ClusterFileOptions = {},
 ): Promise<LoadedCluster> {
-  const before = text ?? (await readText(path, signal));
+  const before = text ?? (await readClusterText(path, signal));
   const after = withEdits(path, before, edits);
   const options = { ...optionsFor(path), lookUp };
   const result = await loadWithNames(after, path, {
@@ -214,7 +214,7 @@ function edited(path: string, text: string, edits: readonly NodeEdit[]): string 
   });
 }
 
-async function readText(path: string, signal: AbortSignal): Promise<string> {
+export async function readClusterText(path: string, signal: AbortSignal): Promise<string> {
   const limits = { limitBytes: READ_LIMIT_BYTES, withoutComments: withoutYamlComments, signal };
   const read = await (path === STANDARD_INPUT ? readStandardInput(limits) : readBoundedFile(path, limits)).catch(
     (cause: unknown) => {

@@ -16,6 +16,7 @@ import { placeEtcd } from '../testing/etcd-elsewhere.ts';
 import { encryptLikeKubespray } from '../testing/foreign-world.ts';
 import { verbs } from '../../../main/verbs.ts';
 import { planCluster } from '../../../app/deploy/plan-cluster.ts';
+import { imported } from '../../import/testing/import-bench.ts';
 import { installedNamesScript } from '../facts/installed-objects.ts';
 
 vi.setConfig({ testTimeout: 300_000 });
@@ -120,6 +121,42 @@ it('says how to get a file, and asks after the findings and a summary', async ()
   const { stdout } = await adopt(world, '-f', file);
   expect(stdout).toMatch(/adopt-converts[^]*\n {2}restarts [^]*--dry-run/);
   expect(stdout.split('\n').length).toBeLessThan(120);
+});
+
+const WITHOUT_VALUES = {
+  'hosts.ini': '[kube_control_plane]\ncp-[1:3]\n[etcd]\ncp-[1:3]\n[kube_node]\nw-1',
+  'group_vars/all.yml': [
+    'kube_pods_subnet kube_proxy_remove metrics_server_enabled remove_anonymous_access ipv6_stack metallb_enabled',
+    'kube_apiserver_admission_event_rate_limits kubelet_systemd_hardening',
+  ]
+    .flatMap((names) => names.split(' ').map((name) => `${name}: "{{ a | b }}"\n`))
+    .join('')
+    .concat('kube_apiserver_enable_admission_plugins: [EventRateLimit]'),
+};
+
+it('fills in the TODOs of an imported file from the cluster', async () => {
+  const [world, file] = [withIptables(foreign('kubespray')), join(folder, 'open.yaml')];
+  const text = (await imported(WITHOUT_VALUES)).text.replace(/name: import-.*/, 'name: demo');
+  writeFileSync(file, text);
+  const checked = await adopt(world, '-f', file, '--check');
+  expect(ended(checked)).toMatch(/exit 0$/);
+  expect(checked.stdout).toMatch(/address of w-1: "10.0.0.21"[^]*version: "1.36.3"/);
+  expect(readFileSync(file, 'utf8')).toBe(text);
+  expect(ended(await adopt(world, '-f', file, '--yes', '--no-verify'))).toMatch(/exit 0$/);
+  const written = readFileSync(file, 'utf8');
+  expect(written).not.toContain('TODO');
+  expect(written).toMatch(/version: 1.36.3[^]*name: w-1\n +address: 10.0.0.21\n[^]*host: w-1/);
+  expect(ended(await adopt(world, '-f', file, '--finish', '--yes'))).toMatch(/exit 0$/);
+});
+
+it.each([
+  ['host: w-1', 'host:', /^(?![^]*version has no)[^]*host has no value[^]*exit 3$/],
+  [/\n +ssh:\n +host: w-1/, '', /address has no value[^]*exit 3$/],
+  ['name: w-1', 'name: w-2', /no IPv4 address for a node w-2[^]*exit 5$/],
+])('does not guess what the cluster cannot know: %s', async (from, to, words) => {
+  const file = join(folder, 'unknown.yaml');
+  writeFileSync(file, (await imported(WITHOUT_VALUES)).text.replace(from, to));
+  expect(ended(await adopt(foreign('kubespray'), '-f', file, '--check'))).toMatch(words);
 });
 
 it('rejects standard input as the file that it must write', async () => {

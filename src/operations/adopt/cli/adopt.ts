@@ -94,28 +94,42 @@ async function fileOf(
   return { text: await (await context.verbs.adopt()).fileFromHost(host, access, context.interruption.signal) };
 }
 
+/** Like `withFleet`. It also takes a file that does not exist yet, and one with keys that the cluster must fill in. */
+async function withAdoptedFleet(
+  context: CliContext,
+  flags: AdoptFlags,
+  { onlyLooks, secrets }: Required<Pick<FleetRequest, 'onlyLooks' | 'secrets'>>,
+  use: Parameters<typeof withFleet>[2],
+): Promise<void> {
+  const request = { file: flags.file, sudo: flags, onlyLooks, secrets, ...(await fileOf(context, flags)) };
+  if (request.text !== undefined) return withFleet(context, request, use);
+  const { readOpenFile, loginsOf, withOpenKeys } = await context.verbs.adopt();
+  const { signal } = context.interruption;
+  const file = await readOpenFile(flags.file ?? DEFAULT_PATH, signal);
+  if (file.openKeys.length === 0) return withFleet(context, { ...request, text: file.text }, use);
+  await withFleet(context, { ...request, text: loginsOf(file) }, async (reached) =>
+    use({ ...reached, loaded: await withOpenKeys(file, reached, { signal, secrets }) }),
+  );
+}
+
 async function check(context: CliContext, flags: AdoptFlags): Promise<void> {
   refuseTakeOver(flags, '--check');
-  await withFleet(
-    context,
-    { file: flags.file, sudo: flags, onlyLooks: true, ...(await fileOf(context, flags)) },
-    async ({ loaded, fleet }) => {
-      const {
-        report,
-        isConverted,
-        flags: needed,
-      } = await (
-        await context.verbs.adopt()
-      ).checkAdoption(loaded, settleContextOf(context, fleet, PREVIEW), flags.allow ?? []);
-      const hasErrors = report.findings.some(({ severity }) => severity === 'error');
-      answer(context.terminal, { ...report, ok: !hasErrors }, renderReport);
-      const next = isConverted
-        ? `kubewright adopt --finish${fileWords(flags.file)}${sudoWords(flags)}, or --undo`
-        : `run the command without --check${needed.length === 0 ? '' : `, and with ${needed.join(' ')}`}`;
-      say(context.terminal, `next: ${hasErrors ? 'fix the errors, and check again' : next}`);
-      exitWith(context, hasErrors ? exitCodes.refused : exitCodes.ok);
-    },
-  );
+  await withAdoptedFleet(context, flags, { onlyLooks: true, secrets: false }, async ({ loaded, fleet }) => {
+    const {
+      report,
+      isConverted,
+      flags: needed,
+    } = await (
+      await context.verbs.adopt()
+    ).checkAdoption(loaded, settleContextOf(context, fleet, PREVIEW), flags.allow ?? []);
+    const hasErrors = report.findings.some(({ severity }) => severity === 'error');
+    answer(context.terminal, { ...report, ok: !hasErrors }, renderReport);
+    const next = isConverted
+      ? `kubewright adopt --finish${fileWords(flags.file)}${sudoWords(flags)}, or --undo`
+      : `run the command without --check${needed.length === 0 ? '' : `, and with ${needed.join(' ')}`}`;
+    say(context.terminal, `next: ${hasErrors ? 'fix the errors, and check again' : next}`);
+    exitWith(context, hasErrors ? exitCodes.refused : exitCodes.ok);
+  });
 }
 
 async function convert(context: CliContext, flags: AdoptFlags): Promise<void> {
@@ -127,15 +141,10 @@ async function convert(context: CliContext, flags: AdoptFlags): Promise<void> {
   const invocation = await invocationOf(context, flags);
   if (invocation === undefined) return;
   const { purpose } = invocation;
-  await withFleet(
+  await withAdoptedFleet(
     context,
-    {
-      file: flags.file,
-      sudo: flags,
-      onlyLooks: purpose.kind === 'preview',
-      secrets: true,
-      ...(await fileOf(context, flags)),
-    },
+    flags,
+    { onlyLooks: purpose.kind === 'preview', secrets: true },
     async ({ loaded, fleet }) => {
       const { planClusterAdoption } = await verbs.adopt();
       const request = { ...settleContextOf(context, fleet, purpose), source: flags.source };
