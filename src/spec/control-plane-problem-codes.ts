@@ -1,3 +1,4 @@
+import { IPVS_DEPRECATED } from '../model/kube-proxy-mode.ts';
 import { error, form, notice, warning } from './problem-code-entry.ts';
 
 /** The part of `problemCodes` for control planes, their endpoint and their files. */
@@ -46,6 +47,7 @@ export const controlPlaneProblemCodes = {
     'keep kube-proxy, or write the host ' +
       'and port of a load balancer for the API under spec.addons.charts.calico.values.kubernetesServiceEndpoint',
   ),
+  'ipvs-deprecated': notice(IPVS_DEPRECATED.title, IPVS_DEPRECATED.why, IPVS_DEPRECATED.fix),
   'kube-proxy-config-unused': warning(
     'settings of kube-proxy have no effect',
     'they belong to another mode than spec.kubeProxy.mode',

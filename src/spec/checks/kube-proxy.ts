@@ -1,3 +1,4 @@
+import { IPVS_DEPRECATED } from '../../model/kube-proxy-mode.ts';
 import type { SpecFinding } from '../problem.ts';
 import type { PartlyClusterFile } from '../salvage.ts';
 import type { Check } from './check.ts';
@@ -7,6 +8,12 @@ import type { Check } from './check.ts';
  * The mode ipvs also reads the group `iptables`.
  */
 const OF_ONE_MODE = ['ipvs', 'nftables'];
+
+const DEPRECATED: SpecFinding = {
+  code: 'ipvs-deprecated',
+  path: ['spec', 'kubeProxy', 'mode'],
+  message: IPVS_DEPRECATED.title,
+};
 
 /** Something must implement services, and the settings must fit the mode. */
 export const checkKubeProxy: Check = (file, { isRefused }) => {
@@ -27,6 +34,7 @@ export const checkKubeProxy: Check = (file, { isRefused }) => {
   );
   return [
     ...needed,
+    ...(mode === 'ipvs' ? [DEPRECATED] : []),
     ...(mode === 'none' ? calicoFindings(file) : []),
     ...unused.map((field): SpecFinding => ({
       code: 'kube-proxy-config-unused',

@@ -143,3 +143,6 @@ it('converts the cloud provider, drains and the placement of CoreDNS', async () 
   expect(report).toContain('cloudController');
   expect(text + report).not.toContain('hunter2');
 });
+
+it("marks Kubespray's default mode of kube-proxy as deprecated", async () =>
+  expect((await imported({ 'hosts.ini': HOSTS })).text).toMatch(/# Notice: .*deprecated.*nftables.*\n +mode: ipvs\n/));

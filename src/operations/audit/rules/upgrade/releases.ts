@@ -4,6 +4,9 @@ import { removedApisUsed, removedApiLines } from '../../../../rules/preflight/re
 import { judgeSeen, complainOf } from '../../../../rules/rule.ts';
 import { pluginVersionIn, whyPluginTooOld } from '../../../../catalogue/plugin-versions.ts';
 import { mainPluginOf } from '../../../../model/network-agent.ts';
+import { IPVS_DEPRECATED } from '../../../../model/kube-proxy-mode.ts';
+import { KUBE_PROXY } from '../../../../facts/shared-names.ts';
+import { sharedValueAt } from '../evidence/shared-documents.ts';
 
 const { code, title, why, fix } = removedApisUsed;
 
@@ -56,4 +59,14 @@ export const pluginVersion = defineUpgradeRule({
       const tooOld = whyPluginTooOld(version, to);
       return complainOf(tooOld === undefined ? [] : [`${plugin.workload}: ${tooOld}`]);
     }),
+});
+
+export const ipvsDeprecated = defineUpgradeRule({
+  code: 'ipvs-deprecated',
+  severity: 'notice',
+  ...IPVS_DEPRECATED,
+  judge: ({ audit }) => {
+    const mode = sharedValueAt(audit, KUBE_PROXY, 'mode');
+    return complainOf(mode?.value === 'ipvs' ? [`${mode.where} is ipvs`] : []);
+  },
 });

@@ -4,6 +4,8 @@ import { upgradeFindings } from './upgrade-rules.ts';
 import type { UpgradeView } from './upgrade-view.ts';
 import { ourCluster, NOW } from '../../testing/audit-healthy.ts';
 import { known, unknown } from '../../../../plan/fact.ts';
+import { KUBE_PROXY } from '../../../../facts/shared-names.ts';
+import { sharedDocumentOf } from '../evidence/shared-documents.ts';
 
 const clear: UpgradeView = {
   audit: auditView(ourCluster(3, 1), NOW),
@@ -22,6 +24,7 @@ it.each<readonly [Partial<UpgradeView>, readonly string[]]>([
   [withPlugin('quay.io/calico/node:v3.32.1'), []],
   [withPlugin('quay.io/calico/node:v3.29.4'), ['warning plugin-version']],
   [withPlugin('example.org/own:1'), ['notice plugin-version']],
+  [{ audit: { ...clear.audit, shared: [sharedDocumentOf(KUBE_PROXY, 'mode: ipvs')] } }, ['notice ipvs-deprecated']],
   [{ adoption: known([]) }, ['notice adoption']],
   [{ adoption: known([{ code: 'a', severity: 'error', title: 'b', evidence: [], fix: '' }]) }, ['warning adoption']],
   [{ audit: auditView(ourCluster(1, 0), new Date('2200-01-01')) }, ['error certificate-expiry']],

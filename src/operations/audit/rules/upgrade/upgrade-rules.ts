@@ -15,7 +15,7 @@ import { sharedEtcdIdentity } from '../shared-etcd-identity.ts';
 import { sharedObjectBroken } from '../shared-object-broken.ts';
 import { adoption } from './adoption.ts';
 import { blockedDrain, dataLoss, podLoss, podPause } from './drains.ts';
-import { auditedRemovedApis, upgradeStages, pluginVersion } from './releases.ts';
+import { auditedRemovedApis, ipvsDeprecated, upgradeStages, pluginVersion } from './releases.ts';
 import type { UpgradeView } from './upgrade-view.ts';
 import { versionSkew } from '../version-skew.ts';
 import { webhookAuthorityExpired } from '../webhook-authority-expired.ts';
@@ -34,6 +34,7 @@ export const upgradeRules: readonly Rule<UpgradeView>[] = [
   pluginVersion,
   podPause,
   upgradeStages,
+  ipvsDeprecated,
   adoption,
 ];
 
