@@ -19,7 +19,10 @@ const KUBECONFIGS = [ADMIN_CONF, `${KUBERNETES_DIR}/controller-manager.conf`, `$
 /** The same files, for scripts. */
 export const RENEWED_FILES: readonly string[] = [...CERTIFICATES, ...KUBECONFIGS];
 
-/** Exists from before a renewal until all components have restarted, so that an interrupted renewal is finished. */
+/**
+ * Exists from before a renewal until all components have restarted, so that an interrupted renewal is finished.
+ * It is empty until all files are written.
+ */
 export const RENEWAL_MARK = `${STATE_DIR}/renewal-begun`;
 
 export const expiryProbes: readonly ProbeRequest[] = [

@@ -25,6 +25,7 @@ export const certificateEffects: { readonly [K in ActionKind]?: Effect<ActionByK
     machine.write(RENEWAL_MARK, '');
     await pause();
     changeFacts(machine, withWrittenCertificates);
+    machine.write(RENEWAL_MARK, 'written\n');
     await restartControlPlane(work, 'etcd');
     changeFacts(machine, withRenewedCertificates);
     machine.remove(RENEWAL_MARK);

@@ -10,19 +10,14 @@ import { restartOf } from '../disruption.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { healthShell, type ComponentHealth } from './component-health.ts';
-import {
-  COMPONENT_READY_SECONDS,
-  IS_CURRENT,
-  RESTART,
-  writeCertificates,
-  type CertificateTerms,
-} from './renewal-shell.ts';
+import { COMPONENT_READY_SECONDS, IS_CURRENT, RESTART, writeCertificates } from './renewal-shell.ts';
+import type { CertificateTerms } from './issue-shell.ts';
 
 /** The certificates of a control plane are new, and its components use them. */
 export interface CertificatesRenewedAction {
   readonly kind: 'certificates-renewed';
   readonly node: string;
-  readonly terms?: CertificateTerms;
+  readonly terms: CertificateTerms;
   /** In the order in which they restart, each when the one before it is ready. */
   readonly components: readonly { readonly name: string; readonly health: ComponentHealth }[];
   /** Certificates that expire within this number of days are not renewed yet. */

@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { FakeRoot } from '../testing/run-compiled.ts';
 import { runMoved } from '../testing/run-moved.ts';
 import type { KubeadmUpgradedAction } from './kubeadm-upgraded.ts';
+import { TERMS, kubeadmCerts, loginWith, validFor } from '../testing/kubeadm-certs.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -13,7 +14,7 @@ const nodeSays = (ready: string): string =>
 const NODE_WORKS = nodeSays('echo True');
 const health = { server: 'https://10.0.0.11:6443', path: '/readyz' };
 const upgrade: KubeadmUpgradedAction = {
-  ...{ kind: 'kubeadm-upgraded', node: 'cp-1', version: 'v1.37.2', isFirst: true, config: [] },
+  ...{ kind: 'kubeadm-upgraded', node: 'cp-1', version: 'v1.37.2', isFirst: true, config: [], terms: TERMS },
   pods: (['etcd', 'kube-apiserver'] as const).map((name) => ({ name, image: `${name}:new`, health })),
 };
 
@@ -129,12 +130,27 @@ it("removes the copies of etcd's data before the proof, which may fail", () => {
   expect([run().exitCode, existsSync(root.at('seen')), existsSync(copy)]).toEqual([0, false, false]);
 });
 
-it('renews the certificates of an etcd that keeps running', () => {
-  root.standIn('kubectl', `echo '"gitVersion": "v1.37.2"'`);
-  expect(run({ ...upgrade, keepsEtcd: true })).toMatchObject({ exitCode: 0 });
-  expect(root.calls().filter((call) => call.includes('certs renew'))).toEqual(
-    ['server', 'peer', 'healthcheck-client'].map((name) => `kubeadm certs renew etcd-${name}`),
-  );
+it.each([
+  ['works', `${NO_LEASES}; echo '"gitVersion": "v1.37.2"'`, 0],
+  ['is undone', `${NODE_WORKS}; ${NO_LEASES}; grep -q old $HOME${MANIFESTS}/kube-apiserver.yaml`, 1],
+])('renews all certificates, also an empty one, and restarts their readers if it %s', (_how, kubectl, exitCode) => {
+  const [pki, admin, next] = [root.at('/etc/kubernetes/pki'), root.at('/etc/kubernetes/admin.conf'), validFor(9)];
+  mkdirSync(`${pki}/etcd`, { recursive: true });
+  for (const name of ['ca', 'etcd/ca', 'front-proxy-ca'])
+    for (const ending of ['crt', 'key']) writeFileSync(`${pki}/${name}.${ending}`, next);
+  writeFileSync(`${pki}/etcd/peer.crt`, '');
+  writeFileSync(admin, loginWith(validFor(1)));
+  root.hidesProcesses();
+  mkdirSync(root.at('proc/self/ns'), { recursive: true });
+  symlinkSync('net', root.at('proc/self/ns/net'));
+  root.standIn('kubeadm', `${kubeadmCerts(root.path, next)}\necho new > ${root.at(MANIFESTS)}/kube-apiserver.yaml`);
+  root.standIn('kubectl', kubectl);
+  root.standIn('crictl', 'case $* in *kube-scheduler*) echo scheduler ;; *) echo c$$ ;; esac');
+  root.moves('/etc/kubernetes', '/etc/kubewright', '/run/kubewright');
+  expect(root.run([{ role: 'means', action: { ...upgrade, keepsEtcd: true } }])).toMatchObject({ exitCode });
+  expect([readFileSync(`${pki}/etcd/peer.crt`, 'utf8'), readFileSync(admin, 'utf8')]).toEqual([next, loginWith(next)]);
+  expect(root.calls()).toContain('crictl stop --timeout 30 scheduler');
+  expect(existsSync(root.at('state/renewal-begun'))).toBe(false);
 });
 
 it("closes the kubelet's hanging connections while etcd is gone", () => {

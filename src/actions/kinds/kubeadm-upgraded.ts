@@ -1,5 +1,5 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
-import { KUBELET_CONFIG, KUBERNETES_DIR, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { KUBELET_CONFIG, KUBERNETES_DIR, PKI_DIR, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { configuredVersionKey, podImageKey, withConfiguredVersion } from '../../facts/node-versions.ts';
 import type { Content } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
@@ -19,6 +19,10 @@ import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { HIDE_CLUSTER_INFO } from './cluster-info-access.ts';
 import { RESTART_KUBE_VIP } from './kube-vip.ts';
+import { CA_FILES } from '../../facts/ca-rotation.ts';
+import { RENEWAL_MARK } from '../../facts/expiring-certificates.ts';
+import type { CertificateTerms } from './issue-shell.ts';
+import { STOP_OLD_CLIENTS, issueCertificates } from './renewal-shell.ts';
 
 const LEADER_SECONDS = 60;
 const LEASES = kubectl(
@@ -54,6 +58,7 @@ export interface KubeadmUpgradedAction {
   /** This control plane comes first. kubeadm then also changes the version that it keeps for the cluster. */
   readonly isFirst: boolean;
   readonly pods: readonly UpgradedPod[];
+  readonly terms: CertificateTerms;
   /** etcd has its version already, and keeps running. The configuration must say so too. */
   readonly keepsEtcd?: true;
   /** An UpgradeConfiguration. */
@@ -151,6 +156,7 @@ function restoreShell({ node, version, pods }: KubeadmUpgradedAction): string {
             `kw_until ${READY_SECONDS} 'the old API server to be ready again' is_ready`,
           'kw_withdraw_report',
         ]),
+    'kw_end_renewal',
     `rm -rf ${UPGRADE_DIR}`,
     // The kubelet reports only to its own API server, so the node may be NotReady by now.
     // The next run would refuse to upgrade it.
@@ -161,13 +167,21 @@ function restoreShell({ node, version, pods }: KubeadmUpgradedAction): string {
   ].join('\n  ');
 }
 
+const HAS_CA_KEYS = CA_FILES.map((name) => `[ -f ${PKI_DIR}/${name}.key ]`).join(' && ');
+
 /**
- * kubeadm renews the certificates of etcd only together with its pod (kubeadm 2989). etcd reads them
- * again for each connection.
+ * Renews the certificates. Like kubeadm, it skips that without the keys of the CAs.
+ * `kw_end_renewal` restarts their readers, unless the upgrade has done so.
  */
-const RENEW_ETCD =
-  'for name in server peer healthcheck-client; do ' +
-  `${CLEAN_ENVIRONMENT} kubeadm certs renew "etcd-$name" > /dev/null; done`;
+const renewShell = (terms: CertificateTerms): string => `if ${HAS_CA_KEYS}; then
+${issueCertificates(terms)}
+fi
+kw_end_renewal() {
+[ -e ${RENEWAL_MARK} ] || return 0
+${STOP_OLD_CLIENTS}
+${RESTART_KUBE_VIP}
+rm -f ${RENEWAL_MARK}
+}`;
 
 /**
  * Lets kubeadm replace the static pods, and watches it. kubeadm would wait five minutes for an API server that does not
@@ -229,7 +243,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       keepShell(action.pods),
       proofShell(action),
       `kw_restore() {\n  ${restoreShell(action)}\n}`,
-      ...(action.keepsEtcd === true ? [RENEW_ETCD] : []),
+      renewShell(action.terms),
       podsShell(action),
       // The copies must be gone before the proof, which may fail or be cut off.
       REMOVE_COPIES,
@@ -237,7 +251,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       // What all nodes share changes only now. So the version that does not work reaches no other node.
       kubeadmShell(action, OF_PODS),
       ...(action.hidesClusterInfo === true ? [HIDE_CLUSTER_INFO] : []),
-      RESTART_KUBE_VIP,
+      'kw_end_renewal',
       `${REMOVE_COPIES} ${UPGRADE_PATCHES} ${UPGRADE_DIR}`,
     ].join('\n'),
     inputs: inputsOf(action.config),
@@ -246,7 +260,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
     const { version, isFirst } = action;
     const paths = [KUBELET_CONFIG, ...changed(action).map(({ name }) => manifestPath(name))];
     const after = withHost(view, ({ files }) => ({
-      files: { ...writtenAgain(paths, files), [UPGRADE_DIR]: { type: 'absent' } },
+      files: { ...writtenAgain(paths, files), [UPGRADE_DIR]: { type: 'absent' }, [RENEWAL_MARK]: { type: 'absent' } },
     }));
     return isFirst ? withCluster(after, (cluster) => withConfiguredVersion(cluster, version)) : after;
   },

@@ -8,6 +8,7 @@ import { rebootExamples } from '../../operations/reboot/testing/reboot-examples.
 import { renewalExamples } from '../../operations/keys/testing/renewal-examples.ts';
 import { etcdExamples } from '../../operations/backup/testing/etcd-examples.ts';
 import { repairExamples } from '../../operations/audit/testing/repair-examples.ts';
+import { TERMS } from './kubeadm-certs.ts';
 
 const blob = { artifact: 'kubelet', sha256: 'd1', sizeBytes: 5 };
 const config = [{ text: 't1' }, token];
@@ -31,6 +32,7 @@ export const actionExamples: readonly Action[] = [
   {
     kind: 'certificates-renewed',
     node: 'cp-2',
+    terms: TERMS,
     components: [{ name: 'kube-scheduler', health: { server: 'https://127.0.0.1:10259', path: '/readyz' } }],
   },
   {
@@ -139,7 +141,7 @@ export const actionExamples: readonly Action[] = [
   { kind: 'kubeadm-manifest', component: 'kube-scheduler', config },
   { kind: 'kubeadm-reset', node: 'cp-2', endsCluster: false },
   {
-    ...{ kind: 'kubeadm-upgraded', node: 'cp-1', version: 'v1.37.2', isFirst: true, config },
+    ...{ kind: 'kubeadm-upgraded', node: 'cp-1', version: 'v1.37.2', isFirst: true, config, terms: TERMS },
     pods: [
       {
         name: 'kube-apiserver',

@@ -35,6 +35,7 @@ import {
 } from './any-values.ts';
 import { anyChangeFields } from './any-change-fields.ts';
 import { anyLoginFields } from './any-login-fields.ts';
+import { TERMS } from './kubeadm-certs.ts';
 
 const byKind: AnyFields<ActionKind> = {
   ...anyAdoptFields,
@@ -96,13 +97,14 @@ const byKind: AnyFields<ActionKind> = {
   'certificates-renewed': fc.record(
     {
       node,
+      terms: fc.constant(TERMS),
       components: fc.array(
         fc.record({ name: fc.constantFrom('kube-scheduler', 'etcd'), health: fc.record({ server: word, path: word }) }),
       ),
       days: fc.constantFrom(30, 300),
       areWritten: fc.constant(true as const),
     },
-    { requiredKeys: ['node', 'components'] },
+    { requiredKeys: ['node', 'terms', 'components'] },
   ),
   'component-settings': fc.record({
     component: fc.constantFrom('kube-scheduler', 'etcd'),
@@ -234,6 +236,7 @@ const byKind: AnyFields<ActionKind> = {
   'kubeadm-reset': fc.record({ node, endsCluster: fc.boolean() }),
   'kubeadm-upgraded': fc.record({
     node,
+    terms: fc.constant(TERMS),
     version: fc.constantFrom('v1.36.3', 'v1.37.2'),
     isFirst: fc.boolean(),
     pods: upgradedPods,

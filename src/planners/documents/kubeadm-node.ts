@@ -115,6 +115,8 @@ export function upgradeConfiguration(
     imagePullPolicy: 'Never',
     patches: { directory },
     skipPhases: ['addon'],
+    // kubeadm would overwrite the files in place. The step renews them itself.
+    ...(node.role === 'control-plane' && { certificateRenewal: false }),
     ...(keepsEtcd && { etcdUpgrade: false }),
   };
   return {

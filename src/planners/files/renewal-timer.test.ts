@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,6 +19,7 @@ import { sha256 } from '../../util/sha256.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { renewalTimerFiles } from './renewal-timer.ts';
 import { constant } from '../../model/scope.ts';
+import { kubeadmCerts, loginWith as login, validFor } from '../../actions/testing/kubeadm-certs.ts';
 
 // Starts programs, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
@@ -28,11 +29,8 @@ const wide = { ...cluster.wide, keyType: 'RSA-3072', validityPeriod: constant('4
 const files = renewalTimerFiles(contextOf({ ...cluster, wide }, cluster.nodes[0]!));
 const script = files[0]!.text;
 const SERVED = ['apiserver', 'etcd/server', 'etcd/peer'].map((name) => `${PKI_DIR}/${name}.crt`);
-const REQUEST = 'req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=a -days'.split(' ');
-const validFor = (days: number): string =>
-  execFileSync('openssl', [...REQUEST, `${days}`], { encoding: 'utf8', stdio: 'pipe' });
 const [DUE, NEW] = [validFor(59), validFor(61)];
-const login = (certificate: string): string => `    client-certificate-data: ${btoa(certificate)}\n`;
+const RENEWED = validFor(62);
 
 /** `openssl req` cannot set the start before 3.4. The script checks no signature. */
 function startingIn2049(certificate: string): string {
@@ -71,15 +69,11 @@ function run() {
 beforeEach(() => {
   machine = mkdtempSync(join(tmpdir(), 'kw-timer-'));
   mkdirSync(at(STATE_DIR), { recursive: true });
-  for (const path of [CLUSTER_CA, ...SERVED, 'shown']) write(path, NEW);
+  for (const path of [CLUSTER_CA, `${PKI_DIR}/ca.key`, ...SERVED]) write(path, NEW);
+  write('shown', RENEWED);
   write(ADMIN_CONF, login(DUE));
-  write('new.conf', login(NEW));
-  standIn(
-    'kubeadm',
-    `[ "$1" != version ] || exec echo v1.36.3
-cat ${at(RUN_LOCK)} >> locks; cp new.conf ${at(ADMIN_CONF)}
-touch -d '1 second' ${[ADMIN_CONF, ...SERVED].map(at).join(' ')}`,
-  );
+  const note = `[ "$1" = version ] || { cp ${at(RUN_LOCK)} locks; cp certificates/renewal.yaml .; }`;
+  standIn('kubeadm', `${note}\n${kubeadmCerts(machine, RENEWED)}`);
   standIn('crictl', 'if [ "$1" = ps ]; then echo "$4" | tr -d ^$; else echo "$4" >> stopped; fi');
   standIn('openssl', '[ "$1" != s_client ] || exec cat shown; PATH=${PATH#*:} exec openssl "$@"');
   for (const program of ['kubectl', 'sync']) standIn(program, ':');
@@ -103,8 +97,16 @@ it('renews under the next lock, restarts only the readers of kubeconfigs, and th
 });
 
 it('renews a certificate that is not valid yet', () => {
-  write(ADMIN_CONF, login(startingIn2049(NEW)));
+  write(ADMIN_CONF, login(NEW).replace(/(?<=client-certificate-data: ).*/, btoa(startingIn2049(NEW))));
   expect(run()).toMatchObject({ status: 0, result: 'renewed' });
+});
+
+it('keeps the old files if kubeadm is cut off, and replaces an empty certificate', () => {
+  standIn('kubeadm', kubeadmCerts(machine, RENEWED, 'apiserver.crt'));
+  expect([run().result, read(SERVED[0]!)]).toEqual(['failed', NEW]);
+  standIn('kubeadm', kubeadmCerts(machine, RENEWED));
+  for (const path of SERVED) write(path, '');
+  expect([run().result, ...SERVED.map(read)]).toEqual(['renewed', RENEWED, RENEWED, RENEWED]);
 });
 
 it('works with the date of uutils, which cannot read the dates of openssl', () => {
@@ -117,7 +119,7 @@ it('installs the same bytes as running clusters have', () => {
     Object.fromEntries(files.map(({ path, mode, text }) => [path, `${mode} ${sha256(text).slice(0, 16)}`])),
     'Running clusters would get a plan. After a release, keep the old text, or add a default for the new one',
   ).toEqual({
-    '/usr/local/lib/kubewright/renew-certificates': '755 82a8d0415dc68a74',
+    '/usr/local/lib/kubewright/renew-certificates': '755 8fd5731c5dbbc13f',
     '/etc/systemd/system/kubewright-certificate-renewal.service': '644 e02a8b8198be2fea',
     '/etc/systemd/system/kubewright-certificate-renewal.timer': '644 654646f785ebc787',
   });
@@ -140,7 +142,7 @@ it('fails while a port shows an old certificate, and finishes later without writ
   write('shown', DUE);
   expect(run()).toMatchObject({ status: 1, result: 'failed', why: expect.stringContaining(':6443 to show') });
   expect(lock()?.isHeld).toBe(false);
-  write('shown', NEW);
+  write('shown', RENEWED);
   rmSync(at('stopped'));
   standIn('kubeadm', 'exit 1');
   expect(run()).toMatchObject({ status: 0, result: 'renewed' });

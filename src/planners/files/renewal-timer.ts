@@ -1,18 +1,9 @@
 import { healthShell } from '../../actions/kinds/component-health.ts';
 import { CONTROL_PLANE_PORTS, shownShell } from '../../actions/kinds/port-certificates.ts';
-import {
-  CERTIFICATE_IN,
-  COMPONENT_READY_SECONDS,
-  IS_CURRENT,
-  KUBECONFIG_CLIENTS,
-  STOP,
-  termsOf,
-  writeCertificates,
-  type CertificateTerms,
-} from '../../actions/kinds/renewal-shell.ts';
+import { CERTIFICATE_IN, termsOf, type CertificateTerms } from '../../actions/kinds/issue-shell.ts';
+import { COMPONENT_READY_SECONDS, STOP_OLD_CLIENTS, writeCertificates } from '../../actions/kinds/renewal-shell.ts';
 import { CA_ROTATION_MARKS } from '../../facts/ca-rotation.ts';
 import { AUTHORITIES, RENEWAL_MARK, RENEWED_FILES } from '../../facts/expiring-certificates.ts';
-import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
 import { RENEWAL_RESULT, RENEWAL_SERVICE, RENEWAL_TIMER } from '../../facts/renewal-timer.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { RENEWAL_DAYS } from '../../model/renewal-days.ts';
@@ -104,15 +95,10 @@ const IS_READY = `is_ready() {
  */
 const renewShell = (terms: CertificateTerms): string => `write_certificates() {
 ${writeCertificates(terms)}
-sync -f ${ADMIN_CONF}; echo written > ${RENEWAL_MARK}
 }
 renew() {
 if is_due || [ ! -s ${RENEWAL_MARK} ]; then write_certificates; fi
-${IS_CURRENT}
-stopped=
-for client in ${command(...KUBECONFIG_CLIENTS)}; do
-  is_current "$client" || { stopped="$stopped $(kw_pids "$client")"; stop "$client"; }
-done
+${STOP_OLD_CLIENTS}
 ${CONTROL_PLANE_PORTS.flatMap((port) => shownShell(terms.address, port)).join('\n')}
 kw_until ${COMPONENT_READY_SECONDS} 'the controller manager to run again' is_ready kube-controller-manager 10257
 kw_until ${COMPONENT_READY_SECONDS} 'the scheduler to run again' is_ready kube-scheduler 10259
@@ -129,7 +115,7 @@ export LC_ALL=C
 STATE=${hostLayout.stateDir} KW_IN=$RUNTIME_DIRECTORY kw_pause=2
 days=${context.wide.renewalDays ?? RENEWAL_DAYS}
 
-${[PIDS_SHELL, UNTIL_SHELL, FINISH, ARE_VALID, LOCK, STOP, IS_READY, renewShell(termsOf(context))].join('\n')}
+${[PIDS_SHELL, UNTIL_SHELL, FINISH, ARE_VALID, LOCK, IS_READY, renewShell(termsOf(context))].join('\n')}
 is_due() { ! are_valid "$days" ${command(...RENEWED_FILES)}; }
 
 is_due || [ -e ${RENEWAL_MARK} ] || finish not-due

@@ -20,7 +20,8 @@ import { goal, means } from '../board/step-types.ts';
 import { healthOf, podsProof, servingProof } from './plan-components.ts';
 import { commandIn } from './static-pod-manifest.ts';
 import { CONTROL_PLANE_PORTS } from '../../actions/kinds/port-certificates.ts';
-import { termsOf } from '../../actions/kinds/renewal-shell.ts';
+import { termsOf } from '../../actions/kinds/issue-shell.ts';
+import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
 
 /** etcd first: the API server needs it. */
 const ORDER: readonly ControlPlaneComponent[] = ['etcd', 'apiServer', 'controllerManager', 'scheduler'];
@@ -34,10 +35,13 @@ export const RENEWAL_TITLE = 'renew the certificates of the control plane';
 export function planCertificateRenewal(planning: Planning, contexts: readonly NodeContext[], turns: Turns): void {
   const { board, wide } = planning;
   const days = wide.renewalDays;
-  board.look(...expiryProbes, ...kubeletExpiryProbes);
+  board.look(...expiryProbes, ...kubeletExpiryProbes, upgradeProbe);
   for (const context of joinedControlPlanes(planning, contexts)) {
     const hostId = hostIdOfNode(context);
-    const isBegun = board.read(hostId, renewalMarkKey)?.type === 'file';
+    // An upgrade finishes the renewal that it has begun.
+    const isBegun =
+      board.read(hostId, renewalMarkKey)?.type === 'file' &&
+      board.read(hostId, fileKey(upgradeProbe.path))?.type !== 'directory';
     if (!isBegun && (board.read(hostId, firstExpiryKey(days)) ?? '') === '') continue;
     const id = `${context.node.name}/certificates`;
     if ((board.read(hostId, kubeletExpiredKey) ?? '') !== '') {

@@ -15,6 +15,7 @@ import { wantedCommand } from '../settings/static-pod-command.ts';
 import { goal, means, type Gate } from '../board/step-types.ts';
 import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
 import { hasPrivateClusterInfo } from '../nodes/cluster-info.ts';
+import { termsOf } from '../../actions/kinds/issue-shell.ts';
 
 const upgradeId = ({ node }: NodeContext): string => `${node.name}/upgrade`;
 
@@ -51,6 +52,7 @@ export function upgradeControlPlane(
         version,
         isFirst: isFirst && board.read(undefined, configuredVersionKey) !== version,
         pods: upgradedPods(planning, context),
+        terms: termsOf(context),
         ...(hasPrivateClusterInfo(planning) && { hidesClusterInfo: true }),
         ...(keepsEtcd && { keepsEtcd }),
         config: upgradeContent(planning, context, { keepsEtcd }),

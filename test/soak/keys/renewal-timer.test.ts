@@ -192,8 +192,7 @@ it('writes the same kind of certificates without an API', async () => {
     read(machine, 'systemctl stop kubelet && crictl ps -q --name kube-apiserver | xargs -r crictl stop --timeout 0'),
   );
   await read(first, FIRE_RENEWAL_TIMER);
-  // kubeadm may be writing a file.
-  await until('new files', async () => (await inFiles(first).catch(String)) === RENEWED);
+  await until('new files', async () => (await inFiles(first)) === RENEWED);
   expect(await read(first, `systemctl stop ${RENEWAL_SERVICE}; cat ${RENEWAL_RESULT}`)).toContain('|failed|');
 });
 

@@ -1,8 +1,7 @@
 import { CA_ROTATION_DIR, newCaFile } from '../../../facts/ca-rotation.ts';
 import { ADMIN_CONF } from '../../../facts/kubernetes-paths.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
-import { CA_SHELL } from './ca-rotation-shell.ts';
-import { CLEAN_ENVIRONMENT } from '../../../actions/kinds/kubeadm.ts';
+import { issueShell, type CertificateTerms } from '../../../actions/kinds/issue-shell.ts';
 
 /**
  * `admin.conf` of this control plane has a certificate of the new CA, and trusts the old and the new one.
@@ -11,6 +10,7 @@ import { CLEAN_ENVIRONMENT } from '../../../actions/kinds/kubeadm.ts';
 export interface AdminLoginAction {
   readonly kind: 'admin-login';
   readonly node: string;
+  readonly terms: CertificateTerms;
 }
 
 const RENEW = `kubeadm certs renew admin.conf --cert-dir ${CA_ROTATION_DIR}/new`;
@@ -19,14 +19,15 @@ export const adminLoginKind: MeansKind<AdminLoginAction> = {
   words: ({ node }) => `issue ${ADMIN_CONF} of ${node} with the new CA`,
   details: () => ({ command: RENEW }),
   probes: () => [],
-  script: () => ({
+  script: ({ terms }) => ({
     shell: [
-      CA_SHELL,
-      `${CLEAN_ENVIRONMENT} ${RENEW}`,
-      `sed -n 's/^ *client-certificate-data: *//p' ${ADMIN_CONF} | base64 -d > "$KW_IN/admin.crt"`,
+      issueShell(terms),
+      'copy_certificates',
+      `on_copies ${CA_ROTATION_DIR}/new certs renew admin.conf`,
+      `f=${ADMIN_CONF}; certificate_in "$copies$f" > "$KW_IN/admin.crt"`,
       // Clocks may differ by seconds, and the certificate is new.
       `openssl verify -no_check_time -CAfile ${newCaFile('ca.crt')} "$KW_IN/admin.crt" > /dev/null`,
-      `kw_embed ${ADMIN_CONF}`,
+      `replace_certificates ${ADMIN_CONF}`,
     ].join('\n'),
     inputs: [],
   }),

@@ -13,7 +13,6 @@ import {
   newCaFile,
   type TrustState,
 } from '../../../facts/ca-rotation.ts';
-import { RENEWED_FILES } from '../../../facts/expiring-certificates.ts';
 import {
   ADMIN_CONF,
   CLUSTER_CA,
@@ -27,6 +26,7 @@ import { certificateBlocks } from '../../../model/pem.ts';
 import { slotId, type Slot } from '../../../plan/plan.ts';
 import type { Action } from '../../../actions/action.ts';
 import { FakeRoot, type CompiledRun } from '../../../actions/testing/run-compiled.ts';
+import { TERMS, kubeadmCerts, loginWith, validFor } from '../../../actions/testing/kubeadm-certs.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -63,8 +63,10 @@ function run(action: Action, values: Readonly<Record<string, string>> = {}): Rea
   );
 }
 
-const turn = (state: Exclude<TrustState, 'old'>): unknown =>
-  run({ kind: 'control-plane-cas', node: 'cp-1', state, components: [], given: [] });
+function turn(state: Exclude<TrustState, 'old'>): void {
+  root.standIn('kubeadm', kubeadmCerts(root.path, validFor(9)));
+  run({ kind: 'control-plane-cas', node: 'cp-1', terms: TERMS, state, components: [], given: [] });
+}
 
 beforeEach(() => {
   root = new FakeRoot();
@@ -94,19 +96,12 @@ beforeEach(() => {
       `    - --cluster-signing-cert-file=${CLUSTER_CA}\n    - --cluster-signing-key-file=x\n`,
   );
   const data = Buffer.from(text(CLUSTER_CA)).toString('base64');
-  for (const path of [ADMIN_CONF, KUBELET_CONF])
-    write(path, `clusters:\n- cluster:\n    certificate-authority-data: ${data}\n    server: https://x\n`);
+  write(KUBELET_CONF, `clusters:\n- cluster:\n    certificate-authority-data: ${data}\n    server: https://x\n`);
   write(PROXY_CA, text(CLUSTER_CA));
   mkdirSync(root.at('/var/lib/kubelet/pki'), { recursive: true });
   for (const program of ['systemctl', 'crictl', 'journalctl']) root.standIn(program);
   root.standIn('curl', 'echo ok');
-  // kubeadm embeds only the first CA.
-  const first = `awk '/END/{print;exit}1' ${root.at(CLUSTER_CA)} | base64 -w0`;
-  root.standIn(
-    'kubeadm',
-    `sleep 0.05; touch ${RENEWED_FILES.map((path) => root.at(path)).join(' ')}; ` +
-      `sed -i "s|authority-data: .*|authority-data: $(${first})|" ${root.at(ADMIN_CONF)}`,
-  );
+  write(ADMIN_CONF, loginWith(text(CLUSTER_CA) + text(`${PKI_DIR}/ca.key`)));
 });
 afterEach(() => root.remove());
 
@@ -128,6 +123,18 @@ describe('the CAs of a control plane', () => {
     ).toEqual([...['Public-Key: (2048 bit)', 'Public-Key: (256 bit)', 'Public-Key: (256 bit)']]);
     run({ kind: 'new-cas' });
     expect(CA_FILES.map((name) => text(newCaFile(`${name}.crt`)))).toEqual(made);
+  });
+
+  it('sign a new admin.conf early, which stays as it was if kubeadm is cut off', () => {
+    turn('both');
+    const [before, next] = [text(ADMIN_CONF), text(newCaFile('ca.crt')) + text(newCaFile('ca.key'))];
+    const action = { kind: 'admin-login', node: 'cp-1', terms: TERMS } as const;
+    root.standIn('kubeadm', kubeadmCerts(root.path, next, 'admin.conf'));
+    expect(root.run([{ role: 'means', action }]).exitCode).not.toBe(0);
+    expect(text(ADMIN_CONF)).toBe(before);
+    root.standIn('kubeadm', kubeadmCerts(root.path, next));
+    run(action);
+    expect([text(ADMIN_CONF), embedded(ADMIN_CONF)]).toEqual([expect.stringContaining(btoa(next)), text(CLUSTER_CA)]);
   });
 
   it('change in three rounds, each of which can run again, while the controller manager signs with one CA', () => {

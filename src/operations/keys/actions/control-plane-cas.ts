@@ -27,11 +27,13 @@ import {
   writeCertificates,
 } from '../../../actions/kinds/renewal-shell.ts';
 import { RESTART_KUBE_VIP } from '../../../actions/kinds/kube-vip.ts';
+import type { CertificateTerms } from '../../../actions/kinds/issue-shell.ts';
 
 /** The components of a control plane run with the CAs of this state. */
 export interface ControlPlaneCasAction {
   readonly kind: 'control-plane-cas';
   readonly node: string;
+  readonly terms: CertificateTerms;
   readonly state: Exclude<TrustState, 'old'>;
   /** In the order in which they restart, each when the one before it is ready. */
   readonly components: readonly { readonly name: string; readonly health: ComponentHealth }[];
@@ -67,10 +69,10 @@ function signingShell(state: ControlPlaneCasAction['state']): readonly string[] 
 }
 
 /** kubeadm signs with the first CA of a file, so its key must be there before. */
-const ISSUE = [
+const issue = (terms: CertificateTerms): readonly string[] => [
   `for ca in ${command(...CA_FILES)}; do ` +
     `(umask 077; cat "${CA_ROTATION_DIR}/new/$ca.key" > "$KW_IN/new"); kw_rewrite "${PKI_DIR}/$ca.key"; done`,
-  writeCertificates(),
+  writeCertificates(terms),
 ];
 
 const API_SERVER = 'kube-apiserver';
@@ -102,7 +104,7 @@ export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
   disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)),
   probes: () => [],
   lasts: ({ components }) => ({ mostSeconds: components.length * 2 * COMPONENT_READY_SECONDS }),
-  script: ({ state, components, given }) => ({
+  script: ({ state, terms, components, given }) => ({
     shell: [
       CA_SHELL,
       RESTART,
@@ -111,7 +113,7 @@ export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
       `touch ${CA_ROTATION_MARKS.controlPlane}`,
       trustEach(state),
       ...signingShell(state),
-      ...(state === 'issued' ? ISSUE : []),
+      ...(state === 'issued' ? issue(terms) : []),
       `kw_embed ${command(...KUBECONFIGS)}`,
       RESTART_KUBE_VIP,
       STOP_API_SERVER,

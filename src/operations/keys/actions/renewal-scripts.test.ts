@@ -5,8 +5,10 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  readdirSync,
   readlinkSync,
   rmSync,
+  statSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
@@ -24,6 +26,7 @@ import type { Action } from '../../../actions/action.ts';
 import { compileActions } from '../../../actions/compile.ts';
 import { inputName } from '../../../actions/kind.ts';
 import { IS_CURRENT } from '../../../actions/kinds/renewal-shell.ts';
+import { TERMS, kubeadmCerts, loginWith, validFor } from '../../../actions/testing/kubeadm-certs.ts';
 
 // Starts programs, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
@@ -164,40 +167,70 @@ describe('a kubelet with an expired certificate', () => {
 });
 
 describe('expired certificates of a control plane', () => {
-  const write = (): Promise<Ended> => run({ kind: 'certificates-written', node: 'cp-1' });
+  const [OLD, NEW] = [validFor(1), validFor(9)];
+  const SERVING = `${PKI}/apiserver`;
+  const write = (): Promise<Ended> => run({ kind: 'certificates-written', node: 'cp-1', terms: TERMS });
+  const texts = (): readonly string[] =>
+    [`${SERVING}.crt`, `${SERVING}.key`, ADMIN_CONF].map((path) => readFileSync(at(path), 'utf8').trim());
+  const made = (pem: string): readonly string[] => [pem, pem, loginWith(pem)].map((text) => text.trim());
 
-  it('are written by kubeadm, and the kubelet starts again', async () => {
-    // The times of files are exact only to a tick, up to 10 ms. The real kubeadm takes longer than that.
-    standIn('kubeadm', `sleep 0.05; touch ${RENEWED_FILES.map(at).join(' ')}`);
+  beforeEach(() => {
+    selfSigned('old', `${PKI}/ca`);
+    for (const ending of ['crt', 'key']) writeFileSync(at(`${SERVING}.${ending}`), OLD, { mode: 0o640 });
+    writeFileSync(at(ADMIN_CONF), loginWith(OLD));
+    standIn('kubeadm', kubeadmCerts(machine, NEW));
+    standIn('sync', ':');
+    standIn('timeout', 'exit 1');
+  });
+
+  it('are written by kubeadm and keep their mode, and the kubelet starts again', async () => {
     expect(await write()).toMatchObject({ exitCode: 0 });
-    expect(calls()).toEqual(
-      expect.arrayContaining([`kubeadm certs renew all --cert-dir ${at(PKI)}`, 'systemctl restart kubelet']),
-    );
+    expect([texts(), statSync(at(`${SERVING}.key`)).mode & 0o777]).toEqual([made(NEW), 0o640]);
+    expect(calls()).toContain('systemctl restart kubelet');
   });
 
   it('keep both CAs in kubeconfigs while the CAs are replaced, though kubeadm embeds only the first', async () => {
-    selfSigned('old', `${PKI}/ca`);
     const both = readFileSync(at(`${PKI}/ca.crt`), 'utf8').repeat(2);
     writeFileSync(at(`${PKI}/ca.crt`), both);
-    standIn(
-      'kubeadm',
-      `sleep 0.05; touch ${RENEWED_FILES.map(at).join(' ')}; ` +
-        `echo '    certificate-authority-data: b2xk' > ${at(ADMIN_CONF)}`,
-    );
     expect(await write()).toMatchObject({ exitCode: 0 });
-    expect(readFileSync(at(ADMIN_CONF), 'utf8')).toBe(
-      `    certificate-authority-data: ${Buffer.from(both).toString('base64')}\n`,
-    );
+    expect(texts()[2]).toContain(`certificate-authority-data: ${btoa(both)}\n`);
   });
 
   it('stay if kubeadm has no key of the CA. It succeeds then, but the step does not', async () => {
-    for (const path of RENEWED_FILES) writeFileSync(at(path), '');
-    standIn('kubeadm', 'echo "Detected external etcd-ca, certificate for serving etcd can\'t be renewed"');
+    rmSync(at(`${PKI}/ca.key`));
     const { exitCode, lines } = await write();
-    expect({ exitCode, last: lines.at(-1) }).toEqual({
-      exitCode: 1,
-      last: expect.stringContaining('Is the key of its CA on this control plane?'),
-    });
+    expect([exitCode, lines.at(-1)]).toEqual([
+      1,
+      expect.stringContaining('Is the key of its CA on this control plane?'),
+    ]);
+  });
+
+  it.each([
+    ['kubeadm is cut off', 'kubeadm', () => kubeadmCerts(machine, NEW, 'apiserver.crt')],
+    ['the disk fills up', 'cp', () => 'case $3 in *.conf.kubewright-new) : > "$3"; exit 1 ;; esac; exec /bin/cp "$@"'],
+  ])('all stay if %s', async (_why, program, shell) => {
+    standIn(program, shell());
+    expect((await write()).exitCode).not.toBe(0);
+    expect([texts(), readdirSync(at(PKI)).filter((name) => name.endsWith('-new'))]).toEqual([made(OLD), []]);
+  });
+
+  it('are created again if they are empty or cut short', async () => {
+    writeFileSync(at(`${SERVING}.crt`), '');
+    writeFileSync(at(ADMIN_CONF), loginWith(OLD).replace(/(key-data: .{40}).*/, '$1'));
+    expect(await write()).toMatchObject({ exitCode: 0 });
+    expect(texts()).toEqual(made(NEW));
+    expect(calls()).toContainEqual(expect.stringContaining('init phase kubeconfig admin'));
+  });
+
+  it.each([
+    ['ca', false],
+    ['other', true],
+  ])('take their names from a running API server only if the CA has signed them: %s', async (shown, isCreated) => {
+    selfSigned('other', `${PKI}/other`);
+    standIn('timeout', `cat ${at(`${PKI}/${shown}.crt`)}`);
+    writeFileSync(at(`${SERVING}.crt`), '');
+    expect(await write()).toMatchObject({ exitCode: 0 });
+    expect(calls().some((call) => call.includes('init phase certs apiserver'))).toBe(isCreated);
   });
 });
 

@@ -19,6 +19,7 @@ import { caStandings, type CaStanding } from './ca-standing.ts';
 import { planKubeletCertificates } from './kubelet-cas.ts';
 import { casProof } from './prove-cas.ts';
 import type { RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
+import { termsOf } from '../../../actions/kinds/issue-shell.ts';
 
 export interface CaRotationInput {
   readonly cluster: Cluster;
@@ -140,7 +141,7 @@ function planLogins({ board, standings }: RotationPlanning, before: StepHandle):
       title: 'issue admin.conf with the new CA',
       on: { hostId: hostIdOfNode(context) },
       needs: after(before),
-      actions: [means({ kind: 'admin-login', node: context.node.name })],
+      actions: [means({ kind: 'admin-login', node: context.node.name, terms: termsOf(context) })],
     }),
   );
 }
@@ -215,7 +216,8 @@ function planRound({ board, standings }: RotationPlanning, { round, nodes, befor
 function controlPlaneActions(board: DraftBoard, context: NodeContext, round: Round): readonly Planned<Action>[] {
   const given = round === 'both' ? NEW_FILES.map((file) => ({ file, slot: slotOf(file) })) : [];
   const components = componentsToRestart(board, context);
-  const change = means({ kind: 'control-plane-cas', node: context.node.name, state: round, components, given });
+  const terms = termsOf(context);
+  const change = means({ kind: 'control-plane-cas', node: context.node.name, terms, state: round, components, given });
   if (round === 'issued') return [change, ...renewalProofs(board, context)];
   return [change, servingProof(context), ...kubeletActions(context, round)];
 }

@@ -29,7 +29,7 @@ import { RENEWAL_TITLE, renewalActions } from '../../../planners/settings/plan-c
 import { CONTROL_PLANES, goal, means, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { renewableNodes, renewableProbes } from './renewable-nodes.ts';
 import { signerProbe, planKubeletLogin } from '../../../planners/nodes/kubelet-login.ts';
-import { termsOf } from '../../../actions/kinds/renewal-shell.ts';
+import { termsOf } from '../../../actions/kinds/issue-shell.ts';
 
 export interface RenewalInput {
   readonly cluster: Cluster;

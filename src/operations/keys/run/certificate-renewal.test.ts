@@ -15,6 +15,7 @@ import { KUBELET_SERVING_CERTIFICATE } from '../../../facts/kubelet-addresses.ts
 import { renderCertificates } from '../cli/render-certificates.ts';
 import { paintFor } from '../../../render/paint.ts';
 import { SimOperator } from '../../../sim/sim-operator.ts';
+import { RENEWAL_MARK } from '../../../facts/expiring-certificates.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 
@@ -141,6 +142,14 @@ it.each([
 ])('certs renew brings the cluster back after these expired: $what', async ({ names, of }) => {
   const world = worldWith(names, -1, of);
   expect(await goOnRenewing(world)).toEqual([]);
+});
+
+it('writes the files of a renewal that was cut off before it waits for any API server', async () => {
+  const world = worldWith([], 0);
+  world.machine('cp-1').write(RENEWAL_MARK, '');
+  world.machine('cp-2').write(RENEWAL_MARK, 'written\n');
+  const steps = stepsOf(await renewOn(world, loaded));
+  expect(steps.filter((id) => id.endsWith('/expired-certificates'))).toEqual(['cp-1/expired-certificates']);
 });
 
 it('continues after any interruption while everything is expired', async () => {

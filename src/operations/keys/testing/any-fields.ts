@@ -10,13 +10,14 @@ import {
   type AnyFields,
 } from '../../../actions/testing/any-values.ts';
 import type { keysKinds } from '../kinds.ts';
+import { TERMS } from '../../../actions/testing/kubeadm-certs.ts';
 
 const caState = fc.constantFrom('both', 'issued', 'new');
 const saKeyState = fc.constantFrom('both', 'signing', 'new');
 const oldKeys = fc.subarray(['o1d-Key_x', 'older']);
 
 export const anyKeysFields: AnyFields<keyof typeof keysKinds> = {
-  'admin-login': fc.record({ node }),
+  'admin-login': fc.record({ node, terms: fc.constant(TERMS) }),
   'api-clients-restarted': fc.record({ workloads: fc.uniqueArray(workload, { minLength: 1 }), digest: word }),
   'ca-rotation-ended': fc.record({ node }),
   'cas-proven': fc.record({
@@ -26,9 +27,10 @@ export const anyKeysFields: AnyFields<keyof typeof keysKinds> = {
       fc.record({ node, url: word, isSelfSigned: fc.constant(true as const) }, { requiredKeys: ['node', 'url'] }),
     ),
   }),
-  'certificates-written': fc.record({ node }),
+  'certificates-written': fc.record({ node, terms: fc.constant(TERMS) }),
   'control-plane-cas': fc.record({
     node,
+    terms: fc.constant(TERMS),
     state: caState,
     components: fc.array(
       fc.record({

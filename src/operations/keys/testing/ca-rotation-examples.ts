@@ -1,5 +1,6 @@
 import { slotId, type Slot } from '../../../plan/plan.ts';
 import type { Action } from '../../../actions/action.ts';
+import { TERMS } from '../../../actions/testing/kubeadm-certs.ts';
 
 const token: Slot<'text'> = {
   slot: slotId('new-ca/ca.crt'),
@@ -13,9 +14,16 @@ const proxy = { unit: 'proxy.service', ca: '/etc/kubewright/ca.crt' };
 /** Typical actions of a plan for new CAs. */
 export const caRotationExamples: readonly Action[] = [
   { kind: 'new-cas' },
-  { kind: 'control-plane-cas', node: 'cp-2', state: 'both', components, given: [{ file: 'ca.crt', slot: token }] },
-  { kind: 'control-plane-cas', node: 'cp-2', state: 'issued', components, given: [] },
-  { kind: 'control-plane-cas', node: 'cp-2', state: 'new', components, given: [] },
+  {
+    kind: 'control-plane-cas',
+    node: 'cp-2',
+    terms: TERMS,
+    state: 'both',
+    components,
+    given: [{ file: 'ca.crt', slot: token }],
+  },
+  { kind: 'control-plane-cas', node: 'cp-2', terms: TERMS, state: 'issued', components, given: [] },
+  { kind: 'control-plane-cas', node: 'cp-2', terms: TERMS, state: 'new', components, given: [] },
   { kind: 'kubelet-cas', node: 'w-1', state: 'both', given: token, proxy },
   { kind: 'kubelet-cas', node: 'w-1', state: 'issued', certificates: { client: token }, proxy },
   { kind: 'kubelet-cas', node: 'w-1', state: 'new', proxy },
@@ -28,6 +36,6 @@ export const caRotationExamples: readonly Action[] = [
     digest: 'd1',
   },
   { kind: 'cas-proven', state: 'both', apiServers: [], kubelets: [] },
-  { kind: 'admin-login', node: 'cp-2' },
+  { kind: 'admin-login', node: 'cp-2', terms: TERMS },
   { kind: 'ca-rotation-ended', node: 'w-1' },
 ];

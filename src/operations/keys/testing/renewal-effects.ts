@@ -26,6 +26,7 @@ export const renewalEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[
     machine.write(RENEWAL_MARK, '');
     await pause();
     changeFacts(machine, withWrittenCertificates);
+    machine.write(RENEWAL_MARK, 'written\n');
     if (hasExpired(machine)) throw new ScriptFailed(`certificates of ${node} are still expired`);
     machine.start(KUBELET_UNIT);
   },
