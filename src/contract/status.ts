@@ -91,7 +91,11 @@ const node = z.strictObject({
     .describe('the last snapshot that this control plane has uploaded; absent if there is none'),
   failedUpload: failedUpload.optional().describe('why the last upload failed; absent if it did not'),
   renewalTimer: z
-    .strictObject({ active: z.boolean(), last: renewalRun.optional().describe('absent before its first run') })
+    .strictObject({
+      active: z.boolean(),
+      last: renewalRun.optional().describe('absent before its first run'),
+      warning: z.string().optional().describe('only if the last result is old, or a later run failed without one'),
+    })
     .optional()
     .describe('the timer that renews the certificates of this control plane; absent if there is none, or if unknown'),
   firstToExpire: certificate.nullable().describe('its certificate that expires first'),

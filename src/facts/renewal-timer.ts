@@ -20,7 +20,7 @@ const isTime = (text: string): boolean =>
   /^\d{4}-.{14}Z$/.test(text) && new Date(text).toJSON() === text.replace('Z', '.000Z');
 
 /** Undefined if the timer has not run yet, or if its line cannot be read. */
-export function renewalResultOn({ files }: Pick<HostFacts, 'files'>): RenewalResult | undefined {
+function renewalResultOn({ files }: Pick<HostFacts, 'files'>): RenewalResult | undefined {
   const file = files[RENEWAL_RESULT];
   const line = file?.type === 'file' ? (file.text ?? '').trim() : '';
   if (!/^[ -~]{1,400}$/.test(line)) return undefined;
@@ -29,4 +29,26 @@ export function renewalResultOn({ files }: Pick<HostFacts, 'files'>): RenewalRes
   if (result === undefined || !isTime(time)) return undefined;
   const why = rest.join('|');
   return { time, result, ...(isTime(renewedAt) && { renewedAt }), ...(why !== '' && { why }) };
+}
+
+/** The timer runs every hour. */
+const MOST_AGE_MS = 3 * 3_600_000;
+
+interface RenewalTimer {
+  readonly active: boolean;
+  readonly last?: RenewalResult;
+  readonly warning?: string;
+}
+
+/** Undefined if the host has no timer. The warning covers what the timer could not write down itself. */
+export function renewalTimerOn(host: Pick<HostFacts, 'files' | 'units'>, now: Date): RenewalTimer | undefined {
+  const [timer, service] = [host.units[RENEWAL_TIMER], host.units[RENEWAL_SERVICE]];
+  if (timer === undefined || timer.load === 'not-found') return undefined;
+  const last = renewalResultOn(host);
+  const known = { active: timer.active === 'active', ...(last !== undefined && { last }) };
+  if (service?.active === 'failed' && last?.result !== 'failed')
+    return { ...known, warning: 'its last run failed and left no result, for example because the disk is full' };
+  if (last !== undefined && now.getTime() - Date.parse(last.time) > MOST_AGE_MS)
+    return { ...known, warning: 'its timer should run every hour, but has no newer result' };
+  return known;
 }

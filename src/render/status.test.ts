@@ -120,6 +120,7 @@ it('names the command that continues a run that was interrupted', () => {
 it.each<[NonNullable<StatusJson['nodes'][number]['renewalTimer']>, string]>([
   [{ active: false }, 'its timer is stopped'],
   [{ active: true }, 'its timer has not run yet'],
+  [{ active: true, warning: 'it failed' }, 'its timer has not run yet\n    warning: it failed. Next: journalctl'],
   [{ active: true, last: { time: '2026-06-01T09:00:00Z', result: 'failed', why: 'no key' } }, 'failed 3h ago: no key'],
   [
     { active: true, last: { time: '2026-06-01T09:00:00Z', result: 'not-due', renewedAt: '2026-06-01T08:00:00Z' } },

@@ -222,13 +222,17 @@ function renewalLines({ nodes, time }: StatusJson, paint: Paint): string {
   const ago = (since: string): string => `${formatAge(Math.max(0, Date.parse(time) - Date.parse(since)))} ago`;
   const wordsOf = ({ active, last }: NonNullable<StatusNodeJson['renewalTimer']>): string => {
     if (!active) return paint.yellow('its timer is stopped. Next: kubewright apply');
-    if (last === undefined) return 'its timer has not run yet';
+    if (last === undefined) return paint.yellow('its timer has not run yet');
     const { result, renewedAt, why = 'no reason is known' } = last;
     if (result === 'renewed') return `renewed ${ago(last.time)}`;
     if (result !== 'not-due') return paint.yellow(`${result} ${ago(last.time)}: ${why}`);
     return `not due ${ago(last.time)}${renewedAt === undefined ? '' : `, renewed ${ago(renewedAt)}`}`;
   };
-  const lines = nodes.flatMap(({ name, renewalTimer: timer }) => (timer ? [`  ${name}: ${wordsOf(timer)}\n`] : []));
+  const lines = nodes.flatMap(({ name, renewalTimer: timer }) => {
+    if (timer === undefined) return [];
+    const warning = `    warning: ${timer.warning ?? ''}. Next: journalctl -u kubewright-certificate-renewal`;
+    return [`  ${name}: ${wordsOf(timer)}\n`, ...(timer.active && timer.warning ? [`${paint.yellow(warning)}\n`] : [])];
+  });
   return lines.length === 0 ? '' : `renewal of certificates:\n${lines.join('')}`;
 }
 

@@ -11,7 +11,7 @@ import type { ReturnedMachine } from './look-at-departed.ts';
 import type { StatusSnapshot } from './observe-status.ts';
 import { certificateExpiry, certificatesOn } from '../../rules/verify/certificate-expiry.ts';
 import type { ExpectedCluster, ExpectedNode } from '../../rules/verify/expected-cluster.ts';
-import { RENEWAL_RESULT, RENEWAL_TIMER, renewalResultOn } from '../../facts/renewal-timer.ts';
+import { RENEWAL_RESULT, RENEWAL_SERVICE, RENEWAL_TIMER, renewalTimerOn } from '../../facts/renewal-timer.ts';
 
 const DAY_MS = 86_400_000;
 const PROXY_PACKAGE = 'haproxy';
@@ -36,7 +36,7 @@ export function statusProbes(role: Role): readonly ProbeRequest[] {
   return [
     ...manifests,
     ...results,
-    ...(role === 'worker' ? [] : [{ probe: 'unit', unit: RENEWAL_TIMER } as const]),
+    ...(role === 'worker' ? [] : [RENEWAL_TIMER, RENEWAL_SERVICE].map((unit) => ({ probe: 'unit', unit }) as const)),
     ...certificateExpiry.probes({ role }),
     { probe: 'package', name: PROXY_PACKAGE },
     { probe: 'reboot' },
@@ -63,6 +63,7 @@ function ofFile(
 ): StatusNodeJson {
   const fact = hostOfNode(snapshot, name);
   const host = fact.state === 'known' ? fact.value : undefined;
+  const renewalTimer = host && renewalTimerOn(host, now);
   return {
     name,
     role,
@@ -76,7 +77,7 @@ function ofFile(
     ...resourcesOf(host),
     ...lastSnapshotOf(host),
     ...uploadsOf(host),
-    ...renewalTimerOf(host),
+    ...(renewalTimer !== undefined && { renewalTimer }),
     firstToExpire: host === undefined ? null : firstToExpire(host, role, now),
   };
 }
@@ -115,13 +116,6 @@ function uploadsOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'lastUploa
     ...(done !== null && { lastUpload: { time: done[1] ?? '', sizeBytes: Number(done[2]), name: done[3] ?? '' } }),
     ...(failed !== null && { failedUpload: { time: failed[1] ?? '', why: failed[2] ?? '' } }),
   };
-}
-
-function renewalTimerOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'renewalTimer'> {
-  const timer = host?.units[RENEWAL_TIMER];
-  if (host === undefined || timer === undefined || timer.load === 'not-found') return {};
-  const last = renewalResultOn(host);
-  return { renewalTimer: { active: timer.active === 'active', ...(last !== undefined && { last }) } };
 }
 
 /** State according to the Node object. */

@@ -1,6 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -10,7 +19,7 @@ import { CA_ROTATION_MARKS } from '../../facts/ca-rotation.ts';
 import { RENEWAL_MARK } from '../../facts/expiring-certificates.ts';
 import { ADMIN_CONF, CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { parseLock } from '../../facts/observe/parse-lock.ts';
-import { RENEWAL_RESULT, renewalResultOn } from '../../facts/renewal-timer.ts';
+import { RENEWAL_RESULT, RENEWAL_SERVICE, RENEWAL_TIMER, renewalTimerOn } from '../../facts/renewal-timer.ts';
 import { contextOf } from '../../model/cluster.ts';
 import { ADOPTION_DIR } from '../../shell/adoption-paths.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
@@ -42,10 +51,17 @@ let machine: string;
 const at = (path: string): string => join(machine, path);
 const read = (path: string): string => (existsSync(at(path)) ? readFileSync(at(path), 'utf8') : '');
 const lock = () => parseLock(`${read(RUN_LOCK)}${Date.now() / 1000}`);
-const resultOf = (text: string) =>
-  renewalResultOn({
-    files: { [RENEWAL_RESULT]: { type: 'file', text, sha256: '', sizeBytes: 0, mode: '', owner: '' } },
-  });
+const unit = (active: string) => ({ load: 'loaded', active, enabled: 'enabled', mainPid: 0 });
+/** What `status` makes of a result, and of the exit code that systemd has seen. */
+const timerOf = (text: string, exitCode: number | null = 0, now = new Date()) =>
+  renewalTimerOn(
+    {
+      files: { [RENEWAL_RESULT]: { type: 'file', text, sha256: '', sizeBytes: 0, mode: '', owner: '' } },
+      units: { [RENEWAL_TIMER]: unit('active'), [RENEWAL_SERVICE]: unit(exitCode === 0 ? 'inactive' : 'failed') },
+    },
+    now,
+  );
+const resultOf = (text: string) => timerOf(text)?.last;
 
 function write(path: string, text: string): void {
   mkdirSync(dirname(at(path)), { recursive: true });
@@ -119,7 +135,7 @@ it('installs the same bytes as running clusters have', () => {
     Object.fromEntries(files.map(({ path, mode, text }) => [path, `${mode} ${sha256(text).slice(0, 16)}`])),
     'Running clusters would get a plan. After a release, keep the old text, or add a default for the new one',
   ).toEqual({
-    '/usr/local/lib/kubewright/renew-certificates': '755 8fd5731c5dbbc13f',
+    '/usr/local/lib/kubewright/renew-certificates': '755 8dc90a7271af84e0',
     '/etc/systemd/system/kubewright-certificate-renewal.service': '644 e02a8b8198be2fea',
     '/etc/systemd/system/kubewright-certificate-renewal.timer': '644 654646f785ebc787',
   });
@@ -127,7 +143,6 @@ it('installs the same bytes as running clusters have', () => {
 
 it.each([
   [ADOPTION_DIR, '', 'waiting', 'adoption'],
-  [UPGRADE_DIR, '', 'waiting', 'upgrade'],
   [CA_ROTATION_MARKS.controlPlane, '', 'waiting', 'rotate-ca'],
   [RUN_LOCK, '{"token":4,"runId":"a","until":99999999999,"holder":{}}\n', 'waiting', 'locked'],
   [CLUSTER_CA, 'no certificate', 'failed', 'a CA'],
@@ -136,6 +151,48 @@ it.each([
   const before = read(RUN_LOCK);
   expect(run()).toMatchObject({ result, why: expect.stringContaining(why) });
   expect([read(ADMIN_CONF), read(RUN_LOCK), read('stopped')]).toEqual([login(DUE), before, '']);
+});
+
+it('renews although an upgrade has left its folder', () => {
+  write(`${UPGRADE_DIR}/kube-apiserver.yaml`, '');
+  expect(run()).toMatchObject({ status: 0, result: 'renewed' });
+});
+
+it.each([
+  [ADOPTION_DIR, ''],
+  [RUN_LOCK, '{"token":4,"runId":"a","until":99999999999,"holder":{}}\n'],
+])('fails if %s holds it up in the last days, or a day after a renewal has begun', (path, text) => {
+  write(path, text);
+  write(ADMIN_CONF, login(validFor(13)));
+  expect(run()).toMatchObject({ status: 1, result: 'failed', why: expect.stringContaining('14 days') });
+  write(ADMIN_CONF, login(NEW));
+  write(RENEWAL_MARK, '');
+  expect(run()).toMatchObject({ status: 0, result: 'waiting' });
+  utimesSync(at(RENEWAL_MARK), 1, 1);
+  expect(run()).toMatchObject({ status: 1, result: 'failed', why: expect.stringContaining('half done') });
+});
+
+it('records that it cannot write the lock', () => {
+  symlinkSync('/dev/full', at(`${RUN_LOCK}.new`));
+  expect(run()).toMatchObject({ status: 1, result: 'failed', why: expect.stringContaining('the disk') });
+});
+
+it('lets status show a failure even if nothing can be written', () => {
+  write(ADMIN_CONF, login(NEW));
+  expect(run()).toMatchObject({ status: 0, result: 'not-due' });
+  symlinkSync('/dev/full', at(`${RENEWAL_RESULT}.new`));
+  const { status } = run();
+  expect(timerOf(read(RENEWAL_RESULT), status)).toMatchObject({
+    last: { result: 'not-due' },
+    warning: expect.stringContaining('left no result'),
+  });
+});
+
+it('status reads a result that the timer of 0.3.0 wrote, and warns when it is old', () => {
+  const [text, time] = ['2026-12-31T16:34:37Z|not-due|2026-12-31T16:34:36Z|\n', '2026-12-31T16:34:37Z'];
+  const after = (hours: number) => timerOf(text, 0, new Date(Date.parse(time) + hours * 3_600_000));
+  expect(after(2)).toEqual({ active: true, last: { time, result: 'not-due', renewedAt: '2026-12-31T16:34:36Z' } });
+  expect(after(4)?.warning).toContain('no newer result');
 });
 
 it('fails while a port shows an old certificate, and finishes later without writing again', () => {

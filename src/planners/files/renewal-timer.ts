@@ -12,7 +12,7 @@ import { hostLayout } from '../../shell/host-layout.ts';
 import { READ_LOCK, WRITE_LOCK } from '../../shell/lock-shell.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { command } from '../../shell/quote.ts';
-import { INIT_MARK, JOIN_MARK, RENEW_CERTIFICATES, RESTORE_MARK, UPGRADE_DIR } from '../../shell/remote-paths.ts';
+import { INIT_MARK, JOIN_MARK, RENEW_CERTIFICATES, RESTORE_MARK } from '../../shell/remote-paths.ts';
 import { UNTIL_SHELL } from '../../shell/time-limit.ts';
 import type { NodeFile } from '../documents/patches.ts';
 
@@ -20,27 +20,43 @@ import type { NodeFile } from '../documents/patches.ts';
 const MOST_SECONDS = 600;
 const RUN_ID = 'certificate-renewal';
 
-/** Work that may have stopped between two runs of kubewright. It continues or goes back with the present files. */
+/** A wait counts as a failure if a certificate expires within this number of days. */
+const LAST_DAYS = 14;
+
+/**
+ * Work that may have stopped between two runs of kubewright. It continues or goes back with the present files.
+ * An upgrade is not among them, because it keeps only manifests.
+ */
 const UNFINISHED = {
   [ADOPTION_DIR]: 'the adoption',
-  [UPGRADE_DIR]: 'an upgrade',
   [RESTORE_MARK]: 'a restore',
   [INIT_MARK]: 'the creation of the cluster',
   [JOIN_MARK]: 'the join',
   [CA_ROTATION_MARKS.controlPlane]: 'a step of certs rotate-ca',
 };
 const AWAIT_UNFINISHED = Object.entries(UNFINISHED)
-  .map(([path, what]) => `[ ! -e ${path} ] || ${command('finish', 'waiting', `${what} is not finished`)}`)
+  .map(([path, what]) => `[ ! -e ${path} ] || ${command('put_off', `${what} is not finished`)}`)
   .join('\n');
 
-/** `finish RESULT [WHY]`: records the result for `status`, and ends the script. */
+/**
+ * `finish RESULT [WHY]`: records the result for `status`, and ends the script. If it cannot, the unit fails, which
+ * systemd remembers without a disk.
+ * `put_off WHY`: waits for the next hour. While a renewal is unfinished, processes can have older certificates than the
+ * files show, so that wait lasts only a day.
+ */
 const FINISH = `utc() { date -u "$@" +%Y-%m-%dT%H:%M:%SZ; }
 finish() {
   trap '' TERM; echo "$*"
   if [ "$1" = renewed ]; then last=$(utc); else last=$(cut -d '|' -f 3 ${RENEWAL_RESULT} 2> /dev/null); fi
-  printf '%s|%s|%s|%.300s\\n' "$(utc)" "$1" "$last" "$(printf %s "\${2-}" | tr -cd ' -~')" > ${RENEWAL_RESULT}
+  printf '%s|%s|%s|%.300s\\n' "$(utc)" "$1" "$last" "$(printf %s "\${2-}" | tr -cd ' -~')" > ${RENEWAL_RESULT}.new &&
+    mv -f ${RENEWAL_RESULT}.new ${RENEWAL_RESULT} || { rm -f ${RENEWAL_RESULT}.new; exit 1; }
   [ "$1" != failed ] || exit 1
   exit 0
+}
+put_off() {
+  are_valid ${LAST_DAYS} ${command(...RENEWED_FILES)} || finish failed "$1, and less than ${LAST_DAYS} days are left"
+  [ -z "$(find ${RENEWAL_MARK} -mtime +0 2> /dev/null)" ] || finish failed "$1, and a renewal is half done"
+  finish waiting "$1"
 }`;
 
 /**
@@ -72,7 +88,7 @@ lock() {
   holder=$(printf '{"runId":"${RUN_ID}","token":%s,"owner":"${RENEWAL_TIMER}","since":"%s","expires":"%s"}' \
 "$token" "$(utc)" "$(utc -d "@$expiry")")
   trap unlock EXIT
-  kw_write_lock "$token" ${RUN_ID} "$expiry" "$holder"
+  (kw_write_lock "$token" ${RUN_ID} "$expiry" "$holder") || finish failed 'the lock cannot be written. Check the disk'
 } 8>> "$STATE/lock.flock"
 unlock() {
   flock -w 10 8 && [ "$(kw_lock_line)" = "$token ${RUN_ID} $expiry" ] || return 0
@@ -123,7 +139,7 @@ ${AWAIT_UNFINISHED}
 are_valid 0 ${command(...AUTHORITIES)} || finish failed 'a CA has expired, or the clock is wrong'
 mkdir -p ${hostLayout.runDir}; exec 9>> ${hostLayout.runDir}/lock
 trap 'finish failed "the renewal was stopped"' TERM
-lock || finish waiting 'a run of kubewright has locked this node'
+lock || put_off 'a run of kubewright has locked this node'
 # In a condition, set -e would have no effect.
 (set -e; umask 022; renew) > "$KW_IN/log" 2>&1
 status=$?

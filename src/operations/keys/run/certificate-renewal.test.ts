@@ -16,6 +16,7 @@ import { renderCertificates } from '../cli/render-certificates.ts';
 import { paintFor } from '../../../render/paint.ts';
 import { SimOperator } from '../../../sim/sim-operator.ts';
 import { RENEWAL_MARK } from '../../../facts/expiring-certificates.ts';
+import { RENEW_CERTIFICATES } from '../../../shell/remote-paths.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 
@@ -142,6 +143,15 @@ it.each([
 ])('certs renew brings the cluster back after these expired: $what', async ({ names, of }) => {
   const world = worldWith(names, -1, of);
   expect(await goOnRenewing(world)).toEqual([]);
+});
+
+it("replaces the timer's script of an older kubewright, and does nothing else", async () => {
+  const world = worldWith([], 0);
+  world.machine('cp-1').write(RENEW_CERTIFICATES, '#!/bin/sh\n');
+  const { steps } = (await planOn(world, loaded)).plan;
+  expect(steps.flatMap(({ actions }) => actions)).toMatchObject([
+    { action: { kind: 'file', path: RENEW_CERTIFICATES } },
+  ]);
 });
 
 it('writes the files of a renewal that was cut off before it waits for any API server', async () => {
