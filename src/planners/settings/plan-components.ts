@@ -57,14 +57,12 @@ interface ComponentTurn {
   readonly earlier: readonly NodeContext[];
   /** Further changes of the manifest. */
   readonly from?: (text: string) => string;
+  /** etcd accepts no changes, so an API server may not get ready before a later step. */
+  readonly isEtcdFull?: true;
 }
 
-export function planComponent(
-  planning: Planning,
-  context: NodeContext,
-  turns: Turns,
-  { component, earlier, from }: ComponentTurn,
-): SomeStep {
+export function planComponent(planning: Planning, context: NodeContext, turns: Turns, turn: ComponentTurn): SomeStep {
+  const { component, earlier, from } = turn;
   const { board, defaults } = planning;
   const program = CONTROL_PLANE_PROGRAMS[component];
   const [path, hostId, id] = [manifestPath(program), hostIdOfNode(context), `${context.node.name}/${program}`];
@@ -82,12 +80,13 @@ export function planComponent(
     volumes: volumesOf(component, context.wide, defaults),
   });
   if (text === undefined && !runsOtherCommand(board, context, { program, command: found })) return undefined;
+  const reconnected = reconnectionProof(context, turn);
   if (text === undefined)
     return turns.add({
       id,
       title: `wait for the settings of ${program}`,
       on: { hostId },
-      actions: [goal({ kind: 'component-running', component: program, command: found })],
+      actions: [goal({ kind: 'component-running', component: program, command: found }), ...reconnected],
     });
   // The texts of a plan are shown and written to the journal.
   if (holdsCredential(file.text))
@@ -108,10 +107,15 @@ export function planComponent(
   };
   const change = [...fileActions(planning, context, component), goal(settings)];
   const step = { id, title: `change the settings of ${program}`, on: { hostId } };
-  if (component !== 'apiServer') return turns.add({ ...step, actions: change });
+  if (component !== 'apiServer') return turns.add({ ...step, actions: [...change, ...reconnected] });
   const proofsOfEarlier = earlier.flatMap((other) => podsProof(board, other));
   const ownProofs = [servingProof(context), ...podsProof(board, context)];
   return turns.add({ ...step, actions: [...proofsOfEarlier, ...change, ...ownProofs] });
+}
+
+/** The API server connects to a new etcd only after a pause, and stays an endpoint meanwhile. */
+function reconnectionProof(context: NodeContext, { component, isEtcdFull }: ComponentTurn): readonly Planned<Action>[] {
+  return component === 'etcd' && isEtcdFull !== true ? [servingProof(context)] : [];
 }
 
 /**

@@ -54,7 +54,7 @@ export function disarmEtcd(
   const needs = after(...unrefused(ofNodes(prepared, controlPlanes).map(({ machine }) => machine)));
   const turns = new Turns(board, { needs, controlPlanes: servingNodes(controlPlanes) });
   for (const context of controlPlanes) {
-    const restart = planComponent(planning, context, turns, { component: 'etcd', earlier: [] });
+    const restart = planComponent(planning, context, turns, { component: 'etcd', earlier: [], isEtcdFull: true });
     if (isPlanned(restart)) turns.addMeans(identityProof(context, 'prove-etcd'));
   }
   const disarmed = turns.add({
