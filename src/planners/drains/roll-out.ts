@@ -9,7 +9,7 @@ import type { Turns } from '../board/turns.ts';
 import { returnDraft } from '../nodes/plan-node-settings.ts';
 import { batchesOf, type WorkerState, type WorkerStates } from './batches.ts';
 import { conditionsDraft, drainDraft, type RolloutRules } from './drain-drafts.ts';
-import { owesCommands, commandsAfterReturn, drainAfterCommands } from './user-commands.ts';
+import { owesCommands, commandsAfterReturn, drainAfterCommands, dueNodes } from './user-commands.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';
 
@@ -62,6 +62,7 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
   const isDrained = ({ node }: NodeContext): boolean =>
     states.get(node.name)?.isDrained === true || owesCommands(scope, node.name);
   const due = new Set(contexts.filter((context) => rollout.isDue(context)));
+  const endBatch = batchEnder(scope, rollout);
   const inTurns = (
     todo: readonly NodeContext[],
     known: WorkerStates,
@@ -70,7 +71,7 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
     for (const context of todo.filter(({ node }) => node.role === 'control-plane')) {
       begin?.([context]);
       takeTurn(scope, rollout, { context, turns, isDue: due.has(context) });
-      endBatch(scope, rollout, [context]);
+      endBatch([context]);
     }
     const workers = new Map(
       todo.filter(({ node }) => node.role === 'worker').map((context) => [context.node.name as string, context]),
@@ -81,7 +82,7 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
       turns.inBatches(batch, batch.length, (context, own) =>
         takeTurn(scope, rollout, { context, turns: own, isDue: due.has(context) }),
       );
-      endBatch(scope, rollout, batch);
+      endBatch(batch);
     }
   };
   const [drained, others] = [contexts.filter(isDrained), [...due].filter((context) => !isDrained(context))];
@@ -95,9 +96,17 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
     inTurns(part, known, (batch) => awaitConditions(scope, rollout, batch));
 }
 
-/** The commands may undo something for the whole cluster, so they wait until all nodes of the batch are back. */
-function endBatch(scope: Scope, { purpose, turns, pool }: Rollout, batch: readonly NodeContext[]): void {
-  for (const { node } of batch) commandsAfterReturn(scope, { node: node.name, purpose, turns, pool });
+/**
+ * The commands may undo something for the whole cluster, so they wait until all nodes of the batch are back, and those
+ * that an earlier run has taken out. A node that a person has cordoned counts as back after its turn.
+ */
+function batchEnder(scope: Scope, { purpose, turns, pool }: Rollout): (batch: readonly NodeContext[]) => void {
+  const earlier = dueNodes(scope);
+  let nodes: string[] = [];
+  return (batch) => {
+    nodes.push(...batch.map(({ node }) => node.name));
+    if (commandsAfterReturn(scope, { nodes, purpose, turns, pool }, earlier)) nodes = [];
+  };
 }
 
 function awaitConditions({ wide }: Scope, { purpose, turns }: Rollout, batch: readonly NodeContext[]): void {

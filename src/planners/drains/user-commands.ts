@@ -2,7 +2,7 @@ import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { commandsDueKey } from '../../actions/kinds/user-command.ts';
 import { clusterKey } from '../../facts/keys.ts';
-import type { RolloutCommand } from '../../model/rollout.ts';
+import { COMMANDS_DUE_ANNOTATION, type RolloutCommand } from '../../model/rollout.ts';
 import { toHostId, type Planned } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { CONTROL_PLANES, goal, means, type Pool, type Draft } from '../board/step-types.ts';
@@ -33,19 +33,58 @@ export function drainAfterCommands({ board, wide: { commands } }: Scope, turn: T
   turn.turns.add(drain);
 }
 
-/** Drafts `spec.rollout.afterReturn`, if this run or an earlier one has begun the commands for the node. */
-export function commandsAfterReturn({ board, wide: { commands } }: Scope, turn: Turn): void {
-  if (commands === undefined || board.read(undefined, commandsDueKey(turn.node)) !== true) return;
-  draftCommands(turn, 'after', commands.afterReturn);
-  draftNote(turn, false);
+const dueNodesKey = clusterKey(
+  'nodes whose commands are due',
+  ({ nodes }) =>
+    Object.values(nodes).flatMap((node) => (COMMANDS_DUE_ANNOTATION in node.annotations ? [node.name] : [])),
+  (names) => names.join(' ') || 'none',
+);
+
+/** The nodes for which `spec.rollout.afterReturn` is still to run. */
+export const dueNodes = ({ board, wide }: Scope): readonly string[] =>
+  (wide.commands === undefined ? undefined : board.read(undefined, dueNodesKey)) ?? [];
+
+/**
+ * Those of these nodes that are still out: their commands are due, and they are cordoned. `afterReturn` may undo
+ * something for the whole cluster, such as Ceph's `noout`, so it runs for no node meanwhile.
+ */
+export function nodesOut({ board }: Scope, among: readonly string[]): readonly string[] {
+  const isCordonedKey = (node: string) =>
+    clusterKey(`${node} is cordoned`, ({ nodes }) => nodes[node]?.isCordoned === true, String);
+  return among.filter(
+    (node) =>
+      board.read(undefined, commandsDueKey(node)) === true && board.read(undefined, isCordonedKey(node)) === true,
+  );
+}
+
+/**
+ * Drafts `spec.rollout.afterReturn` for each of the nodes whose commands this run or an earlier one has begun.
+ * Returns false if they must wait. `earlier`: the due nodes before this work began.
+ */
+export function commandsAfterReturn(
+  scope: Scope,
+  { nodes, ...shared }: Omit<Turn, 'node'> & { readonly nodes: readonly string[] },
+  earlier = dueNodes(scope),
+): boolean {
+  const { board, wide } = scope;
+  if (nodesOut(scope, earlier).length > 0) return false;
+  for (const node of nodes) {
+    if (wide.commands === undefined || board.read(undefined, commandsDueKey(node)) !== true) continue;
+    draftCommands({ ...shared, node }, 'after', wide.commands.afterReturn);
+    draftNote({ ...shared, node }, false);
+  }
+  return true;
 }
 
 /**
  * Ends the commands of a node that was drained for maintenance, and now leaves instead. Its note goes with its Node,
  * so Ceph would keep `noout` forever. Commands for its own machine have no use anymore.
+ * If another node is out, the commands after the return of that node end the maintenance.
  */
-export function commandsOfLeavingNode({ board, wide: { commands } }: Scope, turn: Turn): void {
-  if (commands === undefined || board.read(undefined, commandsDueKey(turn.node)) !== true) return;
+export function commandsOfLeavingNode(scope: Scope, turn: Turn): void {
+  const [{ commands }, due] = [scope.wide, dueNodes(scope)];
+  if (commands === undefined || !due.includes(turn.node)) return;
+  if (nodesOut(scope, due).some((node) => node !== turn.node)) return;
   draftCommands(
     turn,
     'after',

@@ -6,7 +6,12 @@ import { after } from '../../../planners/board/step-handle.ts';
 import { CONTROL_PLANES, goal, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import { conditionsDraft, drainDraft } from '../../../planners/drains/drain-drafts.ts';
-import { owesCommands, commandsAfterReturn, drainAfterCommands } from '../../../planners/drains/user-commands.ts';
+import {
+  owesCommands,
+  commandsAfterReturn,
+  drainAfterCommands,
+  dueNodes,
+} from '../../../planners/drains/user-commands.ts';
 
 export interface CordonsInput {
   readonly cluster: Cluster;
@@ -49,14 +54,19 @@ export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: Cord
   return board.plan(desired);
 }
 
-/** Plans that nodes accept pods again, whoever has cordoned them. Pure. */
-export function planUncordons({ cluster: { wide }, desired, snapshot, nodes }: CordonsInput): DeployPlan {
+/** Plans that nodes accept pods again, whoever has cordoned them, and the commands that waited for that. Pure. */
+export function planUncordons({ cluster, desired, snapshot, nodes }: CordonsInput): DeployPlan {
+  const { wide } = cluster;
   const board = new DraftBoard(snapshot);
   const uncordons = nodes.map((node) => {
     const actions = [goal({ kind: 'node-returned', node }), goal({ kind: 'node-cordon', node, isCordoned: false })];
     return board.add({ id: `${node}/uncordon`, title: `uncordon ${node}`, on: ANY, actions });
   });
   const turns = new Turns(board, { needs: after(...uncordons) });
-  for (const node of nodes) commandsAfterReturn({ board, wide }, { node, purpose: 'drain', turns });
+  const waiting = dueNodes({ board, wide }).filter(
+    (node) => nodes.includes(node) || owesCommands({ board, wide }, node),
+  );
+  const known = waiting.filter((node) => cluster.nodes.some(({ name }) => name === node));
+  commandsAfterReturn({ board, wide }, { nodes: known, purpose: 'drain', turns });
   return board.plan(desired);
 }

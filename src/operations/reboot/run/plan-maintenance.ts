@@ -17,8 +17,9 @@ import { judgeWorkloads } from '../../../app/workloads/judge-workloads.ts';
 import { chooseNodes, type NodeChoice } from './choose-nodes.ts';
 import { listOsUpdates } from './list-os-updates.ts';
 import { lookAfterReboots, lookForMaintenance, withOnly, type RebootContext } from './look-for-maintenance.ts';
-import { DRAINED_ANNOTATION } from '../../../facts/cluster-facts.ts';
+import { DRAINED_ANNOTATION, type NodeFact } from '../../../facts/cluster-facts.ts';
 import type { RefusedStep } from '../../../planners/board/draft-board.ts';
+import { COMMANDS_DUE_ANNOTATION } from '../../../model/rollout.ts';
 
 export interface PlannedMaintenance extends RunnablePlan {
   /** Lines for people, before the question. */
@@ -66,7 +67,7 @@ export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequ
   return {
     ...(await runnable(loaded, snapshot, plan, context)),
     refused: skipped,
-    notes: [...summaryOf(work), ...risks, ...stops, ...memoryRisks(loaded, work)],
+    notes: [...summaryOf(work), ...risks, ...stops, ...memoryRisks(loaded, work), ...waitingNotes(snapshot, [])],
   };
 }
 
@@ -100,6 +101,19 @@ function refuseUnfinished(skipped: readonly RefusedStep[], { cluster }: Snapshot
   );
 }
 
+const dueIn = ({ cluster }: Snapshot): readonly NodeFact[] =>
+  Object.values(cluster.state === 'known' ? cluster.value.nodes : {}).filter(
+    ({ annotations }) => COMMANDS_DUE_ANNOTATION in annotations,
+  );
+
+/** Names the nodes that an earlier run has taken out, except those that the user uncordons now. */
+function waitingNotes(snapshot: Snapshot, uncordoned: readonly string[]): readonly string[] {
+  const out = dueIn(snapshot)
+    .filter(({ name, isCordoned }) => isCordoned === true && !uncordoned.includes(name))
+    .map(({ name }) => name);
+  return out.length === 0 ? [] : [`the commands of afterReturn wait for the uncordon of ${nameRanges(out)}`];
+}
+
 /** One line for nodes with the same work. */
 function summaryOf(work: ReadonlyMap<string, NodeWork>): readonly string[] {
   const groups = new Map<string, string[]>();
@@ -123,8 +137,14 @@ export async function planNodeCordons(loaded: LoadedCluster, request: CordonRequ
   const { cluster, desired } = loaded;
   const chosen = chooseNodes(cluster, request.choice);
   const commands = cluster.wide.commands?.[request.want === 'drained' ? 'beforeDrain' : 'afterReturn'] ?? [];
-  const context = withOnly(cluster, commands.some(({ where }) => where === 'node') ? chosen : [], request);
-  const snapshot = await lookForMaintenance(cluster, context);
+  const areOnNodes = commands.some(({ where }) => where === 'node');
+  let context = withOnly(cluster, areOnNodes ? chosen : [], request);
+  let snapshot = await lookForMaintenance(cluster, context);
+  const waiting = dueIn(snapshot).flatMap(({ name }) => (chosen.includes(name) ? [] : [name]));
+  if (areOnNodes && request.want === 'uncordoned' && waiting.length > 0) {
+    context = withOnly(cluster, [...chosen, ...waiting], request);
+    snapshot = await lookForMaintenance(cluster, context);
+  }
   const registered = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   const absent = chosen.filter((name) => !(name in registered));
   const nodes = chosen.filter((name) => name in registered);
@@ -135,7 +155,8 @@ export async function planNodeCordons(loaded: LoadedCluster, request: CordonRequ
     });
   if (absent.length > 0) context.onProgress(`skipping ${nameRanges(absent)}, which the cluster does not have`);
   const plan = (request.want === 'drained' ? planDrains : planUncordons)({ cluster, desired, snapshot, nodes });
-  return { ...(await runnable(loaded, snapshot, plan, context)), notes: [] };
+  const notes = request.want === 'drained' ? [] : waitingNotes(snapshot, nodes);
+  return { ...(await runnable(loaded, snapshot, plan, context)), notes };
 }
 
 async function runnable(

@@ -5,7 +5,7 @@ import { waitsFor } from '../../../plan/waits-for.ts';
 import { applyOn, planOn, type AttemptEnd } from '../../../sim/deployment.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
-import { fileWith } from '../../../sim/testing/small-file.ts';
+import { fileWith, workerLine } from '../../../sim/testing/small-file.ts';
 import { rebootsOn, cordonsOn } from '../testing/simulated-commands.ts';
 import { controlPlane } from '../../../spec/testing/cluster-texts.ts';
 
@@ -65,6 +65,31 @@ it('leaves the commands after node drain to node uncordon', async () => {
   expect(commandsIn(await cordonsOn({ choice: one, want: 'uncordoned' })(world, loaded))).toEqual([
     'w-1/command-1-after-drain',
   ]);
+});
+
+it.each([
+  ['w-1', ['w-1']],
+  ['w-2', ['w-1', 'w-2']],
+])('runs no afterReturn while w-1 is drained, and makes up for it at the uncordon: reboot of %s', async (name, due) => {
+  const world = copyWorld(deployed, loaded.cluster);
+  const one = { ...choice, names: ['w-1'] };
+  const after = (end: AttemptEnd): readonly string[] => commandsIn(end).filter((id) => id.includes('-after-'));
+  await cordonsOn({ choice: one, want: 'drained' })(world, loaded);
+  const rebootOne = rebootsOn({ choice: { ...choice, names: [name] }, reboots: 'always', updates: false });
+  expect([after(await rebootOne(world, loaded)), after(await applyOn(world, loaded))]).toEqual([[], []]);
+  expect(after(await cordonsOn({ choice: one, want: 'uncordoned' })(world, loaded))).toEqual(
+    due.map((node) => `${node}/command-1-after-drain`),
+  );
+  expect((await planOn(world, loaded)).plan.steps).toEqual([]);
+});
+
+it('runs no afterReturn for a node that returns or leaves while another one is drained', async () => {
+  const rollout = 'rollout: { beforeDrain: [{ run: set }], afterReturn: [{ run: clear }] }';
+  const world = copyWorld(deployed, loaded.cluster);
+  await cordonsOn({ choice, want: 'drained' })(world, fileWith(rollout));
+  const uncordon = cordonsOn({ choice: { ...choice, names: ['w-2'] }, want: 'uncordoned' });
+  expect(commandsIn(await uncordon(world, fileWith(rollout)))).toEqual([]);
+  expect(commandsIn(await applyOn(world, fileWith(rollout, [controlPlane(1), workerLine(1)])))).toEqual([]);
 });
 
 it('begins no commands for a node that leaves, but ends those of its earlier drain', async () => {

@@ -53,8 +53,8 @@ export function finishNodes(
   });
   const undrained = unrefused([...reached.settings.restarts, ...returns]);
   const turns = new Turns(planning.board, { needs: [...api, ...after(...undrained, ...unrefused(reached.upgraded))] });
-  for (const { node } of concerned)
-    if (owesCommands(planning, node.name)) commandsAfterReturn(planning, { node: node.name, purpose: 'return', turns });
+  const nodes = concerned.map(({ node }) => node.name).filter((name) => owesCommands(planning, name));
+  if (nodes.length > 0) commandsAfterReturn(planning, { nodes, purpose: 'return', turns });
   const arrived = unrefused([...arrivalsOf(reached, concerned), ...labels.values(), ...builtIns.all, addresses]);
   const initialized = unrefused([
     planInitialization(planning, concerned, {
