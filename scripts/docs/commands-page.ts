@@ -7,7 +7,12 @@ async function helpOf(words: readonly string[]): Promise<string> {
   const never = new AbortController().signal;
   await runCli([...words, '--help'], {
     streams: { stdin: { isTTY: false }, stdout: output, stderr: output, env: {}, hasReader: () => true },
-    interruption: { signal: never, hardSignal: never, exitCode: () => undefined },
+    interruption: {
+      signal: never,
+      hardSignal: never,
+      exitCode: () => undefined,
+      divert: () => ({ [Symbol.dispose]: () => undefined }),
+    },
     ...{ verbs, version: '', ask: async () => false, askSecret: async () => undefined, takeVariable: () => undefined },
   });
   return printed.join('').trimEnd();

@@ -10,6 +10,8 @@ export interface Interruption {
   readonly hardSignal: AbortSignal;
   /** Exit code for the signal that stopped the command. Undefined if there was none. */
   readonly exitCode: () => number | undefined;
+  /** Gives all signals to the listener until the result is disposed. They stop nothing meanwhile. */
+  readonly divert: (listener: (signal: NodeJS.Signals) => void) => Disposable;
 }
 
 /** Everything that a command uses. It accesses the process only through this context. */

@@ -8,14 +8,15 @@ function signals(): {
   readonly exits: number[];
   readonly state: () => readonly unknown[];
 } {
-  const listeners = new Map<Signal, () => void>();
+  const listeners = new Map<string, (signal: Signal) => void>();
   const exits: number[] = [];
   const interruption = listenForInterruption({
     on: (signal, listener) => listeners.set(signal, listener),
+    off: (signal) => listeners.delete(signal),
     exit: (code) => exits.push(code),
   });
   return {
-    send: (signal) => listeners.get(signal)?.(),
+    send: (signal) => listeners.get(signal)?.(signal),
     exits,
     state: () => [interruption.signal.aborted, interruption.hardSignal.aborted, interruption.exitCode()],
   };

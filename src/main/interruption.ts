@@ -2,9 +2,14 @@ import { setMaxListeners } from 'node:events';
 import type { Interruption } from '../cli/context.ts';
 import { exitCodes } from '../errors/codes.ts';
 
+type Listener = (signal: NodeJS.Signals) => void;
+
+const DIVERTED = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
+
 /** The part of `process` that signals come from. */
 export interface SignalSource {
-  on(signal: 'SIGINT' | 'SIGTERM', listener: () => void): unknown;
+  on(signal: NodeJS.Signals, listener: Listener): unknown;
+  off(signal: NodeJS.Signals, listener: Listener): unknown;
   exit(code: number): void;
 }
 
@@ -19,7 +24,9 @@ export function listenForInterruption(source: SignalSource): Interruption {
   // Every host and every step listens.
   setMaxListeners(0, soft.signal, hard.signal);
   let exitCode: number | undefined;
+  let isDiverted = false;
   const stop = (code: number, isUrgent: boolean): void => {
+    if (isDiverted) return;
     exitCode ??= code;
     if (hard.signal.aborted) source.exit(exitCode);
     const isRepeated = soft.signal.aborted;
@@ -28,5 +35,15 @@ export function listenForInterruption(source: SignalSource): Interruption {
   };
   source.on('SIGINT', () => stop(exitCodes.interrupted, false));
   source.on('SIGTERM', () => stop(exitCodes.terminated, true));
-  return { signal: soft.signal, hardSignal: hard.signal, exitCode: () => exitCode };
+  const divert = (listener: Listener): Disposable => {
+    isDiverted = true;
+    for (const signal of DIVERTED) source.on(signal, listener);
+    return {
+      [Symbol.dispose]: () => {
+        isDiverted = false;
+        for (const signal of DIVERTED) source.off(signal, listener);
+      },
+    };
+  };
+  return { signal: soft.signal, hardSignal: hard.signal, exitCode: () => exitCode, divert };
 }

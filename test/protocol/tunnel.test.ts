@@ -11,6 +11,7 @@ import { runWithKubeconfig } from '../../src/app/kubeconfigs/api-tunnel.ts';
 import { tryTls } from '../../src/hosts/try-tls.ts';
 import { openTunnel } from '../../src/hosts/tunnel.ts';
 import { containing, startHostBench, type HostBench } from './host-bench.ts';
+import { undisturbed } from '../../src/cli/testing/cli-bench.ts';
 
 const { signal } = new AbortController();
 const ANSWER = randomBytes(1024 * 1024);
@@ -67,7 +68,7 @@ test('only a server with the right certificate counts as reached', async () => {
 test('a command gets a kubeconfig that is gone afterwards, and keeps its exit code', async () => {
   const note = join(bench.root, 'note');
   const command = ['sh', '-c', `printf %s "$KUBECONFIG" > ${note}; exit "$(cat "$KUBECONFIG")"`];
-  expect(await runWithKubeconfig(command, { text: '7' }, signal)).toBe(7);
+  expect(await runWithKubeconfig(command, { text: '7' }, undisturbed)).toBe(7);
   expect(existsSync(readFileSync(note, 'utf8'))).toBe(false);
-  await expect(runWithKubeconfig([`${note}-none`], { text: '' }, signal)).rejects.toThrow('could not be started');
+  await expect(runWithKubeconfig([`${note}-none`], { text: '' }, undisturbed)).rejects.toThrow('could not be started');
 });

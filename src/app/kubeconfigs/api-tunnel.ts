@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { closeSync, openSync, rmSync } from 'node:fs';
+import { mkdtemp } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AppError } from '../../errors/app-error.ts';
@@ -47,25 +48,47 @@ export async function openApiTunnel(request: ApiTunnelRequest): Promise<ApiTunne
   }
 }
 
-/** Runs the user's command on this terminal, with a temporary file in `KUBECONFIG`. Returns its exit code. */
+interface Signals {
+  readonly signal: AbortSignal;
+  readonly divert: (listener: (signal: NodeJS.Signals) => void) => Disposable;
+}
+
+function hasTerminal(): boolean {
+  try {
+    closeSync(openSync('/dev/tty', 'r'));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Runs the user's command on this terminal, with a temporary file in `KUBECONFIG`. Returns its exit code.
+ * The command gets each signal once, because OpenTofu takes a second one as a forced exit. A terminal sends those of
+ * its keys to the command itself. Without a terminal, the command has its own session, and gets all from kubewright.
+ */
 export async function runWithKubeconfig(
   [program = '', ...args]: readonly string[],
   { text }: Pick<AdminKubeconfig, 'text'>,
-  signal: AbortSignal,
+  { signal, divert }: Signals,
 ): Promise<number> {
   const folder = await mkdtemp(join(tmpdir(), 'kubewright-tunnel-'));
   try {
     const path = join(folder, 'kubeconfig');
     await writeKubeconfig(path, text);
     signal.throwIfAborted();
-    const child = spawn(program, args, { stdio: 'inherit', env: childEnvironment({ KUBECONFIG: path }) });
-    signal.addEventListener('abort', () => child.kill(), { once: true });
+    const detached = !hasTerminal();
+    using _diverted = divert((name) => {
+      if (detached && child.pid !== undefined) process.kill(-child.pid, name);
+      else if (name === 'SIGTERM' || name === 'SIGHUP') child.kill(name);
+    });
+    const child = spawn(program, args, { stdio: 'inherit', detached, env: childEnvironment({ KUBECONFIG: path }) });
     await once(child, 'close').catch((cause: unknown) => {
       const hint = 'install it, or write its path';
       throw new AppError('program-missing', `${program} could not be started: ${systemWords(cause)}`, { hint, cause });
     });
     return child.exitCode ?? KILLED_BY_SIGNAL + constants.signals[child.signalCode ?? 'SIGTERM'];
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    rmSync(folder, { recursive: true, force: true });
   }
 }

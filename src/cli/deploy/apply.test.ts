@@ -8,7 +8,7 @@ import { eventSchema } from '../../contract/event.ts';
 import type { PlanStepJson } from '../../contract/plan.ts';
 import type { FindingJson } from '../../contract/report.ts';
 import type { Interruption } from '../context.ts';
-import { runOnBench } from '../testing/cli-bench.ts';
+import { runOnBench, undisturbed } from '../testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../testing/planned-cluster.ts';
 
 type Emitted = Parameters<ApplyContext['emit']>[0];
@@ -237,7 +237,12 @@ it.each([
 it('says what a stop waits for, and ends with the code of the signal', async () => {
   const soft = new AbortController();
   const hard = new AbortController();
-  const interruption: Interruption = { signal: soft.signal, hardSignal: hard.signal, exitCode: () => 143 };
+  const interruption: Interruption = {
+    ...undisturbed,
+    signal: soft.signal,
+    hardSignal: hard.signal,
+    exitCode: () => 143,
+  };
   const { verbs } = plannedWorld({
     carryOut: async (context) => {
       emitAll(context, { type: 'run.started', steps: 2 }, { type: 'step.started', ...prepare });

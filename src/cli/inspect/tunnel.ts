@@ -23,7 +23,7 @@ export async function tunnel(
     const hasCommand = command.length > 0;
     const onFailure = (line: string): void => say(this.terminal, line);
     using open = await openApiTunnel({ cluster, fleet, signal, onFailure, port: port ?? (hasCommand ? 0 : undefined) });
-    if (hasCommand) return exitWith(this, await runWithKubeconfig(command, open.kubeconfig, signal));
+    if (hasCommand) return exitWith(this, await runWithKubeconfig(command, open.kubeconfig, this.interruption));
     const flags = `${fileWords(file)} --tunnel${port === undefined ? '' : ` --port ${port}`}`;
     say(this.terminal, `the API of ${cluster.wide.name} answers at ${open.kubeconfig.through}. Ctrl-C ends the tunnel`);
     say(this.terminal, `for a kubeconfig, run: kubewright kubeconfig${flags} --merge`);

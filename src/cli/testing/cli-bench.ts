@@ -32,6 +32,7 @@ export const undisturbed: Interruption = {
   signal: new AbortController().signal,
   hardSignal: new AbortController().signal,
   exitCode: () => undefined,
+  divert: () => ({ [Symbol.dispose]: () => undefined }),
 };
 
 const unexpected = (verb: string) => () => Promise.reject(new Error(`the command was not to load ${verb}`));
