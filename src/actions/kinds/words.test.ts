@@ -108,6 +108,9 @@ it('says each action in words', () => {
     write your user name, your workstation's name and the time to ConfigMap kube-system/kubewright
     disarm the alarm NOSPACE of etcd, so that it accepts changes again
     start a pod on w-1 before the change
+    check that a new SSH login works
+    keep the change
+    prepare w-1 to undo the change by itself
     check that w-1 still starts a pod
     note the running pods of w-1
     give w-1 back: label disk=ssd
@@ -147,6 +150,7 @@ it('says each action in words', () => {
     wait until kube-vip runs
     record the data folder /data/containerd in the ledger
     restart containerd.service, and wait until it serves
+    keep a copy of /etc/motd, if it exists
     remove /etc/motd, or give it its earlier content back
     restart chrony.service
     give vm.max_map_count its earlier value back
@@ -271,6 +275,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     kubelet-version | kubectl get node w-1
     kubelet-settings | restarts kubelet.service | /var/lib/kubelet/config.yaml same mode same owner
     ledger-closed | rm -rf /var/lib/kubewright/backup /var/lib/kubewright/blobs /var/lib/kubewright/snapshots /var/lib/kubewright/etcd-snapshots /var/lib/kubewright/upgrade /run/kubewright/inputs /run/kubewright/kubectl-cache
+    rm -rf /var/lib/kubewright/way-back
     rm -f /var/lib/kubewright/init-begun /var/lib/kubewright/join-begun /var/lib/kubewright/upgrade-unproven /var/lib/kubewright/renewal-begun /var/lib/kubewright/renewal-result /var/lib/kubewright/salt /var/lib/kubewright/ledger.jsonl
     leftovers-cleared | ip link delete cni0
     find /var/lib/etcd/lost+found -depth -type d -delete
