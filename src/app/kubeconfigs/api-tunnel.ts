@@ -64,8 +64,8 @@ function hasTerminal(): boolean {
 
 /**
  * Runs the user's command on this terminal, with a temporary file in `KUBECONFIG`. Returns its exit code.
- * The command gets each signal once, because OpenTofu takes a second one as a forced exit. A terminal sends those of
- * its keys to the command itself. Without a terminal, the command has its own session, and gets all from kubewright.
+ * The command gets each signal once, because OpenTofu takes a second one as a forced exit. A terminal sends its own
+ * to the command too, so kubewright passes on only SIGTERM. Without a terminal, the command has its own session.
  */
 export async function runWithKubeconfig(
   [program = '', ...args]: readonly string[],
@@ -80,7 +80,7 @@ export async function runWithKubeconfig(
     const detached = !hasTerminal();
     using _diverted = divert((name) => {
       if (detached && child.pid !== undefined) process.kill(-child.pid, name);
-      else if (name === 'SIGTERM' || name === 'SIGHUP') child.kill(name);
+      else if (name === 'SIGTERM') child.kill(name);
     });
     const child = spawn(program, args, { stdio: 'inherit', detached, env: childEnvironment({ KUBECONFIG: path }) });
     await once(child, 'close').catch((cause: unknown) => {
