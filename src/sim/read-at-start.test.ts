@@ -83,6 +83,8 @@ it('follows the names in flags and files, and restarts nothing for other files',
   expect(await restartsFor('/etc/own/kubelet.d/10.conf')).toEqual([KUBELET]);
   expect(await restartsFor(`${UNITS}/service.d/all.conf`)).toEqual([CONTAINERD, KUBELET]);
   expect(await restartsFor('/etc/ssh/sshd_config.d/own.conf')).toEqual(['ssh.service', 'sshd.service']);
+  const ofOtherUnit = filesOf({ ...naming, '/etc/ssh/sshd_config': { content: 'a', restart: 'own.service' } }, flags);
+  expect(await restartsInTrial(world, ofOtherUnit)).toEqual(['ssh.service', 'sshd.service']);
   for (const path of ['/etc/motd', '/etc/containerd/certs.d/own/ca.crt', '/etc/kubernetes/manifests/own.yaml'])
     expect(await restartsFor(path)).toEqual([]);
 });

@@ -28,7 +28,9 @@ it.each([
   const notice: unknown = expect.stringContaining('stays as it is');
   const output = after === before ? [] : [notice];
   expect(run({ kind: 'file-restored', path })).toMatchObject({ exitCode: 0, output });
-  expect(run({ kind: 'file-restored', path })).toMatchObject({ exitCode: 0, output: [] });
+  // A secret that stays keeps its record, so that `reset` names it.
+  expect(root.ledger().some((line) => line.path === path)).toBe(after === 'new');
+  expect(run({ kind: 'file-restored', path }).exitCode).toBe(0);
   expect(existsSync(path) ? root.read('own.conf') : undefined).toBe(after);
 });
 

@@ -5,6 +5,7 @@ import { OWN_WARNING } from '../../util/own-words.ts';
 import type { MeansKind } from '../kind.ts';
 import { GIVE_BACK_SHELL } from './given-back.ts';
 import { STAYS_UP_SHELL } from './stays-up-shell.ts';
+import { noteRestart } from './way-back-shell.ts';
 
 /** Starts the ledger's record of a new entry of `os.files`, with a copy of the file that is there now. */
 export interface FileRecordedAction {
@@ -61,7 +62,7 @@ if is_ours; then case $was in
   '') rm -f -- "$path" ;;
   link\\ *) kw_link_back "$path" "\${was#link }" ;;
   *) if [ -n "$backup" ]; then kw_copy_back "$path" "${BACKUP_DIR}/$backup" \${was#file }
-    else stays 'kubewright has no copy of the earlier file'; fi ;;
+    else stays 'kubewright has no copy of the earlier file'; exit 0; fi ;;
 esac
 elif [ -n "$backup" ]; then
   (umask 077; mkdir -p ${KEPT_DIR}); cp -p "${BACKUP_DIR}/$backup" ${KEPT_DIR}/
@@ -77,6 +78,7 @@ export const fileRestoredKind: MeansKind<FileRestoredAction> = {
 };
 
 const RESTART = `restart() {
+  ${noteRestart('$2')}
   timeout ${limit(180)} systemctl "$1" "$2" || { systemctl status --no-pager -n 20 "$2" || :; exit 1; }
 }
 restart_or_stop() {

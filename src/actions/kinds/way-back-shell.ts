@@ -22,7 +22,7 @@ export interface WayBack {
   /** Files, and links to programs. */
   readonly paths: readonly string[];
   readonly sysctls: readonly string[];
-  /** The units of `os.files`. Those that ran before restart, and the others stop. */
+  /** The units of `os.files`. If the step has restarted one, it restarts again, or stops if it did not run before. */
   readonly units: readonly string[];
   readonly states: readonly KubeletState[];
   readonly firewalls: readonly FirewallChange[];
@@ -32,6 +32,9 @@ export interface WayBack {
 export const ARMED = `${WAY_BACK_DIR}/armed`;
 /** The program that ends a way back. It undoes the change, unless its argument is `keep`. */
 export const SETTLE = `${WAY_BACK_DIR}/settle`;
+
+/** Tells the way back that the step restarts this unit. A unit of the type `oneshot` would not show that. */
+export const noteRestart = (unit: string): string => `[ ! -e ${ARMED} ] || : > "${WAY_BACK_DIR}/restarted-${unit}"`;
 
 const SERVICES = [NODE_SERVICES.containerd, NODE_SERVICES.kubelet];
 /** systemd finishes the job by itself if the step has no time left, or the machine boots. */
@@ -71,7 +74,7 @@ restore_unit() {
     systemctl stop ${NO_WAIT} "$1" 2> /dev/null; return 0; fi
   systemctl reset-failed "$1" 2> /dev/null; systemctl restart ${NO_WAIT} "$1"
 }
-has_restarted() { [ "$(start_of "$1")" != "$(cat "start-$1")" ]; }
+has_restarted() { [ -e "restarted-$1" ] || [ "$(start_of "$1")" != "$(cat "start-$1")" ]; }
 restore_values() {
   while read -r path value; do
     [ ! -e "$path" ] || [ "$(cat "$path")" = "$value" ] || printf '%s\\n' "$value" > "$path" || lost="$lost $path"
@@ -94,8 +97,7 @@ function undoLines({ paths, units, states, firewalls }: WayBack): readonly strin
       .flatMap(({ firewall, add, remove }) => firewallCommands({ firewall, add: remove, remove: add }))
       .map((line) => `{ ${line}; } > /dev/null 2>&1`),
     'systemctl daemon-reload',
-    ...units.map(asBefore),
-    `! has_restarted ${NODE_SERVICES.containerd} || ${asBefore(NODE_SERVICES.containerd)}`,
+    ...[...units, NODE_SERVICES.containerd].map((unit) => `! has_restarted ${quote(unit)} || ${asBefore(unit)}`),
     `if has_restarted ${NODE_SERVICES.kubelet}; then`,
     ...withoutStates(states),
     asBefore(NODE_SERVICES.kubelet),
@@ -130,8 +132,10 @@ if [ -n "$lost" ]; then
 fi
 rm -rf ${WAY_BACK_DIR}
 for copy in ${BACKUP_DIR}/*; do
-  [ ! -e ${LEDGER} ] || grep -qsaF "\\"backup\\":\\"\${copy##*/}\\"" ${LEDGER} ${EARLIER_LEDGER} || rm -f "$copy"
+  [ -f "$copy" ] && [ -e ${LEDGER} ] || continue
+  grep -qsaF "\\"backup\\":\\"\${copy##*/}\\"" ${LEDGER} ${EARLIER_LEDGER} || rm -f "$copy"
 done
+exit 0
 `;
 }
 

@@ -92,6 +92,19 @@ it('ends a way back that is still open before it prepares another', () => {
   expect([root.run(step, values).exitCode, state()]).toEqual([75, BEFORE]);
 });
 
+it('ends next to the folder of an old key pair', () => {
+  const { root, exitCode } = change(`mkdir "$KW_IN/../state/backup/serving-1-key-2"; ${report('yes')}`);
+  expect([exitCode, existsSync(root.at('state/backup/serving-1-key-2'))]).toEqual([0, true]);
+});
+
+it('restarts no unit if the step fails before its restart', () => {
+  const root = hostForTest();
+  for (const name of ['systemd-run', 'systemctl']) root.standIn(name);
+  const step = [arm({ units: ['ssh'] }), means({ kind: 'sysctl', name: 'none.such', value: '1' }), means(RESTART)];
+  expect(root.run(step).output.at(-1)).toBe('kubewright has undone the change on w-1');
+  expect(root.calls()).not.toContain('systemctl restart ssh');
+});
+
 it('keeps the copies if it cannot restore a file', () => {
   const { root, output } = change('rm -r "$KW_IN/../etc"; exit 1');
   const kept = /The earlier files are in (\S+)/.exec(output.at(-1)!)![1]!;

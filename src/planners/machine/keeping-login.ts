@@ -1,6 +1,7 @@
 import type { Action } from '../../actions/action.ts';
 import { OWN_SYSCTLS } from '../../facts/machine/system-files.ts';
 import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import type { NodeSystem } from '../../model/node-system.ts';
 import type { Planned } from '../../plan/plan.ts';
@@ -33,6 +34,10 @@ function lockingOut(planning: Planning, context: NodeContext, actions: Actions):
 
 const isCheck = ({ action }: Planned<Action>): boolean => action.kind === 'login-checked';
 
+const restartsService = ({ action }: Planned<Action>): boolean =>
+  action.kind === 'runtime-restarted' ||
+  (action.kind === 'unit' && action.unit === NODE_SERVICES.kubelet && action.want === 'running');
+
 export const checksLogin = (actions: Actions): boolean => actions.some(isCheck);
 
 /** Adds a new login after the last action that can lock kubewright out, if one of them is open. */
@@ -52,7 +57,7 @@ export function keepingLogin(planning: Planning, context: NodeContext, actions: 
   const covered = lockingOut(planning, context, actions).filter(({ action }) => action.kind !== 'packages');
   const start = checked.findIndex((planned) => covered.includes(planned));
   if (start < 0) return checked;
-  const end = checked.findLastIndex((planned) => isCheck(planned) || planned.action.kind === 'runtime-restarted') + 1;
+  const end = checked.findLastIndex((planned) => isCheck(planned) || restartsService(planned)) + 1;
   const guarded = withWayBack(planning, context, checked.slice(start, end), covered);
   return [...checked.slice(0, start), ...guarded, ...checked.slice(end)];
 }

@@ -105,7 +105,9 @@ function restartsFor(changing: readonly ListedFile[], gone: readonly ListedFile[
     ...new Set(files.flatMap(({ restart }) => restart ?? [])),
   ];
   const units = unitsOf(changing);
-  const ofSshd = [...changing, ...gone].some(({ path, restart }) => OF_SSHD.test(path) && restart === undefined);
+  const ofSshd = [...changing, ...gone].some(
+    ({ path, restart = '' }) => OF_SSHD.test(path) && !/^sshd?(\.service)?$/.test(restart),
+  );
   const ifRunning = [...new Set([...unitsOf(gone), ...(ofSshd ? SSHD_UNITS : [])])].filter(
     (unit) => !units.includes(unit),
   );

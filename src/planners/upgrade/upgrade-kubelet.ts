@@ -99,19 +99,17 @@ function kubeletActions(planning: Planning, context: NodeContext, version: strin
   if (role === 'worker')
     actions.push(means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(planning, context) }));
   const [programs, flags] = [kubeletPrograms(planning, context), flagsOfUpgrade(planning, context)];
-  actions.push(...programs, ...flags);
   // An earlier run has upgraded this control plane, and the file has changed since.
   // The new kubelet may not start with the old settings.
-  if (role === 'control-plane') actions.push(...settingsReader(planning)(context));
+  const settings = role === 'control-plane' ? settingsReader(planning)(context) : [];
+  const change = [...programs, ...flags, ...settings];
+  actions.push(...change);
   const inputs = kubeletInputs(planning.wide);
   const proof = flags.length > 0 && { staysUp: true as const };
   actions.push(goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs, onChange: 'restart', ...proof }));
   actions.push(goal({ kind: 'kubelet-version', node: name, version }));
   if (role === 'control-plane') actions.push(upgradeProof(planning, context));
   // New flags go back together with the program, because each version may know only its own.
-  const back =
-    flags.length === 0
-      ? { keys: [], ofUpgrade: [] }
-      : { keys: ['kubelet.extraArgs'], ofUpgrade: [...programs, ...flags] };
+  const back = flags.length === 0 ? { keys: [], ofUpgrade: [] } : { keys: ['kubelet.extraArgs'], ofUpgrade: change };
   return keepingPods(name, provingPods(planning, context, { actions, ...back }));
 }
