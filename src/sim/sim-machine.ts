@@ -4,12 +4,11 @@ import {
   CONTROL_PLANE_COMPONENTS,
   KUBELET_CLIENT_CERTIFICATE,
   KUBELET_CONFIG,
-  KUBELET_FLAGS,
   manifestPath,
   ETCD_DATA,
 } from '../facts/kubernetes-paths.ts';
 import type { EncryptionFacts } from '../facts/encryption/encryption-facts.ts';
-import type { CertificateFact, KubeconfigFact, ProcessFact } from '../facts/machine/machine-facts.ts';
+import type { CertificateFact, KubeconfigFact } from '../facts/machine/machine-facts.ts';
 import { inputsRecord } from '../facts/unit-inputs.ts';
 import { encryptionKeysIn } from '../model/encryption-config.ts';
 import { known, unknown } from '../plan/fact.ts';
@@ -19,6 +18,7 @@ import { ENCRYPTION_CONFIG, RECORD_INPUTS, STORE_DIR } from '../shell/remote-pat
 import { sha256 } from '../util/sha256.ts';
 import { parseYamlOnce } from './kubeadm-documents.ts';
 import { NO_LINES, type SimLedger } from './ledger-on-disk.ts';
+import { processesOf } from './machine-processes.ts';
 import type { SimJob } from './sim-job.ts';
 import { ETCD_SWITCH, ETCD_UNIT } from '../shell/adoption-paths.ts';
 import {
@@ -131,7 +131,7 @@ export class SimMachine {
       images: this.isRunning(CONTAINERD_UNIT) ? this.facts.images : unknown('the container runtime did not answer'),
       hasEtcdData:
         this.etcdMemberId !== undefined && (!this.hasOtherEtcdFolder || this.file(ETCD_DATA).type === 'link'),
-      processes: this.#processes(),
+      processes: processesOf(this, this.#boots),
       runs: this.jobs.map((job) => job.fact()),
       lock: lock && { ...lock, isHeld: lock.untilMs > nowMs },
       encryption: this.#encryption(),
@@ -391,20 +391,5 @@ export class SimMachine {
       digest: digestOf(text),
       loaded: digestOf(this.memory.encryption?.text),
     };
-  }
-
-  #processes(): readonly ProcessFact[] {
-    if (!this.isUp) return [];
-    const flags = /"(.*)"/.exec(this.text(KUBELET_FLAGS))?.[1]?.split(' ') ?? [];
-    const kubelet = this.hasKubelet ? [['/usr/local/bin/kubelet', `--config=${KUBELET_CONFIG}`, ...flags]] : [];
-    const pods = this.hasKubelet
-      ? CONTROL_PLANE_COMPONENTS.map((component) => this.command(component)).filter(({ length }) => length > 0)
-      : [];
-    return [...kubelet, ...pods].map((args, index) => ({
-      name: args[0]?.split('/').at(-1) ?? '',
-      pid: 1000 + index,
-      startTicks: this.#boots,
-      args,
-    }));
   }
 }

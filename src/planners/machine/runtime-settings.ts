@@ -64,14 +64,14 @@ function hasDropIns({ board }: Planning, context: NodeContext): boolean {
  * containerd runs with its current files. With settings that kubewright does not know,
  * it must also prove that it works. `isOutdated`: the step changes another file that it reads.
  */
-export function runningRuntime(planning: Planning, context: NodeContext, isOutdated = false): Planned<Action> {
+export function runningRuntime(planning: Planning, context: NodeContext, isOutdated?: boolean): Planned<Action> {
   const { board, wide } = planning;
   const hostId = hostIdOfNode(context);
   const system = systemOf(context.node);
   const inputs = containerdInputs({ ...wide, system });
   const now = board.read(hostId, fileKey(OWN_DROP_IN));
   if (isOutdated) outdate(planning, context, CONTAINERD_UNIT);
-  if (now?.type !== 'file' && !isOutdated && !hasDropIns(planning, context))
+  else if (now?.type !== 'file' && !hasDropIns(planning, context))
     return goal({ kind: 'unit', unit: CONTAINERD_UNIT, want: 'running', inputs, onChange: 'restart' });
   const isJoined = joinStateOf(planning, context) === 'joined';
   const text = now?.type === 'file' ? now.text : undefined;

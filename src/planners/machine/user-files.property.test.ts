@@ -75,9 +75,9 @@ class Node {
     return step && this.root.run(step.actions, values);
   }
 
-  reset(): void {
+  reset() {
     const items = decideWhatGoes(this.root.ledgerFacts()).items.filter(({ path }) => path === this.path);
-    expect(this.root.run([giveBack(items)])).toMatchObject({ exitCode: 0, output: [] });
+    return this.root.run([giveBack(items)]);
   }
 
   #fact(path: string): FileFact {
@@ -123,12 +123,16 @@ function follow(node: Node, events: readonly Event[], end: 'remove' | 'reset'): 
       expect(node.apply(entry)).toBeUndefined();
     }
   }
+  expectEnd(node, end, { original: held?.original, wanted: givenBack(node.state()) });
+}
+
+function expectEnd(node: Node, end: 'remove' | 'reset', { original, wanted }: Record<string, State>): void {
   const last = node.state();
-  if (end === 'reset') node.reset();
+  if (end === 'reset') expect(node.reset()).toMatchObject({ exitCode: 0, output: [] });
   else node.apply(undefined);
   // A reset treats the original bytes with another mode as a change of others.
-  if (end === 'reset' && last !== undefined && last.text === held?.original?.text) return;
-  expect(node.state()).toEqual(givenBack(last));
+  if (end === 'reset' && last !== undefined && last.text === original?.text) return;
+  expect(node.state()).toEqual(wanted);
   expect(readdirSync(node.root.at('etc')).filter((name) => name.startsWith('.'))).toEqual([]);
 }
 
@@ -154,7 +158,7 @@ const comesBack = (lost: Node['lost']) =>
 
 describe("the user's file", { timeout: 240_000 }, () => {
   it('comes back as it was, after any entries, failures and edits', () => {
-    fc.assert(comesBack([]), { numRuns: 25 });
+    expect(() => fc.assert(comesBack([]), { numRuns: 25 })).not.toThrow();
   });
 
   it('does not if a mutant keeps no copy', () => {

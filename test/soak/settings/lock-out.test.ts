@@ -125,6 +125,7 @@ it.each([
 
 it('goes back by itself if kubewright is killed after it has cut the network', async () => {
   await expectStoppedAt('w-1', () => cutNetworkAndKill().then(untilBack));
+  expect(await read(named('w-1'), 'ls /etc/systemd/network')).not.toContain('05-own.network');
   await expectAtRest();
 });
 
