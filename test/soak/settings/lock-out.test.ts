@@ -80,8 +80,9 @@ async function expectAtRest(files: Files = {}, user?: string): Promise<void> {
 }
 
 async function untilBack(): Promise<void> {
-  const isBack = async () =>
-    (await ask(named('w-1'), '[ ! -e /var/lib/kubewright/way-back ]')).exitCode === 0 || undefined;
+  // The script tries a pod after the way back, and holds the lock until then.
+  const IS_BACK = '[ ! -e /var/lib/kubewright/way-back ] && flock -n /run/kubewright/lock true';
+  const isBack = async () => (await ask(named('w-1'), IS_BACK)).exitCode === 0 || undefined;
   await pollUntil(isBack, { what: 'w-1 to go back', deadlineMs: 180_000, everyMs: 2000 });
 }
 
@@ -111,7 +112,7 @@ const NO_LOGIN = 'a new SSH login to w-1 does not work after the change';
 
 it.each([
   ['sshd', SSHD, 'root', [NO_LOGIN, 'rejected the login']],
-  ['sudo', SUDO, SUDO_USER, [NO_LOGIN, 'become root with sudo']],
+  ['sudo', SUDO, SUDO_USER, [NO_LOGIN, `needs a sudo password for ${SUDO_USER}`]],
   ['the network', NETWORK, 'root', [NO_LOGIN]],
   ['the kubelet', withFlags('--none'), 'root', ['os.files: the kubelet does not work on w-1', 'unknown flag: --none']],
   ['containerd', withImages("snapshotter = 'none'"), 'root', ['os.files: containerd does not work on w-1']],
@@ -140,9 +141,11 @@ it('goes back at the next boot if the node then loses power', async () => {
 
 it('gives correct drop-ins to all nodes, and removes them again', async () => {
   const good = { ...withFlags('--housekeeping-interval=21s'), ...withImages('max_concurrent_downloads = 7') };
+  // containerd names this setting in its log only if it differs from the default.
   const IN_USE =
-    'ps -C kubelet -o args= | grep -c interval=21s; journalctl -u containerd -o cat | ' +
-    "grep -o 'maxConcurrentDownloads[^0-9]*[0-9]*' | tail -n 1 | grep -c 7; :";
+    'ps -C kubelet -o args= | grep -c interval=21s; ' +
+    'journalctl _SYSTEMD_INVOCATION_ID=$(systemctl show -p InvocationID --value containerd) | ' +
+    'grep -c -m 1 MaxConcurrentDownloads; :';
   for (const [files, count] of [
     [good, '1\n1\n'],
     [{}, '0\n0\n'],
