@@ -45,7 +45,7 @@ describe('vitestCounts', () => {
       'skipped tests alone',
       report(['passed', 'skipped']),
       0,
-      { passed: 0, failed: 1, skipped: 1, why: 'there is no test to run' },
+      { passed: 0, failed: 1, skipped: 1, skippedFiles: ['0.test.ts'], why: 'there is no test to run' },
     ],
     [
       'tests that did not run',

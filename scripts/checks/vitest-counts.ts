@@ -26,6 +26,8 @@ export interface Counts {
   readonly failed: number;
   /** Tests that did not run. Absent if there are none. */
   readonly skipped?: number;
+  /** Files of which no test ran. Absent if there are none. */
+  readonly skippedFiles?: readonly string[];
   /** The reason for a failure that no single test reports. */
   readonly why?: string;
   /**
@@ -46,8 +48,11 @@ export function vitestCounts(report: string | undefined, exitCode: number): Coun
     return { passed: 0, failed: 1, why: `vitest ended with exit code ${exitCode} and left no report` };
   const tests = parsed.testResults.flatMap(({ assertionResults }) => assertionResults);
   const passed = tests.filter(({ status }) => status === 'passed').length;
-  const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed').length;
-  const counted = { passed, ...(skipped > 0 && { skipped }) };
+  const skipped = tests.filter(isSkipped).length;
+  const skippedFiles = parsed.testResults
+    .filter(({ status, assertionResults }) => status !== 'failed' && assertionResults.every(isSkipped))
+    .map(({ name }) => relative('.', name));
+  const counted = { passed, ...(skipped > 0 && { skipped }), ...(skippedFiles.length > 0 && { skippedFiles }) };
   const failures = parsed.testResults.flatMap(({ name, status, message = '', assertionResults }) => {
     const file = relative('.', name);
     const failed = assertionResults
@@ -61,6 +66,8 @@ export function vitestCounts(report: string | undefined, exitCode: number): Coun
   if (passed === 0) return { ...counted, failed: 1, why: 'there is no test to run' };
   return { ...counted, failed: 0 };
 }
+
+const isSkipped = ({ status }: { readonly status: string }): boolean => status !== 'passed' && status !== 'failed';
 
 function withCause(failure: string, message: string): string {
   const lines = stripVTControlCharacters(message)

@@ -227,6 +227,7 @@ Build and change a cluster:
     simulated: [test/artifacts/control-plane-files.test.ts]
   - what: Patch upgrade
     every: [test/e2e/10-upgrade.test.ts]
+    note: Skipped on a host that would have to build the second release.
   - what: Minor upgrade
     long: [upgrade/patch-and-minor, upgrade/troubled]
     note: Of kubeadm's checks, only that of the Job is made to fail on machines.

@@ -1,7 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { knownVersions } from '../../src/catalogue/catalogue.ts';
+import { makerInCache } from '../../src/app/releases/choose-maker.ts';
+import { knownRelease } from '../../src/app/releases/settle-release.ts';
+import type { MakerName } from '../../src/artifacts/maker.ts';
+import { upstreamProblem } from '../../src/artifacts/upstream/reachability.ts';
+import { knownVersions, release } from '../../src/catalogue/catalogue.ts';
 import type { ArtifactLockJson } from '../../src/contract/artifact-lock.ts';
 import type { ReleaseListJson } from '../../src/contract/release-list.ts';
 import { kubewright, mustKubewright, type Ended } from '../lab-support/kubewright.ts';
@@ -12,8 +16,18 @@ import { PATCH_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '.
 /** The catalogue lacks the second release, so kubewright must ask its kubeadm. */
 const [FROM, TO] = ['1.36.3', '1.36.8'] as const;
 
-/** A new host must build the release first. With two cores, that takes about 15 minutes. */
-const BUILT_WITHIN_MS = 45 * 60_000;
+/** A second build would not fit into CI, so the release must be in the cache, or come from its publishers. */
+async function sourceAtHand(): Promise<MakerName | undefined> {
+  const known = await knownRelease(TO, {});
+  const cached = known && (await makerInCache(known));
+  if (cached !== undefined) return cached;
+  return (await upstreamProblem(release(FROM), new AbortController().signal)) === undefined ? 'upstream' : undefined;
+}
+
+const source = await sourceAtHand();
+const FROM_SOURCE = ['--source', source ?? 'go'];
+const DOWNLOADED_WITHIN_MS = 20 * 60_000;
+if (source === undefined) console.log(`to test the upgrade, run: bin/kubewright artifacts ensure --kubernetes ${TO}`);
 
 interface Pods {
   readonly items: readonly {
@@ -28,7 +42,7 @@ interface Nodes {
   }[];
 }
 
-describe(`a cluster goes from ${FROM} to ${TO}`, () => {
+describe.skipIf(source === undefined)(`a cluster goes from ${FROM} to ${TO}`, () => {
   const directory = scratchDirectory();
   const clusterFile = join(directory, 'cluster.yaml');
   const kubeconfig = join(directory, 'kubeconfig');
@@ -49,13 +63,13 @@ describe(`a cluster goes from ${FROM} to ${TO}`, () => {
       .sort();
   };
 
-  beforeAll(() => mustKubewright(['artifacts', 'ensure', '--kubernetes', TO, '--source', 'go']), BUILT_WITHIN_MS);
+  beforeAll(() => mustKubewright(['artifacts', 'ensure', '--kubernetes', TO, ...FROM_SOURCE]), DOWNLOADED_WITHIN_MS);
 
   beforeAll(async () => {
     await clearLab(PATCH_LAB);
     machines = await raiseLab(PATCH_LAB);
     await write(FROM);
-    await mustKubewright(['apply', '-f', clusterFile, '--yes', '--source', 'go']);
+    await mustKubewright(['apply', '-f', clusterFile, '--yes', ...FROM_SOURCE]);
     await mustKubewright(['kubeconfig', '-f', clusterFile, '--out', kubeconfig]);
     operator = { program: await cachedKubectl(), kubeconfig };
   });
@@ -67,7 +81,7 @@ describe(`a cluster goes from ${FROM} to ${TO}`, () => {
     const before = await stayingPods();
     expect(before).toHaveLength(machines.length);
     await write(TO);
-    const applied = await run('apply', '--yes', '--source', 'go');
+    const applied = await run('apply', '--yes', ...FROM_SOURCE);
     expect(applied.exitCode, `${applied.stdout.slice(-5000)}\n${applied.stderr}`).toBe(0);
     console.log(`upgrade of ${machines.length} nodes from ${FROM} to ${TO}: ${applied.seconds.toFixed(1)} s`);
     expect(applied.stdout).not.toContain('drain');
@@ -79,7 +93,7 @@ describe(`a cluster goes from ${FROM} to ${TO}`, () => {
     expect(items.map(({ metadata, status }) => `${metadata.name} ${status.nodeInfo.kubeletVersion}`)).toEqual(
       machines.map(({ name }) => `${name} v${TO}`),
     );
-    const { exitCode, stdout, stderr } = await run('versions', '--source', 'go', '-o', 'json');
+    const { exitCode, stdout, stderr } = await run('versions', ...FROM_SOURCE, '-o', 'json');
     expect(exitCode, stderr).toBe(0);
     const { releases } = JSON.parse(stdout) as ReleaseListJson;
     expect(releases.filter(({ nodes }) => nodes.length > 0)).toMatchObject([
