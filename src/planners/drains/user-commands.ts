@@ -48,7 +48,7 @@ export const dueNodes = ({ board, wide }: Scope): readonly string[] =>
  * Those of these nodes that are still out: their commands are due, and they are cordoned. `afterReturn` may undo
  * something for the whole cluster, such as Ceph's `noout`, so it runs for no node meanwhile.
  */
-export function nodesOut({ board }: Scope, among: readonly string[]): readonly string[] {
+function nodesOut({ board }: Scope, among: readonly string[]): readonly string[] {
   const isCordonedKey = (node: string) =>
     clusterKey(`${node} is cordoned`, ({ nodes }) => nodes[node]?.isCordoned === true, String);
   return among.filter(
