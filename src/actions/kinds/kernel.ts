@@ -64,6 +64,9 @@ function patternShell({ name, value, except = [] }: SysctlAction): string {
   return [...pinned, ...bodies.map((body) => eachSetting(path, skipped, body))].join('\n');
 }
 
+/** The shell reports a rejected value only as an error of input or output. */
+const REJECTED = 'the kernel does not accept this setting. If it is in os.sysctls, correct it there';
+
 export const sysctlKind: Kind<SysctlAction> = {
   words: ({ name, value }) => `set ${name} = ${value}`,
   details: ({ name, value }) => ({ command: command('sysctl', '-w', `${name}=${value}`) }),
@@ -77,7 +80,8 @@ export const sysctlKind: Kind<SysctlAction> = {
   },
   script: (action) => {
     const path = sysctlPath(action.name);
-    const plain = `${command('kw_ledger', path, 'sysctl')}\nprintf '%s\\n' ${quote(action.value)} > ${quote(path)}`;
+    const plain = `${command('kw_ledger', path, 'sysctl')}
+printf '%s\\n' ${quote(action.value)} > ${quote(path)} || { echo ${quote(REJECTED)}; exit 1; }`;
     return { shell: isSysctlPattern(action.name) ? patternShell(action) : plain, inputs: [] };
   },
   predict: ({ name, value, except = [] }, view) =>

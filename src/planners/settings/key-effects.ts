@@ -4,7 +4,7 @@ import { NAME_KEYS, onlyIn, type ChangedKey } from './changed-keys.ts';
 const EFFECTS: readonly (readonly [RegExp, string])[] = [
   [/^containerd\./, 'restarts containerd, and containers keep running'],
   [/^os\.sysctls\./, 'changes the kernel at once'],
-  [/^os\.files/, 'restarts the units that the entries name'],
+  [/^os\.files/, 'restarts only the units that this plan names'],
   [/^os\.modules/, 'loads new modules at once, and removed ones stay until a reboot'],
   [/^spec\.proxy\./, 'restarts containerd and the kubelet'],
   [/^os\.packages/, 'installs the missing packages'],
