@@ -32,6 +32,7 @@ function prepare(from: string, to: string, node = '110 Ready') {
       back: { paths: [file], sysctls: ['net.*'], units: ['chrony'], states: [], firewalls: [] },
     },
     { kind: 'absent', path: file, because: '', secret: false },
+    { kind: 'units-restarted', units: [], ifRunning: ['chrony'] },
     { kind: 'sysctl', name: 'net.a', value: to },
     { kind: 'pod-starts', ...TRIAL, keys: [] },
     { kind: 'change-kept' },
