@@ -1,7 +1,7 @@
 import { bareHost } from '../facts/bare-host.ts';
 import type { FileFact, HostFacts, LockFact, UnitFact } from '../facts/host-facts.ts';
 import {
-  CONTROL_PLANE_COMPONENTS,
+  type CONTROL_PLANE_COMPONENTS,
   KUBELET_CLIENT_CERTIFICATE,
   KUBELET_CONFIG,
   manifestPath,

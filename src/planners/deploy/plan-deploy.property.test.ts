@@ -165,7 +165,8 @@ describe('secrets', () => {
         const { plan } = planDeploy(inputFor(cluster, snapshot));
         const json = JSON.stringify(plan);
         expect(json).not.toMatch(/\b[a-z0-9]{6}\.[a-z0-9]{16}\b/);
-        expect(json).not.toMatch(/PRIVATE KEY|client-key-data|sha256:[0-9a-f]{64}"?,"?token/);
+        // The timer has the name of that field in a pattern for sed.
+        expect(json).not.toMatch(/PRIVATE KEY|client-key-data(?!: \*\/\/p)|sha256:[0-9a-f]{64}"?,"?token/);
         for (const [digest, text] of Object.entries(plan.texts))
           expect(text, digest).not.toMatch(/KUBEWRIGHT-SLOT|token: (?!$)\S/);
         const provided = new Set(plan.steps.flatMap(({ provides }) => provides));

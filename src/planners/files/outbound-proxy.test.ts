@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { kindOf } from '../../actions/kinds.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { inputsRecord } from '../../facts/unit-inputs.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -43,8 +44,12 @@ function running(made: Cluster): Snapshot {
   );
 }
 
+/** Each step, and what it restarts. */
 const stepsOf = (wanted: Cluster, made: Cluster) =>
-  planDeploy(inputFor(wanted, running(made))).plan.steps.map(({ id }) => id);
+  planDeploy(inputFor(wanted, running(made))).plan.steps.map(
+    ({ id, actions }) =>
+      `${id}: ${actions.flatMap(({ action }) => kindOf(action).details().restarts ?? []).join(', ')}`,
+  );
 
 describe('the way out of the network', () => {
   it('is a drop-in of the runtime and of the kubelet, which names the cluster’s own and this machine alone', () => {
@@ -68,8 +73,8 @@ describe('the way out of the network', () => {
   });
 
   it('restarts runtimes and kubelets when it comes and when it goes', () => {
-    const steps = cluster.nodes.flatMap(({ name }) => [`${name}/prepare`, `${name}/kubelet`]).sort();
-    expect([...stepsOf(cluster, plain)].sort()).toEqual(['cluster/authors', ...steps]);
+    const steps = cluster.nodes.map(({ name }) => `${name}/prepare: containerd.service, kubelet.service`).sort();
+    expect([...stepsOf(cluster, plain)].sort()).toEqual(['cluster/authors: ', ...steps]);
     expect([...stepsOf(plain, cluster)].sort()).toEqual(steps);
     expect(stepsOf(cluster, cluster)).toEqual([]);
   });
