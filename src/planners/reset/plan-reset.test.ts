@@ -322,8 +322,8 @@ describe('what is not ours', () => {
 /** An independent implementation of `isAsBefore`, for comparison. */
 function nothingToUndo({ what, existed, was, now, backup, digest }: LedgerItem): boolean {
   if (what === 'package' || what === 'masked') return false;
-  // There is neither a digest nor a copy of an old secret, so nothing shows whether it is the same.
-  if (what === 'secret' && existed) return false;
+  // Without a copy of an old secret, nothing shows whether it is the same.
+  if (what === 'secret' && existed && backup === '') return false;
   if (what === 'unit') return now === was && !was.endsWith(' active');
   if (what === 'sysctl') return now === was || now === 'absent';
   if (!existed) return now === 'absent';
