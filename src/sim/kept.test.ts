@@ -73,7 +73,7 @@ describe('settings of kubelets', () => {
       'w-1/return-after-kubelet',
       'cluster/authors',
     ]);
-    expect(kindOf(steps[2]!.actions[2]!.action).script().shell).toMatch(
+    expect(kindOf(steps[2]!.actions[3]!.action).script().shell).toMatch(
       /systemctl stop kubelet.service\nrm -f \S*cpu_manager_state[^]*kw_change /,
     );
     expect(outcome?.failed).toEqual([]);
@@ -99,7 +99,7 @@ describe('settings of kubelets', () => {
       await applyOn(world, changed({ version: '1.36.77' }));
       world.until = undefined;
       const { plan } = await planOn(world, withW1(STATIC, { version: '1.36.77', kubelet: { maxPods: 50 } }));
-      const settings = plan.steps.find(({ id }) => id === 'w-1/kubelet')?.actions[2]
+      const settings = plan.steps.find(({ id }) => id === 'w-1/kubelet')?.actions[3]
         ?.action as Action<'kubelet-settings'>;
       expect(settings.states).toEqual(['cpu_manager_state']);
       expect(parse(plan.texts[settings.content.text]!)).toMatchObject(STATIC.kubelet.config);

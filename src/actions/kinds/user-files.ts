@@ -43,7 +43,10 @@ export const fileRecordedKind: MeansKind<FileRecordedAction> = {
   probes: () => [],
   // kubewright 0.3.0 kept the record of an entry after its removal.
   script: ({ path, isSecret }) => ({
-    shell: `path=${quote(path)}\n${FORGET}\nforget\nkw_keeps_secret=yes\nkw_ledger "$path" ${isSecret ? 'secret' : 'file'}`,
+    shell: `path=${quote(path)}\n${FORGET}
+forget
+kw_keeps_secret=yes
+kw_ledger "$path" ${isSecret ? 'secret' : 'file'}`,
     inputs: [],
   }),
 };

@@ -16,7 +16,8 @@ export function failedChange({ actions }: DeployStep, index: number, details: re
   const service = serviceOf(failed);
   if (failed !== proof && service === undefined) return undefined;
   const { node, keys } = proof;
-  const result = `${service === undefined ? 'no new pod starts' : `${service} does not work`} on ${node} after the change`;
+  const symptom = service === undefined ? 'no new pod starts' : `${service} does not work`;
+  const result = `${symptom} on ${node} after the change`;
   return new AppError('step-failed', keys.length === 0 ? result : `${keys.join(', ')}: ${result}`, {
     retry: 'safe',
     details,

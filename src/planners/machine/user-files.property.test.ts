@@ -180,7 +180,9 @@ describe("the user's file", { timeout: 240_000 }, () => {
 
   it('survives the record of a removed entry that kubewright 0.3.0 has left', () =>
     withNode((node) => {
-      const line = `{"path":"${node.path}","what":"file","sha256":"${sha256('ours')}","existed":false,"backup":"","was":"","run":"r"}\n`;
+      const line =
+        `{"path":"${node.path}","what":"file","sha256":"${sha256('ours')}",` +
+        '"existed":false,"backup":"","was":"","run":"r"}\n';
       writeFileSync(node.root.at('state/ledger.jsonl'), line);
       node.edit('ours', '640');
       node.apply(plain);
