@@ -152,7 +152,7 @@ const WATCH = command(
   ...['flock', `${hostLayout.runDir}/lock`, '/bin/sh', '-c', `[ ! -e ${SETTLE} ] || exec /bin/sh ${SETTLE}`],
 );
 
-/** Writes everything for the way back to the disk. What cleans up comes first, and `ARMED` last. */
+/** Writes the way back to the disk: first the program `settle`, then the copies, and `ARMED` last. */
 export function armShell(back: WayBack): string {
   const { paths, sysctls, units } = back;
   return `${KEEP}
