@@ -82,6 +82,13 @@ export interface MeansKind<A> {
   readonly disrupts?: (action: A) => readonly Disruption[];
   /** The action needs new pods, or ends pods that are then replaced. */
   readonly startsPods?: true;
+  /**
+   * Workloads that must create pods because of the action, as `namespace/Kind/name`.
+   * `all` stands for every workload, and `daemons` for every DaemonSet.
+   */
+  readonly needsPodsOf?: (action: A) => readonly string[];
+  /** Workloads whose present pod template does not matter, because the action replaces or deletes it. */
+  readonly rewritesPodsOf?: (action: A) => readonly string[];
   /** The action changes nothing. A step that has only such actions ends with its run. */
   readonly onlyWaits?: true;
   /** A service of the node does not answer for a moment, although nothing restarts. */

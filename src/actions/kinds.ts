@@ -87,6 +87,14 @@ export class BoundKind {
     return this.#kind.startsPods === true;
   }
 
+  needsPodsOf(): readonly string[] {
+    return this.#kind.needsPodsOf?.(this.#action) ?? [];
+  }
+
+  rewritesPodsOf(): readonly string[] {
+    return this.#kind.rewritesPodsOf?.(this.#action) ?? [];
+  }
+
   onlyWaits(): boolean {
     return this.#kind.onlyWaits === true;
   }

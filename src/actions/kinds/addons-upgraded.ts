@@ -44,6 +44,8 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
   }),
   probes: () => [],
+  needsPodsOf: () => [COREDNS],
+  rewritesPodsOf: () => [KUBEADM_ADDONS['kube-proxy'].workload],
   progress: ({ images }, reading) => {
     const fact = reading.read(
       clusterKey(

@@ -181,6 +181,8 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
     inputs: [patch, ...(corefile === undefined ? [] : [corefile.content])],
   }),
   startsPods: true,
+  needsPodsOf: () => [WORKLOAD],
+  rewritesPodsOf: ({ resources, placement }) => ((resources ?? placement) === undefined ? [] : [WORKLOAD]),
   predict: ({ corefile, replicas, fields }, view) =>
     withCluster(view, ({ workloads, configMaps, objects }) => {
       const now = workloads[WORKLOAD] ?? { annotations: {}, desired: 0, ready: 0, podNodes: [] };

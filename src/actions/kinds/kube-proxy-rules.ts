@@ -1,3 +1,4 @@
+import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
@@ -41,6 +42,7 @@ export const kubeProxyReplacedKind: MeansKind<KubeProxyReplacedAction> = {
   lasts: () => ({ mostSeconds: WAIT_SECONDS }),
   script: (action) => ({ shell: `${deletion(action)} --timeout=${limit(WAIT_SECONDS)}s`, inputs: [] }),
   startsPods: true,
+  needsPodsOf: () => [KUBEADM_ADDONS['kube-proxy'].workload],
 };
 
 const CLEANUP = '/usr/local/bin/kube-proxy --cleanup';

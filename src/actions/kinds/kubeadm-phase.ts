@@ -1,4 +1,4 @@
-import { missingParts, withAddon, type KubeadmAddon } from '../../facts/kubeadm-addons.ts';
+import { KUBEADM_ADDONS, missingParts, withAddon, type KubeadmAddon } from '../../facts/kubeadm-addons.ts';
 import { clusterKey, fileKey } from '../../facts/keys.ts';
 import { manifestPath, type CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
 import type { Content } from '../../plan/plan.ts';
@@ -68,6 +68,8 @@ export const kubeadmAddonKind: Kind<KubeadmAddonAction> = {
     inputs: inputsOf(config),
   }),
   startsPods: true,
+  // A Deployment of CoreDNS that exists stays as it is.
+  rewritesPodsOf: ({ addon }) => (addon === 'coredns' ? [] : [KUBEADM_ADDONS[addon].workload]),
   predict: ({ addon }, view) =>
     withCluster(view, (cluster) => (missingParts(cluster, addon).length === 0 ? {} : withAddon(cluster, addon))),
 };

@@ -281,6 +281,7 @@ export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
   progress: ({ node, role }, reading) => progressOf[joinState(node, role, reading)],
   script: (action) => kubeadmScript('join', action.config, { meanwhile: [...nextToJoin(action), AWAIT_SIGNATURE] }),
   startsPods: true,
+  needsPodsOf: () => ['daemons'],
   predict: ({ node, role }, view) => ({
     ...withHost(view, (facts) => joinedHost(facts, role)),
     cluster: view.cluster.state === 'known' ? known(joinedCluster(view.cluster.value, node, role)) : view.cluster,

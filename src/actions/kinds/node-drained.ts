@@ -109,6 +109,7 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
   }),
   script: (action) => ({ shell: drainShell(action), inputs: [] }),
   startsPods: true,
+  needsPodsOf: () => ['all'],
   predict: (action, view) =>
     withDrained(view, action.node, (now) => ({ isCordoned: true, annotations: annotationsAfter(action, now) })),
 };

@@ -23,6 +23,7 @@ export const objectsAbsentKind: Kind<ObjectsAbsentAction> = {
   words: ({ title }) => `delete ${title}`,
   details: (action) => ({ command: deletion(action) }),
   probes: () => [],
+  rewritesPodsOf: ({ workload }) => [workload],
   progress: ({ workload }, reading) => {
     const fact = reading.read(clusterKey(`presence of ${workload}`, ({ workloads }) => workload in workloads, String));
     if (fact.state !== 'known') return 'unknown';

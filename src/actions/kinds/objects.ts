@@ -93,6 +93,7 @@ export const objectsKind: Kind<ObjectsAction> = {
     inputs: [content],
   }),
   startsPods: true,
+  rewritesPodsOf: ({ digestHolder }) => [digestHolder],
   predict: ({ digestHolder, digest, changed = [] }, view) =>
     withCluster(view, ({ workloads, configMaps, objects: seen }) => {
       // Removes the changed objects from the facts. Their new state is known only after the next look.

@@ -56,6 +56,7 @@ export const workloadRestartedKind: Kind<WorkloadRestartedAction> = {
   },
   script: (action) => ({ shell: patchCommand(action), inputs: [] }),
   startsPods: true,
+  needsPodsOf: ({ workload }) => [workload],
   predict: ({ workload, digest }, view) =>
     withCluster(view, ({ workloads }) => {
       const now = workloads[workload];

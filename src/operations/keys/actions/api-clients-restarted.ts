@@ -64,6 +64,7 @@ export const apiClientsRestartedKind: MeansKind<ApiClientsRestartedAction> = {
   probes: () => [],
   lasts: ({ workloads }) => ({ mostSeconds: workloads.length * ROLLED_OUT_SECONDS }),
   startsPods: true,
+  needsPodsOf: ({ workloads }) => workloads,
   script: ({ workloads, digest }) => ({
     shell: [
       RESTART_ONE,
