@@ -45,8 +45,9 @@ export function refuseWhatCannotBe(
   {
     unsupported,
     unobserved,
+    wayToObserve,
     plan,
-  }: Pick<DeployAnswer, 'unsupported' | 'unobserved'> & Partial<Pick<DeployAnswer, 'plan'>>,
+  }: Pick<DeployAnswer, 'unsupported' | 'unobserved' | 'wayToObserve'> & Partial<Pick<DeployAnswer, 'plan'>>,
 ): void {
   if (unsupported.length > 0) {
     throw new AppError(
@@ -67,10 +68,11 @@ export function refuseWhatCannotBe(
     throw new AppError('cluster-unreachable', `${unobserved}; nothing was changed`, {
       details: [...why, ...unseen],
       hint:
+        wayToObserve ??
         (unseen.length > 0
           ? 'fix what is listed for each machine'
           : 'start a control plane, or check its kubelet and etcd') +
-        `, then run the command again. If most control planes are lost: kubewright recover -f ${quote(path)}`,
+          `, then run the command again. If most control planes are lost: kubewright recover -f ${quote(path)}`,
     });
   }
   if (strangers.length > 0)

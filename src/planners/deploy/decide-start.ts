@@ -8,7 +8,13 @@ import type { Restoration } from '../planning/restoration.ts';
 import { unfinishedRestore } from '../restore/unfinished-restore.ts';
 import { hostIdOfNode } from '../planning/planning.ts';
 
-export type Start = { readonly init: NodeContext } | { readonly running: true } | { readonly unobserved: string };
+export type Start = { readonly init: NodeContext } | { readonly running: true } | Unobserved;
+
+interface Unobserved {
+  readonly unobserved: string;
+  /** What to do, if the cause is known. */
+  readonly way?: string;
+}
 
 /**
  * Decides whether there is a cluster. kubewright creates one if all control planes are bare. A single one of them may
@@ -39,13 +45,13 @@ export function decideStart(
   const traced = states.filter(({ state }) => state !== 'absent');
   if (traced.length === 0) return initOn(controlPlanes);
   if (traced.length === 1 && only !== undefined) return { init: only.context };
+  const moved = movedWords(controlPlanes, snapshot);
+  if (moved !== undefined) return { unobserved: moved.why, way: moved.way };
   const causes = traced.flatMap(({ context }) => whyApiDown(context.node.name, board.reading(hostIdOfNode(context))));
   const why = causes.length === 0 ? '' : `: ${causes.join('; ')}`;
   const holders = traced.map(({ context }) => context.node.name).join(', ');
   return {
-    unobserved:
-      movedWords(controlPlanes, snapshot) ??
-      `${holders} ${traced.length === 1 ? 'has' : 'have'} a control plane, but no API server answers${why}`,
+    unobserved: `${holders} ${traced.length === 1 ? 'has' : 'have'} a control plane, but no API server answers${why}`,
   };
 }
 

@@ -92,6 +92,8 @@ export interface DeployAnswer {
   readonly risks: readonly string[];
   /** Set if the cluster could not be observed but may exist. Nothing may run then. */
   readonly unobserved: string | undefined;
+  /** What to do then, if the cause is known. */
+  readonly wayToObserve?: string | undefined;
 }
 
 /** Plans everything that is missing between the machines and the cluster of the file. Pure. */
@@ -190,7 +192,6 @@ function draftDeploy(input: DeployInput): Drafted {
   });
   checkManifestCopies(input.snapshot, board.steps(), notes);
   checkQuorum(board.steps(), members, notes);
-  const unobserved = 'unobserved' in start ? start.unobserved : undefined;
   return {
     board,
     keys: isRunning ? [...keys, ...stepKeys(planning, concerned, input.snapshot)] : keys,
@@ -199,7 +200,7 @@ function draftDeploy(input: DeployInput): Drafted {
     unstarted,
     unsupported: [...unsupported, ...notes.refused],
     risks: notes.risks,
-    unobserved,
+    ...('unobserved' in start ? { unobserved: start.unobserved, wayToObserve: start.way } : { unobserved: undefined }),
   };
 }
 

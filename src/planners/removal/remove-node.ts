@@ -17,7 +17,7 @@ import {
   type StepsByNode,
 } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
-import { needsDrain, isDown, type Removal } from '../changes/departures.ts';
+import { addressOf, needsDrain, isDown, type Removal } from '../changes/departures.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { planMachineReset } from '../reset/plan-machine-reset.ts';
 import { resetProbes } from '../reset/plan-reset.ts';
@@ -53,20 +53,32 @@ const membersKey = clusterKey(
 );
 
 /** Checks the quorum on the predicted members after the steps so far. The gate checks again on fresh facts. */
-function mayLeave(board: DraftBoard, { node }: Removal, { refused, risks }: QuorumNotes): boolean {
+function mayLeave(board: DraftBoard, removal: Removal, { refused, risks }: QuorumNotes): boolean {
+  const { node } = removal;
   const members = board.read(undefined, membersKey) ?? [];
   const isOwn = ({ name }: EtcdMemberFact): boolean => name === node;
   if (!members.some(isOwn)) return true;
   const verdict = judgeQuorum(members, { change: 'leaves', node, isOwn });
   const where = `node ${node}`;
   if (!verdict.isPermitted && !refused.some((other) => other.where === where))
-    refused.push({ where, why: `it cannot leave etcd: ${verdict.why}` });
+    refused.push({
+      where,
+      why: `it cannot leave etcd: ${verdict.why}${members.length === 1 ? waysOfOnlyMember(board, removal) : ''}`,
+    });
   if (verdict.isPermitted && verdict.spare === 0)
     risks.push(
       `after ${node} has left etcd, ` +
         'the failure of one more control plane stops all writes until another one joins or recovers',
     );
   return verdict.isPermitted;
+}
+
+/** Sentences that follow the reason. The file must change in one of these ways, or every run is rejected. */
+function waysOfOnlyMember(board: DraftBoard, { node, successor }: Removal): string {
+  const old = successor === node ? addressOf(board, node) : undefined;
+  const undo =
+    old === undefined ? `keep ${node} as it was` : `keep ${node} a control plane and set its address back to ${old}`;
+  return `. In the cluster file, ${undo}, or add another control plane`;
 }
 
 const isReadyKey = (node: string): FactKey<View, boolean> =>
