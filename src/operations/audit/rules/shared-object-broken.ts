@@ -1,5 +1,7 @@
 import { complainOf } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
+import { isManaged } from './evidence/apply-first.ts';
+import { isOfKubeadm } from './evidence/maker.ts';
 import { KUBEADM } from '../../../facts/shared-names.ts';
 
 export const sharedObjectBroken = defineAuditRule({
@@ -10,18 +12,17 @@ export const sharedObjectBroken = defineAuditRule({
   fix:
     'restore the object: kubeadm config print init-defaults shows its form, ' +
     'and kubeadm init phase upload-config and bootstrap-token write it again',
-  grades: 'a warning if it is missing',
-  judge: ({ shared }) => {
-    // Without kubeadm-config, kubeadm did not make the cluster. The rule maker-unproven reports that.
-    const isKubeadm = shared.some(({ configMap, state }) => configMap === KUBEADM.configMap && state !== 'absent');
-    return isKubeadm
-      ? shared.flatMap(({ configMap, key, state, why }) =>
-          state === 'read'
-            ? []
-            : complainOf([`ConfigMap ${configMap}, ${key}: ${why}`], {
-                severity: state === 'absent' ? 'warning' : 'error',
-              }),
-        )
-      : [];
+  grades: 'a warning if it is missing, unless it is kubeadm-config',
+  judge: (view) => {
+    // The rule maker-unproven reports clusters that kubeadm did not make.
+    if (!isOfKubeadm(view)) return [];
+    return view.shared.flatMap(({ configMap, key, state, why }) => {
+      if (state === 'read') return [];
+      const isConfigLost = state === 'absent' && configMap === KUBEADM.configMap;
+      return complainOf([`ConfigMap ${configMap}, ${key}: ${why}`], {
+        severity: state === 'absent' && !isConfigLost ? 'warning' : 'error',
+        ...(isConfigLost && isManaged(view) && { fix: 'run kubewright apply' }),
+      });
+    });
   },
 });

@@ -207,6 +207,7 @@ export const componentCases: readonly AuditCase[] = [
     broken((draft) => {
       for (const { name } of draft.machines) on(draft, name).marks = [];
       delete cluster(draft).configMaps[KUBEADM_CONFIG[0]];
+      delete cluster(draft).configMaps['kube-system/kubelet-config'];
     }),
     'maker-unproven',
     'notice',

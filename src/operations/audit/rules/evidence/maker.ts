@@ -1,7 +1,7 @@
 import { OWN_CONFIG_MAP } from '../../../../facts/adoption/adoption-state.ts';
 import type { AuditView } from '../audit-view.ts';
 import { seenMachines } from './machine.ts';
-import { KUBEADM } from '../../../../facts/shared-names.ts';
+import { KUBEADM, KUBELET } from '../../../../facts/shared-names.ts';
 
 /** The deployer that made a cluster, as far as it is known. */
 export interface Maker {
@@ -30,6 +30,11 @@ const BY_LABELS: readonly (readonly [prefix: string, name: string])[] = [
   ['cluster.x-k8s.io/', 'Cluster API'],
 ];
 
+/** Whether kubeadm made the cluster. Any of these ConfigMaps shows that, because somebody may have deleted another. */
+export function isOfKubeadm({ cluster }: AuditView): boolean {
+  return [KUBEADM.configMap, KUBELET.configMap, OWN_CONFIG_MAP].some((name) => cluster?.configMaps[name] !== undefined);
+}
+
 export function makerOf(view: AuditView): Maker {
   if (view.cluster?.configMaps[OWN_CONFIG_MAP] !== undefined)
     return { name: 'kubewright', isProven: true, why: `there is a ConfigMap ${OWN_CONFIG_MAP}` };
@@ -41,7 +46,7 @@ export function makerOf(view: AuditView): Maker {
   const byLabel = BY_LABELS.find(([prefix]) => keys.some((key) => key.startsWith(prefix)));
   if (byLabel !== undefined) return { name: byLabel[1], isProven: false, why: `nodes are labelled ${byLabel[0]}` };
   if (byMark !== undefined) return { name: byMark[1], isProven: byMark[2], why: `machines have ${byMark[0]}` };
-  const isKubeadm = view.cluster === undefined || view.cluster.configMaps[KUBEADM.configMap] !== undefined;
+  const isKubeadm = view.cluster === undefined || isOfKubeadm(view);
   return isKubeadm
     ? { name: 'kubeadm', isProven: true, why: '' }
     : { name: 'a deployment tool without kubeadm', isProven: false, why: `there is no ConfigMap ${KUBEADM.configMap}` };
