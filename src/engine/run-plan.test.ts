@@ -340,3 +340,16 @@ it.each([
   const { result } = await tryRun({ steps, waits: ['wait'], abortAtMs: 500 });
   expect(result).toMatchObject({ durationMs, failed: [], skipped: skipped.map((step) => ({ step })) });
 });
+
+it('the first stop ends a wait although later steps need its success and only the end of another step', async () => {
+  const needing = (step: string) => [{ step, when: 'succeeded' } as const, ...finishing('tool')];
+  const steps = [
+    fakeStep('tool', { hostId: 'n-2', actions: doing({ takesMs: 100 }) }),
+    fakeStep('wait', { actions: doing({ takesMs: 9000 }) }),
+    fakeStep('addon', { needs: needing('wait') }),
+    fakeStep('later', { needs: needing('addon') }),
+  ];
+  const { result } = await tryRun({ steps, waits: ['wait'], abortAtMs: 500 });
+  expect(result).toMatchObject({ durationMs: 500, failed: [], stepsRun: 2 });
+  expect(result.skipped.map(({ step }) => step)).toEqual(['wait', 'addon', 'later']);
+});

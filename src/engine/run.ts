@@ -63,9 +63,21 @@ export class Run<A, G> {
   /** A script blocks its host until the run ends. So a wait goes on while any step still has to clean up. */
   #mayEndWaits(): boolean {
     const { stop, ports } = this.#context;
-    const { steps, states, pending } = this.#board;
-    if (stageOf(stop) !== 'stopping' || pending.size > 0) return false;
-    return [...steps.values()].every((step) => states.get(step.id) !== 'running' || ports.onlyWaits?.(step) === true);
+    if (stageOf(stop) !== 'stopping') return false;
+    const { steps, states } = this.#board;
+    // The waits, and the steps that need their success. Those are skipped when the waits end.
+    const ending = new Set<string>();
+    for (const step of steps.values()) {
+      const state = states.get(step.id);
+      if (state !== 'running' && state !== 'pending') continue;
+      const ends =
+        state === 'running'
+          ? ports.onlyWaits?.(step) === true
+          : step.needs.some((need) => need.when === 'succeeded' && ending.has(need.step));
+      if (!ends) return false;
+      ending.add(step.id);
+    }
+    return true;
   }
 
   #advance(): void {
