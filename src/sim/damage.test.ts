@@ -106,3 +106,20 @@ it('no missing manifest is written for a new version, with which etcd would skip
   expect(plan.steps.map(({ id }) => id)).not.toContain('cp-3/manifests');
   expect(refused.find(({ id }) => id === 'cp-3/manifests')?.why).toContain('with the old version first');
 });
+
+it('no step waits for a node whose own step has failed', async () => {
+  const world = copyWorld(deployed, whole);
+  both(stopped('w-1', API_PROXY_UNIT), workloadGone('kube-system/Deployment/coredns'))(world);
+  const { plan } = await planOn(world, loadedOf(whole));
+  const ready = plan.steps.find(({ id }) => id === 'cluster/ready');
+  expect(ready?.needs).toContainEqual({ step: 'w-1/proxy', when: 'succeeded' });
+});
+
+it('the wait for the certificate of a kubelet needs the repairs of its node', async () => {
+  const world = copyWorld(deployed, whole);
+  stopped('w-1', API_PROXY_UNIT)(world);
+  world.machine('w-1').remove('/var/lib/kubelet/pki/kubelet-server-current.pem');
+  const { plan } = await planOn(world, loadedOf(whole));
+  const wait = plan.steps.find(({ id }) => id === 'w-1/certificate');
+  expect(wait?.needs).toContainEqual({ step: 'w-1/proxy', when: 'succeeded' });
+});

@@ -193,6 +193,15 @@ export class DraftBoard {
     return [...this.#steps.keys()].slice(before).map((id) => handle(id, 'planned'));
   }
 
+  /** The planned steps so far that change something on one host, by that host. */
+  changesByHost(): ReadonlyMap<string, readonly StepHandle[]> {
+    const byHost = new Map<string, StepHandle[]>();
+    for (const { id, on, actions } of this.#steps.values())
+      if ('hostId' in on && actions.some(({ action }) => !kindOf(action).onlyWaits()))
+        byHost.set(on.hostId, [...(byHost.get(on.hostId) ?? []), handle(id, 'planned')]);
+    return byHost;
+  }
+
   /** The planned steps so far, in order. */
   steps(): readonly DeployStep[] {
     return [...this.#steps.values()];

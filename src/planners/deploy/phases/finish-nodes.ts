@@ -1,5 +1,13 @@
 import type { NodeContext } from '../../../model/cluster.ts';
-import { after, byNode, isPlanned, unrefused, type SomeStep } from '../../board/step-handle.ts';
+import {
+  after,
+  byNode,
+  isPlanned,
+  unrefused,
+  type SomeStep,
+  type StepHandle,
+  type StepsByNode,
+} from '../../board/step-handle.ts';
 import { Turns } from '../../board/turns.ts';
 import { owesCommands, commandsAfterReturn } from '../../drains/user-commands.ts';
 import { planCertificate } from '../../nodes/kubelet-certificates.ts';
@@ -36,9 +44,19 @@ export function planLabels(
 export function finishNodes(
   { planning, concerned, upgrade }: Deployment,
   reached: Joined &
-    Reached<'prepared' | 'proxies' | 'labels' | 'builtIns' | 'addresses' | 'settings' | 'upgraded' | 'certificates'>,
+    Reached<
+      | 'members'
+      | 'prepared'
+      | 'proxies'
+      | 'labels'
+      | 'builtIns'
+      | 'addresses'
+      | 'settings'
+      | 'upgraded'
+      | 'certificates'
+    >,
 ): Reached<'labels' | 'undrained' | 'certificates'> {
-  const { api, builtIns, addresses, joins, proofs } = reached;
+  const { api, builtIns, addresses } = reached;
   planFinalAddresses(planning, concerned, after(...arrivalsOf(reached, concerned), ...proxiesOf(reached, concerned)));
   const labels = byNode(
     concerned,
@@ -63,22 +81,30 @@ export function finishNodes(
     }),
   ]).filter(isPlanned);
   for (const context of concerned) planTidy(planning, context);
-  const certificates = byNode(concerned, (context) => {
-    const { name } = context.node;
-    // The wait occupies a control plane, so its work for the add-ons comes first.
-    return (
-      reached.certificates.get(name) ??
-      planCertificate(
-        planning,
-        context,
-        after(addresses, joins.get(name), proofs.get(name), ...builtIns.all, ...initialized),
-      )
-    );
-  });
+  const certificates = planCertificates(planning, concerned, reached, initialized);
   // A drain waits for the labels of the nodes that take its pods, and the cloud controller sets the last ones.
   const labelled = withSteps(
     labels,
     byNode(concerned, () => initialized[0]),
   );
   return { labels: labelled, undrained: [...undrained, ...initialized], certificates };
+}
+
+function planCertificates(
+  planning: Planning,
+  contexts: readonly NodeContext[],
+  reached: Reached<'members' | 'joins' | 'proofs' | 'builtIns' | 'addresses' | 'certificates'>,
+  initialized: readonly StepHandle[],
+): StepsByNode {
+  const { builtIns, addresses, joins, proofs } = reached;
+  const changes = planning.board.changesByHost();
+  const members = new Set(reached.members.map(({ node }) => node.name));
+  return byNode(contexts, (context) => {
+    const { name } = context.node;
+    // If a step of a member fails, its kubelet may never ask for a certificate.
+    const own = members.has(name) ? (changes.get(name) ?? []) : [];
+    // The wait occupies a control plane, so its work for the add-ons comes first.
+    const needs = after(addresses, joins.get(name), proofs.get(name), ...own, ...builtIns.all, ...initialized);
+    return reached.certificates.get(name) ?? planCertificate(planning, context, needs);
+  });
 }

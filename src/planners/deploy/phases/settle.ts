@@ -17,6 +17,7 @@ const ROLLOUT_SECONDS = 180;
 type Before = Reached<
   | 'prepared'
   | 'creation'
+  | 'members'
   | 'repairs'
   | 'proofs'
   | 'kubeProxy'
@@ -39,6 +40,8 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
     ...reached.upgraded,
     ...reached.undrained,
     ...concerned.flatMap(({ node: { name } }) => [...(repairs.get(name) ?? []), joins.get(name), proofs.get(name)]),
+    // If a step of a member fails, the node may never become Ready. The run then ends without this wait.
+    ...ofNodes(planning.board.changesByHost(), reached.members).flat(),
     // DaemonSets wait for the pods of a node until its object is deleted.
     ...reached.removed.filter(({ removal }) => removal.successor === undefined).map(({ forgotten }) => forgotten),
   ];
