@@ -119,10 +119,10 @@ export const operationLists = [
 export const folderOrder = {
   planners: [
     ['documents', 'board', 'files', 'reset', 'planning', 'built-ins', 'changes', 'encryption', 'addons', 'machine'],
-    ['restore', 'nodes', 'drains', 'removal', 'settings', 'upgrade', 'deploy'],
+    ['restore', 'nodes', 'drains', 'removal', 'settings', 'upgrade', 'repair', 'deploy'],
   ].flat(),
   app: [
-    ['files', 'consents', 'fleet', 'locks', 'look', 'sharing', 'gates', 'workloads', 'refusals', 'releases'],
+    ['files', 'consents', 'fleet', 'locks', 'look', 'damage', 'sharing', 'gates', 'workloads', 'refusals', 'releases'],
     ['kubeconfigs', 'plans', 'journal', 'estimates', 'run', 'addons', 'flow', 'inspect', 'reset', 'page'],
     ['artifacts', 'deploy', 'diagnose', 'lab'],
   ].flat(),

@@ -114,6 +114,10 @@ import {
 import { clusterInfoAccessKind } from './kinds/cluster-info-access.ts';
 import { etcdFolderKind } from './kinds/etcd-folder.ts';
 import { kubeVipAbsentKind, kubeVipRunningKind } from './kinds/kube-vip.ts';
+import { filesRecreatedKind } from './kinds/files-recreated.ts';
+import { nodeStartedKind } from './kinds/node-started.ts';
+import { adminBindingKind, objectRepairedKind, podsReplacedKind } from './kinds/object-repaired.ts';
+import { budgetsAskedKind, memberRebuiltKind, stateSetAsideKind } from './kinds/rebuilt.ts';
 
 /** All kinds of actions. The type `Action` and the tests of all kinds follow from this table. */
 export const registry = {
@@ -243,6 +247,14 @@ export const registry = {
   unit: unitKind,
   'unit-absent': unitAbsentKind,
   'workload-restarted': workloadRestartedKind,
+  'admin-binding': adminBindingKind,
+  'budgets-asked': budgetsAskedKind,
+  'files-recreated': filesRecreatedKind,
+  'member-rebuilt': memberRebuiltKind,
+  'node-started': nodeStartedKind,
+  'object-repaired': objectRepairedKind,
+  'pods-replaced': podsReplacedKind,
+  'state-set-aside': stateSetAsideKind,
   ...adoptKinds,
   ...auditKinds,
   ...backupKinds,

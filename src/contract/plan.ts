@@ -4,6 +4,7 @@ import { sha256OfParts } from '../util/sha256.ts';
 import { addonChangeSchema } from './addon-change.ts';
 import { API_VERSION, headerOf } from './header.ts';
 import { nodeWorkloadsSchema } from './workloads.ts';
+import { findingSchema } from './report.ts';
 
 const digest = z.string().regex(/^[0-9a-f]{64}$/);
 const textPart = z.strictObject({ text: digest.describe('sha256 of the text: a key of `texts`') });
@@ -119,6 +120,15 @@ const setting = z.strictObject({
 });
 export type SettingJson = z.infer<typeof setting>;
 const settings = z.array(setting).readonly().optional().describe('settings that change, by the keys of the file');
+const faults = z
+  .array(findingSchema)
+  .readonly()
+  .optional()
+  .describe('what is broken in the cluster, each with the advice for the case that this plan does not repair it');
+const isRepair = z
+  .literal(true)
+  .optional()
+  .describe('this plan only repairs what is broken. apply plans all other changes after it has run');
 const allow = z
   .array(z.string())
   .readonly()
@@ -166,6 +176,8 @@ export const planSchema = z.strictObject({
   sendsBytes,
   sharesBytes,
   stages,
+  faults,
+  isRepair,
   changes,
   settings,
   addons,

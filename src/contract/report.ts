@@ -10,6 +10,12 @@ export const findingSchema = z.strictObject({
   evidence: z.array(z.string()).readonly().describe('the evidence, one line each'),
   why: z.string().describe('why it matters'),
   fix: z.string().describe('what to do, imperative'),
+  command: z.string().optional().describe('only if the fix is one complete command'),
+  consequences: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('codes of the findings that follow from this one, and are not listed'),
   repair: z
     .looseObject({ kind: z.string() })
     .optional()
@@ -27,6 +33,14 @@ export const unseenSchema = z.strictObject({
     .describe('for an unreachable machine: its messages, and what to do'),
 });
 
+export const nextSchema = z
+  .strictObject({
+    text: z.string().describe('imperative'),
+    command: z.string().optional().describe('absent if a person must act'),
+  })
+  .optional()
+  .describe('the one thing to do now; absent if nothing is wrong');
+
 /** The answer of `verify`, `audit` and a failed preflight. */
 export const reportSchema = z.strictObject({
   ...headerOf('Report'),
@@ -35,10 +49,12 @@ export const reportSchema = z.strictObject({
   upgrade: z.strictObject({ from: z.string(), to: z.string() }).optional().describe('only of `audit --upgrade`'),
   findings: z.array(findingSchema).readonly(),
   unknown: z.array(unseenSchema).readonly().describe('facts that a check needs and could not get'),
+  next: nextSchema,
 });
 
 export type ReportJson = z.infer<typeof reportSchema>;
 export type FindingJson = ReportJson['findings'][number];
+export type NextJson = NonNullable<ReportJson['next']>;
 export type UnknownJson = ReportJson['unknown'][number];
 export type ReportSeverity = FindingJson['severity'];
 
@@ -86,4 +102,21 @@ export function auditReportJson(findings: readonly FindingJson[], unknown: reado
     findings,
     unknown,
   };
+}
+
+export const nextOf = ({ fix, command }: FindingJson): NextJson => ({
+  text: fix,
+  ...(command !== undefined && { command }),
+});
+
+/** Adds `next`: the fix of the first error, else advice about the first unknown fact, else the fix of a warning. */
+export function withNext(report: ReportJson): ReportJson {
+  const [error, warning] = (['error', 'warning'] as const).map((wanted) =>
+    report.findings.find(({ severity }) => severity === wanted),
+  );
+  const [unseen] = report.unknown;
+  const place = unseen?.node === undefined ? '' : ` on ${unseen.node}`;
+  const ofUnseen = unseen && { text: `fix what prevents the checks${place}: ${unseen.why}` };
+  const next = (error && nextOf(error)) ?? ofUnseen ?? (warning && nextOf(warning));
+  return next === undefined ? report : { ...report, next };
 }

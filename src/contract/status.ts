@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { API_VERSION, headerOf } from './header.ts';
+import { findingSchema } from './report.ts';
 
 const component = z.strictObject({
   name: z.string(),
@@ -198,6 +199,7 @@ export const statusSchema = z.strictObject({
     })
     .optional()
     .describe('only if the time of this command ran out before an answer came'),
+  faults: z.array(findingSchema).readonly().optional().describe('causes of what is broken; absent if none was found'),
   unknown: z.array(unseen).readonly(),
 });
 

@@ -7,6 +7,7 @@ import type { AddonRecords } from '../addons/facts/addon-records.ts';
 import type { NodeRecord } from './node-record.ts';
 import type { NetworkAgent } from '../model/network-agent.ts';
 import type { PluginState } from './probes/plugin-state.ts';
+import type { Ties } from './damage/ties.ts';
 
 /** The latest request of a kubelet for its own serving certificate, if it has not received one. */
 export interface ServingRequest {
@@ -138,7 +139,7 @@ export interface BootstrapTokenFact {
  * The cluster as one healthy control plane reported it.
  * Texts of shared objects are `Foreign`, because they may contain anything.
  */
-export interface ClusterFacts {
+export interface ClusterFacts extends Ties {
   readonly via: HostId;
   /** UID of the namespace `kube-system`, which identifies the cluster. */
   readonly uid: string;

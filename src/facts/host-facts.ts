@@ -9,6 +9,7 @@ import type { RuntimeFile } from './machine/runtime-config.ts';
 import type { ManifestCopy } from './manifest-copies.ts';
 import type { RebootState } from './machine/reboot-state.ts';
 import type { ResourceFacts } from './machine/resources.ts';
+import type { FileHealth } from './damage/flaws.ts';
 
 /**
  * The state of a file. `later`: a step will write it, so its content is known only after that step.
@@ -117,5 +118,7 @@ export interface HostFacts extends MachineFacts {
   readonly encryption?: EncryptionFacts;
   /** Only if it was requested. */
   readonly ownEtcd?: OwnEtcdFacts;
+  /** Only if it was requested. */
+  readonly fileHealth?: FileHealth;
   readonly lookedAt?: LookedAt;
 }

@@ -18,6 +18,8 @@ export type ProbeRequest =
   | { readonly probe: 'runtime' }
   /** The images of the container runtime. containerd reads all their manifests for this. */
   | { readonly probe: 'images' }
+  /** Whether the files of kubeadm have their form (`damage/flaws.ts`). */
+  | { readonly probe: 'file-health' }
   /** The hosts files of pods on the host's network. */
   | { readonly probe: 'pod-hosts' }
   | { readonly probe: 'package'; readonly name: string }
@@ -49,6 +51,7 @@ export interface MergedProbes {
   readonly runtime: boolean;
   readonly images: boolean;
   readonly podHosts: boolean;
+  readonly fileHealth: boolean;
   readonly reboot: boolean;
   readonly resources: boolean;
   readonly packages: readonly string[];
@@ -82,6 +85,7 @@ export function mergeProbes(requests: readonly ProbeRequest[]): MergedProbes {
     modules: all('module', (request) => request.name),
     images: requests.some(({ probe }) => probe === 'images'),
     podHosts: requests.some(({ probe }) => probe === 'pod-hosts'),
+    fileHealth: requests.some(({ probe }) => probe === 'file-health'),
     reboot: requests.some(({ probe }) => probe === 'reboot'),
     resources: requests.some(({ probe }) => probe === 'resources'),
     runtime: requests.some(({ probe }) => probe === 'runtime'),

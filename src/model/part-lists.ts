@@ -52,6 +52,8 @@ export interface PartLists {
 /** What a look at the cluster reads of parts. It includes parts that are switched off, because a plan removes them. */
 export interface Watched {
   readonly objects: readonly ObjectRef[];
+  /** Roles, bindings, accounts and services that kubeadm makes. */
+  readonly kubeadmObjects?: readonly ObjectRef[];
   /** `namespace/Kind/name`. */
   readonly workloads: readonly string[];
 }

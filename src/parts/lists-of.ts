@@ -3,6 +3,7 @@ import type { NodePort, Opening } from '../model/node-ports.ts';
 import type { PartLists, Watched } from '../model/part-lists.ts';
 import type { OwnArchive, Part } from './part.ts';
 import { allOf, everyAppliedPart, type Parts } from './parts-of.ts';
+import { KUBEADM_OBJECTS, refOf } from './kubeadm-objects.ts';
 
 /** The lists that rules judge a cluster by. */
 export function listsOf(parts: Parts): PartLists {
@@ -34,6 +35,7 @@ export function watchedObjects(): Watched {
   const all = everyAppliedPart();
   return {
     objects: all.flatMap(({ objects = [] }) => objects),
+    kubeadmObjects: KUBEADM_OBJECTS.map(refOf),
     workloads: all.flatMap(({ workloads = [] }) => workloads.map(({ name }) => name)),
   };
 }

@@ -1,6 +1,8 @@
 import { formatDuration } from './duration.ts';
 import type { Paint } from './paint.ts';
 import { renderTable } from './table.ts';
+import type { NextJson } from '../contract/report.ts';
+import { nextLine } from './findings.ts';
 
 interface Traffic {
   readonly host: string;
@@ -28,6 +30,8 @@ export interface Closing {
   readonly namesResult?: boolean;
   /** The command that checks the cluster again. Given if the checks after the run found something. */
   readonly checkAgain?: string | undefined;
+  /** What to do about a cause that is known. It replaces the general advice after a failure. */
+  readonly advice?: NextJson | undefined;
   /** The next things to do, one per line. */
   readonly next: readonly string[];
 }
@@ -66,8 +70,9 @@ function trafficTable(traffic: readonly Traffic[], paint: Paint): string {
   return renderTable(['host', 'round trips', 'sent', 'received'], rows, paint);
 }
 
-function nextLines({ result, exitCode, again, checkAgain, next }: Closing): readonly string[] {
+function nextLines({ result, exitCode, again, checkAgain, advice, next }: Closing): readonly string[] {
   if (result === 'cancelled') return [`next: to continue, run ${again}`];
+  if (exitCode !== 0 && advice !== undefined) return [nextLine(advice)];
   if (result === 'succeeded' && checkAgain !== undefined)
     return [`next: fix the problems above, then run ${checkAgain}`];
   if (exitCode !== 0) return [`next: fix the problems above. Then continue with ${again}`];

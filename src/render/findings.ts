@@ -1,4 +1,4 @@
-import type { FindingJson, ReportJson, ReportSeverity, UnknownJson } from '../contract/report.ts';
+import type { FindingJson, NextJson, ReportJson, ReportSeverity, UnknownJson } from '../contract/report.ts';
 import { count } from '../util/count.ts';
 import { nameRanges } from '../util/name-ranges.ts';
 import type { Paint } from './paint.ts';
@@ -18,7 +18,7 @@ export function renderReport(report: ReportJson, paint: Paint): string {
   const blocks = [
     ...groupsOf(sorted, headOf).map((group) => findingLines(group, paint)),
     ...unknownBlock(report.unknown, paint),
-    [sumUp(report, paint)],
+    [sumUp(report, paint), ...(report.next === undefined ? [] : [nextLine(report.next)])],
   ];
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
@@ -67,9 +67,27 @@ export function findingLines(findings: readonly [FindingJson, ...FindingJson[]],
     head,
     `  ${title}`,
     ...byNode(findings, ({ evidence }) => evidence).map((line) => `  seen: ${line}`),
+    ...consequenceLines(findings.flatMap(({ consequences = [] }) => consequences)),
     `  why:  ${why}`,
     ...byNode(findings, ({ fix }) => [fix]).map((line) => `  fix:  ${line}`),
   ];
+}
+
+function consequenceLines(codes: readonly string[]): readonly string[] {
+  return codes.length === 0
+    ? []
+    : [`  also: ${count(codes.length, 'finding')} because of this: ${[...new Set(codes)].join(', ')}`];
+}
+
+export const nextLine = ({ text, command }: NextJson): string => `next: ${command ?? text}`;
+
+/** What is broken, without advice. Empty, or ends with an empty line. */
+export function renderFaults(faults: readonly FindingJson[], paint: Paint): string {
+  const blocks = faults.map(({ title, node, evidence }) => [
+    `${paint.red('broken')}  ${node === undefined ? '' : `${paint.bold(node)}  `}${title}`,
+    ...evidence.map((line) => `  seen: ${line}`),
+  ]);
+  return blocks.map((lines) => `${lines.join('\n')}\n\n`).join('');
 }
 
 /** Lines that all nodes share appear as they are. If the lines differ, each starts with the names of its nodes. */

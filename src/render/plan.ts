@@ -9,6 +9,7 @@ import { stagesWords } from './stages-words.ts';
 import { sendsWords } from './transfer-words.ts';
 import { workloadBlocks } from './workloads.ts';
 import { dependentBlocks } from './dependents.ts';
+import { renderFaults } from './findings.ts';
 
 const NEEDS_SHOWN = 4;
 
@@ -33,12 +34,14 @@ export function renderPlan(
   const groups = groupEqual(placesOf(plan), (place) => blockLines(place, plan, paint).join('\n'), ownValues);
   const blocks = groups.map((group) => [heading(group, paint), ...blockLines(group[0], plan, paint)].join('\n'));
   const last = [
-    summary(plan, isPartial ? 'for the part of the cluster that could be checked' : nothing),
+    plan.faults !== undefined && plan.steps.length === 0
+      ? 'no steps: this plan cannot repair what is broken'
+      : summary(plan, isPartial ? 'for the part of the cluster that could be checked' : nothing),
     ...stagesWords(plan),
   ].join('\n');
   const addons = plan.addons === undefined ? [] : [addonLines(plan.addons, paint, 'full').join('\n')];
   const effects = [...workloadBlocks(plan.workloads ?? [], paint), ...dependentBlocks(plan.dependents ?? [], paint)];
-  return `${[...blocks, ...addons, ...effects, last].join('\n\n')}\n`;
+  return `${renderFaults(plan.faults ?? [], paint)}${[...blocks, ...addons, ...effects, last].join('\n\n')}\n`;
 }
 
 /** `12 steps on 4 nodes`. Steps of a pool run on one of these nodes or on another one. */

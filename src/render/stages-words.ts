@@ -1,7 +1,8 @@
 import type { PlanJson } from '../contract/plan.ts';
 
-/** One line about the versions that follow this plan. Empty if it reaches the version in the cluster file. */
-export function stagesWords({ stages = [] }: Pick<PlanJson, 'stages'>): readonly string[] {
+/** One line about the plans that follow this one. Empty if it reaches the state in the cluster file. */
+export function stagesWords({ stages = [], isRepair }: Pick<PlanJson, 'stages' | 'isRepair'>): readonly string[] {
+  if (isRepair) return ['this plan only repairs. apply then looks again, and plans all other changes'];
   const [version, ...following] = stages;
   if (version === undefined || following.length === 0) return [];
   return [

@@ -6,6 +6,7 @@ import { nodeStateWords } from './node-state.ts';
 import type { Paint } from './paint.ts';
 import { serversOutOfService } from './servers-out-of-service.ts';
 import { renderTable } from './table.ts';
+import { renderFaults } from './findings.ts';
 
 const COMPONENTS = [
   'kube-apiserver',
@@ -33,6 +34,7 @@ export function renderStatus(status: StatusJson, paint: Paint): string {
     renewalLines(status, paint),
     runLines(status, paint),
     unseenLines(status, paint),
+    status.faults === undefined ? '' : `${renderFaults(status.faults, paint)}next: kubewright verify\n`,
   ];
   return `${blocks.filter((block) => block !== '').join('\n')}`;
 }

@@ -15,6 +15,10 @@ export interface Finding {
   readonly why: string;
   /** What to do. */
   readonly fix: string;
+  /** Set if `fix` is one complete command. It lacks only the options for the cluster file and the login. */
+  readonly command?: string;
+  /** Codes of the findings that follow from this one, and are not listed. */
+  readonly consequences?: readonly string[];
   /** Set if `audit --fix` can repair the problem. */
   readonly repair?: Repair;
 }

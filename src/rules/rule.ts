@@ -17,6 +17,8 @@ export interface Rule<I, T = unknown> {
   readonly why: string;
   /** What to do, imperative. */
   readonly fix: string;
+  /** Set if `fix` is one complete command. */
+  readonly command?: string;
   /** Whether `audit --fix` repairs all or most of what the rule finds. */
   readonly isRepaired?: true;
   /** The probes that the rule needs from a host, besides those that its command always sends. */
@@ -31,6 +33,7 @@ export interface Complaint {
   readonly title?: string;
   readonly severity?: Severity;
   readonly fix?: string;
+  readonly command?: string;
   /** Set if `audit --fix` can repair the problem. */
   readonly repair?: Repair;
 }
@@ -61,6 +64,7 @@ export function resultOf(rule: RuleWords, verdicts: readonly Verdict[]): RuleRes
 
 function findingOf(rule: RuleWords, complaint: Complaint): Finding {
   const { evidence, node, title = rule.title, severity = rule.severity, fix = rule.fix, repair } = complaint;
+  const { command } = complaint.fix === undefined ? rule : complaint;
   return {
     code: rule.code,
     severity,
@@ -69,6 +73,7 @@ function findingOf(rule: RuleWords, complaint: Complaint): Finding {
     evidence,
     why: rule.why,
     fix,
+    ...(command !== undefined && { command }),
     ...(repair !== undefined && { repair }),
   };
 }

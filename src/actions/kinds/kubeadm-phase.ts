@@ -7,6 +7,7 @@ import { inputWords, inputsOf, type Kind } from '../kind.ts';
 import { withCluster, withFile } from '../predict.ts';
 import { createMissingCoreDns } from './coredns-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
+import { MANIFEST_PHASES } from '../../facts/damage/kubeadm-files.ts';
 
 type Component = (typeof CONTROL_PLANE_COMPONENTS)[number];
 
@@ -25,13 +26,6 @@ export interface KubeadmManifestAction {
   readonly component: Component;
   readonly config: Content;
 }
-
-const MANIFEST_PHASES = {
-  'kube-apiserver': 'control-plane apiserver',
-  'kube-controller-manager': 'control-plane controller-manager',
-  'kube-scheduler': 'control-plane scheduler',
-  etcd: 'etcd local',
-} as const satisfies Readonly<Record<Component, string>>;
 
 const ADDON_WORDS = { coredns: 'CoreDNS', 'kube-proxy': 'kube-proxy' } as const satisfies Readonly<
   Record<KubeadmAddon, string>

@@ -9,6 +9,7 @@ import { renewalExamples } from '../../operations/keys/testing/renewal-examples.
 import { etcdExamples } from '../../operations/backup/testing/etcd-examples.ts';
 import { repairExamples } from '../../operations/audit/testing/repair-examples.ts';
 import { TERMS } from './kubeadm-certs.ts';
+import { damageExamples } from './damage-examples.ts';
 
 const blob = { artifact: 'kubelet', sha256: 'd1', sizeBytes: 5 };
 const config = [{ text: 't1' }, token];
@@ -20,6 +21,7 @@ export const actionExamples: readonly Action[] = [
   ...etcdExamples,
   ...renewalExamples,
   ...rebootExamples,
+  ...damageExamples,
   { kind: 'absent', path: '/etc/kubernetes/super-admin.conf', because: 'a key past all RBAC', secret: true },
   {
     kind: 'addons-upgraded',

@@ -36,6 +36,7 @@ import {
 import { anyChangeFields } from './any-change-fields.ts';
 import { anyLoginFields } from './any-login-fields.ts';
 import { TERMS } from './kubeadm-certs.ts';
+import { anyDamageFields } from './any-damage-fields.ts';
 
 const byKind: AnyFields<ActionKind> = {
   ...anyAdoptFields,
@@ -257,6 +258,7 @@ const byKind: AnyFields<ActionKind> = {
     { requiredKeys: ['path', 'from', 'to'] },
   ),
   ...anyLoginFields,
+  ...anyDamageFields,
   'kubelet-certificate': fc.record({ node, address: fc.constantFrom('10.0.0.1', 'fd00::1'), deadlineSeconds }),
   'kubelet-prepared': fc.record({ node, config: content }),
   'kubelet-settings': fc.record({

@@ -11,7 +11,10 @@ const SHOWN = 10;
 
 /** Throws `usage` if a warning is allowed for an unknown node. Other words may name a node that has left the file. */
 export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed }: Consents): void {
-  checkConsentedNodes(cluster, allowed.filter(isOfPreflight));
+  checkConsentedNodes(
+    cluster,
+    allowed.filter((consent) => isOfPreflight(consent) || consent.code === 'rebuild'),
+  );
 }
 
 /** Warnings about what the next version removes. */

@@ -47,6 +47,8 @@ export function deployOperation(
   const { edited: _written, ...saved } = loaded;
   const planNext = async (reached: string): Promise<PlannedCluster> =>
     (await planner())(saved, { ...context, dead: undefined, changed: undefined, reached });
+  const planRest = async ({ repaired }: PlannedCluster): Promise<PlannedCluster> =>
+    (await planner())(saved, { ...context, repaired });
   const pins = HostKeyPins.of(loaded, {
     fleet,
     onProgress,
@@ -72,11 +74,16 @@ export function deployOperation(
       if (planned.loaded.edited !== undefined) await (await verbs.editedFile()).saveEditedFile(planned.loaded);
     },
     afterRun: async ({ refused, json, afterRun }) => {
-      if (refused.length === 0 && json.stages === undefined && until === undefined) await pins?.afterRun();
+      const isLast = json.stages === undefined && json.isRepair === undefined && until === undefined;
+      if (refused.length === 0 && isLast) await pins?.afterRun();
       await afterRun?.();
     },
     verify: (planned) => {
-      if (!verify || planned.json.steps.length === 0 || awaitsNetworkPlugin(planned)) return undefined;
+      const { json, repaired } = planned;
+      const changes = json.steps.length > 0 || repaired !== undefined;
+      // The faults of a plan with skipped steps are known, and the checks would only wait for them.
+      const staysBroken = json.faults !== undefined && planned.refused.length > 0;
+      if (!verify || !changes || json.isRepair || staysBroken || awaitsNetworkPlugin(planned)) return undefined;
       const looked = new Map([...fleet].filter(([hostId]) => planned.fleet?.has(hostId) !== false));
       return async (onCheck) =>
         (await verbs.verifyApplied()).verifyApplied({
@@ -88,6 +95,7 @@ export function deployOperation(
     },
     // With `until` or a reviewed plan, the user has allowed only one plan.
     planNext: until === undefined && reviewed === undefined ? planNext : undefined,
+    planRest: reviewed === undefined ? planRest : undefined,
   };
 }
 

@@ -52,7 +52,7 @@ export async function lockedSources(
     },
     withNewLock: (planned) => {
       // The lock is for the version in the file. A plan for a version on the way leaves it as it is.
-      if (file === undefined || planned.json.stages !== undefined) return planned;
+      if (file === undefined || planned.json.stages !== undefined || planned.json.isRepair) return planned;
       const now = lockOf(source, planned.obtained);
       const lock = withAddonPins(
         file.lock,

@@ -20,6 +20,7 @@ import { judgeOf, operatorSecrets } from '../files/operator-secrets.ts';
 import type { PlanContext } from './plan-context.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
 import { observeBooted } from '../look/observe-booted.ts';
+import { repairProbes } from '../../planners/repair/plan-repairs.ts';
 
 /** The result of one look at the machines. */
 export interface Look {
@@ -74,7 +75,7 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   const { input, looked, fleet } = before;
   const { cluster } = input;
   const { restoring = NO_RESTORE } = context;
-  const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes];
+  const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes, ...repairProbes];
   const looking = { ...context, fleet: looked, controlPlanes: controlPlaneIds(cluster.nodes) };
   const machines = cluster.nodes.map(({ name, role, address }) => ({ name, role, address: address.openFor(name) }));
   const seen = await observeBooted(machines, () => observeStarted(probes, looking), looking);

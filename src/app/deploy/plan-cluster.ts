@@ -4,7 +4,7 @@ import { bytesToSend } from '../../artifacts/packed-artifacts.ts';
 import { everyRelease } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
-import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
+import { planDeploy, type DeployAnswer, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { builtInChanges } from '../../addons/run/built-in-changes.ts';
 import { sourceAtHand, type ArtifactSource } from '../releases/artifact-source.ts';
@@ -35,6 +35,8 @@ import { planStage, type Between, type Sources } from './plan-stage.ts';
 import { withAddons } from './plan-with-addons.ts';
 import { preflight, type Passed } from './preflight.ts';
 import { oldPluginNotice } from './old-plugin-notice.ts';
+import { quote } from '../../shell/quote.ts';
+import { diagnoseForPlan, LeftDamage, planRepairStage } from './repair-stage.ts';
 
 /**
  * Looks at every machine and plans the changes to reach the state in the cluster file. Changes nothing. Errors that do
@@ -114,7 +116,29 @@ function checkedContext({ cluster }: LoadedCluster, context: PlanContext): PlanC
 
 /** Plans for the version in the file, or for the next minor version on the way to it. */
 async function planNextVersion(loaded: LoadedCluster, sources: Sources, context: PlanContext): Promise<PlannedCluster> {
-  const look = await firstLook(loaded, sources.last, context);
+  const first = await firstLook(loaded, sources.last, context);
+  // A restore replaces what is broken, and a command that edits the file has its own task.
+  const isPlain = context.restoring === undefined && loaded.edited === undefined;
+  const diagnosed = isPlain ? await diagnoseForPlan(loaded, first, context) : undefined;
+  const repair = diagnosed && (await planRepairStage(loaded, sources.last, diagnosed, context));
+  if (repair !== undefined) return repair;
+  const look = diagnosed?.look ?? first;
+  const left = new LeftDamage({ look, damages: diagnosed?.damages ?? [] }, context);
+  const planned = await planPastRepairs(loaded, sources, look, { ...context, left }).catch((error: unknown) =>
+    Promise.reject(left.explain(error, ` -f ${quote(loaded.path)}`)),
+  );
+  const json = left.faults.length === 0 ? planned.json : { ...planned.json, faults: left.faults };
+  return { ...planned, json, repaired: context.repaired };
+}
+
+type AfterRepairs = PlanContext & { readonly left?: LeftDamage };
+
+async function planPastRepairs(
+  loaded: LoadedCluster,
+  sources: Sources,
+  look: Look,
+  context: AfterRepairs,
+): Promise<PlannedCluster> {
   const trial: PlanContext = { ...context, purpose: TRIAL, onProgress: () => undefined };
   const stage = await planStage(loaded, look.input.snapshot, {
     ...context,
@@ -137,7 +161,7 @@ async function planAfterLook(
   loaded: LoadedCluster,
   source: ArtifactSource,
   first: Look,
-  context: PlanContext,
+  context: AfterRepairs,
 ): Promise<PlannedCluster> {
   const { cluster } = loaded;
   refuseOlderRelease(loaded, first.input);
@@ -149,7 +173,8 @@ async function planAfterLook(
   const { snapshot } = input;
 
   // This run makes the plan. Earlier runs of the planner decide what to observe or fetch, so they lack these inputs.
-  const answer = planDeploy({ ...input, aside, ignoredChecks, artifacts: artifactRefsOf(addons.obtained, published) });
+  const artifacts = artifactRefsOf(addons.obtained, published);
+  const answer = planDespite(context.left, { ...input, aside, ignoredChecks, artifacts });
   const { refused, removals, unstarted, changes } = answer;
   refuseWhatCannotBe(loaded, snapshot, answer);
   checkWellFormed(answer.plan, new Set(secrets.keys()));
@@ -190,6 +215,13 @@ async function planAfterLook(
     addonPins: addons.pins,
     artifacts: filesOf(addons.obtained),
   };
+}
+
+function planDespite(left: LeftDamage | undefined, input: DeployInput): DeployAnswer {
+  const answer = planDeploy(input);
+  if (left === undefined) return answer;
+  const damaged = left.hopelessNodes(answer.plan);
+  return left.limit(damaged.size === 0 ? answer : planDeploy({ ...input, damaged }));
 }
 
 /** The flags of a restore name nodes of the backup. Before a later version of an upgrade, nodes have left. */

@@ -27,6 +27,8 @@ export interface PlanContext extends BootContext {
    * Consents for earlier versions do not count for the next one.
    */
   readonly reached?: string | undefined;
+  /** The damage that earlier plans of this command have tried to repair. */
+  readonly repaired?: readonly string[] | undefined;
   /** A backup that becomes the contents of the cluster. */
   readonly restoring?: Restoring | undefined;
   /** What the lock pins of charts and manifests. */
@@ -45,6 +47,8 @@ export interface PlannedCluster extends RunnablePlan {
   readonly obtained: ObtainedArtifacts;
   /** `--allow` flags that `apply` needs for this plan. Empty if the plan will run, because they were given. */
   readonly consentsNeeded: readonly string[];
+  /** The damage that this plan and earlier ones of the command try to repair. Absent if there is none. */
+  readonly repaired?: readonly string[] | undefined;
   /** Reports what can be seen only after the plan has run. */
   readonly afterRun?: () => Promise<void>;
   /** What the lock should pin of charts and manifests. */

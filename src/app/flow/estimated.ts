@@ -8,11 +8,12 @@ export interface EstimateVerbs {
 
 /** The same operation, whose plans also have their expected duration. */
 export function estimated<P extends RunnablePlan>(operation: Operation<P>, verbs: EstimateVerbs): Operation<P> {
-  const { plan, planNext } = operation;
+  const { plan, planNext, planRest } = operation;
   const add = async (planned: P): Promise<P> => (await verbs.estimate()).withEstimate(planned);
   return {
     ...operation,
     plan: () => plan().then(add),
     planNext: planNext && ((reached) => planNext(reached).then(add)),
+    planRest: planRest && ((repair) => planRest(repair).then(add)),
   };
 }

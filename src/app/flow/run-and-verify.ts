@@ -33,12 +33,14 @@ interface RunRequest extends Runner {
   readonly command: string;
   readonly verify: Verify | undefined;
   readonly watch: () => RunWatcher;
+  /** The repair that has run before. Its steps count too. */
+  readonly repair?: ApplyOutcome | undefined;
 }
 
 /** Runs a plan. Checks the cluster afterwards if the run succeeded and changed something. */
 export async function runAndVerify(
   planned: RunnablePlan,
-  { applyCluster, verify, watch, ...context }: RunRequest,
+  { applyCluster, verify, watch, repair, ...context }: RunRequest,
 ): Promise<VerifiedOutcome> {
   using watcher = watch();
   const { onEvent, onLine } = watcher;
@@ -48,7 +50,12 @@ export async function runAndVerify(
     else onEvent(event);
   };
   try {
-    const outcome = await applyCluster(planned, { ...context, emit, onWarning: onLine, onProgress: onLine });
+    const ran = await applyCluster(planned, { ...context, emit, onWarning: onLine, onProgress: onLine });
+    const outcome = {
+      ...ran,
+      stepsRun: ran.stepsRun + (repair?.stepsRun ?? 0),
+      journal: ran.journal ?? repair?.journal,
+    };
     if (verify === undefined || outcome.result !== 'succeeded' || outcome.stepsRun === 0) return outcome;
     const verification = await verifyFor(watcher, verify);
     const { ok, findings, unknown } = verification.report;

@@ -21,7 +21,12 @@ export type OperationEnd<P> =
    * `reached`: the version that an upgrade over several minor versions had reached before the user
    * declined the next one.
    */
-  | { readonly kind: 'declined'; readonly planned: P; readonly reached: string | undefined }
+  | {
+      readonly kind: 'declined';
+      readonly planned: P;
+      readonly reached: string | undefined;
+      readonly hasRepaired?: true;
+    }
   /** The last plan and its outcome, which may be a failure. */
   | { readonly kind: 'ran'; readonly planned: P; readonly outcome: VerifiedOutcome };
 
@@ -34,44 +39,55 @@ export async function runOperation<P extends RunnablePlan>(
   requester: Requester<P>,
   runner: Runner,
 ): Promise<OperationEnd<P>> {
-  const { command, planNext, runsDuringAdoption = false } = operation;
-  const carryOut = async (planned: P, reached?: string): Promise<OperationEnd<P>> => {
+  const { command, planNext, planRest, runsDuringAdoption = false } = operation;
+  const carryOut = async (planned: P, reached?: string, repair?: VerifiedOutcome): Promise<OperationEnd<P>> => {
     if (planned.json.steps.length > 0 && !runsDuringAdoption) refuseDuringAdoption(planned.snapshot);
     requester.show(planned);
     if (planned.json.steps.length > 0 && !(await requester.agrees(planned)))
-      return { kind: 'declined', planned, reached };
+      return { kind: 'declined', planned, reached, ...(repair !== undefined && { hasRepaired: true }) };
     await operation.beforeRun?.(planned);
     const outcome = await runAndVerify(planned, {
       ...runner,
       command,
+      repair,
       verify: operation.verify?.(planned),
       watch: () => requester.watch(planned),
     });
     if (outcome.result === 'succeeded') await operation.afterRun?.(planned);
 
+    if (planned.json.isRepair && planRest !== undefined && outcome.exitCode === exitCodes.ok) {
+      requester.onProgress('the repair has ended. Planning the rest');
+      return carryOut(
+        await planRest(planned).catch(stoppedAfter('a repair has run, and the rest stopped')),
+        reached,
+        outcome,
+      );
+    }
     const [version = '', next] = planned.json.stages ?? [];
     if (next === undefined || planNext === undefined || outcome.exitCode !== exitCodes.ok || outcome.stepsRun === 0)
       return { kind: 'ran', planned, outcome };
     requester.onProgress(`the cluster has Kubernetes ${version} now. Planning the upgrade to ${next}`);
     return carryOut(
-      await planNext(version).catch((error: unknown) => Promise.reject(stoppedAt(version, error))),
+      await planNext(version).catch(
+        stoppedAfter(`the cluster has Kubernetes ${version}, and the upgrade stopped there`),
+      ),
       version,
     );
   };
   return carryOut(await operation.plan());
 }
 
-/**
- * The message of an error says that nothing was changed. That is true only of the version that could not be planned.
- */
-function stoppedAt(reached: string, cause: unknown): unknown {
-  if (!(cause instanceof AppError)) return cause;
-  const { code, message, hint, details, answer, retry } = cause;
-  return new AppError(code, `the cluster has Kubernetes ${reached}, and the upgrade stopped there: ${message}`, {
-    hint,
-    details,
-    retry,
-    cause,
-    ...(answer !== undefined && { answer }),
-  });
+/** The message of an error says that nothing was changed. That is true only of the plan that could not be made. */
+function stoppedAfter(words: string): (cause: unknown) => never {
+  return (cause) => {
+    if (!(cause instanceof AppError)) throw cause;
+    const { code, message, hint, details, answer, retry } = cause;
+    throw new AppError(code, `${words}: ${message}`, {
+      hint,
+      details,
+      retry,
+      cause,
+      ...(answer !== undefined && { answer }),
+    });
+  };
 }

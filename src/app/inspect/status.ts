@@ -21,6 +21,9 @@ import { withOperatorHealth } from '../../addons/facts/addon-health.ts';
 import { failedChecksOf } from '../journal/failed-checks.ts';
 import { isOutOfTime } from '../look/unseen-fact.ts';
 import { scaled, timeoutFactor, moreTimeHint } from '../../hosts/timeout-factor.ts';
+import { findingOfDamage } from '../../rules/damage/damage-findings.ts';
+import { damageProbes } from '../../rules/damage/suspects.ts';
+import { diagnoseDamage } from '../damage/diagnose-damage.ts';
 
 export interface StatusRequest {
   readonly cluster: Cluster;
@@ -39,7 +42,7 @@ const [LEAST_FOR_DEPARTED_MS, MOST_FOR_DEPARTED_MS] = [500, 2000];
 
 /**
  * The current state of a cluster, as far as it can be seen within ten seconds.
- * Takes one round trip to each machine and one more to a control plane. Changes nothing and judges nothing.
+ * Takes one round trip to each machine and one more to a control plane. Nodes that look ill are asked why. Changes nothing.
  */
 export async function clusterStatus({
   cluster,
@@ -54,7 +57,7 @@ export async function clusterStatus({
   const snapshot = await observeStatus({
     fleet,
     controlPlanes: controlPlaneIds(cluster.nodes),
-    probes: (hostId) => statusProbes(roles.get(hostId) ?? 'worker'),
+    probes: (hostId) => [...statusProbes(roles.get(hostId) ?? 'worker'), ...damageProbes],
     signal,
   });
   // Without the user's factor, which hosts add themselves.
@@ -63,11 +66,12 @@ export async function clusterStatus({
   const departed = departedNodes(expected, snapshot);
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const host = seen && fleet.get(seen.via);
-  const [returned, addons] = await Promise.all([
+  const [returned, addons, { damages }] = await Promise.all([
     reach === undefined
       ? []
       : lookAtDeparted(departed, reach, { signal, patienceMs, probes: statusProbes('control-plane') }),
     host === undefined ? [] : observeAddonHealth({ cluster, host, records: seen?.addonRecords ?? {}, signal }, leftMs),
+    diagnoseDamage({ snapshot }, { cluster, fleet, signal, timeoutMs: leftMs }),
   ]);
   const status = statusOf(expected, snapshot, {
     now: new Date(),
@@ -79,6 +83,7 @@ export async function clusterStatus({
     nodes: status.nodes.map((node) => (unanswered.includes(node.name) ? { ...node, address: undefined } : node)),
     endpoint: { ...status.endpoint, ...outsideAccessOf(cluster.wide, snapshot) },
     ...(seen !== undefined && addons.length > 0 && { addons: withOperatorHealth(addons, seen) }),
+    ...(damages.length > 0 && { faults: damages.map((damage) => findingOfDamage(damage)) }),
   };
 }
 

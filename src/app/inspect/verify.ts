@@ -1,6 +1,6 @@
 import { presumedRelease } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { reportJson, type ReportJson } from '../../contract/report.ts';
+import { reportJson, withNext, type FindingJson, type ReportJson } from '../../contract/report.ts';
 import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
@@ -31,6 +31,12 @@ import { partListsOf } from '../look/part-lists-of.ts';
 import { withAdvice } from '../look/unseen-fact.ts';
 import { nodeSettingsProbes } from '../../rules/verify/node-settings.ts';
 import { observeAddons } from './observe-addons.ts';
+import type { Damage } from '../../rules/damage/damage.ts';
+import { patientsOf } from '../../rules/damage/patients.ts';
+import { damageProbes } from '../../rules/damage/suspects.ts';
+import type { Finding } from '../../rules/finding.ts';
+import { afterDamage, isSymptom } from '../../rules/verify/after-damage.ts';
+import { diagnoseSettled, hasCause, type Diagnosis, type DiagnosisRequest } from '../damage/diagnose-damage.ts';
 
 /**
  * Enough for an image that the node already has, and for two scrapes of metrics-server.
@@ -94,23 +100,75 @@ export async function verifyCluster({
   };
   const request = { cluster, fleet, signal, onProgress, unable, versions };
   const fromOutside = observeFromOutside(request, expected, { onHost, onHostsSeen: () => apiServers.end() });
-  const fromPods = withPods ? observeFromPods(request, expected, apiServers) : Promise.resolve(undefined);
+  const needless = new AbortController();
+  const fromPods = withPods ? observeUnlessNeedless(request, apiServers, needless.signal) : Promise.resolve(undefined);
   const early = await Promise.race([fromOutside, fromPods.then(() => undefined)]);
+  const first = await fromOutside;
+  const seen = nodesSeen(expected, first.snapshot.hosts);
+  const diagnosis = await diagnose(first, request, { onWaiting: () => needless.abort() });
+  const { look: outside, damages } = diagnosis;
+  if (damages.length === 0 && seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
+  // Probe pods would only wait for what is down, and then blame healthy nodes.
+  if (hasCause(diagnosis)) {
+    needless.abort();
+    await fromPods;
+    return reportOf({ ...outside, podView: unknown(NO_PODS), now: new Date() }, damages, fleet);
+  }
   if (early !== undefined && versions.size > 0)
-    onEarlyFindings?.(verifyFindings({ ...early, podView: unknown(NO_PODS), now: new Date() }).findings);
-  const [outside, first] = await Promise.all([fromOutside, fromPods]);
+    onEarlyFindings?.(reportOf({ ...outside, podView: unknown(NO_PODS), now: new Date() }, damages, fleet).findings);
   const { snapshot } = outside;
-  const podView = first === undefined ? unknown(NO_PODS) : await fromTrusted(first, snapshot, { request, expected });
-  const seen = nodesSeen(expected, snapshot.hosts);
-  if (seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
+  const pods = (await fromPods) ?? (withPods ? await observeFromPods(request, expected, controlPlanes) : undefined);
+  const podView = pods === undefined ? unknown(NO_PODS) : await fromTrusted(pods, snapshot, { request, expected });
   const addons = await addonFacts(request, snapshot, podView.state === 'known');
-  const report = reportOf({ ...addons, ...outside, podView, now: new Date() }, fleet);
-  if (!hasUnexplainedPods(report, podView, snapshot)) return report;
+  const report = reportOf({ ...addons, ...outside, podView, now: new Date() }, damages, fleet);
+  const isUnexplained = hasUnexplainedPods(report, podView, snapshot);
+  const named = damages.length > 0 ? undefined : blamedNodes(report, diagnosis);
+  if (!isUnexplained && named === undefined) return report;
   // The cause may have begun during the wait, such as an API server that failed.
-  onProgress('looking at the machines again, because a probe pod did not start');
+  onProgress(
+    `looking at the machines again, because ${isUnexplained ? 'a probe pod did not start' : 'a check failed'}`,
+  );
   const again = await observeFromOutside(request, expected);
-  const latest = { ...again, snapshot: withEarlierFacts(again.snapshot, snapshot) };
-  return reportOf({ ...addons, ...latest, podView, now: new Date() }, fleet);
+  const latest = await diagnose({ ...again, snapshot: withEarlierFacts(again.snapshot, snapshot) }, request, { named });
+  return reportOf({ ...addons, ...latest.look, podView, now: new Date() }, latest.damages, fleet);
+}
+
+type Outside = Pick<VerifyInput, 'expected' | 'reach' | 'parts' | 'snapshot'>;
+
+function diagnose(
+  first: Outside,
+  request: PodsRequest,
+  more: Pick<DiagnosisRequest, 'named' | 'onWaiting'>,
+): Promise<Diagnosis & { readonly look: Outside }> {
+  const release = presumedRelease(request.cluster.wide.kubernetesVersion);
+  const looks = {
+    lookAgain: () => observeFromOutside({ ...request, onProgress: () => undefined }, first.expected),
+    factsOf: ({ snapshot }: Outside) => ({ snapshot, release }),
+  };
+  return diagnoseSettled(first, looks, { ...request, ...more, comparesData: true });
+}
+
+/** Nodes with errors that a second look may explain. Undefined if it would explain nothing. */
+function blamedNodes({ findings }: ReportJson, { seen }: Diagnosis): readonly string[] | undefined {
+  const symptoms = findings.filter(isSymptom).filter(({ severity }) => severity === 'error');
+  const isReached = ({ node }: FindingJson): boolean =>
+    node === undefined || hostOfNode(seen.snapshot, node).state === 'known';
+  return symptoms.some(isReached) && patientsOf(seen).length > 0
+    ? symptoms.flatMap(({ node }) => node ?? [])
+    : undefined;
+}
+
+/** Undefined if `needless` has ended it. */
+function observeUnlessNeedless(
+  request: PodsRequest,
+  apiServers: AsyncIterable<HostId>,
+  needless: AbortSignal,
+): Promise<PodsSeen | undefined> {
+  const stoppable = { ...request, signal: AbortSignal.any([request.signal, needless]) };
+  return observeFromPods(stoppable, expectedOf(request.cluster), apiServers).then(
+    (seen) => (needless.aborted ? undefined : seen),
+    (error: unknown) => (needless.aborted && !request.signal.aborted ? undefined : Promise.reject(error)),
+  );
 }
 
 /** A look that reaches less must not take back what an earlier one has found. */
@@ -122,12 +180,20 @@ function withEarlierFacts({ hosts, cluster }: Snapshot, earlier: Snapshot): Snap
   };
 }
 
-function reportOf(input: VerifyInput, fleet: Fleet): ReportJson {
-  const { findings, unknown: unseen } = verifyFindings(input);
+function reportOf(input: VerifyInput, damages: readonly Damage[], fleet: Fleet): ReportJson {
+  const { expected, snapshot } = input;
+  const unreached = expected.nodes.flatMap(({ name }) => (hostOfNode(snapshot, name).state === 'known' ? [] : name));
+  const { findings, unknown: unseen } = afterDamage(verifyFindings(input), damages, unreached);
   const inFleet = unseen.filter(
     ({ node, why }) => why !== NO_PODS && (node === undefined || fleet.has(toHostId(node))),
   );
-  return reportJson(findings, withAdvice(inFleet, input.snapshot.hosts), rankOf);
+  const isHidden = damages.length > 0 && snapshot.cluster.state !== 'known' && inFleet.every(({ node }) => node);
+  const hidden = isHidden ? [{ what: 'the objects of the cluster', why: 'the API does not answer the checks' }] : [];
+  const rank = (finding: FindingJson): number => {
+    const place = findings.indexOf(finding as Finding);
+    return place < damages.length ? place - damages.length : rankOf(finding);
+  };
+  return withNext(reportJson(findings, withAdvice([...inFleet, ...hidden], snapshot.hosts), rank));
 }
 
 /** Whether a probe pod is not ready, although its machine has answered and no finding explains it. */
@@ -147,8 +213,8 @@ async function observeFromOutside(
   { cluster, fleet, signal, onProgress }: PodsRequest,
   expected: ExpectedCluster,
   { onHost = () => undefined, onHostsSeen }: HostListener = {},
-): Promise<Pick<VerifyInput, 'expected' | 'reach' | 'parts'> & { readonly snapshot: Snapshot }> {
-  const probes = [...roles.flatMap((role) => verifyProbes({ role })), ...nodeSettingsProbes(expected)];
+): Promise<Outside> {
+  const probes = [...roles.flatMap((role) => verifyProbes({ role })), ...nodeSettingsProbes(expected), ...damageProbes];
   const controlPlanes = controlPlaneIds(expected.nodes);
   const targets = {
     endpointHost: expected.endpoint.host,

@@ -14,6 +14,9 @@ import { sudoWords } from '../flags/sudo-flags.ts';
 import type { Wording } from '../run/carry-out.ts';
 import { ownValuesOf, summaryViewOf, type DeployFlags } from './with-deployment.ts';
 import { hostKeysWords } from '../flags/host-keys-flag.ts';
+import { nextOf, type NextJson } from '../../contract/report.ts';
+import { renderFaults } from '../../render/findings.ts';
+import { completeCommand } from '../run/complete-commands.ts';
 
 interface Flags extends DeployFlags {
   readonly plan?: string;
@@ -39,12 +42,14 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
       const { path, edited } = planned.loaded;
       return (
         `${edited === undefined ? '' : renderFileEdit(harmlessValue({ path, edited }), paint)}` +
+        renderFaults(json.faults ?? [], paint) +
         renderSummary(json, { paint, ...summaryViewOf(planned) })
       );
     },
     unasked: ({ loaded }) => (loaded.edited === undefined ? UNASKED : UNASKED_OF_EDIT),
     closing: ({ json, refused, snapshot }, { verification }) => ({
       namesResult: true,
+      advice: adviceOf(flags, json, verification),
       report:
         verification !== undefined && verification.report.findings.length + verification.report.unknown.length > 0
           ? verification.report
@@ -59,6 +64,17 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
       }),
     }),
   };
+}
+
+/** The checks after the run know more than the plan. They must not advise the command that has just run. */
+export function adviceOf(flags: Flags, { faults = [] }: PlanJson, verification?: Verification): NextJson | undefined {
+  const [fault] = faults;
+  const checked = verification?.report.findings.some(({ severity }) => severity === 'error')
+    ? verification.report.next
+    : undefined;
+  const isSame = checked?.command === 'kubewright apply';
+  const advice = (isSame ? undefined : checked) ?? (fault && nextOf(fault));
+  return advice && completeCommand(advice, optionWords(flags));
 }
 
 const optionWords = ({ file, ...sudo }: Flags): string => `${fileWords(file)}${sudoWords(sudo)}`;
@@ -81,8 +97,9 @@ function nextLines(flags: Flags, verification: Verification | undefined, isNew: 
 /** Words for a run that ended at a version on the way. The next command is the one that continues, not `verify`. */
 function endOnTheWay(
   flags: Flags,
-  { stages: [reached, following] = [] }: PlanJson,
+  { stages: [reached, following] = [], isRepair }: PlanJson,
 ): Pick<Closing, 'goal' | 'next'> | undefined {
+  if (isRepair) return { goal: 'the repair has run', next: [`next: kubewright plan${optionWords(flags)}`] };
   if (following === undefined) return undefined;
   const { plan, until } = flags;
   const what =

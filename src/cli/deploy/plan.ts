@@ -6,13 +6,15 @@ import { renderPlan } from '../../render/plan.ts';
 import { renderSummary } from '../../render/summary.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags } from '../flags/flags.ts';
-import { answer, type Words } from '../terminal.ts';
+import { answer, say, type Words } from '../terminal.ts';
 import { estimated } from '../../app/flow/estimated.ts';
 import { PREVIEW } from '../../app/consents/purpose.ts';
 import { refusedLines, sayRefused } from '../run/skipped-steps.ts';
 import { applyWords, deployWords, planReportOf } from './plan-report.ts';
 import { ownValuesOf, summaryViewOf, withDeployment, type DeployFlags } from './with-deployment.ts';
 import { renderPlanMarkdown } from '../../render/plan-markdown.ts';
+import { nextLine, renderFaults } from '../../render/findings.ts';
+import { adviceOf } from './apply-wording.ts';
 
 export interface PlanFlags extends Omit<CommonFlags, 'output'>, DeployFlags {
   readonly output: CommonFlags['output'] | 'markdown' | 'html';
@@ -28,6 +30,7 @@ export async function plan(this: CliContext, flags: PlanFlags): Promise<void> {
     const inFull: Words<PlanJson> = (value, paint) =>
       renderPlan(value, { paint, ownValues: ownValuesOf(loaded), isPartial: refused.length > 0 });
     const inShort: Words<PlanJson> = (value, paint) =>
+      renderFaults(value.faults ?? [], paint) +
       `${renderSummary(value, { paint, ...summaryViewOf(planned) })}\n${nextLines(flags, planned).join('\n')}\n`;
     if (output === 'markdown')
       this.terminal.stdout.write(
@@ -43,6 +46,8 @@ export async function plan(this: CliContext, flags: PlanFlags): Promise<void> {
       );
     else answer(this.terminal, json, details === true || json.steps.length === 0 ? inFull : inShort);
     sayRefused(this.terminal, refused);
+    const advice = json.steps.length === 0 ? adviceOf(flags, json) : undefined;
+    if (advice !== undefined) say(this.terminal, nextLine(advice));
     if (refused.length > 0) exitWith(this, exitCodes.unreachable);
     else if (exitCode === true && json.steps.length > 0) exitWith(this, exitCodes.findings);
   });

@@ -7,6 +7,9 @@ import { answer, say } from '../terminal.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import { withFleet } from '../run/with-fleet.ts';
+import { withCompleteCommands } from '../run/complete-commands.ts';
+import { fileWords } from '../flags/flags.ts';
+import { sudoWords } from '../flags/sudo-flags.ts';
 
 export interface VerifyFlags extends CommonFlags, FileFlag, SudoFlags {
   readonly failOn: ReportSeverity;
@@ -25,7 +28,7 @@ export async function verify(this: CliContext, { file, failOn, ...sudo }: Verify
         for (const line of briefFindings(findings)) onProgress(`found so far: ${line}`);
       },
     });
-    answer(this.terminal, report, renderReport);
+    answer(this.terminal, withCompleteCommands(report, `${fileWords(file)}${sudoWords(sudo)}`), renderReport);
     exitWith(this, exitCodeOf(report, failOn));
   });
 }

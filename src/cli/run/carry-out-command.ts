@@ -12,6 +12,7 @@ import { sudoWords } from '../flags/sudo-flags.ts';
 import { carryOut, previewFirst, type Wording } from './carry-out.ts';
 import { invocationOf, isUnattended } from './invocation.ts';
 import { settleContextOf, withFleet } from './with-fleet.ts';
+import { completeCommand } from './complete-commands.ts';
 
 /** A command that plans one kind of change and carries it out. */
 export interface PlannedCommand<P extends RunnablePlan = RunnablePlan>
@@ -103,6 +104,10 @@ function wordingOf<P extends RunnablePlan>(
       ...(verification !== undefined &&
         verification.exitCode !== 0 && {
           report: verification.report,
+          advice:
+            verification.report.next?.command === undefined
+              ? undefined
+              : completeCommand(verification.report.next, `${fileWords(flags.file)}${sudoWords(flags)}`),
           checkAgain: `kubewright verify${fileWords(flags.file)}${sudoWords(flags)}`,
         }),
     }),

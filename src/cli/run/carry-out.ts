@@ -32,7 +32,9 @@ export interface Wording<P> {
   readonly closing: (
     planned: P,
     outcome: VerifiedOutcome,
-  ) => Pick<Closing, 'goal' | 'namesResult' | 'next' | 'checkAgain'> & { readonly report?: ReportJson | undefined };
+  ) => Pick<Closing, 'goal' | 'namesResult' | 'next' | 'checkAgain' | 'advice'> & {
+    readonly report?: ReportJson | undefined;
+  };
 }
 
 export interface Job<P extends RunnablePlan> {
@@ -109,14 +111,15 @@ function showEnd<P>(
   { again, closing }: Wording<P>,
 ): VerifiedOutcome | undefined {
   const { terminal } = context;
-  if (end.kind === 'declined')
-    return end.reached === undefined
-      ? leaveAll(context, purpose.kind === 'run' ? purpose.takeOver : undefined)
-      : leaveAt(context, end.reached);
+  if (end.kind === 'declined') {
+    if (end.reached !== undefined) return leaveAt(context, `the cluster stays at Kubernetes ${end.reached}`);
+    if (end.hasRepaired) return leaveAt(context, 'only the repair has run');
+    return leaveAll(context, purpose.kind === 'run' ? purpose.takeOver : undefined);
+  }
   const { planned, outcome } = end;
   if (terminal.format === 'text') {
     const { report, ...words } = closing(planned, outcome);
-    if (report !== undefined) show(terminal, report, renderReport);
+    if (report !== undefined) show(terminal, { ...report, next: undefined }, renderReport);
     show(
       terminal,
       { ...outcome, ...words, again, traffic: stats ? outcome.traffic : undefined, elapsedMs: Date.now() - startedMs },
@@ -128,10 +131,8 @@ function showEnd<P>(
 }
 
 /** Reports a declined plan after an earlier one has changed the cluster. */
-function leaveAt(context: CliContext, reached: string): undefined {
-  context.terminal.stdout.write(
-    `the cluster stays at Kubernetes ${reached}. The next kubewright apply continues from there\n`,
-  );
+function leaveAt(context: CliContext, state: string): undefined {
+  context.terminal.stdout.write(`${state}. The next kubewright apply continues from there\n`);
   exitWith(context, exitCodes.interrupted);
 }
 

@@ -56,7 +56,8 @@ export function compareAuthorities(hosts: Hosts, controlPlanes: readonly HostId[
 function voteOf(hosts: Hosts, hostId: HostId): readonly AuthorityVote<HostId>[] {
   const fact = hosts[hostId];
   const file = fact?.state === 'known' ? fact.value.files[CLUSTER_CA] : undefined;
-  if (file?.type !== 'file') return [];
+  const isDamaged = fact?.state === 'known' && fact.value.fileHealth?.flaws[CLUSTER_CA] !== undefined;
+  if (file?.type !== 'file' || isDamaged) return [];
   const digests = certificateDigests(file.text ?? '');
   // If a file has no readable certificate, it matches only identical files.
   return [{ name: hostId, certificates: digests.size === 0 ? new Set([file.sha256]) : digests }];

@@ -98,10 +98,14 @@ const QUESTIONS: readonly ScriptSection[] = [
   { name: 'conditions', shell: `${ask('get', 'nodes', '-o', `go-template=${CONDITION}`)} | head -n 100` },
 ];
 
-const bounded = ({ name, shell }: ScriptSection): ScriptSection => ({
+export const bounded = ({ name, shell }: ScriptSection, seconds = SECTION_SECONDS): ScriptSection => ({
   name,
-  shell: `${command('timeout', '-k', '1', limitWord(SECTION_SECONDS), 'sh', '-c', shell)} | tail -c ${SECTION_BYTES}`,
+  shell: `${command('timeout', '-k', '1', limitWord(seconds), 'sh', '-c', shell)} | tail -c ${SECTION_BYTES}`,
 });
 
+/** Questions to the API cost a start of kubectl each, and one control plane can answer them for all. */
+export const troubleSections = ({ asksApi }: { readonly asksApi: boolean }): readonly ScriptSection[] =>
+  QUESTIONS.filter(({ name }) => asksApi || !['warnings', 'conditions'].includes(name)).map((each) => bounded(each));
+
 /** A script that asks a node why something failed there. It changes nothing. */
-export const TROUBLE_SCRIPT = sectionScript(QUESTIONS.map(bounded));
+export const TROUBLE_SCRIPT = sectionScript(troubleSections({ asksApi: true }));

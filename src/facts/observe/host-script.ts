@@ -23,6 +23,7 @@ import { RESOLVED_STATE } from '../probes/resolver.ts';
 import { RESOURCES } from '../machine/resources.ts';
 import { AWK_BASE64, awkForEach, regularFiles } from '../probes/awk-program.ts';
 import { apart, packedScript } from './packed-sections.ts';
+import { FILE_HEALTH } from '../damage/flaws.ts';
 
 /** First line of the hosts file that the kubelet writes for a pod on the host's network (kubelet_pods.go). */
 export const HOST_NETWORK_HEADER = '# Kubernetes-managed hosts file (host network)';
@@ -70,6 +71,7 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['kubeconfigs', ofFiles(probes.kubeconfigs, kubeconfigShell())],
     ['othermanifests', OTHER_MANIFESTS_SHELL],
     ['podhosts', ifAsked(probes.podHosts, POD_HOSTS)],
+    ['filehealth', ifAsked(probes.fileHealth, FILE_HEALTH)],
     ['etcddata', '[ -d /var/lib/etcd/member ] && echo yes'],
     ['reboot', ifAsked(probes.reboot, apart(REBOOT_STATE))],
     ['resources', ifAsked(probes.resources, RESOURCES)],

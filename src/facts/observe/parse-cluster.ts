@@ -18,6 +18,7 @@ import { linesOf, sectionsOf } from './sections.ts';
 import type { WorkloadJson } from '../probes/workload-json.ts';
 import { parsePluginState } from '../probes/plugin-state.ts';
 import { parseAnonymous } from '../probes/cluster-info-access.ts';
+import { parseTies } from '../damage/ties.ts';
 
 interface ConfigMapJson {
   /** Absent in lists of one kind. */
@@ -88,6 +89,7 @@ function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Wa
     ...addonObjects(sections, watched),
     ...parseAddonRecords(sections),
     ...parsePluginState(sections),
+    ...parseTies(sections, watched.kubeadmObjects),
   });
 }
 

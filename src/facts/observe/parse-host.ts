@@ -23,6 +23,7 @@ import { parseManifestCopies } from '../manifest-copies.ts';
 import { parseRebootState } from '../machine/reboot-state.ts';
 import { parseResources } from '../machine/resources.ts';
 import { keepLast } from '../../util/keep-last.ts';
+import { parseFileHealth } from '../damage/flaws.ts';
 
 const ABSENT: FileFact = { type: 'absent' };
 const KIBIBYTE = 1024;
@@ -75,6 +76,7 @@ export function parseHost(answer: string, probes: MergedProbes, ownMs = Infinity
       [...parseTexts(of('podhosts'))].map(([path, text]) => [path.split('/').at(-2) ?? path, text]),
     ),
     hasEtcdData: of('etcddata').trim() === 'yes',
+    ...parseFileHealth(sections.get('filehealth')),
     runs: parseRuns(of('runs')),
     lock: parseLock(of('lock')),
     ...(manifestCopies.length > 0 && { manifestCopies }),

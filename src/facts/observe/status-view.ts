@@ -14,6 +14,7 @@ import { OPERATED_AGENTS, parsePluginState, pluginSection, type PluginState } fr
 import type { WorkloadJson } from '../probes/workload-json.ts';
 import { workloadFact } from '../probes/workloads.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
+import { leaseSection, parseTies } from '../damage/ties.ts';
 
 /**
  * The part of the cluster that a status shows. It is smaller than the facts for planning, so the answer comes sooner.
@@ -24,6 +25,7 @@ export type StatusView = ClusterOverview & {
   readonly departed?: DepartedNodes;
   readonly addonRecords?: AddonRecords;
   readonly plugin?: PluginState;
+  readonly renewals?: NonNullable<ClusterFacts['renewals']>;
   /** Only the agents of Calico's operator. Absent if there are none. */
   readonly workloads?: ClusterFacts['workloads'];
 };
@@ -43,6 +45,7 @@ export function statusScript(): string {
     },
     addonRecordsSection,
     pluginSection,
+    leaseSection,
     { name: 'operated', form: 'object', paths: ['/apis/apps/v1/namespaces/calico-system/daemonsets/calico-node'] },
     ...etcdMemberSections(members),
   ];
@@ -61,6 +64,7 @@ export function parseStatusView(answer: string, via: HostId): Fact<StatusView> {
       ...parseOverview(sections),
       ...parseAddonRecords(sections),
       ...parsePluginState(sections),
+      ...parseTies(sections),
       ...operatedIn(sections),
       ...(Object.keys(departed).length > 0 && { departed }),
     });

@@ -16,7 +16,10 @@ import { nodesForDns } from './plan-dns-settings.ts';
 
 const CLEANUP_SECONDS = 180;
 
-export function partContext({ wide, release, defaults }: Planning, nodes: readonly NodeContext[]): PartContext {
+export function partContext(
+  { wide, release, defaults }: Pick<Planning, 'wide' | 'release' | 'defaults'>,
+  nodes: readonly NodeContext[],
+): PartContext {
   return {
     wide,
     release,

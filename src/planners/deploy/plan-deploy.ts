@@ -59,6 +59,8 @@ export interface DeployInput {
   readonly reinstalled?: ReadonlySet<string> | undefined;
   /** Members of the cluster that were not observed. They get no steps. */
   readonly aside?: ReadonlySet<string>;
+  /** Members with a damage that this plan cannot repair, each with that damage. They get no steps. */
+  readonly damaged?: ReadonlyMap<string, string>;
   /** Checks of kubeadm that preflight has reported. A run needs `--allow` for them, so kubeadm ignores them. */
   readonly ignoredChecks?: Planning['ignoredChecks'];
   /** The only worker that an upgrade changes. Default: all of them. */
@@ -165,7 +167,7 @@ function draftDeploy(input: DeployInput): Drafted {
   });
   const planning = planningOf(input, board, start, {
     ca: isRunning ? readAuthority(board, contexts, snapshot) : undefined,
-    leftOut: leftOutNodes(leftOut, changes),
+    leftOut: new Map([...(input.damaged ?? []), ...leftOutNodes(leftOut, changes)]),
   });
   const notes: QuorumNotes = { refused: [], risks: [...departureWarnings(board, removals, cluster.nodes)] };
   const members = isRunning ? expectedMembers(planning, contexts) : [];

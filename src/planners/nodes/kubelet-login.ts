@@ -3,11 +3,12 @@ import { fileKey } from '../../facts/keys.ts';
 import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { type Slot, slotId } from '../../plan/plan.ts';
+import { type Slot, slotId, type HostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { type DraftNeed, type SomeStep, after } from '../board/step-handle.ts';
 import { means, goal } from '../board/step-types.ts';
 import { hostIdOfNode } from '../planning/planning.ts';
+import type { Draft } from '../board/step-types.ts';
 
 const CA_KEY = `${PKI_DIR}/ca.key`;
 
@@ -32,6 +33,17 @@ export function planKubeletLogin(
       hostId,
       `no control plane that can be reached has ${CA_KEY}, which is needed to sign a certificate for its kubelet`,
     );
+  return board.add(planSignedKubelet(board, context, { signer, needs }));
+}
+
+/** Drafts a new key for the kubelet and its signature. Returns the draft that starts the kubelet with both. */
+export function planSignedKubelet(
+  board: DraftBoard,
+  context: NodeContext,
+  { signer, needs }: { readonly signer: HostId; readonly needs: readonly DraftNeed[] },
+): Draft {
+  const { name } = context.node;
+  const hostId = hostIdOfNode(context);
   const publicKey: Slot<'text'> = {
     slot: slotId(`kubelet-key/${name}`),
     type: 'text',
@@ -58,11 +70,11 @@ export function planKubeletLogin(
     needs: after(key),
     actions: [means({ kind: 'kubelet-signature', node: name, publicKey, slot: certificate })],
   });
-  return board.add({
-    id,
+  return {
+    id: `${name}/kubelet-certificate`,
     title: 'start the kubelet with a new certificate',
     on: { hostId },
     needs: after(signature),
     actions: [goal({ kind: 'kubelet-client-certificate', node: name, certificate })],
-  });
+  };
 }

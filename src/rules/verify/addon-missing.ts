@@ -11,6 +11,7 @@ export const addonMissing: VerifyRule = defineRule({
     'without CoreDNS, pods do not find each other by name. ' +
     'Without kube-proxy, services do not work on new nodes and for new pods',
   fix: 'run kubewright apply, which creates it again',
+  command: 'kubewright apply',
   judge: ({ snapshot, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and kube-proxy' }, (cluster) => [
       ...complainOf(

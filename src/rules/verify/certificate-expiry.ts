@@ -54,6 +54,7 @@ export const certificateExpiry: VerifyRule = defineRule({
   fix:
     'run kubewright certs renew. ' +
     'The kubelet renews its own certificate until it expires: if it does not, read journalctl -u kubelet',
+  command: 'kubewright certs renew',
   probes: ({ role }) => [
     ...certificatesOf(role).map((path) => ({ probe: 'certificate', path }) as const),
     ...kubeconfigsOf(role).map((path) => ({ probe: 'kubeconfig', path }) as const),

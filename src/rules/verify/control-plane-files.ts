@@ -29,6 +29,7 @@ export const controlPlaneFiles: VerifyRule = defineRule({
     'control planes with different files treat the same request in different ways. ' +
     'A component whose file is missing or broken fails at its next start',
   fix: 'run kubewright apply. Change these files only on your workstation',
+  command: 'kubewright apply',
   probes: ({ role }) =>
     role === 'worker' ? [] : Object.values(FILE_FOLDERS).map((path) => ({ probe: 'folder', path }) as const),
   judge: (input: VerifyInput) => {

@@ -9,6 +9,7 @@ export const controlPlaneTainted: VerifyRule = defineRule({
   title: 'a control plane takes no applications, although the cluster file says schedulable',
   why: 'pods stay Pending if the other nodes are full, or if there are none',
   fix: 'run kubewright apply, which removes the taint',
+  command: 'kubewright apply',
   judge: ({ snapshot, expected }: VerifyInput) =>
     expected.isSchedulable === true
       ? judgeSeen(snapshot.cluster, { what: 'taints of the control planes' }, ({ nodes }) =>

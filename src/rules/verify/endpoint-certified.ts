@@ -17,6 +17,7 @@ export const endpointCertified: VerifyRule = defineRule({
   title: 'the certificate of an API server lacks the address for people',
   why: 'clients that use spec.endpoint.virtualAddress or spec.endpoint.external reject this API server',
   fix: 'run kubewright apply, which issues the certificate again',
+  command: 'kubewright apply',
   probes: ({ role }) => (role === 'worker' ? [] : [{ probe: 'certificate', path: CERTIFICATE }]),
   judge: (input: VerifyInput) => {
     const wanted = [input.expected.virtualAddress, input.expected.externalHost].filter((name) => name !== undefined);

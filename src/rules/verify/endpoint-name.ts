@@ -47,6 +47,7 @@ export const endpointName = defineIdentityRule({
     'the kubelet, kube-proxy and kubectl on the node reach the API by that name. ' +
     'Without the name, they lose the API. With the address of one machine, they lose it when that machine fails',
   fix: 'run kubewright apply, which corrects /etc/hosts. Then delete the reported pods, so that they get the new file',
+  command: 'kubewright apply',
   probes: () => [{ probe: 'file', path: HOSTS_FILE, text: true }, { probe: 'pod-hosts' }],
   judgeNode: (node, input) =>
     onHost(node, input, 'hosts files', (facts) => judgeNodeFiles(facts, node, input.expected.endpoint.host)),

@@ -9,6 +9,7 @@ export const kubeProxyMode: VerifyRule = defineRule({
   title: 'kube-proxy does not have the mode of the cluster file',
   why: 'the modes treat NodePorts in different ways, and rules that another mode has left lead to pods that are gone',
   fix: 'run kubewright apply, which changes one node after another',
+  command: 'kubewright apply',
   judge: ({ snapshot, expected }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'the mode of kube-proxy' }, (cluster) => {
       const [wanted, found] = [kubeProxyModeOf(expected), configuredMode(cluster)];

@@ -13,7 +13,7 @@ export function kubeconfigsOf(role: ExpectedNode['role']): readonly string[] {
 }
 
 /** kubeadm lets components on a control plane use its own API server. Everything else uses the endpoint. */
-function expectedServer(path: string, node: ExpectedNode, expected: ExpectedCluster): string {
+export function expectedServer(path: string, node: ExpectedNode, expected: ExpectedCluster): string {
   return node.role === 'worker' || path === ADMIN_CONF ? endpointServer(expected) : ownServer(node);
 }
 

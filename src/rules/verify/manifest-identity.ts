@@ -10,6 +10,7 @@ import type { IdentityInput } from './verify-input.ts';
 const MISSING = {
   title: 'the manifest of a static pod is missing',
   fix: 'run kubewright apply, which writes it again',
+  command: 'kubewright apply',
 };
 
 function judgeManifest(
@@ -44,6 +45,7 @@ export const manifestIdentity = defineIdentityRule({
   fix:
     'run kubewright apply, which restores the flags of static pods. ' +
     'If the finding stays, correct the value in the reported manifest',
+  command: 'kubewright apply',
   probes: ({ role }) =>
     role === 'worker'
       ? []

@@ -90,6 +90,7 @@ export const nodeSettings: VerifyRule = defineRule({
   title: 'the node differs from its settings in the cluster file',
   why: 'pods that rely on a package, a kernel setting, a runtime or a registry fail on this node',
   fix: 'run kubewright apply. If the difference comes back, find the program that changes it, such as tuned',
+  command: 'kubewright apply',
   judge: (input: VerifyInput) =>
     input.expected.nodes
       .filter(({ system }) => system !== undefined || input.expected.registryCas !== undefined)

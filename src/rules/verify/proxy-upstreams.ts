@@ -63,6 +63,7 @@ export const proxyUpstreams: VerifyRule = defineRule({
   fix:
     'run kubewright apply, which corrects the settings of the proxy and starts it. ' +
     'If the finding stays, run systemctl status kubewright-api-proxy on the node',
+  command: 'kubewright apply',
   judge: (input: VerifyInput) => {
     const names = controlPlanesOf(input.expected).map(({ name }) => name);
     const down = [...lostNodes(input), ...downServers(input)];

@@ -13,6 +13,7 @@ const DOWN = {
   fix:
     'run kubewright apply, which restores its objects. ' +
     'If its pods still fail, read kubectl describe and kubectl logs for them',
+  command: 'kubewright apply',
 };
 
 function judgeWorkload(

@@ -34,6 +34,7 @@ export const serviceStopped: VerifyRule = defineRule({
   fix:
     'run kubewright apply, which starts it again. ' +
     'On the node, systemctl status and journalctl -u with the name of the service show why it ended',
+  command: 'kubewright apply',
   probes: () => Object.values(NODE_SERVICES).map((unit) => ({ probe: 'unit', unit }) as const),
   judge: (input: VerifyInput) =>
     input.expected.nodes.flatMap((node) => onHost(node, input, 'services', (host) => judgeServices(node, host))),

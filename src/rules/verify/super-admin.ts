@@ -13,6 +13,7 @@ export const superAdmin = defineIdentityRule({
   fix:
     'run kubewright apply, which deletes it. ' +
     'If you ever need it, kubeadm init phase kubeconfig super-admin creates it again',
+  command: 'kubewright apply',
   probes: () => [{ probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   judgeNode: (node, input) =>
     onHost(node, input, SUPER_ADMIN_CONF, ({ files }) => {

@@ -76,6 +76,7 @@ export const virtualAddress: VerifyRule = defineRule({
   fix:
     'run kubewright apply, which starts keepalived. A control plane holds the address only ' +
     `while its API server is ready. On the node, journalctl -u ${VIRTUAL_ADDRESS_UNIT} shows more`,
+  command: 'kubewright apply',
   probes: ({ role }) => (role === 'worker' ? [] : [{ probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT }]),
   judge: (input: VerifyInput) =>
     input.expected.virtualAddress === undefined

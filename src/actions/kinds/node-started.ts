@@ -1,0 +1,92 @@
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import { LAST_ERROR_SHELL, WORKS_SHELL, type StaticPod } from '../../shell/component-shell.ts';
+import { command } from '../../shell/quote.ts';
+import type { MeansKind } from '../kind.ts';
+import { STOP } from './renewal-shell.ts';
+
+/**
+ * Starts the parts of a node that do not work, and waits until each works.
+ * It fails as soon as one ends again, with its own last error.
+ */
+export interface NodeStartedAction {
+  readonly kind: 'node-started';
+  readonly node: string;
+  /** In the order in which they need each other. */
+  readonly pods: readonly StaticPod[];
+  /** Units and static pods that restart even if they work, because they read a new file only at their start. */
+  readonly readers: readonly string[];
+}
+
+const [UNIT_SECONDS, POD_SECONDS] = [60, 180];
+
+/** The first container may end because it has started before the one that it needs. */
+const MOST_ENDS = 2;
+
+/** `start_unit UNIT CHECK...`: a unit works if its check passes twice, with the same process. */
+const START_UNIT = `is_reader() { case " $readers " in *" $1 "*) ;; *) return 1 ;; esac; }
+main_pid() { systemctl show -p MainPID --value "$unit"; }
+fail() { printf '%s does not work. It says: %s\\n' "$1" "$2"; exit 1; }
+stays() {
+  case $(systemctl show -p SubState --value "$unit") in
+    failed | auto-restart*) fail "$unit" "$(kw_unit_error "$unit")" ;;
+  esac
+  first=$(main_pid); "$@" && sleep 2 && "$@" && [ "$first" != 0 ] && [ "$(main_pid)" = "$first" ]
+}
+start_unit() {
+  unit=$1; shift
+  systemctl -q is-enabled "$unit" || systemctl -q enable "$unit"
+  if ! is_reader "$unit" && systemctl -q is-active "$unit" && "$@"; then return 0; fi
+  systemctl reset-failed "$unit" 2> /dev/null || :
+  systemctl restart "$unit" || :
+  kw_until ${UNIT_SECONDS} "$unit to work" stays "$@" || fail "$unit" "$(kw_unit_error "$unit")"
+}
+runtime_works() { timeout 10 ctr version > /dev/null 2>&1; }`;
+
+const AWAIT_POD = `ended() { crictl ps -a -q --state exited --name "^$1\\$"; }
+pod_error() { kw_pod_error "$(ls -t /var/log/pods/kube-system_"$1"-*/"$1"/*.log | head -n 1)"; }
+pod_works() {
+  kw_works "$1" && return 0
+  for id in $(ended "$1"); do case "$seen" in *"$id"*) ;; *) seen="$seen $id" ends=$((ends + 1)) last=$id ;; esac; done
+  [ "$ends" -lt ${MOST_ENDS} ] || fail "$1" "$(crictl logs --tail 200 "$last" 2>&1 | kw_last_error)"
+  return 1
+}
+await_pod() {
+  seen=$(ended "$1") ends=0 kw_pause=1
+  kw_until ${POD_SECONDS} "$1 to work" pod_works "$1" || fail "$1" "$(pod_error "$1")"
+}`;
+
+/**
+ * A new kubelet has forgotten how long it would wait before it starts a failed container again.
+ * One that has started before its API server may wait half a minute before its next request.
+ */
+function startedShell({ pods, readers }: NodeStartedAction): string {
+  const { containerd, kubelet, 'the API proxy': proxy } = NODE_SERVICES;
+  return `${[WORKS_SHELL, LAST_ERROR_SHELL, STOP, START_UNIT, AWAIT_POD].join('\n')}
+readers=${command(readers.join(' '))} down=
+systemctl daemon-reload
+start_unit ${containerd} runtime_works
+start_unit ${proxy} true
+${
+  pods.length === 0
+    ? ''
+    : `for pod in ${command(...pods)}; do
+  if is_reader "$pod" || ! kw_works "$pod"; then down="$down $pod"; fi
+done`
+}
+for pod in $down; do [ "$pod" = etcd ] && ! is_reader etcd || stop "$pod"; done
+[ -z "$down" ] || readers="$readers ${kubelet}"
+start_unit ${kubelet} kw_works kubelet
+for pod in $down; do
+  await_pod "$pod"
+  [ "$pod" != kube-apiserver ] || start_unit ${kubelet} kw_works kubelet
+done`;
+}
+
+export const nodeStartedKind: MeansKind<NodeStartedAction> = {
+  words: ({ node }) => `start what does not work on ${node}, and wait until it works`,
+  details: ({ readers }) => ({ restarts: [...readers, 'what does not work'].join(', ') }),
+  advice: () => 'run kubewright verify, which shows what is still broken',
+  probes: () => [],
+  lasts: ({ pods }) => ({ usualSeconds: pods.length === 0 ? 5 : 20, mostSeconds: 3 * UNIT_SECONDS + 2 * POD_SECONDS }),
+  script: (action) => ({ shell: startedShell(action), inputs: [] }),
+};

@@ -1,0 +1,127 @@
+import type { Release } from '../../catalogue/release.ts';
+import { examScript, type ExamWish } from '../../facts/damage/exam-script.ts';
+import { parseExam, type Exam } from '../../facts/damage/exam.ts';
+import { HASHES_SCRIPT, HASH_SECONDS, divergenceOf, parseHashes } from '../../facts/damage/member-hashes.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { toHostId } from '../../plan/plan.ts';
+import { NOTHING_WANTED, wantedOf } from '../../planners/repair/wanted-objects.ts';
+import { SETTLE_SECONDS } from '../../rules/damage/broken-link.ts';
+import { seenClusterOf, type Damage, type DamageInput } from '../../rules/damage/damage.ts';
+import { findDamage } from '../../rules/damage/find-damage.ts';
+import { patientsOf } from '../../rules/damage/patients.ts';
+import { suspectsOf } from '../../rules/damage/suspects.ts';
+import { controlPlanesOf, expectedOf } from '../../rules/verify/expected-cluster.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
+import { pollUntil } from '../../util/poll.ts';
+import type { Fleet } from '../fleet/fleet.ts';
+import { unseenFact } from '../look/unseen-fact.ts';
+
+const EXAM_MS = 30_000;
+const LOOK_EVERY_MS = 3000;
+
+/** The causes of all that is broken, and the facts that show them. */
+export interface Diagnosis {
+  readonly damages: readonly Damage[];
+  readonly seen: DamageInput;
+}
+
+export interface DiagnosisRequest {
+  readonly cluster: Cluster;
+  readonly fleet: Fleet;
+  readonly signal: AbortSignal;
+  readonly onProgress?: (line: string) => void;
+  /** Compares the data of the etcd members. Each reads its whole database for that. */
+  readonly comparesData?: boolean;
+  /** Nodes that other checks blame. */
+  readonly named?: readonly string[] | undefined;
+  /** Called before a wait for components that start. */
+  readonly onWaiting?: () => void;
+  readonly timeoutMs?: number;
+}
+
+/** What the first look has shown. Without a release, objects are not judged. */
+export type FirstLook =
+  | { readonly snapshot: Snapshot; readonly release: Release | undefined }
+  | { readonly snapshot: DamageInput['snapshot']; readonly release?: never };
+
+/** Asks the nodes that look ill why they fail. A healthy cluster costs no round trip. */
+export async function diagnoseDamage(look: FirstLook, request: DiagnosisRequest): Promise<Diagnosis> {
+  const { cluster, comparesData = false, named, onProgress } = request;
+  const first: DamageInput = {
+    ...(look.release === undefined ? NOTHING_WANTED : wantedOf(cluster, look.snapshot, look.release)),
+    ...{ expected: expectedOf(cluster), snapshot: look.snapshot, exams: new Map(), hashes: [], nowMs: Date.now() },
+  };
+  if (patientsOf(first).length === 0) return { damages: [], seen: first };
+  const compared = comparesData ? { ...first, hashes: await hashesOf(first, request) } : first;
+  const suspects = [...suspectsOf(compared, named)];
+  if (suspects.length > 0) onProgress?.(`asking ${nameRanges(suspects.map(([node]) => node))} what is wrong`);
+  const exams = await Promise.all(suspects.map(([node, wish]) => examine(node, wish, request)));
+  const seen = { ...compared, exams: new Map(exams.flat()) };
+  return { damages: findDamage(seen), seen };
+}
+
+/**
+ * Like `diagnoseDamage`, but looks again while the only fault is a component that has just started.
+ * Returns the last look with its diagnosis.
+ */
+export async function diagnoseSettled<L>(
+  first: L,
+  { lookAgain, factsOf }: { readonly lookAgain: () => Promise<L>; readonly factsOf: (look: L) => FirstLook },
+  request: DiagnosisRequest,
+): Promise<Diagnosis & { readonly look: L }> {
+  let last = { look: first, ...(await diagnoseDamage(factsOf(first), request)) };
+  const isSettled = (): boolean => last.damages.every(({ isStarting }) => isStarting !== true) || hasCause(last);
+  if (isSettled()) return last;
+  request.onWaiting?.();
+  request.onProgress?.(`waiting, because ${last.damages.find(({ isStarting }) => isStarting)?.title ?? ''}`);
+  const again = async (): Promise<true | undefined> => {
+    const look = await lookAgain();
+    last = { look, ...(await diagnoseDamage(factsOf(look), { ...request, onProgress: () => undefined })) };
+    return isSettled() || undefined;
+  };
+  const time = { deadlineMs: scaled(2 * SETTLE_SECONDS * 1000), everyMs: LOOK_EVERY_MS, signal: request.signal };
+  await pollUntil(again, { what: 'components that start', ...time }).catch((error: unknown) => {
+    // The diagnosis says what is not ready.
+    if (!(error instanceof AppError) || error.code !== 'gate-closed') throw error;
+  });
+  return last;
+}
+
+/** Whether something is down for a reason that no wait removes. */
+export const hasCause = ({ damages }: Pick<Diagnosis, 'damages'>): boolean =>
+  damages.some(({ isDown, isStarting }) => isDown && isStarting !== true);
+
+/** A node that does not answer has no exam. The first look has told what is known about it. */
+async function examine(
+  node: string,
+  wish: ExamWish,
+  { fleet, signal, timeoutMs = EXAM_MS }: DiagnosisRequest,
+): Promise<readonly (readonly [string, Exam])[]> {
+  try {
+    const answer = await fleet.get(toHostId(node))?.read(examScript(wish), { signal, timeoutMs });
+    const exam = answer === undefined ? undefined : parseExam(answer, wish);
+    return exam === undefined ? [] : [[node, exam]];
+  } catch (error) {
+    unseenFact(error, signal);
+    return [];
+  }
+}
+
+/** A difference counts only if a second question shows it too, because a compaction may end between two members. */
+async function hashesOf(seen: DamageInput, { fleet, signal }: DiagnosisRequest): Promise<DamageInput['hashes']> {
+  const members = controlPlanesOf(seen.expected).length;
+  const via = seenClusterOf(seen)?.via;
+  const host = via === undefined || members < 2 ? undefined : fleet.get(via);
+  const ask = async (): Promise<DamageInput['hashes']> =>
+    parseHashes((await host?.read(HASHES_SCRIPT, { signal, timeoutMs: 2 * HASH_SECONDS * 1000 })) ?? '');
+  try {
+    const hashes = await ask();
+    return divergenceOf(hashes, members) === undefined ? hashes : await ask();
+  } catch (error) {
+    unseenFact(error, signal);
+    return [];
+  }
+}

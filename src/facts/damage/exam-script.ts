@@ -1,0 +1,192 @@
+import { API_ACCESS, urlOf } from '../../shell/api-requests.ts';
+import { LAST_ERROR_SHELL, STATIC_PODS, WORKS_SHELL } from '../../shell/component-shell.ts';
+import { etcdctl } from '../../shell/kubectl.ts';
+import { command, quote } from '../../shell/quote.ts';
+import { LEDGER } from '../../shell/remote-paths.ts';
+import { PIDS_SHELL } from '../../shell/pod-processes.ts';
+import { LIST_SNAPSHOTS } from '../../shell/snapshot-shell.ts';
+import type { ApiQuestion } from '../api/api-questions.ts';
+import { CA_FILES, CA_ROTATION_DIR } from '../ca-rotation.ts';
+import { bounded, troubleSections } from '../diagnosis/trouble-script.ts';
+import { ADMIN_CONF, ETCD_DATA, KUBELET_CLIENT_CERTIFICATE, KUBERNETES_DIR, PKI_DIR } from '../kubernetes-paths.ts';
+import { NODE_SERVICES } from '../node-services.ts';
+import { OWN_DIRECTORY, sectionsShell, type ScriptSection, type Section } from '../section-script.ts';
+import { SIGNED_BY, SIGNED_KUBECONFIGS } from './kubeadm-files.ts';
+import { ELECTED, LEASES_PATH } from './ties.ts';
+
+/** What a node is asked besides the state of its own components. */
+export interface ExamWish {
+  readonly isControlPlane: boolean;
+  /** `namespace/Kind/name` of add-ons. The API server of this node is asked for the last error of each. */
+  readonly workloads: readonly string[];
+  /** Whether the leaders of the controller manager and the scheduler renew their leases. */
+  readonly leases: boolean;
+}
+
+/** The first line, by which a stand-in for a node recognises the script. */
+export const EXAM_MARK = '# kubewright: why does this node fail?';
+
+const NODE_SECONDS = 12;
+
+/** Fields of a container. crictl accepts a template only for one container at a time. */
+const CONTAINER = ['state', 'exitCode', 'reason', 'startedAt', 'finishedAt', 'logPath']
+  .map((field) => `{{.status.${field}}}`)
+  .join('|');
+
+/** Field 22 of `stat` is the start of a process, in hundredths of a second since the boot (proc(5)). */
+const AGE = `age() {
+  for p in $2; do
+    awk -v name="$1" 'NR == FNR { up = $1; next } { sub(/^.*\\) /, ""); printf "age|%s|%d\\n", name, up - $20 / 100 }' \\
+      /proc/uptime "/proc/$p/stat"
+  done
+}`;
+
+const UNITS = `for unit in ${command(...Object.values(NODE_SERVICES))}; do
+  pid=$(systemctl show -p MainPID --value "$unit")
+  if [ "$pid" != 0 ]; then age "$unit" "$pid"; else is_ill=yes; fi
+  echo "error|$unit|$(kw_unit_error "$unit")"
+done
+kw_works kubelet && echo 'works|kubelet.service' || is_ill=yes
+crictl --timeout 3s version > /dev/null && echo 'works|containerd.service' || is_ill=yes`;
+
+const PODS = `for name in ${command(...STATIC_PODS)}; do
+  age "$name" "$(kw_pids "$name")"
+  if kw_works "$name"; then echo "works|$name"; continue; fi
+  is_ill=yes
+  for id in $(crictl --timeout 3s ps -a -q --name "^$name\\$" | head -n 2); do
+    line=$(${command('crictl', 'inspect', '-o', 'go-template', '--template', CONTAINER)} "$id") || continue
+    printf 'container|%s|%s|%s\\n' "$name" "\${line%|*}" "$(kw_pod_error "\${line##*|}")"
+  done
+done`;
+
+/** `judge CERTIFICATE KEY CA` prints what is wrong with them, as `certificate`, `key`, `unpaired` or `unsigned`. */
+const JUDGE_KEYS = `judge() {
+  of_certificate=$(printf '%s\\n' "$1" | openssl x509 -noout -pubkey) || { echo certificate; return; }
+  of_key=$(printf '%s\\n' "$2" | openssl pkey -pubout) || { echo key; return; }
+  if [ "$of_certificate" != "$of_key" ]; then echo unpaired
+  elif [ -n "$3" ] && openssl x509 -noout -in "$3" &&
+    ! printf '%s\\n' "$1" | openssl verify -no_check_time -partial_chain -CAfile "$3" > /dev/null; then echo unsigned
+  fi
+}
+pair() {
+  [ -s "$1" ] && [ -s "$2" ] || return 0
+  case $(judge "$(cat "$1")" "$(cat "$2")" "$3") in
+    certificate) echo "flaw|$1|unreadable" ;;
+    key) echo "flaw|$2|unreadable" ;;
+    unpaired) echo "flaw|$1|unpaired"; echo "flaw|$2|unpaired" ;;
+    unsigned) echo "flaw|$1|unsigned" ;;
+  esac
+}
+embedded() { sed -n "s/^ *$1-data: *//p" "$2" | base64 -d; }
+kubeconfig() {
+  ! grep -qs certificate-authority-data "$1" || embedded certificate-authority "$1" | openssl x509 -noout ||
+    echo "flaw|$1|unreadable"
+  grep -qs client-key-data "$1" || return 0
+  case $(judge "$(embedded client-certificate "$1")" "$(embedded client-key "$1")" ${PKI_DIR}/ca.crt) in
+    '') ;;
+    unsigned) echo "flaw|$1|unsigned" ;;
+    *) echo "flaw|$1|unreadable" ;;
+  esac
+}`;
+
+const pairOf = (name: string, ca = ''): string =>
+  command('pair', `${PKI_DIR}/${name}.crt`, `${PKI_DIR}/${name}.key`, ca && `${PKI_DIR}/${ca}.crt`);
+
+/** While the CAs are replaced, files of two CAs lie next to each other. */
+const KEYS = `if [ ! -e ${CA_ROTATION_DIR} ] && command -v openssl > /dev/null; then
+${JUDGE_KEYS}
+${command('pair', KUBELET_CLIENT_CERTIFICATE, KUBELET_CLIENT_CERTIFICATE, `${PKI_DIR}/ca.crt`)}
+${[...CA_FILES.map((name) => pairOf(name)), ...Object.entries(SIGNED_BY).map(([name, ca]) => pairOf(name, ca))].join('\n')}
+${['kubelet', ...SIGNED_KUBECONFIGS].map((name) => `kubeconfig ${KUBERNETES_DIR}/${name}.conf`).join('\n')}
+[ ! -s ${PKI_DIR}/sa.key ] || openssl pkey -noout -in ${PKI_DIR}/sa.key || echo 'flaw|${PKI_DIR}/sa.key|unreadable'
+fi`;
+
+/** Other software writes to /etc/hosts too, and a program is too large for a digest. */
+const OWN_FILES = `awk -F'"' '$8 == "file" || $8 == "program" { what[$4] = $8; sum[$4] = $12 }
+  END { for (path in sum) if (sum[path] != "" && path !~ /[ \\\\]/) print path, what[path], sum[path] }' ${LEDGER} |
+while read -r path what sum; do
+  if [ ! -e "$path" ]; then echo "own|$path|missing"
+  elif [ ! -s "$path" ]; then echo "own|$path|empty"
+  elif [ "$path" = /etc/hosts ]; then grep -q kubewright "$path" || echo "own|$path|changed"
+  elif [ "$what" = file ] && [ "$(sha256sum < "$path")" != "$sum  -" ]; then echo "own|$path|changed"
+  fi
+done`;
+
+/** Keys take many processes, so they are checked only if a component fails. */
+function nodeSection({ isControlPlane }: ExamWish): ScriptSection {
+  const checks = [UNITS, ...(isControlPlane ? [PODS] : []), `if [ -n "$is_ill" ]; then\n${KEYS}\nfi`, OWN_FILES];
+  const shell = [PIDS_SHELL, WORKS_SHELL, LAST_ERROR_SHELL, AGE, 'is_ill=', ...checks, 'echo "now|$(date +%s)"'];
+  return bounded({ name: 'node', shell: shell.join('\n') }, NODE_SECONDS);
+}
+
+/** They need neither an API server nor a quorum. */
+const BINDINGS = etcdctl('get', '--consistency=s', '--prefix', '--keys-only', '/registry/clusterrolebindings/');
+
+const OF_CONTROL_PLANES: readonly ScriptSection[] = [
+  {
+    name: 'login',
+    shell: `[ ! -f ${ADMIN_CONF} ] || api -o /dev/null -w '%{http_code}' ${urlOf('/api/v1/namespaces/kube-system')}`,
+  },
+  bounded({ name: 'bindings', shell: `${BINDINGS} | sed -n 's,.*/,,; /^kubeadm:/p; /^cluster-admin$/p'` }),
+  bounded({ name: 'born', shell: `stat -c %W ${ETCD_DATA}/member` }),
+  bounded({ name: 'snapshots', shell: `{ ${LIST_SNAPSHOTS}; } | sort -k 3n | tail -n 50` }),
+];
+
+/** A leader renews its lease every two seconds. */
+const RENEWALS = ELECTED.map((name): ScriptSection => ({
+  name: `lease.${name}`,
+  shell: `${LAST_ERROR_SHELL}
+renewal() { api -f ${urlOf(`${LEASES_PATH}/${name}`)} | grep -o '"renewTime":"[^"]*"'; }
+before=$(renewal) && sleep 3 && [ "$(renewal)" = "$before" ] || exit 0
+echo "stale|$(kw_pod_error "$(ls -t /var/log/pods/kube-system_${name}-*/${name}/*.log | head -n 1)")"`,
+}));
+
+export const WEBHOOK_KINDS = ['validatingwebhookconfiguration', 'mutatingwebhookconfiguration'] as const;
+
+const WEBHOOKS = WEBHOOK_KINDS.map((kind): ApiQuestion => ({
+  name: kind,
+  paths: [`/apis/admissionregistration.k8s.io/v1/${kind}s`],
+  form: ['.metadata.name', '.webhooks[].name'],
+}));
+
+const POD_COLUMNS = [
+  '.status.conditions[type=Ready].status',
+  '.metadata.name',
+  '.spec.nodeName',
+  '.status.containerStatuses.0.state.waiting.reason',
+  '.status.containerStatuses.0.lastState.terminated.reason',
+];
+
+const namespaceOf = (workload: string): string => workload.split('/')[0] ?? '';
+
+/** Prints a pod of the workload, if possible one that is not ready, and then its last error. */
+function workloadSection(workload: string, index: number): ScriptSection {
+  const [namespace = '', , name = ''] = workload.split('/');
+  return {
+    name: `workload.${index}`,
+    shell: `${LAST_ERROR_SHELL}
+line=$(grep ${quote(`^[A-Za-z]*|${name}-[a-z0-9-]*|`)} "$d/pods.${namespace}" | sort | head -n 1)
+[ -n "$line" ] || exit 0
+printf '%s\\n' "$line"; pod=\${line#*|}
+log="${urlOf(`/api/v1/namespaces/${namespace}/pods`)}/\${pod%%|*}/log?tailLines=200&limitBytes=200000"
+{ api -f "$log" || api -f "$log&previous=true"; } | kw_last_error`,
+  };
+}
+
+/** The script that asks a node why it fails. It changes nothing. `parseExam` reads its answer. */
+export function examScript(wish: ExamWish): string {
+  const { isControlPlane, workloads, leases } = wish;
+  const pods = [...new Set(workloads.map(namespaceOf))].map((namespace): ApiQuestion => ({
+    name: `pods.${namespace}`,
+    paths: [`/api/v1/namespaces/${namespace}/pods`],
+    form: POD_COLUMNS,
+  }));
+  const first: readonly Section[] = [
+    nodeSection(wish),
+    ...troubleSections({ asksApi: workloads.length > 0 }),
+    ...(isControlPlane ? OF_CONTROL_PLANES : []),
+    ...(leases ? [...RENEWALS, ...WEBHOOKS] : []),
+    ...pods,
+  ];
+  return [EXAM_MARK, OWN_DIRECTORY, API_ACCESS, sectionsShell(first, workloads.map(workloadSection))].join('\n');
+}

@@ -1,0 +1,145 @@
+import { parseReported } from '../../model/reported.ts';
+import { parseTrouble } from '../diagnosis/parse-trouble.ts';
+import { plainLine } from '../diagnosis/plain-line.ts';
+import type { TroubleFacts } from '../diagnosis/trouble-facts.ts';
+import { fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
+import { WEBHOOK_KINDS, type ExamWish } from './exam-script.ts';
+import { isOfKubeadm, parseFlaws, type Flaws } from './flaws.ts';
+import { ELECTED } from './ties.ts';
+
+/** A container of a static pod that is not ready. */
+export interface SeenContainer {
+  readonly isRunning: boolean;
+  /** It has ended by itself with an error, and not with its machine. */
+  readonly hasFailed: boolean;
+  readonly exitCode: number;
+  readonly startedAgoSeconds: number;
+  /** 0 while it runs. */
+  readonly endedAgoSeconds: number;
+  readonly error: string;
+}
+
+/** A unit or a static pod. */
+export interface SeenComponent {
+  /** It reports that it is ready. The API proxy is not asked. */
+  readonly works: boolean;
+  /** Of its process. Absent if none runs. */
+  readonly ageSeconds?: number;
+  /** The last error of a unit. */
+  readonly error: string;
+  /** The newest first. */
+  readonly containers: readonly SeenContainer[];
+}
+
+/** One pod of an add-on. */
+export interface SeenPod {
+  readonly name: string;
+  readonly node: string;
+  readonly isReady: boolean;
+  /** Such as `CrashLoopBackOff`. Empty if its container runs. */
+  readonly waitsFor: string;
+  readonly hasEnded: boolean;
+  readonly error: string;
+}
+
+/** What a node says about itself when something is wrong. All texts have a limited length, and no secrets. */
+export interface Exam {
+  readonly trouble: TroubleFacts;
+  /** By the name of the unit or the static pod. */
+  readonly components: Readonly<Record<string, SeenComponent>>;
+  /** Of keys and certificates. They are checked only if a component fails. */
+  readonly flaws: Flaws;
+  /** Of the files in the ledger. */
+  readonly ownFlaws: Flaws;
+  /** The HTTP status that `admin.conf` gets from the node's own API server. 0 without an answer. */
+  readonly login: number;
+  /** ClusterRoleBindings in the node's own etcd member: `cluster-admin`, and those of kubeadm. */
+  readonly bindings: readonly string[];
+  /** When the member created its folder, in seconds since 1970. 0 if that is not known. */
+  readonly memberBornAt: number;
+  /** The oldest first. `at` is in seconds since 1970. */
+  readonly snapshots: readonly { readonly name: string; readonly path: string; readonly at: number }[];
+  /** Components whose lease nobody renews, each with its last error on this node. */
+  readonly staleLeases: Readonly<Record<string, string>>;
+  /** `kind/name` of the configuration of each webhook. */
+  readonly webhooks: ReadonlyMap<string, string>;
+  /** By `namespace/Kind/name`. */
+  readonly pods: Readonly<Record<string, SeenPod>>;
+}
+
+const MOST_OWN_FLAWS = 20;
+const PLAIN_PATH = /^\/[\w./+@-]{1,200}$/;
+
+/** Undefined if the node has not finished its answer. Throws `remote-failed` if the text is no answer at all. */
+export function parseExam(answer: string, { workloads }: Pick<ExamWish, 'workloads'>): Exam | undefined {
+  const sections = sectionsOf(answer);
+  const lines = (name: string): readonly string[] => linesOf(sections.get(name) ?? '');
+  const of = (word: string): readonly string[] =>
+    lines('node').flatMap((line) => (line.startsWith(`${word}|`) ? [line.slice(word.length + 1)] : []));
+  const [now] = of('now');
+  if (now === undefined) return undefined;
+  return {
+    trouble: parseTrouble(answer),
+    components: componentsOf(of, Number(now)),
+    flaws: parseFlaws(of('flaw'), isOfKubeadm),
+    ownFlaws: parseFlaws(of('own').slice(0, MOST_OWN_FLAWS), (path) => PLAIN_PATH.test(path) && !isOfKubeadm(path)),
+    login: Number(lines('login')[0]) || 0,
+    bindings: lines('bindings'),
+    memberBornAt: Number(lines('born')[0]) || 0,
+    snapshots: lines('snapshots').flatMap(snapshotOf),
+    staleLeases: Object.fromEntries(
+      ELECTED.flatMap((name) => lines(`lease.${name}`).map((line) => [name, plainLine(fieldsOf(line, 2)[1] ?? '')])),
+    ),
+    webhooks: new Map(WEBHOOK_KINDS.flatMap((kind) => lines(kind).flatMap((line) => webhooksOf(kind, line)))),
+    pods: Object.fromEntries(workloads.flatMap((name, index) => podOf(name, lines(`workload.${index}`)))),
+  };
+}
+
+function componentsOf(of: (word: string) => readonly string[], now: number): Exam['components'] {
+  const about = (word: string, name: string): readonly string[] =>
+    of(word).flatMap((line) => (line.startsWith(`${name}|`) ? [line.slice(name.length + 1)] : []));
+  const names = new Set(['age', 'error', 'works', 'container'].flatMap(of).map((line) => line.split('|')[0] ?? ''));
+  const entries = [...names].map((name): readonly [string, SeenComponent] => {
+    const [age] = about('age', name);
+    const component = {
+      works: of('works').includes(name),
+      ...(age !== undefined && { ageSeconds: Number(age) || 0 }),
+      error: plainLine(about('error', name)[0] ?? ''),
+      containers: about('container', name).map((line) => containerOf(line, now)),
+    };
+    return [name, component];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** containerd gives the reason `Unknown` to containers that ran when the machine lost its power. */
+function containerOf(line: string, now: number): SeenContainer {
+  const [state, code, reason, startedAt = '', finishedAt = '', error = ''] = fieldsOf(line, 6);
+  const ago = (time: string): number => Math.max(0, now - Math.floor(Date.parse(time) / 1000) || 0);
+  const [isEnded, exitCode] = [state === 'CONTAINER_EXITED', Number(code) || 0];
+  return {
+    isRunning: state === 'CONTAINER_RUNNING',
+    hasFailed: isEnded && exitCode !== 0 && reason !== 'Unknown',
+    exitCode,
+    startedAgoSeconds: ago(startedAt),
+    endedAgoSeconds: isEnded ? ago(finishedAt) : 0,
+    error: plainLine(error),
+  };
+}
+
+function snapshotOf(line: string): Exam['snapshots'] {
+  const [, path = '', name, at] = /^(\/[\w./-]*\/([\w.-]+))\.db \d+ (\d{1,11})[.\d]*$/.exec(line) ?? [];
+  return name === undefined ? [] : [{ name, path, at: Number(at) }];
+}
+
+function webhooksOf(kind: string, line: string): readonly (readonly [webhook: string, configuration: string])[] {
+  const [name = '', webhooks = ''] = fieldsOf(line, 2);
+  return /^[a-z0-9][\w.:-]*$/.test(name) ? webhooks.split(' ').map((webhook) => [webhook, `${kind}/${name}`]) : [];
+}
+
+function podOf(workload: string, [row, error = '']: readonly string[]): readonly (readonly [string, SeenPod])[] {
+  const [ready, name = '', node = '', waitsFor = '', ended = ''] = fieldsOf(row ?? '', 5);
+  if (parseReported('node-name', name) === undefined) return [];
+  const texts = { node: plainLine(node), waitsFor: plainLine(waitsFor), error: plainLine(error) };
+  return [[workload, { name, isReady: ready === 'True', hasEnded: ended !== '', ...texts }]];
+}

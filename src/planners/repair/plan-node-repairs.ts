@@ -1,0 +1,235 @@
+import type { Action } from '../../actions/action.ts';
+import { KUBELET_PHASE, originOf } from '../../facts/damage/kubeadm-files.ts';
+import { KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, PKI_DIR, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import type { NodeContext } from '../../model/cluster.ts';
+import { slotId, toHostId, type Planned, type Slot } from '../../plan/plan.ts';
+import type { Damage, DamageInput } from '../../rules/damage/damage.ts';
+import { sourceOf, type Examined } from '../../rules/damage/shared-files.ts';
+import { expectedServer } from '../../rules/verify/kubeconfig-server.ts';
+import { STATIC_PODS } from '../../shell/component-shell.ts';
+import { after, type SomeStep, type StepHandle, type StepsByNode } from '../board/step-handle.ts';
+import { QUORUM_DEADLINE_MS, controlPlanesBut, goal, means } from '../board/step-types.ts';
+import { Turns } from '../board/turns.ts';
+import { phaseConfiguration } from '../documents/kubeadm-node.ts';
+import { clusterConfiguration, kubeletConfiguration, restoredMember } from '../documents/kubeadm-shared.ts';
+import { nodeText, sharedText } from '../documents/shared-text.ts';
+import { actionsOrObstacle } from '../machine/prepare-actions.ts';
+import { imageActions } from '../machine/prepare.ts';
+import { planSignedKubelet } from '../nodes/kubelet-login.ts';
+import { hostIdOfNode, isControlPlane, peerURLOf, servingNodes, traitsOf } from '../planning/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+
+/** Names of nodes. */
+export interface Permits {
+  readonly rebuilds: (node: string) => boolean;
+  /** Its pods may end although a budget forbids it. */
+  readonly endsPods: (node: string) => boolean;
+}
+
+interface Ward {
+  readonly contexts: readonly NodeContext[];
+  readonly patients: readonly Examined[];
+  readonly seen: DamageInput;
+  /** The cluster file has another name, endpoint, range or version than the cluster. */
+  readonly isOtherFile: boolean;
+  readonly permits: Permits;
+}
+
+/** The repair of one node. */
+interface Case extends Ward {
+  readonly planning: Planning;
+  readonly context: NodeContext;
+  readonly patient: Examined;
+  /** The last steps of the nodes before it. */
+  readonly lastSteps: StepsByNode;
+}
+
+/**
+ * Drafts the repair of each damaged node. Files need no turns, because they only start what is down.
+ * Control planes come first, because they sign for workers.
+ */
+export function planNodeRepairs(
+  planning: Planning,
+  damages: readonly Damage[],
+  ward: Ward,
+): { readonly treated: readonly Damage[]; readonly lastSteps: StepsByNode } {
+  const lastSteps = new Map<string, SomeStep>();
+  const treated: Damage[] = [];
+  const controlPlanes = ward.contexts.filter(isControlPlane);
+  const turns = new Turns(planning.board, { controlPlanes: servingNodes(controlPlanes) });
+  for (const context of new Set([...controlPlanes, ...ward.contexts])) {
+    const { name } = context.node;
+    const [damage, patient] = [
+      damages.find(({ node }) => node === name),
+      ward.patients.find((each) => each.name === name),
+    ];
+    if (damage === undefined || patient === undefined) continue;
+    const each: Case = { ...ward, planning, context, patient, lastSteps };
+    const step =
+      damage.rebuilds !== undefined && ward.permits.rebuilds(name)
+        ? planRebuild(each, damage, turns)
+        : planFiles(each, damage);
+    if (step === undefined) continue;
+    lastSteps.set(name, step);
+    treated.push(damage);
+  }
+  return { treated, lastSteps };
+}
+
+function planFiles(each: Case, { cure }: Damage): SomeStep {
+  if (cure.by !== 'files') return undefined;
+  const { planning, context, seen } = each;
+  const [paths, ownPaths] = [Object.keys(cure.flaws), Object.keys(cure.ownFlaws)];
+  // The usual plan writes the user's files, with its way back. It also writes the programs of another version.
+  const isForUsualPlan = each.isOtherFile || ownPaths.some((path) => isUserFile(context, path));
+  if (isForUsualPlan && ownPaths.length > 0 && seen.snapshot.cluster.state === 'known') return undefined;
+  const files = recreation(each, paths);
+  if (files === undefined) return undefined;
+  const restored = [...ownFiles(each, isForUsualPlan ? [] : ownPaths), ...files.actions];
+  const started = startedAction(context, [...paths, ...ownPaths]);
+  const title = paths.length + ownPaths.length === 0 ? 'start what does not work' : 'put back damaged files';
+  const draft = { id: `${context.node.name}/repair`, title, on: { hostId: hostIdOfNode(context) }, needs: files.needs };
+  if (!paths.includes(KUBELET_CLIENT_CERTIFICATE))
+    return planning.board.addMeans({ ...draft, actions: [...restored, started] });
+  const signer = sourceOf(`${PKI_DIR}/ca.key`, each.patients, seen);
+  if (!('from' in signer)) return undefined;
+  const repaired = planning.board.addMeans({ ...draft, actions: restored });
+  const signed = planSignedKubelet(planning.board, context, {
+    signer: toHostId(signer.from),
+    needs: after(repaired, each.lastSteps.get(signer.from)),
+  });
+  return planning.board.addMeans({
+    ...signed,
+    actions: [...signed.actions.map(({ action }) => means(action)), started],
+  });
+}
+
+const isUserFile = ({ node }: NodeContext, path: string): boolean =>
+  node.system?.openFor(node.name).files?.some((file) => file.path === path) === true;
+
+/** kubewright's own files, as the usual plan would write them. */
+function ownFiles({ planning, context }: Case, paths: readonly string[]): readonly Planned<Action>[] {
+  const actions = paths.length === 0 ? [] : actionsOrObstacle(planning, context);
+  return (typeof actions === 'string' ? [] : actions).filter(
+    ({ action }) => (action.kind === 'file' || action.kind === 'program') && paths.includes(action.path),
+  );
+}
+
+const READERS: readonly (readonly [reader: string, paths: RegExp])[] = [
+  [NODE_SERVICES.containerd, /containerd/],
+  [NODE_SERVICES.kubelet, /\/kubelet[./]/],
+  ['kube-controller-manager', /controller-manager\.conf$/],
+  ['kube-scheduler', /scheduler\.conf$/],
+];
+
+function startedAction(
+  context: NodeContext,
+  paths: readonly string[],
+  hasPods = isControlPlane(context),
+): Planned<Action> {
+  const readers = READERS.flatMap(([reader, read]) => (paths.some((path) => read.test(path)) ? [reader] : []));
+  return means({ kind: 'node-started', node: context.node.name, pods: hasPods ? STATIC_PODS : [], readers });
+}
+
+interface Recreation {
+  readonly needs: ReturnType<typeof after>;
+  readonly actions: readonly Planned<Action>[];
+}
+
+/** Undefined if kubeadm would make the files for another cluster or version. */
+function recreation(each: Case, paths: readonly string[]): Recreation | undefined {
+  const { planning, context, patient, seen } = each;
+  const { board, wide, defaults } = planning;
+  const traits = traitsOf(planning, context);
+  if (paths.length === 0) return { needs: [], actions: [] };
+  const isGenerated = (path: string): boolean => path === KUBELET_CONF || originOf(path)?.from === 'phase';
+  if (traits === undefined || (each.isOtherFile && paths.some(isGenerated))) return undefined;
+  const copies = paths.flatMap((path) => (originOf(path)?.from === 'copy' ? [copyOf(path, patient.name)] : []));
+  const own = `${nodeText(phaseConfiguration(context, traits))}---\n`;
+  const isOfKubelet = paths.map(originOf).some((origin) => origin?.from === 'phase' && origin.phase === KUBELET_PHASE);
+  const shared = [clusterConfiguration(wide, defaults), ...(isOfKubelet ? [kubeletConfiguration(wide, defaults)] : [])];
+  const action = means({
+    kind: 'files-recreated',
+    paths,
+    copies,
+    config: board.texts.contentOf(own, sharedText(...shared)),
+    etcdConfig: board.texts.contentOf(own, sharedText(restoredMember(wide, defaults, undefined))),
+    server: expectedServer(KUBELET_CONF, patient, seen.expected),
+  });
+  return { needs: after(...planReads(each, copies)), actions: [action] };
+}
+
+type Copy = { readonly path: string; readonly slot: Slot<'text'> };
+
+const copyOf = (path: string, node: string): Copy => ({
+  path,
+  slot: {
+    slot: slotId(`repair/${node}${path}`),
+    type: 'text',
+    secret: true,
+    shown: `${path} of another control plane`,
+  },
+});
+
+function planReads(
+  { planning: { board }, patient, patients, seen }: Case,
+  copies: readonly Copy[],
+): readonly StepHandle[] {
+  const holderOf = ({ path }: Copy): string => {
+    const source = sourceOf(path, patients, seen);
+    return 'from' in source ? source.from : '';
+  };
+  const holders = [...new Set(copies.map(holderOf))];
+  return holders
+    .map((from) => ({ from, files: copies.filter((copy) => holderOf(copy) === from) }))
+    .map(({ from, files }) =>
+      board.addMeans({
+        id: `${from}/read-for-${patient.name}`,
+        title: `read the files that ${patient.name} has lost`,
+        on: { hostId: toHostId(from) },
+        actions: [means({ kind: 'read-files', title: files.map(({ path }) => path).join(', '), files })],
+      }),
+    );
+}
+
+/** One node after another. The node keeps its Node object, and with it its labels, taints and cordon. */
+function planRebuild(each: Case, { rebuilds: link }: Damage, turns: Turns): SomeStep {
+  const { planning, context, permits, seen } = each;
+  const { name: node, address } = each.patient;
+  const step = { id: `${node}/rebuild`, title: `rebuild ${link}`, on: { hostId: hostIdOfNode(context) } };
+  const elsewhere = { on: { anyOf: controlPlanesBut(node) }, reach: { node } };
+  if (link === 'etcd') {
+    const peerURL = peerURLOf(address);
+    const others = seen.expected.nodes.filter(({ name, role }) => role === 'control-plane' && name !== node);
+    turns.add({
+      ...{ id: `${node}/remove-member`, title: `remove the etcd member of ${node}`, ...elsewhere },
+      gates: [{ gate: 'etcd-removable', node, peerURL, deadlineMs: QUORUM_DEADLINE_MS }],
+      actions: [goal({ kind: 'member-absent', node, peerURL })],
+    });
+    const servers = others.map((other) => `https://${other.address}:2379`);
+    const actions = [means({ kind: 'member-rebuilt', node, peerURL, servers }), startedAction(context, [])];
+    return turns.addMeans({
+      ...step,
+      gates: [{ gate: 'etcd-joinable', servers, deadlineMs: QUORUM_DEADLINE_MS }],
+      actions,
+    });
+  }
+  if (link === 'kubelet')
+    return turns.addMeans({
+      ...step,
+      actions: [means({ kind: 'state-set-aside', node, of: link }), startedAction(context, [])],
+    });
+  if (link === 'containerd') {
+    if (each.isOtherFile) return undefined;
+    const hasOtherServer = seen.snapshot.cluster.state === 'known' && seen.snapshot.cluster.value.via !== node;
+    const budgets = { id: `${node}/budgets`, title: `ask whether the pods of ${node} may end`, ...elsewhere };
+    if (hasOtherServer && !permits.endsPods(node))
+      turns.addMeans({ ...budgets, actions: [means({ kind: 'budgets-asked', node })] });
+    const images = imageActions(planning, context).map(({ action }) => means(action));
+    const emptied = [means({ kind: 'state-set-aside', node, of: link }), startedAction(context, [], false)];
+    return turns.addMeans({ ...step, actions: [...emptied, ...images, startedAction(context, [KUBELET_CONF])] });
+  }
+  const files = link === undefined || link === 'the API proxy' ? undefined : recreation(each, [manifestPath(link)]);
+  return files && turns.addMeans({ ...step, actions: [...files.actions, startedAction(context, [])] });
+}

@@ -1,0 +1,168 @@
+import { decideConntrack } from '../../facts/decisions/conntrack.ts';
+import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
+import { CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import { lenientDocument } from '../../facts/lenient-document.ts';
+import { foundNetworkOf } from '../../facts/found-network.ts';
+import { hostOfNode } from '../../facts/observed.ts';
+import { CLUSTER_INFO, KUBEADM, KUBELET, KUBE_PROXY, KUBE_PROXY_KUBECONFIG } from '../../facts/shared-names.ts';
+import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
+import type { Release } from '../../catalogue/release.ts';
+import { contextOf, type Cluster } from '../../model/cluster.ts';
+import { corefileWith, defaultCorefile } from '../../model/corefile.ts';
+import { withAsked } from '../../model/features.ts';
+import { parseReported } from '../../model/reported.ts';
+import { KUBELET_CLIENT_BINDING, OBJECTS_OF_COREDNS, OBJECTS_OF_KUBE_PROXY } from '../../parts/kubeadm-objects.ts';
+import { OBJECTS_OF_NODES, refOf, type PlainObject } from '../../parts/kubeadm-objects.ts';
+import { mainWorkloadOf, type PartContext } from '../../parts/part.ts';
+import { partsOf, type Parts } from '../../parts/parts-of.ts';
+import type { DamageInput } from '../../rules/damage/damage.ts';
+import { valueAt } from '../../rules/damage/field-differences.ts';
+import type { WantedEntry, WantedObject } from '../../rules/damage/wanted.ts';
+import { DraftBoard } from '../board/draft-board.ts';
+import { partContext } from '../built-ins/part-actions.ts';
+import { defaultsOfCluster } from '../changes/cluster-record.ts';
+import { APPLIED_ENTRY, APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
+import { clusterConfiguration, kubeProxyConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
+import { isFields, readYaml } from '../documents/read-yaml.ts';
+import { nodeText, sharedText } from '../documents/shared-text.ts';
+import { whyFileDiffers } from './file-fits.ts';
+
+export type Wanted = Pick<DamageInput, 'workloads' | 'objects' | 'entries'>;
+
+export const NOTHING_WANTED: Wanted = { workloads: [], objects: [], entries: [] };
+
+const [KUBE_PROXY_PODS, COREDNS_PODS] = [KUBEADM_ADDONS['kube-proxy'].workload, KUBEADM_ADDONS.coredns.workload];
+
+/**
+ * What a running cluster has for this file, by its parts and by the phases of kubeadm.
+ * An add-on counts only if it is kubewright's and has its workload. The usual plan installs the others.
+ */
+export function wantedOf(cluster: Cluster, snapshot: Snapshot, release: Release): Wanted {
+  if (snapshot.cluster.state !== 'known') return NOTHING_WANTED;
+  const { wide } = cluster;
+  const { workloads } = snapshot.cluster.value;
+  const defaults = withAsked(defaultsOfCluster(new DraftBoard(snapshot)), wide.defaults);
+  const parts = partsOf({ wide, defaults, found: foundNetworkOf(snapshot.cluster) });
+  const context = partContext(
+    { wide, release, defaults },
+    cluster.nodes.map((node) => contextOf(cluster, node)),
+  );
+  const own = [parts.kubeProxy, parts.network, parts.dns, ...parts.addons].filter(
+    ({ owner }) => owner === 'kubewright',
+  );
+  const all = own.flatMap((part) => part.workloads ?? []);
+  const isWanted = ({ workload }: { readonly workload?: string }): boolean =>
+    workload === undefined || (workload in workloads && all.some(({ name }) => name === workload));
+  // Nothing may be made from a file that describes another cluster. The usual plan says what differs.
+  const isOther = whyFileDiffers(cluster, snapshot) !== undefined;
+  return {
+    workloads: all,
+    objects: [...objectsOfKubeadm(snapshot, context), ...objectsOfParts(parts, context)].filter(isWanted),
+    entries: isOther ? [] : entriesOf(snapshot, context).filter(isWanted),
+  };
+}
+
+const wanted = (document: PlainObject, workload?: string): WantedObject => ({
+  ref: refOf(document),
+  document,
+  ...(workload !== undefined && { workload }),
+});
+
+function objectsOfParts({ network, addons }: Parts, context: PartContext): readonly WantedObject[] {
+  const applied = [network, ...addons].filter(
+    ({ owner, objects = [] }) => owner === 'kubewright' && objects.length > 0,
+  );
+  return applied.flatMap((part) =>
+    (part.documents(context) as unknown as readonly PlainObject[]).map((each) => wanted(each, mainWorkloadOf(part))),
+  );
+}
+
+/** The ports that the probes of CoreDNS name. Older versions of kubeadm give the probes their numbers. */
+const PROBE_PORTS = [
+  { name: 'liveness-probe', containerPort: 8080 },
+  { name: 'readiness-probe', containerPort: 8181 },
+];
+
+function objectsOfKubeadm(snapshot: Snapshot, { wide }: PartContext): readonly WantedObject[] {
+  const subjects = knownHosts(snapshot).flatMap(
+    ([, { certificates }]) => certificates[`${PKI_DIR}/apiserver-kubelet-client.crt`]?.subject ?? [],
+  );
+  const needsBinding = subjects.some((subject) => !subject.includes('O='));
+  const live = snapshot.cluster.state === 'known' ? snapshot.cluster.value.objects?.['deployment/coredns'] : undefined;
+  const ports = PROBE_PORTS.filter(({ name }) => JSON.stringify(live ?? {}).includes(`"port":"${name}"`));
+  const nodeSelector = { 'kubernetes.io/os': 'linux' };
+  const ofDns = {
+    nodeSelector: wide.dns?.placement?.nodeSelector ?? nodeSelector,
+    containers: [{ name: 'coredns', ports }],
+  };
+  return [
+    ...[...OBJECTS_OF_NODES, ...(needsBinding ? [KUBELET_CLIENT_BINDING] : [])].map((each) => wanted(each)),
+    ...OBJECTS_OF_KUBE_PROXY.map((each) => wanted(each, KUBE_PROXY_PODS)),
+    ...OBJECTS_OF_COREDNS.map((each) => ({
+      ...wanted(each, COREDNS_PODS),
+      ...(each.kind === 'Service' && { isPartial: true as const }),
+    })),
+    podsOf(KUBE_PROXY_PODS, { nodeSelector }),
+    podsOf(COREDNS_PODS, ofDns),
+  ];
+}
+
+function podsOf(workload: string, spec: object): WantedObject {
+  const [namespace = '', kind = '', name = ''] = workload.split('/');
+  const document = { spec: { template: { spec: { serviceAccountName: name, ...spec } } } };
+  return { ref: { apiVersion: 'apps/v1', kind, name, namespace }, document, workload, isPartial: true };
+}
+
+const hasKind = (kind: string) => (text: string) =>
+  (isFields(readYaml(text)) || lenientDocument(text) !== undefined) && text.includes(kind);
+
+const TOKENS = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+function entriesOf(snapshot: Snapshot, { wide, defaults }: PartContext): readonly WantedEntry[] {
+  const server = `https://${wide.endpoint.host}:${wide.endpoint.port}`;
+  const hasServer = (text: string): boolean => valueAt(readYaml(text), 'clusters', '0', 'cluster', 'server') === server;
+  const conntrack = decideConntrack(knownHosts(snapshot).map(([, host]) => host));
+  const corefile = corefileWith(defaultCorefile(wide.network.dnsDomain), wide.dns ?? {});
+  const ofProxy = { workload: KUBE_PROXY_PODS, isPartial: true } as const;
+  const login = {
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name: 'default', cluster: { 'certificate-authority': `${TOKENS}/ca.crt`, server } }],
+    contexts: [{ name: 'default', context: { cluster: 'default', namespace: 'default', user: 'default' } }],
+    'current-context': 'default',
+    users: [{ name: 'default', user: { tokenFile: `${TOKENS}/token` } }],
+  };
+  const documents = [
+    { ...KUBEADM, document: clusterConfiguration(wide, defaults), kind: 'ClusterConfiguration' },
+    { ...KUBELET, document: kubeletConfiguration(wide, defaults), kind: 'KubeletConfiguration' },
+    { ...KUBE_PROXY, ...ofProxy, document: kubeProxyConfiguration(wide, conntrack), kind: 'KubeProxyConfiguration' },
+  ];
+  const ofDns = { configMap: KUBEADM_ADDONS.coredns.configMap, key: 'Corefile', workload: COREDNS_PODS };
+  return [
+    ...documents.map(({ document, kind, ...name }) => ({
+      ...name,
+      text: sharedText(document),
+      isReadable: hasKind(kind),
+    })),
+    { ...KUBE_PROXY_KUBECONFIG, ...ofProxy, text: nodeText(login), isReadable: hasServer },
+    ...('text' in corefile ? [{ ...ofDns, text: corefile.text, isPartial: true as const }] : []),
+    ...clusterInfoOf(snapshot, server).map((text) => ({ ...CLUSTER_INFO, text, isReadable: hasServer })),
+    {
+      configMap: APPLIED_SETTINGS,
+      key: APPLIED_ENTRY,
+      text: String(valueAt(appliedSettingsObjects(wide, defaults), '0', 'data', APPLIED_ENTRY)),
+      isReadable: (text) => isFields(valueAt(readYaml(text), 'kubelet')),
+      isPartial: true,
+    },
+  ];
+}
+
+/** With the CA of the control plane that has answered, which is that of the majority. */
+function clusterInfoOf(snapshot: Snapshot, server: string): readonly string[] {
+  const host = snapshot.cluster.state === 'known' ? hostOfNode(snapshot, snapshot.cluster.value.via) : undefined;
+  const file = host?.state === 'known' ? host.value.files[CLUSTER_CA] : undefined;
+  const authority = file?.type === 'file' ? parseReported('certificates', file.text) : undefined;
+  if (authority === undefined) return [];
+  const cluster = { 'certificate-authority-data': Buffer.from(authority).toString('base64'), server };
+  return [nodeText({ apiVersion: 'v1', clusters: [{ cluster, name: '' }], kind: 'Config' })];
+}

@@ -1,0 +1,117 @@
+import type { Exam, SeenComponent } from '../../facts/damage/exam.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import { STATIC_PODS, type StaticPod } from '../../shell/component-shell.ts';
+import { wordsOf } from '../diagnosis/service-stopped-cause.ts';
+import type { Link, SeenCluster } from './damage.ts';
+import { hasNoMember, type Patient } from './patients.ts';
+
+/** How a link fails, in the words of a report. */
+export const STATE_WORDS = {
+  stopped: 'does not run',
+  ending: 'keeps ending',
+  starting: 'is not ready yet',
+  unready: 'runs, but is not ready',
+  absent: 'does not start',
+  silent: 'does not report to the cluster',
+  'no-data': 'has no data',
+  empty: 'has started without the data of the cluster',
+  'no-member': 'has no vote in the cluster',
+  diverged: 'has other data than the other members',
+} as const;
+
+export interface BrokenLink {
+  readonly link: Link;
+  readonly state: keyof typeof STATE_WORDS;
+  /** Its own last error. Empty if it has logged none. */
+  readonly quote: string;
+}
+
+/** A component gets this time after its own start, and after that of all that it needs. */
+export const SETTLE_SECONDS = 40;
+/** A process that fails within this time has failed at its start. An API server waits 20 s for etcd. */
+const SHORT_LIFE_SECONDS = 60;
+
+const UNSEEN: SeenComponent = { works: false, error: '', containers: [] };
+
+interface Seen {
+  readonly exam: Exam;
+  readonly cluster: SeenCluster | undefined;
+  /** The data of its member differs from that of the majority. */
+  readonly isDiverged: boolean;
+}
+
+/** The first link of a node that is broken. Those after it need it, so their state says nothing. */
+export function brokenLinkOf(patient: Patient, seen: Seen): BrokenLink | undefined {
+  const { exam } = seen;
+  const ofUnits = (['containerd', 'kubelet', 'the API proxy'] as const).map((link) => brokenUnit(link, exam));
+  const ofPods = patient.role === 'worker' ? [] : [lostMember(patient, seen), brokenPod(exam)];
+  return [...ofUnits, ...ofPods, silentKubelet(patient, seen)].find((broken) => broken !== undefined);
+}
+
+function brokenUnit(link: keyof typeof NODE_SERVICES, { trouble, components }: Exam): BrokenLink | undefined {
+  const unit = NODE_SERVICES[link];
+  const { works, ageSeconds = 0, error } = components[unit] ?? UNSEEN;
+  const service = trouble.services[unit];
+  if (service === undefined) return undefined;
+  if (service.active === 'failed' || service.sub === 'auto-restart')
+    return { link, state: 'ending', quote: wordsOf(error) };
+  if (service.active === 'inactive') return { link, state: 'stopped', quote: '' };
+  if (works || link === 'the API proxy') return undefined;
+  // The user may have moved the port of the kubelet's health. `silentKubelet` judges one that has run for long.
+  if (ageSeconds >= SETTLE_SECONDS && link === 'kubelet') return undefined;
+  return { link, state: ageSeconds < SETTLE_SECONDS ? 'starting' : 'unready', quote: wordsOf(error) };
+}
+
+function lostMember(patient: Patient, { exam, cluster, isDiverged }: Seen): BrokenLink | undefined {
+  const quote = wordsOf(exam.components['etcd']?.containers.find(({ hasFailed }) => hasFailed)?.error ?? '');
+  if (!patient.host.hasEtcdData) return { link: 'etcd', state: 'no-data', quote };
+  // Every API server creates `cluster-admin`, also in an empty etcd.
+  if (exam.bindings.join() === 'cluster-admin') return { link: 'etcd', state: 'empty', quote: '' };
+  if (cluster !== undefined && hasNoMember(cluster, patient)) return { link: 'etcd', state: 'no-member', quote };
+  return isDiverged ? { link: 'etcd', state: 'diverged', quote: '' } : undefined;
+}
+
+function brokenPod({ components, trouble }: Exam): BrokenLink | undefined {
+  const link = STATIC_PODS.find((name) => components[name]?.works !== true);
+  if (link === undefined) return undefined;
+  const needed = [NODE_SERVICES.kubelet, ...STATIC_PODS.slice(0, Math.min(2, STATIC_PODS.indexOf(link)))];
+  const settledSeconds = Math.min(...needed.map((name) => components[name]?.ageSeconds ?? 0));
+  const { state, error } = podState(components[link] ?? UNSEEN, settledSeconds);
+  const ofKubelet = state === 'absent' ? trouble.kubeletLog.findLast((line) => line.includes(link)) : undefined;
+  return { link, state, quote: wordsOf(ofKubelet ?? error) };
+}
+
+interface PodState extends Pick<BrokenLink, 'state'> {
+  readonly error: string;
+}
+
+/** `settledSeconds`: for how long all that it needs has been running. Earlier failures may have been theirs. */
+function podState({ containers }: SeenComponent, settledSeconds: number): PodState {
+  const [newest] = containers;
+  const failure = containers.find(
+    ({ hasFailed, startedAgoSeconds, endedAgoSeconds }) =>
+      hasFailed && endedAgoSeconds < settledSeconds && startedAgoSeconds - endedAgoSeconds < SHORT_LIFE_SECONDS,
+  );
+  if (settledSeconds < SETTLE_SECONDS) return { state: 'starting', error: (failure ?? newest)?.error ?? '' };
+  if (newest === undefined) return { state: 'absent', error: '' };
+  if (newest.isRunning && newest.startedAgoSeconds >= SETTLE_SECONDS) return { state: 'unready', error: newest.error };
+  if (failure !== undefined) return { state: 'ending', error: failure.error };
+  const isPaused = newest.isRunning || newest.hasFailed || newest.endedAgoSeconds < SETTLE_SECONDS;
+  return { state: isPaused ? 'starting' : 'absent', error: newest.error };
+}
+
+function silentKubelet({ name }: Patient, { exam, cluster }: Seen): BrokenLink | undefined {
+  if (cluster?.nodes[name]?.isSilent !== true) return undefined;
+  const ages = [NODE_SERVICES.kubelet, 'kube-apiserver' satisfies StaticPod].map(
+    (component) => exam.components[component]?.ageSeconds ?? Infinity,
+  );
+  const quote = wordsOf(exam.components[NODE_SERVICES.kubelet]?.error ?? '');
+  return { link: 'kubelet', state: Math.min(...ages) < SETTLE_SECONDS ? 'starting' : 'silent', quote };
+}
+
+const NAMES: Readonly<Partial<Record<Link, string>>> = { 'kube-apiserver': 'the API server' };
+
+export const linkWords = (link: Link): string => NAMES[link] ?? link;
+
+export const quoteLines = (who: string, quote: string): readonly string[] =>
+  quote === '' ? [] : [`${who} says: ${quote}`];

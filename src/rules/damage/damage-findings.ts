@@ -1,0 +1,42 @@
+import type { Finding } from '../finding.ts';
+import type { Advice, Damage } from './damage.ts';
+
+/** The texts of each code, for reports and for the manual. Other rules report some of these codes too. */
+export const DAMAGE_TEXTS = {
+  'service-stopped': {
+    why: 'no pod starts on the node, and after some time Kubernetes moves its pods to other nodes',
+  },
+  'api-not-ready': { why: 'this control plane does not serve the API' },
+  'disk-full': { why: 'programs of the node stop if they cannot write' },
+  'addon-down': { why: 'the cluster lacks something that its file asks for' },
+  'component-down': {
+    title: 'etcd, the controller manager or the scheduler of a control plane does not work',
+    why: 'the cluster needs it on a majority of control planes for etcd, and on one for the others',
+  },
+  'file-damaged': {
+    title: 'a file that the node needs is damaged',
+    why: 'the program that reads it fails at its next start, at the latest',
+  },
+  'object-damaged': {
+    title: 'an object that kubewright or kubeadm made is missing, or has an edit that breaks it',
+    why: 'the parts of the cluster that use it fail, now or at their next start',
+  },
+  'no-leader': {
+    title: 'no controller manager or no scheduler leads',
+    why: 'nothing replaces pods that end, and new pods get no node',
+  },
+} as const satisfies Readonly<Record<Damage['code'], { readonly title?: string; readonly why: string }>>;
+
+export function findingOfDamage(damage: Damage, { text, command }: Advice = damage.fix): Finding {
+  const { code, node, title, evidence } = damage;
+  return {
+    code,
+    severity: 'error',
+    ...(node !== undefined && { node }),
+    title,
+    evidence,
+    why: DAMAGE_TEXTS[code].why,
+    fix: text,
+    ...(command !== undefined && { command }),
+  };
+}

@@ -1,0 +1,84 @@
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import type { Exam } from '../../facts/damage/exam.ts';
+import type { Flaws } from '../../facts/damage/flaws.ts';
+import type { MemberHash } from '../../facts/damage/member-hashes.ts';
+import type { Observed } from '../../facts/observed.ts';
+import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import type { Workload } from '../../model/part-lists.ts';
+import type { StaticPod } from '../../shell/component-shell.ts';
+import type { ExpectedCluster } from '../verify/expected-cluster.ts';
+import type { ObjectDamage, WantedEntry, WantedObject } from './wanted.ts';
+
+/** What the search for damage needs of a cluster. `status` reads less than a plan. */
+export type SeenCluster = ClusterOverview & Pick<ClusterFacts, 'via'> & Partial<ClusterFacts>;
+
+export interface DamageInput {
+  readonly expected: ExpectedCluster;
+  readonly snapshot: Pick<Snapshot, 'hosts'> & { readonly cluster: Observed<SeenCluster> };
+  /** Those of built-in add-ons. Each needs those before it. */
+  readonly workloads: readonly Workload[];
+  readonly objects: readonly WantedObject[];
+  readonly entries: readonly WantedEntry[];
+  /** By node. Only suspects are asked. */
+  readonly exams: ReadonlyMap<string, Exam>;
+  /** Empty if the data of the members was not compared. */
+  readonly hashes: readonly MemberHash[];
+  readonly nowMs: number;
+}
+
+/** A complete command, or a step for a person. */
+export interface Advice {
+  /** Imperative. */
+  readonly text: string;
+  /** Without the options that name the cluster file and the login. */
+  readonly command?: string;
+}
+
+/** A part of a node that others depend on. */
+export type Link = 'containerd' | 'kubelet' | 'the API proxy' | StaticPod;
+
+/** What `apply` does about a damage. */
+export type Cure =
+  /** It creates these files again, and starts what does not run. */
+  | { readonly by: 'files'; readonly flaws: Flaws; readonly ownFlaws: Flaws }
+  | { readonly by: 'objects'; readonly objects: readonly ObjectDamage[] }
+  /** With `--allow`. */
+  | { readonly by: 'admin-binding'; readonly through: string }
+  /** Its usual plan may help, because that puts back settings, kubewright's own files and images. */
+  | { readonly by: 'plan' }
+  | { readonly by: 'nothing' };
+
+export const DAMAGE_CODES = [
+  ...['service-stopped', 'component-down', 'api-not-ready', 'disk-full'],
+  ...['file-damaged', 'object-damaged', 'no-leader', 'addon-down'],
+] as const;
+
+/** A cause. What follows from it is not listed. */
+export interface Damage {
+  readonly code: (typeof DAMAGE_CODES)[number];
+  readonly node?: string;
+  readonly title: string;
+  readonly evidence: readonly string[];
+  readonly fix: Advice;
+  /** Replaces `fix` if `apply` finds nothing to change. */
+  readonly otherwise?: Advice;
+  readonly cure: Cure;
+  /** Something does not work now. Other damage shows only at the next start or join. */
+  readonly isDown: boolean;
+  /** The link of `node` that `--allow rebuild` may make again. */
+  readonly rebuilds?: Link;
+  /** It may still become ready by itself. */
+  readonly isStarting?: true;
+}
+
+export const runAdvice = (command: string, effect: string): Advice => ({ text: `run ${command}, ${effect}`, command });
+
+export const applyAdvice = (effect: string): Advice => runAdvice('kubewright apply', effect);
+
+export const NO_CURE: Cure = { by: 'nothing' };
+
+export const UNKNOWN_CAUSE = 'kubewright does not know the cause';
+
+export const seenClusterOf = ({ snapshot: { cluster } }: Pick<DamageInput, 'snapshot'>): SeenCluster | undefined =>
+  cluster.state === 'known' ? cluster.value : undefined;

@@ -1,0 +1,105 @@
+import { divergenceOf } from '../../facts/damage/member-hashes.ts';
+import { hostOfNode } from '../../facts/observed.ts';
+import { controlPlanesOf } from '../verify/expected-cluster.ts';
+import { brokenLinkOf, type BrokenLink } from './broken-link.ts';
+import { NO_CURE, seenClusterOf, type Damage, type DamageInput } from './damage.ts';
+import { flawsOf } from './flaws-of-node.ts';
+import type { Links } from './lost-data.ts';
+import { damageOfNode } from './node-damage.ts';
+import { patientsOf } from './patients.ts';
+import { damagedObjects, failingAddon, missingLeaders, rejectedLogin } from './shared-damage.ts';
+import type { Examined } from './shared-files.ts';
+
+export function examinedOf(input: DamageInput): readonly Examined[] {
+  const patients = patientsOf(input);
+  return patients.map((patient) => ({ ...patient, flaws: flawsOf(patient, patients, input) }));
+}
+
+/** The causes of all that is broken, in the order in which they must be repaired. */
+export function findDamage(input: DamageInput): readonly Damage[] {
+  const patients = examinedOf(input);
+  if (patients.length === 0) return [];
+  const links = brokenLinks(patients, input);
+  const ofNodes = patients.flatMap((patient) => damageOfNode(patient, { patients, links, input }) ?? []);
+  const isElectionDown = [...links.values()].some(({ link }) => !/controller-manager|scheduler/.test(link));
+  const ofLeaders = isElectionDown ? [] : missingLeaders(input);
+  // Controllers end when they lose their lease.
+  const own = ofNodes.filter(({ cure }) => ofLeaders.length === 0 || cure.by === 'files');
+  const hasOwnCause = own.some(({ isDown, isStarting }) => isDown && isStarting !== true);
+  const first = [
+    ...own.filter(({ isStarting }) => isStarting !== true || ofLeaders.length === 0).toSorted(byUrgency),
+    ...(seenClusterOf(input) === undefined ? rejectedLogin(input) : []),
+    ...disagreement(input),
+    ...(hasOwnCause ? [] : ofLeaders),
+  ];
+  const areNodesWell = first.every(({ isDown }) => !isDown) && areNodesReady(input);
+  const ofObjects = damagedObjects(input, areNodesWell);
+  const isExplained = !areNodesWell || ofObjects.some(({ isDown }) => isDown);
+  return [...first, ...ofObjects, ...(isExplained ? [] : failingAddon(input))];
+}
+
+/** A repair of files may bring back the quorum that other advice needs. */
+const urgencyOf = ({ cure, isDown, isStarting }: Damage): number =>
+  (isDown && isStarting !== true ? 0 : 2) + (cure.by === 'files' ? 0 : 1);
+
+const byUrgency = (a: Damage, b: Damage): number => urgencyOf(a) - urgencyOf(b);
+
+/** A node without its network plugin is not Ready because of an add-on. */
+function areNodesReady(input: DamageInput): boolean {
+  const cluster = seenClusterOf(input);
+  return (
+    cluster !== undefined &&
+    !hasAlarm(input) &&
+    input.expected.nodes.every(({ name }) => hostOfNode(input.snapshot, name).state !== 'unreachable') &&
+    Object.values(cluster.nodes).every(
+      ({ isReady, lacksNetwork, pressures = [] }) =>
+        (isReady || lacksNetwork === true) && pressures.every((pressure) => pressure === 'NetworkUnavailable'),
+    )
+  );
+}
+
+function hasAlarm(input: DamageInput): boolean {
+  const members = seenClusterOf(input)?.etcdMembers;
+  return members?.state === 'known' && members.value.some(({ alarms = [] }) => alarms.length > 0);
+}
+
+function brokenLinks(patients: readonly Examined[], input: DamageInput): Links {
+  const cluster = seenClusterOf(input);
+  const divergence = divergenceOf(input.hashes, controlPlanesOf(input.expected).length);
+  const diverged = divergence?.hasMajority === true ? divergence.differing.map(({ address }) => address) : [];
+  const all = patients.flatMap((patient): readonly (readonly [Examined, BrokenLink])[] => {
+    const exam = input.exams.get(patient.name);
+    const broken = exam && brokenLinkOf(patient, { exam, cluster, isDiverged: diverged.includes(patient.address) });
+    return broken === undefined ? [] : [[patient, broken]];
+  });
+  const isWaiting = ([{ flaws }, { link, state }]: readonly [Examined, BrokenLink]): boolean =>
+    link === 'etcd' && (state === 'unready' || state === 'starting') && Object.keys(flaws).length === 0;
+  const lacksOthers =
+    controlPlanesOf(input.expected).some(({ name }) => patients.every((patient) => patient.name !== name)) ||
+    all.some((entry) => entry[0].role === 'control-plane' && !isWaiting(entry));
+  // Without a quorum, healthy members are not ready either. The rule `etcd-alarm` explains what an alarm stops.
+  const isConsequence = (entry: readonly [Examined, BrokenLink]): boolean =>
+    cluster === undefined ? lacksOthers && isWaiting(entry) : hasAlarm(input) && entry[1].state === 'unready';
+  return new Map(all.filter((entry) => !isConsequence(entry)).map(([{ name }, broken]) => [name, broken]));
+}
+
+function disagreement({ hashes, expected }: DamageInput): readonly Damage[] {
+  const controlPlanes = controlPlanesOf(expected);
+  const divergence = divergenceOf(hashes, controlPlanes.length);
+  if (divergence === undefined || divergence.hasMajority) return [];
+  const nameAt = (address: string): string => controlPlanes.find((node) => node.address === address)?.name ?? address;
+  return [
+    {
+      code: 'component-down',
+      title: 'the members of etcd have different data, and no majority agrees',
+      evidence: divergence.differing.map(({ address, hash }) => `the data of ${nameAt(address)} has the hash ${hash}`),
+      fix: {
+        text:
+          'decide which member has the right data, by comparing objects through the API server of each. ' +
+          'Remove the others with kubewright node remove, or restore a snapshot from kubewright backup list',
+      },
+      cure: NO_CURE,
+      isDown: true,
+    },
+  ];
+}

@@ -1,0 +1,72 @@
+import type { Flaw, Flaws } from '../../facts/damage/flaws.ts';
+import { kubeadmFilesOf } from '../../facts/damage/kubeadm-files.ts';
+import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
+import {
+  CONTROL_PLANE_COMPONENTS,
+  KUBELET_CLIENT_CERTIFICATE,
+  KUBELET_CONF,
+  KUBELET_CONFIG,
+  manifestPath,
+} from '../../facts/kubernetes-paths.ts';
+import { lenientDocument } from '../../facts/lenient-document.ts';
+import { parseManifest } from '../../facts/probes/manifests.ts';
+import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
+import { expectedServer, kubeconfigsOf } from '../verify/kubeconfig-server.ts';
+import { endpointServer } from '../verify/expected-cluster.ts';
+import type { DamageInput } from './damage.ts';
+import type { Patient } from './patients.ts';
+
+type Input = Pick<DamageInput, 'expected' | 'exams'>;
+
+export function textOn({ host }: Patient, path: string): string | undefined {
+  const file = host.files[path];
+  return file?.type === 'file' ? file.text : undefined;
+}
+
+/** The files of kubeadm that this node needs and cannot use. `all`: every patient. */
+export function flawsOf(patient: Patient, all: readonly Patient[], input: Input): Flaws {
+  const found: Flaws = {
+    ...misdirected(patient, all, input),
+    ...unparsed(patient),
+    ...input.exams.get(patient.name)?.flaws,
+    ...patient.health.flaws,
+  };
+  const flawed = kubeadmFilesOf(patient.role).flatMap(({ path }): readonly (readonly [string, Flaw])[] => {
+    const flaw = found[path];
+    return flaw === undefined || (flaw === 'missing' && !isNeeded(path, patient, all)) ? [] : [[path, flaw]];
+  });
+  return Object.fromEntries(flawed);
+}
+
+function isNeeded(path: string, patient: Patient, all: readonly Patient[]): boolean {
+  if (path === KUBELET_SERVING_CERTIFICATE) return false;
+  if (path === KUBELET_CLIENT_CERTIFICATE) return patient.host.kubeconfigs[KUBELET_CONF]?.embedsCertificate !== true;
+  const isNamedIn = (component: 'kube-apiserver' | 'kube-controller-manager'): boolean =>
+    textOn(patient, manifestPath(component))?.includes(`=${path}`) === true;
+  if (path === ENCRYPTION_CONFIG) return isNamedIn('kube-apiserver');
+  // The owner of an adopted cluster may keep the keys of its CAs elsewhere.
+  const isKeptElsewhere = path.endsWith('ca.key') && all.every(({ health }) => health.flaws[path] === 'missing');
+  return !isKeptElsewhere || isNamedIn('kube-controller-manager');
+}
+
+function unparsed(patient: Patient): Flaws {
+  const isBroken = (path: string): boolean => {
+    const text = textOn(patient, path);
+    if (text === undefined) return false;
+    return path === KUBELET_CONFIG ? lenientDocument(text) === undefined : parseManifest(path, text).type === 'broken';
+  };
+  const paths = [KUBELET_CONFIG, ...CONTROL_PLANE_COMPONENTS.map(manifestPath)];
+  return Object.fromEntries(paths.filter(isBroken).map((path) => [path, 'unreadable']));
+}
+
+/** If no node has the endpoint of the cluster file, the file has changed, and not the nodes. */
+function misdirected(patient: Patient, all: readonly Patient[], { expected }: Input): Flaws {
+  const servers = all.flatMap(({ host }) => Object.values(host.kubeconfigs).map(({ server }) => server));
+  if (!servers.includes(endpointServer(expected))) return {};
+  const flaws = kubeconfigsOf(patient.role).flatMap((path): readonly (readonly [string, Flaw])[] => {
+    const server = patient.host.kubeconfigs[path]?.server;
+    if (server === undefined || server === expectedServer(path, patient, expected)) return [];
+    return [[path, server === '' ? 'unreadable' : 'misdirected']];
+  });
+  return Object.fromEntries(flaws);
+}

@@ -1,0 +1,57 @@
+import { hostOfNode } from '../../facts/observed.ts';
+import { majority } from '../../model/quorum.ts';
+import { controlPlanesOf } from '../verify/expected-cluster.ts';
+import type { BrokenLink } from './broken-link.ts';
+import { runAdvice, seenClusterOf, type Advice, type DamageInput } from './damage.ts';
+
+/** The broken links of all nodes, by node. */
+export type Links = ReadonlyMap<string, BrokenLink>;
+
+/** Whether etcd cannot go on with what this member has. */
+export const hasLostData = (broken: BrokenLink | undefined): boolean =>
+  broken?.link === 'etcd' && ['no-data', 'empty', 'no-member', 'diverged', 'ending'].includes(broken.state);
+
+/** Whether the other members can take this one out, and in again. */
+export function haveOthersQuorum(node: string, input: DamageInput): boolean {
+  const members = seenClusterOf(input)?.etcdMembers;
+  const voters = members?.state === 'known' ? members.value.filter(({ isLearner }) => !isLearner) : [];
+  const others = voters.filter(({ name, isHealthy }) => name !== node && isHealthy);
+  return others.length >= majority(voters.length);
+}
+
+/** The way out if a member has lost its data, and the others have no quorum. */
+export function adviceWithoutQuorum(links: Links, input: DamageInput): Advice {
+  const controlPlanes = controlPlanesOf(input.expected).map(({ name }) => name);
+  const others = controlPlanes.filter((name) => !hasLostData(links.get(name)));
+  if (others.length === 0) return restoreAdvice(links, input);
+  const unreached = others.filter((name) => hostOfNode(input.snapshot, name).state !== 'known');
+  if (unreached.length > 0)
+    return {
+      text:
+        `start ${unreached.join(' and ')}, or repair its network. ` +
+        'If that is impossible, kubewright recover shows how etcd can go on without it',
+    };
+  return others.length >= majority(controlPlanes.length)
+    ? { text: `repair ${others.join(' and ')} first, so that etcd has a quorum. Then run kubewright verify again` }
+    : runAdvice('kubewright recover', `which lets etcd go on with the data of ${others.join(' or ')}`);
+}
+
+/** A member that has started empty may have taken snapshots of nothing since. */
+function restoreAdvice(links: Links, { exams, expected }: DamageInput): Advice {
+  const snapshots = [...exams].flatMap(([node, { snapshots: all, memberBornAt }]) => {
+    const lostAt = links.get(node)?.state === 'empty' && memberBornAt > 0 ? memberBornAt : Infinity;
+    return all.filter(({ at }) => at < lostAt).map((snapshot) => ({ node, ...snapshot }));
+  });
+  const newest = snapshots.toSorted((a, b) => a.at - b.at).at(-1);
+  if (newest === undefined)
+    return {
+      text:
+        'no member has usable data, and no control plane has a snapshot. ' +
+        'Give your newest backup to kubewright restore. Without one, only kubewright reset and a new cluster remain',
+    };
+  const time = new Date(newest.at * 1000).toISOString().replace('.000', '');
+  return runAdvice(
+    `kubewright restore ${newest.node}:${newest.name} --allow replace=${expected.name}`,
+    `because no member has usable data. All changes of objects since ${time} are lost, and all pods restart`,
+  );
+}

@@ -1,0 +1,98 @@
+import { plainLine } from '../../facts/diagnosis/plain-line.ts';
+import { objectName, type ObjectRef } from '../../model/part-lists.ts';
+import { seenClusterOf, type DamageInput, type SeenCluster } from './damage.ts';
+import { fieldDifferences, valueAt } from './field-differences.ts';
+import type { FieldDifference, ObjectDamage, WantedEntry, WantedObject } from './wanted.ts';
+
+const SHOWN_FIELDS = 3;
+
+/** `null` if it is missing, undefined if it was not read. */
+function liveObject({ objects, kubeadmObjects }: SeenCluster, ref: Pick<ObjectRef, 'kind' | 'name'>): unknown {
+  const name = objectName(ref);
+  return kubeadmObjects?.[name] === undefined ? objects?.[name] : kubeadmObjects[name];
+}
+
+function liveWorkload(cluster: SeenCluster, workload = ''): unknown {
+  const [, kind = '', name = ''] = workload.split('/');
+  return liveObject(cluster, { kind, name });
+}
+
+export const objectWords = ({ kind, name, namespace }: ObjectRef): string =>
+  `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
+
+/** Whether some pod of an add-on is not ready, or its API does not answer. */
+export function isFailing(workload: string | undefined, input: DamageInput): boolean {
+  const cluster = seenClusterOf(input);
+  const fact = cluster?.workloads?.[workload ?? ''];
+  if (cluster === undefined || fact === undefined) return false;
+  const apis = input.objects.filter((wanted) => wanted.workload === workload && wanted.ref.kind === 'APIService');
+  const isUnserved = ({ ref }: WantedObject): boolean =>
+    valueAt(liveObject(cluster, ref), 'status', 'conditions', '0', 'status') === 'False';
+  return fact.ready < Math.max(1, fact.desired) || apis.some(isUnserved);
+}
+
+/**
+ * Objects that are missing, and those with an edit that breaks something.
+ * `areNodesWell`: no fault of a node explains that an add-on fails.
+ */
+export function objectDamages(input: DamageInput, areNodesWell: boolean): readonly ObjectDamage[] {
+  const cluster = seenClusterOf(input);
+  if (cluster?.kubeadmObjects === undefined) return [];
+  const isBroken = ({ workload }: { readonly workload?: string }): boolean =>
+    areNodesWell && isFailing(workload, input);
+  const ofObjects = input.objects.flatMap((wanted): readonly ObjectDamage[] => {
+    const { ref, document } = wanted;
+    const live = liveObject(cluster, ref);
+    if (live === null && wanted.isPartial !== true)
+      return [{ ...wanted, fields: [], evidence: [`${objectWords(ref)} is missing`] }];
+    const differences = (live ?? undefined) === undefined ? [] : fieldDifferences(live, document);
+    const fields = differences.filter((field) => breaks(field, wanted, input) ?? isBroken(wanted));
+    const evidence = fields.slice(0, SHOWN_FIELDS).map((field) => `${objectWords(ref)}: ${differenceWords(field)}`);
+    return fields.length === 0 ? [] : [{ ...wanted, fields, evidence }];
+  });
+  return [...ofObjects, ...input.entries.flatMap((entry) => entryDamage(entry, input, isBroken(entry)))];
+}
+
+/** Whether a difference breaks something. Undefined if only a part that fails shows that. */
+function breaks({ path, found }: FieldDifference, wanted: WantedObject, input: DamageInput): boolean | undefined {
+  const { ref, workload } = wanted;
+  const cluster = seenClusterOf(input);
+  const [first, second] = path;
+  if (cluster === undefined || (first === 'metadata' && ref.kind !== 'Namespace')) return false;
+  if (first === 'subjects' || first === 'roleRef' || (first === 'rules' && workload === undefined)) return true;
+  if (path.at(-1) === 'nodeSelector') return hasNoNode(workload ?? '', input);
+  if (ref.kind !== 'Service') return undefined;
+  if (second === 'selector') return cluster.servedServices?.includes(ref.name) === false;
+  if (path.at(-1) !== 'targetPort') return second === 'ports' || undefined;
+  const ports = valueAt(liveWorkload(cluster, workload), 'spec', 'template', 'spec', 'containers', '0', 'ports');
+  return !Array.isArray(ports) || ports.every((port: object) => !Object.values(port).includes(found));
+}
+
+function hasNoNode(workload: string, input: DamageInput): boolean {
+  const isPending = [...input.exams.values()].some(({ pods }) => pods[workload]?.node === '');
+  return isPending || seenClusterOf(input)?.workloads?.[workload]?.desired === 0;
+}
+
+const LONGEST_VALUE = 200;
+
+function differenceWords({ path, found, wanted }: FieldDifference): string {
+  const shown = (value: unknown): string => plainLine(JSON.stringify(value) ?? 'absent').slice(0, LONGEST_VALUE);
+  return `${path.join('.')} is ${shown(found)}, and should be ${shown(wanted)}`;
+}
+
+function entryDamage(entry: WantedEntry, input: DamageInput, isBroken: boolean): readonly ObjectDamage[] {
+  const { configMap, key, text, workload, isReadable } = entry;
+  const [namespace = '', name = ''] = configMap.split('/');
+  const ref = { apiVersion: 'v1', kind: 'ConfigMap', name, namespace };
+  const document = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: { [key]: text } };
+  const about = { ref, document, ...(workload !== undefined && { workload }) };
+  const data = seenClusterOf(input)?.configMaps?.[configMap];
+  if (data === undefined)
+    return entry.isPartial === true ? [] : [{ ...about, fields: [], evidence: [`${objectWords(ref)} is missing`] }];
+  const found = data[key] ?? '';
+  const isRejected = [...input.exams.values()].some(({ pods }) => pods[workload ?? '']?.error.includes(key));
+  if (found.trim() !== '' && (isReadable?.(found) ?? !(isBroken && isRejected && found !== text))) return [];
+  const why = found.trim() === '' ? 'is empty or missing' : 'cannot be used';
+  const fields = [{ path: ['data', key], found: undefined, wanted: text }];
+  return [{ ...about, fields, evidence: [`${objectWords(ref)}: the entry ${key} ${why}`] }];
+}

@@ -1,0 +1,65 @@
+import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
+import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
+import type { FileHealth } from '../../facts/damage/flaws.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import { CLUSTER_CA, KUBELET_CONF, KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { hostOfNode, viewOfHost } from '../../facts/observed.ts';
+import { kubeletIdentity } from '../../facts/own-kubelet.ts';
+import type { ExpectedNode } from '../verify/expected-cluster.ts';
+import { seenClusterOf, type DamageInput, type SeenCluster } from './damage.ts';
+
+/** A node that had joined, and on which no work is unfinished. Only there is a missing file a damage. */
+export interface Patient extends ExpectedNode {
+  readonly host: HostFacts;
+  readonly health: FileHealth;
+}
+
+type Input = Pick<DamageInput, 'expected' | 'snapshot'>;
+
+/** Empty while the cluster is created, restored or adopted. */
+export function patientsOf(input: Input): readonly Patient[] {
+  const cluster = seenClusterOf(input);
+  const seen = input.expected.nodes.flatMap((node): readonly Patient[] => {
+    const host = hostOfNode(input.snapshot, node.name);
+    const health = host.state === 'known' ? host.value.fileHealth : undefined;
+    return host.state === 'known' && health !== undefined ? [{ ...node, host: host.value, health }] : [];
+  });
+  const isBeginning = seen.some(
+    ({ role, health: { marks } }) => role === 'control-plane' && (marks.includes('init') || marks.includes('restore')),
+  );
+  const adoption = adoptionStateOf({ configMaps: cluster?.configMaps ?? {} });
+  if (isBeginning || !['none', 'finished'].includes(adoption)) return [];
+  return seen.filter((node) => hasJoined(node) && (cluster === undefined || isNodeOf(cluster, node)));
+}
+
+function hasJoined({ host, health: { marks, flaws }, address }: Patient): boolean {
+  return (
+    marks.includes('installed') &&
+    !marks.includes('join') &&
+    !marks.includes('upgrade') &&
+    host.runs.every(({ state }) => state !== 'running') &&
+    host.addresses.some((own) => own.address === address) &&
+    [KUBELET_CONF, KUBELET_CONFIG, CLUSTER_CA].filter((path) => flaws[path] === 'missing').length < 2
+  );
+}
+
+/** Not if it leaves, changes its address or its role, or has the identity of another node. */
+function isNodeOf(cluster: SeenCluster, patient: Patient): boolean {
+  const { name, address, role, host, health } = patient;
+  const node = cluster.nodes[name];
+  if (node?.internalIPs.includes(address) !== true || node.isControlPlane !== (role === 'control-plane')) return false;
+  const isRetired = role === 'control-plane' && health.flaws[manifestPath('kube-apiserver')] === 'missing';
+  if (DRAINED_ANNOTATION in node.annotations && (isRetired || hasNoMember(cluster, patient))) return false;
+  const view = viewOfHost(host, cluster);
+  const identity = kubeletIdentity(name, { read: (key) => key.pick(view) });
+  return identity === 'other-cluster' ? health.flaws[CLUSTER_CA] !== undefined : identity !== 'other-name';
+}
+
+/** Whether etcd lists its members, and none that votes is this control plane's. */
+export function hasNoMember({ etcdMembers }: SeenCluster, { name, role }: ExpectedNode): boolean {
+  return (
+    role === 'control-plane' &&
+    etcdMembers.state === 'known' &&
+    etcdMembers.value.every((member) => member.name !== name || member.isLearner)
+  );
+}

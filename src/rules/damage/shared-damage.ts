@@ -1,0 +1,148 @@
+import { ELECTED } from '../../facts/damage/ties.ts';
+import { missingParts } from '../../facts/kubeadm-addons.ts';
+import { wordsOf } from '../diagnosis/service-stopped-cause.ts';
+import { quoteLines } from './broken-link.ts';
+import { NO_CURE, UNKNOWN_CAUSE, applyAdvice, runAdvice, seenClusterOf } from './damage.ts';
+import type { Advice, Damage, DamageInput } from './damage.ts';
+import { isFailing, objectDamages, objectWords } from './object-damage.ts';
+import type { ObjectDamage } from './wanted.ts';
+
+const ADMIN_BINDING = 'kubeadm:cluster-admins';
+const FORBIDDEN = 403;
+
+/** The API works, but gives administrators no rights. */
+export function rejectedLogin({ exams, expected }: DamageInput): readonly Damage[] {
+  const [found] = [...exams].filter(([, { login, bindings }]) => login === FORBIDDEN && bindings.length > 1);
+  if (found === undefined) return [];
+  const [through, { bindings }] = found;
+  const state = bindings.includes(ADMIN_BINDING) ? 'exists, but does not give these rights' : 'is missing';
+  return [
+    {
+      code: 'object-damaged',
+      title: 'the API works, but administrators have lost their rights',
+      evidence: [
+        `the API server of ${through} answers admin.conf with 403 Forbidden`,
+        `ClusterRoleBinding ${ADMIN_BINDING} ${state}`,
+      ],
+      fix: runAdvice(
+        `kubewright apply --allow admin-binding=${expected.name}`,
+        'unless somebody has taken these rights on purpose. Every copy of admin.conf then works again',
+      ),
+      cure: { by: 'admin-binding', through },
+      isDown: true,
+    },
+  ];
+}
+
+/** Controllers that run, and of which none works. */
+export function missingLeaders({ exams }: DamageInput): readonly Damage[] {
+  const [exam] = [...exams.values()].filter(({ staleLeases }) => Object.keys(staleLeases).length > 0);
+  if (exam === undefined) return [];
+  const stale = ELECTED.filter((name) => name in exam.staleLeases);
+  const quotes = stale.map((name) => wordsOf(exam.staleLeases[name] ?? ''));
+  const [webhook = ''] = quotes.flatMap((quote) => /webhook "([^"]+)"/.exec(quote)?.[1] ?? []);
+  const configuration = exam.webhooks.get(webhook);
+  const text =
+    configuration === undefined
+      ? `${UNKNOWN_CAUSE}. Read the log in /var/log/pods/kube-system_${stale[0]}-* on a control plane`
+      : `repair the service of the webhook ${webhook}. If its software is gone, run kubectl delete ${configuration}`;
+  return [
+    {
+      code: 'no-leader',
+      title: `no ${stale.join(' and no ')} leads${configuration === undefined ? '' : `, because of the webhook ${webhook}`}`,
+      evidence: stale.flatMap((name, index) => [
+        `nobody renews the lease kube-system/${name}`,
+        ...quoteLines(name, quotes[index] ?? ''),
+      ]),
+      fix: { text },
+      cure: NO_CURE,
+      isDown: true,
+    },
+  ];
+}
+
+/** What one pod of an add-on and its controller say. */
+function podLines(workload: string | undefined, { exams }: DamageInput): readonly string[] {
+  const name = workload?.split('/')[2];
+  return [...exams.values()].flatMap(({ pods, trouble }) => {
+    if (workload === undefined || name === undefined) return [];
+    const pod = pods[workload];
+    const warning = trouble.warnings.findLast(({ object }) => new RegExp(`^\\w+/${name}(-|$)`).test(object));
+    const ofPod = pod === undefined ? [] : quoteLines(`the pod ${pod.name}`, wordsOf(pod.error));
+    const isToldByEvent = warning !== undefined && (warning.reason === 'FailedCreate' || ofPod.length === 0);
+    return isToldByEvent ? [`${warning.object}: ${warning.reason}: ${warning.message}`] : ofPod;
+  });
+}
+
+export function damagedObjects(input: DamageInput, areNodesWell: boolean): readonly Damage[] {
+  const objects = objectDamages(input, areNodesWell);
+  const [first] = objects;
+  if (first === undefined) return [];
+  const workloads = [...new Set(objects.flatMap(({ workload }) => workload ?? []))];
+  const isMissing = objects.every(({ fields }) => fields.length === 0);
+  // The pods behind a service know nothing about it.
+  const quoted = workloads.filter((name) =>
+    objects.some(({ workload, ref }) => workload === name && ref.kind !== 'Service'),
+  );
+  return [
+    {
+      code: 'object-damaged',
+      title: objects.length === 1 ? titleOf(first, input) : `${objects.length} objects of the cluster are damaged`,
+      evidence: [...objects.flatMap(({ evidence }) => evidence), ...quoted.flatMap((name) => podLines(name, input))],
+      fix: applyAdvice(isMissing ? 'which creates it again' : 'which puts back what the cluster file calls for'),
+      cure: { by: 'objects', objects },
+      isDown: workloads.length > 0,
+    },
+  ];
+}
+
+function titleOf({ ref, fields }: ObjectDamage, input: DamageInput): string {
+  if (fields.length === 0) return `the ${objectWords(ref)} is missing`;
+  const isUnserved = ref.kind === 'Service' && seenClusterOf(input)?.servedServices?.includes(ref.name) === false;
+  return `the ${objectWords(ref)} ${isUnserved ? 'has no endpoints, because of an edit' : 'has an edit that breaks it'}`;
+}
+
+/** The first add-on whose pods keep ending or cannot be created, if nothing else explains that. */
+export function failingAddon(input: DamageInput): readonly Damage[] {
+  const { workloads = {}, configMaps = {}, services } = seenClusterOf(input) ?? {};
+  const objects = { workloads, configMaps, ...(services !== undefined && { services }) };
+  const isIncomplete = (['kube-proxy', 'coredns'] as const).some(
+    (addon) =>
+      input.workloads.some(({ name }) => name.endsWith(`/${addon}`)) && missingParts(objects, addon).length > 0,
+  );
+  // The rules `addon-missing` and `addon-down` report what is missing.
+  if (isIncomplete || input.workloads.some(({ name }) => workloads[name] === undefined)) return [];
+  const found = input.workloads.flatMap(({ name }): readonly Damage[] => {
+    const state = isFailing(name, input) ? failureOf(name, input) : undefined;
+    if (state === undefined) return [];
+    const { ready = 0, desired = 0 } = workloads[name] ?? {};
+    const evidence = [`${name} has ${ready} of ${desired} pods ready`, ...podLines(name, input)];
+    return [{ code: 'addon-down', ...state, evidence, cure: { by: 'plan' }, isDown: true }];
+  });
+  return found.slice(0, 1);
+}
+
+function failureOf(workload: string, { exams }: DamageInput): { title: string; fix: Advice } | undefined {
+  const [namespace, , name] = workload.split('/');
+  for (const { pods, trouble } of exams.values()) {
+    const pod = pods[workload];
+    const isRejected = trouble.warnings.some(
+      ({ object, reason }) => reason === 'FailedCreate' && new RegExp(`^\\w+/${name}(-|$)`).test(object),
+    );
+    if (isRejected && pod?.isReady !== false)
+      return {
+        title: `the cluster rejects the pods of ${name}`,
+        fix: { text: `change or delete what rejects them, which the evidence shows. Then run kubewright verify` },
+      };
+    if (pod !== undefined && !pod.isReady && pod.hasEnded)
+      return {
+        title: `the pods of ${name} keep ending`,
+        fix: {
+          text:
+            `${UNKNOWN_CAUSE}. Read kubectl -n ${namespace} logs ${pod.name}. ` +
+            'kubewright plan shows whether its settings differ from the cluster file',
+        },
+      };
+  }
+  return undefined;
+}

@@ -1,0 +1,84 @@
+import type { ExamWish } from '../../facts/damage/exam-script.ts';
+import { divergenceOf } from '../../facts/damage/member-hashes.ts';
+import { kubeadmFilesOf } from '../../facts/damage/kubeadm-files.ts';
+import { ELECTED } from '../../facts/damage/ties.ts';
+import { KUBELET_CLIENT_CERTIFICATE, KUBELET_CONFIG, manifestPath, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import { STATIC_PODS } from '../../shell/component-shell.ts';
+import { stoppedServices } from '../verify/service-stopped.ts';
+import { controlPlanesOf } from '../verify/expected-cluster.ts';
+import { seenClusterOf, type DamageInput, type SeenCluster } from './damage.ts';
+import { examinedOf } from './find-damage.ts';
+import { isFailing, objectDamages } from './object-damage.ts';
+import { hasNoMember } from './patients.ts';
+import type { Examined } from './shared-files.ts';
+
+/** What the search for damage needs from the first look at a node. */
+export const damageProbes: readonly ProbeRequest[] = [
+  { probe: 'file-health' },
+  ...[KUBELET_CLIENT_CERTIFICATE, `${PKI_DIR}/apiserver-kubelet-client.crt`].map(
+    (path) => ({ probe: 'certificate', path }) as const,
+  ),
+  ...Object.values(NODE_SERVICES).map((unit) => ({ probe: 'unit', unit }) as const),
+  ...[KUBELET_CONFIG, ...STATIC_PODS.map(manifestPath)].map((path) => ({ probe: 'file', path, text: true }) as const),
+  ...kubeadmFilesOf('control-plane').flatMap(({ path, origin }): readonly ProbeRequest[] => {
+    if (origin.from === 'copy') return [{ probe: 'file', path, text: false }];
+    return path.endsWith('.conf') ? [{ probe: 'kubeconfig', path }] : [];
+  }),
+];
+
+/** A lease lasts 15 s. The workstation's clock only decides whether to ask the node. */
+const STALE_MS = 20_000;
+/** Each takes seconds of its node's processor, and some are enough to show a cause. */
+const MOST_WORKERS = 20;
+
+/** The nodes that are asked why they fail. Empty for a healthy cluster. `named`: nodes that other checks blame. */
+export function suspectsOf(input: DamageInput, named: readonly string[] = []): ReadonlyMap<string, ExamWish> {
+  const cluster = seenClusterOf(input);
+  const patients = examinedOf(input);
+  const failing = input.workloads.map(({ name }) => name).filter((name) => isFailing(name, input));
+  const damaged = objectDamages(input, false).flatMap(({ workload }) => workload ?? []);
+  const workloads = [...new Set([...failing, ...damaged])];
+  const leases = patients.some((patient) => isLeaseStale(patient, input));
+  const differing = divergenceOf(input.hashes, controlPlanesOf(input.expected).length)?.differing ?? [];
+  const isAsked = ({ name }: Examined): boolean => name === cluster?.via && (leases || workloads.length > 0);
+  const suspects = patients.filter(
+    (patient) =>
+      isAsked(patient) ||
+      named.includes(patient.name) ||
+      differing.some(({ address }) => address === patient.address) ||
+      looksIll(patient, cluster) ||
+      (leases && patient.role === 'control-plane'),
+  );
+  const workers = suspects.filter(({ role }) => role === 'worker').slice(0, MOST_WORKERS);
+  return new Map(
+    [...suspects.filter(({ role }) => role !== 'worker'), ...workers].map((patient) => [
+      patient.name,
+      {
+        isControlPlane: patient.role === 'control-plane',
+        ...(isAsked(patient) ? { workloads, leases } : { workloads: [], leases: false }),
+      },
+    ]),
+  );
+}
+
+function isLeaseStale({ host }: Examined, input: DamageInput): boolean {
+  return ELECTED.some((name) => {
+    const isElected = host.processes.some((each) => each.name === name && each.args.includes('--leader-elect=true'));
+    return isElected && input.nowMs - Date.parse(seenClusterOf(input)?.renewals?.[name] ?? '') > STALE_MS;
+  });
+}
+
+function looksIll(patient: Examined, cluster: SeenCluster | undefined): boolean {
+  const { name, role, address, host, flaws } = patient;
+  if (Object.keys(flaws).length > 0 || stoppedServices(host).length > 0 || cluster?.nodes[name]?.isReady === false)
+    return true;
+  if (role === 'worker') return false;
+  if (cluster?.etcdMembers.state !== 'known' || !host.hasEtcdData || hasNoMember(cluster, patient)) return true;
+  return (
+    STATIC_PODS.some((program) => host.processes.every((process) => process.name !== program)) ||
+    !cluster.apiEndpoints.includes(address) ||
+    cluster.etcdMembers.value.some((member) => member.name === name && !member.isHealthy)
+  );
+}

@@ -1,0 +1,40 @@
+import { limit } from './time-limit.ts';
+
+/** Static pods of a control plane. Each needs those before it. */
+export const STATIC_PODS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+
+export type StaticPod = (typeof STATIC_PODS)[number];
+
+/**
+ * `kw_works NAME`: whether the kubelet or a static pod on this node reports that it is ready.
+ * A server that rejects a question without a login counts as ready.
+ */
+export const WORKS_SHELL = `kw_works() {
+  at=$(sed -n '/^ *host: */ { s///p; q; }' "/etc/kubernetes/manifests/$1.yaml" 2> /dev/null) || :
+  case $at in '') at=127.0.0.1 ;; *:*) at="[$at]" ;; esac
+  case $1 in
+    kubelet) at=http://127.0.0.1:10248/healthz ;;
+    etcd) at=http://127.0.0.1:2381/readyz ;;
+    kube-apiserver) at=https://$at:6443/readyz ;;
+    kube-controller-manager) at=https://$at:10257/healthz ;;
+    kube-scheduler) at=https://$at:10259/healthz ;;
+  esac
+  case $(curl -q -gsk --noproxy '*' --max-time ${limit(2)} -o /dev/null -w '%{http_code}' "$at") in
+    200 | 401 | 403) ;;
+    *) return 1 ;;
+  esac
+}`;
+
+const FATAL = String.raw`^F[0-9]{4} |^panic|^Error: |^containerd: |"level":"(fatal|panic)"|level=fatal|command failed|ALERT`;
+const ERROR = String.raw`^E[0-9]{4} |"level":"(error|warn)"|level=error|ERROR|[Ee]rror|[Ff]ailed|forbidden`;
+
+/**
+ * `kw_last_error`: prints the line of a log that best says why its program fails.
+ * That is the last fatal one, else the last error, else the last line.
+ */
+export const LAST_ERROR_SHELL = `kw_last_error() {
+  awk '/${FATAL}/ { fatal = $0 } /${ERROR}/ { error = $0 } NF { last = $0 }
+    END { line = fatal != "" ? fatal : error != "" ? error : last; if (line != "") print substr(line, 1, 2000) }'
+}
+kw_unit_error() { journalctl --no-pager -q -o cat -b -n 60 "_SYSTEMD_UNIT=$1" 2> /dev/null | kw_last_error; }
+kw_pod_error() { tail -n 200 "$1" 2> /dev/null | cut -d' ' -f4- | kw_last_error; }`;
