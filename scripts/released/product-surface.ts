@@ -14,6 +14,7 @@ import { commandSurface } from './command-surface.ts';
 import { librarySurface } from './library-surface.ts';
 import { schemaSurface, tagOf } from './schema-surface.ts';
 import type { Place, Surface } from './surface.ts';
+import { damageCodes } from '../../src/rules/damage/damage-findings.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const CONTRACT = join(ROOT, 'src/contract');
@@ -29,7 +30,7 @@ export async function productSurface(): Promise<Surface> {
     ...auditRules.map(({ code }): Place => [`audit ${code}`]),
     ...causeRules.map(({ code }): Place => [`cause ${code}`]),
     ...preflightRules.map(({ code }): Place => [`preflight ${code}`]),
-    ...verifyRules.map(({ code }): Place => [`verify ${code}`]),
+    ...[...verifyRules, ...damageCodes].map(({ code }): Place => [`verify ${code}`]),
     ...librarySurface(LIBRARY, readFileSync(LIBRARY, 'utf8')),
   ];
 }

@@ -35,6 +35,8 @@ export interface UnitFact {
   readonly active: string;
   readonly enabled: string;
   readonly mainPid: number;
+  /** It has ended by itself within the last minute, and systemd has started it again. */
+  readonly hasEndedLately?: true;
   /** Digests of the unit's inputs at the start of its process, one a line. `record-inputs` writes them. */
   readonly startedWith?: string;
 }

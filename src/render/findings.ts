@@ -76,7 +76,7 @@ export function findingLines(findings: readonly [FindingJson, ...FindingJson[]],
 function consequenceLines(codes: readonly string[]): readonly string[] {
   return codes.length === 0
     ? []
-    : [`  also: ${count(codes.length, 'finding')} because of this: ${[...new Set(codes)].join(', ')}`];
+    : [`  also: ${count(codes.length, 'finding')} that may follow from this: ${[...new Set(codes)].join(', ')}`];
 }
 
 export const nextLine = ({ text, command }: NextJson): string => `next: ${command ?? text}`;

@@ -73,13 +73,14 @@ export async function diagnoseSettled<L>(
   request: DiagnosisRequest,
 ): Promise<Diagnosis & { readonly look: L }> {
   let last = { look: first, ...(await diagnoseDamage(factsOf(first), request)) };
-  const isSettled = (): boolean => last.damages.every(({ isStarting }) => isStarting !== true) || hasCause(last);
+  const isSettled = (): boolean => last.damages.length === 0 || hasCause(last);
   if (isSettled()) return last;
   request.onWaiting?.();
   request.onProgress?.(`waiting, because ${last.damages.find(({ isStarting }) => isStarting)?.title ?? ''}`);
   const again = async (): Promise<true | undefined> => {
     const look = await lookAgain();
-    last = { look, ...(await diagnoseDamage(factsOf(look), { ...request, onProgress: () => undefined })) };
+    const named = last.damages.flatMap(({ node }) => node ?? []);
+    last = { look, ...(await diagnoseDamage(factsOf(look), { ...request, named, onProgress: () => undefined })) };
     return isSettled() || undefined;
   };
   const time = { deadlineMs: scaled(2 * SETTLE_SECONDS * 1000), everyMs: LOOK_EVERY_MS, signal: request.signal };
@@ -90,9 +91,9 @@ export async function diagnoseSettled<L>(
   return last;
 }
 
-/** Whether something is down for a reason that no wait removes. */
+/** Whether something is broken for a reason that no wait removes. */
 export const hasCause = ({ damages }: Pick<Diagnosis, 'damages'>): boolean =>
-  damages.some(({ isDown, isStarting }) => isDown && isStarting !== true);
+  damages.some(({ isStarting }) => isStarting !== true);
 
 /** A node that does not answer has no exam. The first look has told what is known about it. */
 async function examine(
@@ -113,8 +114,11 @@ async function examine(
 /** A difference counts only if a second question shows it too, because a compaction may end between two members. */
 async function hashesOf(seen: DamageInput, { fleet, signal }: DiagnosisRequest): Promise<DamageInput['hashes']> {
   const members = controlPlanesOf(seen.expected).length;
-  const via = seenClusterOf(seen)?.via;
-  const host = via === undefined || members < 2 ? undefined : fleet.get(via);
+  const cluster = seenClusterOf(seen);
+  // etcdctl would wait for a member that is down.
+  const answer =
+    cluster?.etcdMembers.state === 'known' && cluster.etcdMembers.value.every(({ isHealthy }) => isHealthy);
+  const host = answer && members > 1 ? fleet.get(cluster.via) : undefined;
   const ask = async (): Promise<DamageInput['hashes']> =>
     parseHashes((await host?.read(HASHES_SCRIPT, { signal, timeoutMs: 2 * HASH_SECONDS * 1000 })) ?? '');
   try {

@@ -155,8 +155,10 @@ export class LeftDamage {
         hostId: node === undefined ? node : toHostId(node),
         why: title,
       }));
+    const isFollowing = ({ why }: RefusedStep): boolean =>
+      [...hopeless.keys()].some((node) => why.startsWith(`needs ${node}/`));
     const others = answer.refused.map((step) =>
-      hopeless.has(step.hostId ?? '') ? { ...step, isImplied: true } : step,
+      hopeless.has(step.hostId ?? '') || isFollowing(step) ? { ...step, isImplied: true } : step,
     );
     return { ...answer, plan: isIdle ? { ...plan, steps: [] } : plan, refused: [...skipped, ...others] };
   }
@@ -167,8 +169,11 @@ export class LeftDamage {
     if (first === undefined || !(error instanceof AppError) || error.code !== 'cluster-unreachable') return error;
     const { text, command } = nextOf(first);
     return new AppError(error.code, `${first.title}; nothing was changed`, {
-      details: this.faults.flatMap(({ title, evidence }) => [...(title === first.title ? [] : [title]), ...evidence]),
-      hint: command === undefined ? text : text.replace(command, `${command}${options}`),
+      details: [
+        ...this.faults.flatMap(({ title, evidence }) => [...(title === first.title ? [] : [title]), ...evidence]),
+        ...(command === undefined ? [] : [`fix: ${text}`]),
+      ],
+      hint: command === undefined ? text : `${command}${options}`,
       cause: error,
     });
   }

@@ -23,9 +23,6 @@ export interface ExamWish {
   readonly leases: boolean;
 }
 
-/** The first line, by which a stand-in for a node recognises the script. */
-export const EXAM_MARK = '# kubewright: why does this node fail?';
-
 const NODE_SECONDS = 12;
 
 /** Fields of a container. crictl accepts a template only for one container at a time. */
@@ -44,6 +41,7 @@ const AGE = `age() {
 const UNITS = `for unit in ${command(...Object.values(NODE_SERVICES))}; do
   pid=$(systemctl show -p MainPID --value "$unit")
   if [ "$pid" != 0 ]; then age "$unit" "$pid"; else is_ill=yes; fi
+  [ "$(systemctl show -p NRestarts --value "$unit")" = 0 ] || echo "restarted|$unit"
   echo "error|$unit|$(kw_unit_error "$unit")"
 done
 kw_works kubelet && echo 'works|kubelet.service' || is_ill=yes
@@ -101,14 +99,16 @@ ${['kubelet', ...SIGNED_KUBECONFIGS].map((name) => `kubeconfig ${KUBERNETES_DIR}
 [ ! -s ${PKI_DIR}/sa.key ] || openssl pkey -noout -in ${PKI_DIR}/sa.key || echo 'flaw|${PKI_DIR}/sa.key|unreadable'
 fi`;
 
-/** Other software writes to /etc/hosts too, and a program is too large for a digest. */
-const OWN_FILES = `awk -F'"' '$8 == "file" || $8 == "program" { what[$4] = $8; sum[$4] = $12 }
-  END { for (path in sum) if (sum[path] != "" && path !~ /[ \\\\]/) print path, what[path], sum[path] }' ${LEDGER} |
-while read -r path what sum; do
+/**
+ * The ledger has each content that a path ever had, in no useful order.
+ * Other software writes to /etc/hosts too, and the first look has judged the programs.
+ */
+const OWN_FILES = `awk -F'"' '$8 == "file" && $12 != "" { sums[$4] = sums[$4] " " $12 } $8 == "removed" { gone[$4] = 1 }
+  END { for (path in sums) if (!(path in gone) && path !~ /[ \\\\]/) print path sums[path] }' ${LEDGER} |
+while read -r path sums; do
   if [ ! -e "$path" ]; then echo "own|$path|missing"
-  elif [ ! -s "$path" ]; then echo "own|$path|empty"
   elif [ "$path" = /etc/hosts ]; then grep -q kubewright "$path" || echo "own|$path|changed"
-  elif [ "$what" = file ] && [ "$(sha256sum < "$path")" != "$sum  -" ]; then echo "own|$path|changed"
+  else sum=$(sha256sum < "$path"); case $sums in *"\${sum%% *}"*) ;; *) echo "own|$path|changed" ;; esac
   fi
 done`;
 
@@ -129,6 +129,7 @@ const OF_CONTROL_PLANES: readonly ScriptSection[] = [
   },
   bounded({ name: 'bindings', shell: `${BINDINGS} | sed -n 's,.*/,,; /^kubeadm:/p; /^cluster-admin$/p'` }),
   bounded({ name: 'born', shell: `stat -c %W ${ETCD_DATA}/member` }),
+  bounded({ name: 'log', shell: `ls ${ETCD_DATA}/member/wal/*.wal > /dev/null || echo none` }),
   bounded({ name: 'snapshots', shell: `{ ${LIST_SNAPSHOTS}; } | sort -k 3n | tail -n 50` }),
 ];
 
@@ -188,5 +189,5 @@ export function examScript(wish: ExamWish): string {
     ...(leases ? [...RENEWALS, ...WEBHOOKS] : []),
     ...pods,
   ];
-  return [EXAM_MARK, OWN_DIRECTORY, API_ACCESS, sectionsShell(first, workloads.map(workloadSection))].join('\n');
+  return [OWN_DIRECTORY, API_ACCESS, sectionsShell(first, workloads.map(workloadSection))].join('\n');
 }

@@ -4,7 +4,7 @@ import { plainLine } from '../diagnosis/plain-line.ts';
 import type { TroubleFacts } from '../diagnosis/trouble-facts.ts';
 import { fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
 import { WEBHOOK_KINDS, type ExamWish } from './exam-script.ts';
-import { isOfKubeadm, parseFlaws, type Flaws } from './flaws.ts';
+import { isOfKubeadm, parseFlaws, parseOwnFlaws, type Flaws } from './flaws.ts';
 import { ELECTED } from './ties.ts';
 
 /** A container of a static pod that is not ready. */
@@ -25,6 +25,8 @@ export interface SeenComponent {
   readonly works: boolean;
   /** Of its process. Absent if none runs. */
   readonly ageSeconds?: number;
+  /** systemd has started the unit again, after it had ended by itself. */
+  readonly wasRestarted: boolean;
   /** The last error of a unit. */
   readonly error: string;
   /** The newest first. */
@@ -57,6 +59,8 @@ export interface Exam {
   readonly bindings: readonly string[];
   /** When the member created its folder, in seconds since 1970. 0 if that is not known. */
   readonly memberBornAt: number;
+  /** Its member has no write-ahead log. One that was started without data has a folder, but no log. */
+  readonly lacksLog: boolean;
   /** The oldest first. `at` is in seconds since 1970. */
   readonly snapshots: readonly { readonly name: string; readonly path: string; readonly at: number }[];
   /** Components whose lease nobody renews, each with its last error on this node. */
@@ -66,9 +70,6 @@ export interface Exam {
   /** By `namespace/Kind/name`. */
   readonly pods: Readonly<Record<string, SeenPod>>;
 }
-
-const MOST_OWN_FLAWS = 20;
-const PLAIN_PATH = /^\/[\w./+@-]{1,200}$/;
 
 /** Undefined if the node has not finished its answer. Throws `remote-failed` if the text is no answer at all. */
 export function parseExam(answer: string, { workloads }: Pick<ExamWish, 'workloads'>): Exam | undefined {
@@ -82,10 +83,11 @@ export function parseExam(answer: string, { workloads }: Pick<ExamWish, 'workloa
     trouble: parseTrouble(answer),
     components: componentsOf(of, Number(now)),
     flaws: parseFlaws(of('flaw'), isOfKubeadm),
-    ownFlaws: parseFlaws(of('own').slice(0, MOST_OWN_FLAWS), (path) => PLAIN_PATH.test(path) && !isOfKubeadm(path)),
+    ownFlaws: parseOwnFlaws(lines('node')),
     login: Number(lines('login')[0]) || 0,
     bindings: lines('bindings'),
     memberBornAt: Number(lines('born')[0]) || 0,
+    lacksLog: lines('log').includes('none'),
     snapshots: lines('snapshots').flatMap(snapshotOf),
     staleLeases: Object.fromEntries(
       ELECTED.flatMap((name) => lines(`lease.${name}`).map((line) => [name, plainLine(fieldsOf(line, 2)[1] ?? '')])),
@@ -103,6 +105,7 @@ function componentsOf(of: (word: string) => readonly string[], now: number): Exa
     const [age] = about('age', name);
     const component = {
       works: of('works').includes(name),
+      wasRestarted: of('restarted').includes(name),
       ...(age !== undefined && { ageSeconds: Number(age) || 0 }),
       error: plainLine(about('error', name)[0] ?? ''),
       containers: about('container', name).map((line) => containerOf(line, now)),
@@ -141,5 +144,5 @@ function podOf(workload: string, [row, error = '']: readonly string[]): readonly
   const [ready, name = '', node = '', waitsFor = '', ended = ''] = fieldsOf(row ?? '', 5);
   if (parseReported('node-name', name) === undefined) return [];
   const texts = { node: plainLine(node), waitsFor: plainLine(waitsFor), error: plainLine(error) };
-  return [[workload, { name, isReady: ready === 'True', hasEnded: ended !== '', ...texts }]];
+  return [[workload, { name, isReady: ready === 'True', hasEnded: ended !== '' && ended !== 'Unknown', ...texts }]];
 }

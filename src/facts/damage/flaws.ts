@@ -1,11 +1,12 @@
 import { command } from '../../shell/quote.ts';
-import { INIT_MARK, JOIN_MARK, RESTORE_MARK, STORE_DIR, UPGRADE_DIR } from '../../shell/remote-paths.ts';
+import { INIT_MARK, JOIN_MARK, RESTORE_MARK, STORE_DIR, UPGRADE_DIR, LEDGER } from '../../shell/remote-paths.ts';
 import { CA_ROTATION_DIR } from '../ca-rotation.ts';
 import { KUBELET_FLAGS } from '../kubernetes-paths.ts';
 import { fieldsOf, linesOf } from '../observe/sections.ts';
 import { awkEachLine, awkForEach } from '../probes/awk-program.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
 import { KUBEADM_FILES, originOf } from './kubeadm-files.ts';
+import { sha256 } from '../../util/sha256.ts';
 
 /** What can be wrong with a file, in the words of a report. */
 export const FLAW_WORDS = {
@@ -38,7 +39,11 @@ export type Mark = keyof typeof MARKS;
 /** The first look at the files of kubeadm. A worker lacks those of control planes. */
 export interface FileHealth {
   readonly flaws: Flaws;
+  /** Programs and files of kubewright that cannot work. An edit of their text is no flaw here. */
+  readonly ownFlaws: Flaws;
   readonly marks: readonly Mark[];
+  /** Its kubelet has started within the last two minutes. Pods may fail for some time after a boot. */
+  readonly isYoung: boolean;
 }
 
 /** Checks only the form, so that one process is enough. Nothing of a file's content is printed. */
@@ -55,6 +60,24 @@ ${awkEachLine(
 )}
 if (is_bad || is_inside || !has_end) print file "|unreadable"`;
 
+const OF_NOTHING = sha256('');
+
+/** The ledger does not say whether a path that was removed once is back. Files of users may hold anything. */
+const JUDGE_OWN = String.raw`$8 == "file" || $8 == "program" { what[$4] = $8 }
+$8 == "removed" || $12 == "${OF_NOTHING}" { is_unsure[$4] = 1 }
+END {
+  for (path in what) {
+    is_program = what[path] == "program"
+    if (path in is_unsure || !is_program && path !~ /kubewright|containerd|kubelet|crictl/) continue
+    got = (getline line < path)
+    flaw = got == 0 ? "empty" : got < 0 && is_program ? "missing" : ""
+    if (is_program && got > 0 && substr(line, 2, 3) != "ELF" && line !~ /^#!/) flaw = "unreadable"
+    for (n = 0; !is_program && got > 0 && n < 200; n++) { if (line ~ /[^\t\r -\377]/) flaw = "unreadable"; got = (getline line < path) }
+    close(path)
+    if (flaw != "") print "own|" path "|" flaw
+  }
+}`;
+
 const END = 'marks|';
 
 /** Shell that prints what `parseFileHealth` reads. */
@@ -62,6 +85,8 @@ export const FILE_HEALTH = `set --
 for f in ${command(...KUBEADM_FILES.map(({ path }) => path))}; do
   if [ ! -f "$f" ]; then echo "$f|missing"; elif [ ! -s "$f" ]; then echo "$f|empty"; else set -- "$@" "$f"; fi
 done
+[ ! -f ${LEDGER} ] || ${command('awk', '-F"', JUDGE_OWN, LEDGER)}
+find /run/systemd/units -name invocation:kubelet.service -mmin -2 -printf 'young\\n' 2> /dev/null
 ${awkForEach(JUDGE_FORM)} && {
   printf '${END}'
   ${Object.entries(MARKS)
@@ -77,17 +102,20 @@ export function parseFlaws(lines: readonly string[], isAsked: (path: string) => 
 
 export const isOfKubeadm = (path: string): boolean => originOf(path) !== undefined;
 
+const MOST_OWN_FLAWS = 20;
+const PLAIN_PATH = /^\/[\w./+@-]{1,200}$/;
+
+/** Lines `own|PATH|FLAW`. */
+export function parseOwnFlaws(lines: readonly string[]): Flaws {
+  const own = lines.flatMap((line) => (line.startsWith('own|') ? [line.slice('own|'.length)] : []));
+  return parseFlaws(own.toSorted().slice(0, MOST_OWN_FLAWS), (path) => PLAIN_PATH.test(path) && !isOfKubeadm(path));
+}
+
 /** Nothing if the answer is incomplete. */
 export function parseFileHealth(text = ''): { readonly fileHealth?: FileHealth } {
   const lines = linesOf(text);
   const last = lines.at(-1) ?? '';
   if (!last.startsWith(END)) return {};
   const marks = (Object.keys(MARKS) as readonly Mark[]).filter((mark) => last.includes(`${mark} `));
-  return { fileHealth: { flaws: parseFlaws(lines, isOfKubeadm), marks } };
-}
-
-/** The output of a machine with these facts. */
-export function printFileHealth({ flaws, marks }: FileHealth): string {
-  const lines = Object.entries(flaws).map(([path, flaw]) => `${path}|${flaw}\n`);
-  return `${lines.join('')}${END}${marks.map((mark) => `${mark} `).join('')}`;
+  return { fileHealth: { flaws: parseFlaws(lines, isOfKubeadm), ownFlaws: parseOwnFlaws(lines), marks, isYoung: lines.includes('young') } };
 }

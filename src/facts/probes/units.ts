@@ -2,6 +2,7 @@ import { command } from '../../shell/quote.ts';
 import type { UnitFact } from '../host-facts.ts';
 import { decodeBase64, fieldsOf, linesOf, unitBlocks } from '../observe/sections.ts';
 
+const LATELY_SECONDS = 60;
 const LINKED = ['enabled', 'disabled'];
 
 /**
@@ -14,10 +15,11 @@ export function unitsShell(units: readonly string[]): string {
     'show',
     '--no-pager',
     '-p',
-    'Id,LoadState,ActiveState,UnitFileState,MainPID',
+    'Id,LoadState,ActiveState,UnitFileState,MainPID,NRestarts,ExecMainStartTimestampMonotonic',
     ...units,
   );
   return `${showUnits}; echo
+read -r f _ < /proc/uptime && echo "uptime|$f"
 for f in ${command(...units)}; do
   state=disabled; for link in /etc/systemd/system/*.wants/"$f" /etc/systemd/system/*.requires/"$f"; do \
 [ ! -L "$link" ] || state=enabled; done
@@ -36,11 +38,13 @@ export function parseUnits(text: string, inputs: string): Readonly<Record<string
       const first = (property: string): string => values(property)[0] ?? '';
       const known = first('UnitFileState');
       const recorded = started.get(id);
+      const ageSeconds = Number(linked.get('uptime')) - Number(first('ExecMainStartTimestampMonotonic')) / 1e6;
       const fact: UnitFact = {
         load: first('LoadState'),
         active: first('ActiveState'),
         enabled: LINKED.includes(known) ? (linked.get(id) ?? known) : known,
         mainPid: Number(first('MainPID')),
+        ...(Number(first('NRestarts')) > 0 && ageSeconds < LATELY_SECONDS && { hasEndedLately: true }),
         ...(recorded !== undefined && { startedWith: decodeBase64(recorded) }),
       };
       return [id, fact];

@@ -81,12 +81,13 @@ function planFiles(each: Case, { cure }: Damage): SomeStep {
   if (cure.by !== 'files') return undefined;
   const { planning, context, seen } = each;
   const [paths, ownPaths] = [Object.keys(cure.flaws), Object.keys(cure.ownFlaws)];
-  // The usual plan writes the user's files, with its way back. It also writes the programs of another version.
-  const isForUsualPlan = each.isOtherFile || ownPaths.some((path) => isUserFile(context, path));
-  if (isForUsualPlan && ownPaths.length > 0 && seen.snapshot.cluster.state === 'known') return undefined;
+  const own = ownFiles(each, ownPaths);
+  // The usual plan has the others: the user's files with their way back, and the settings of the control plane.
+  const isForUsualPlan = own.length < ownPaths.length && seen.snapshot.cluster.state === 'known';
+  if (isForUsualPlan && paths.length + own.length === 0) return undefined;
   const files = recreation(each, paths);
   if (files === undefined) return undefined;
-  const restored = [...ownFiles(each, isForUsualPlan ? [] : ownPaths), ...files.actions];
+  const restored = [...own, ...files.actions];
   const started = startedAction(context, [...paths, ...ownPaths]);
   const title = paths.length + ownPaths.length === 0 ? 'start what does not work' : 'put back damaged files';
   const draft = { id: `${context.node.name}/repair`, title, on: { hostId: hostIdOfNode(context) }, needs: files.needs };
@@ -109,10 +110,13 @@ const isUserFile = ({ node }: NodeContext, path: string): boolean =>
   node.system?.openFor(node.name).files?.some((file) => file.path === path) === true;
 
 /** kubewright's own files, as the usual plan would write them. */
-function ownFiles({ planning, context }: Case, paths: readonly string[]): readonly Planned<Action>[] {
-  const actions = paths.length === 0 ? [] : actionsOrObstacle(planning, context);
+function ownFiles({ planning, context, isOtherFile }: Case, paths: readonly string[]): readonly Planned<Action>[] {
+  const actions = paths.length === 0 || isOtherFile ? [] : actionsOrObstacle(planning, context);
   return (typeof actions === 'string' ? [] : actions).filter(
-    ({ action }) => (action.kind === 'file' || action.kind === 'program') && paths.includes(action.path),
+    ({ action }) =>
+      (action.kind === 'file' || action.kind === 'program') &&
+      paths.includes(action.path) &&
+      !isUserFile(context, action.path),
   );
 }
 

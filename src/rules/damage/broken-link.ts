@@ -31,7 +31,9 @@ export const SETTLE_SECONDS = 40;
 /** A process that fails within this time has failed at its start. An API server waits 20 s for etcd. */
 const SHORT_LIFE_SECONDS = 60;
 
-const UNSEEN: SeenComponent = { works: false, error: '', containers: [] };
+/** A unit that cannot start ends within this time. */
+const FIRST_SECONDS = 15;
+const UNSEEN: SeenComponent = { works: false, wasRestarted: false, error: '', containers: [] };
 
 interface Seen {
   readonly exam: Exam;
@@ -50,12 +52,14 @@ export function brokenLinkOf(patient: Patient, seen: Seen): BrokenLink | undefin
 
 function brokenUnit(link: keyof typeof NODE_SERVICES, { trouble, components }: Exam): BrokenLink | undefined {
   const unit = NODE_SERVICES[link];
-  const { works, ageSeconds = 0, error } = components[unit] ?? UNSEEN;
+  const { works, wasRestarted, ageSeconds = 0, error } = components[unit] ?? UNSEEN;
   const service = trouble.services[unit];
   if (service === undefined) return undefined;
   if (service.active === 'failed' || service.sub === 'auto-restart')
     return { link, state: 'ending', quote: wordsOf(error) };
   if (service.active === 'inactive') return { link, state: 'stopped', quote: '' };
+  // A kubelet reports that it is ready before it reads its state.
+  if (wasRestarted && ageSeconds < FIRST_SECONDS) return { link, state: 'starting', quote: wordsOf(error) };
   if (works || link === 'the API proxy') return undefined;
   // The user may have moved the port of the kubelet's health. `silentKubelet` judges one that has run for long.
   if (ageSeconds >= SETTLE_SECONDS && link === 'kubelet') return undefined;
@@ -64,7 +68,7 @@ function brokenUnit(link: keyof typeof NODE_SERVICES, { trouble, components }: E
 
 function lostMember(patient: Patient, { exam, cluster, isDiverged }: Seen): BrokenLink | undefined {
   const quote = wordsOf(exam.components['etcd']?.containers.find(({ hasFailed }) => hasFailed)?.error ?? '');
-  if (!patient.host.hasEtcdData) return { link: 'etcd', state: 'no-data', quote };
+  if (!patient.host.hasEtcdData || exam.lacksLog) return { link: 'etcd', state: 'no-data', quote };
   // Every API server creates `cluster-admin`, also in an empty etcd.
   if (exam.bindings.join() === 'cluster-admin') return { link: 'etcd', state: 'empty', quote: '' };
   if (cluster !== undefined && hasNoMember(cluster, patient)) return { link: 'etcd', state: 'no-member', quote };

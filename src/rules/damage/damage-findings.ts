@@ -12,20 +12,29 @@ export const DAMAGE_TEXTS = {
   'component-down': {
     title: 'etcd, the controller manager or the scheduler of a control plane does not work',
     why: 'the cluster needs it on a majority of control planes for etcd, and on one for the others',
+    fix: 'follow the advice of the finding. It is kubewright apply, perhaps with --allow rebuild=NODE, or recover or restore',
   },
   'file-damaged': {
     title: 'a file that the node needs is damaged',
     why: 'the program that reads it fails at its next start, at the latest',
+    fix: 'run kubewright apply. It never generates a CA or another key that all control planes share',
   },
   'object-damaged': {
     title: 'an object that kubewright or kubeadm made is missing, or has an edit that breaks it',
     why: 'the parts of the cluster that use it fail, now or at their next start',
+    fix: 'run kubewright apply. The binding for administrators needs --allow admin-binding=CLUSTER',
   },
   'no-leader': {
     title: 'no controller manager or no scheduler leads',
     why: 'nothing replaces pods that end, and new pods get no node',
+    fix: 'fix what the controllers report. The usual cause is a webhook for leases whose service is gone',
   },
-} as const satisfies Readonly<Record<Damage['code'], { readonly title?: string; readonly why: string }>>;
+} as const satisfies Readonly<Record<Damage['code'], { title?: string; why: string; fix?: string }>>;
+
+/** The codes that only damages have. */
+export const damageCodes = Object.entries(DAMAGE_TEXTS).flatMap(([code, texts]) =>
+  'title' in texts ? [{ code, severity: 'error', grades: undefined, ...texts }] : [],
+);
 
 export function findingOfDamage(damage: Damage, { text, command }: Advice = damage.fix): Finding {
   const { code, node, title, evidence } = damage;

@@ -42,30 +42,25 @@ export function damageOfNode(patient: Examined, ward: Ward): Damage | undefined 
   const { name: node } = patient;
   const [broken, exam] = [ward.links.get(node), ward.input.exams.get(node)];
   const flaws = { ...(broken && suspectedFiles(patient, broken, exam)), ...patient.flaws };
-  const hasFlaws = Object.keys(flaws).length > 0;
+  const certain = patient.health.ownFlaws;
+  const lines = flawLines({ ...flaws, ...certain });
+  const ofFiles = { code: 'file-damaged', node, title: `a file that ${node} needs is damaged` } as const;
   if (broken === undefined || exam === undefined) {
-    if (!hasFlaws) return undefined;
-    const title = 'a file that the node needs is damaged';
-    return {
-      code: 'file-damaged',
-      node,
-      title,
-      evidence: flawLines(flaws),
-      isDown: false,
-      ...byFiles(flaws, {}, ward),
-    };
+    // Pods need the programs of the node.
+    const isDown = Object.keys(certain).some((path) => path.includes('/bin/'));
+    return lines.length === 0 ? undefined : { ...ofFiles, evidence: lines, isDown, ...byFiles(flaws, certain, ward) };
   }
   const { link, state, quote } = broken;
-  const ownFlaws = state === 'starting' && hasFlaws ? {} : exam.ownFlaws;
+  const ownFlaws = { ...(state !== 'starting' && exam.ownFlaws), ...certain };
   const outside = byOutsideCause(patient, exam);
-  const remedy = outside ?? (hasFlaws ? byFiles(flaws, ownFlaws, ward) : byLink(patient, broken, ward));
-  const isOfFiles = hasFlaws && state === 'starting';
+  const remedy = outside ?? (lines.length > 0 ? byFiles(flaws, ownFlaws, ward) : byLink(patient, broken, ward));
+  // The exam needs some of kubewright's own files, so it may be wrong about a component that runs.
+  const isDoubtful = state === 'starting' ? lines.length > 0 : Object.keys(certain).length > 0 && quote === '';
+  const ofLink = { code: codeOf(link), node, title: `${linkWords(link)} ${STATE_WORDS[state]} on ${node}` };
   return {
-    code: isOfFiles ? 'file-damaged' : codeOf(link),
-    node,
-    title: isOfFiles ? 'a file that the node needs is damaged' : `${linkWords(link)} ${STATE_WORDS[state]} on ${node}`,
+    ...(isDoubtful ? ofFiles : ofLink),
     isDown: true,
-    ...(state === 'starting' && !hasFlaws && outside === undefined && { isStarting: true }),
+    ...(state === 'starting' && lines.length === 0 && outside === undefined && { isStarting: true }),
     ...remedy,
     evidence: [
       ...(remedy.evidence ?? []),
@@ -82,7 +77,7 @@ function codeOf(link: Link): Damage['code'] {
 }
 
 function stateLines({ link, state }: BrokenLink, { trouble, components }: Exam): readonly string[] {
-  if (state === 'no-data') return ['/var/lib/etcd/member is missing'];
+  if (state === 'no-data') return ['/var/lib/etcd/member is missing, or has no write-ahead log'];
   if (state === 'empty') return ['its data has none of the objects that kubeadm creates'];
   if (state === 'diverged') return ['the hash of its data differs from that of the majority, at the same revision'];
   const unit = Object.entries(NODE_SERVICES).find(([name]) => name === link)?.[1];
@@ -131,7 +126,7 @@ function byFiles(flaws: Flaws, ownFlaws: Flaws, { patients, input }: Ward): Reme
     'advice' in source ? [`${source.advice}. Then run kubewright verify`] : [],
   );
   if (text !== undefined) return { fix: { text }, cure: NO_CURE };
-  const what = Object.keys(flaws).length === 1 ? 'the file' : 'the files';
+  const what = Object.keys({ ...flaws, ...ownFlaws }).length === 1 ? 'the file' : 'the files';
   return { fix: applyAdvice(`which puts ${what} back`), cure: { by: 'files', flaws, ownFlaws } };
 }
 

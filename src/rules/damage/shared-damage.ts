@@ -6,6 +6,7 @@ import { NO_CURE, UNKNOWN_CAUSE, applyAdvice, runAdvice, seenClusterOf } from '.
 import type { Advice, Damage, DamageInput } from './damage.ts';
 import { isFailing, objectDamages, objectWords } from './object-damage.ts';
 import type { ObjectDamage } from './wanted.ts';
+import { patientsOf } from './patients.ts';
 
 const ADMIN_BINDING = 'kubeadm:cluster-admins';
 const FORBIDDEN = 403;
@@ -122,9 +123,10 @@ export function failingAddon(input: DamageInput): readonly Damage[] {
   return found.slice(0, 1);
 }
 
-function failureOf(workload: string, { exams }: DamageInput): { title: string; fix: Advice } | undefined {
+function failureOf(workload: string, input: DamageInput): { title: string; fix: Advice } | undefined {
   const [namespace, , name] = workload.split('/');
-  for (const { pods, trouble } of exams.values()) {
+  const settled = patientsOf(input).flatMap((patient) => (patient.health.isYoung ? [] : patient.name));
+  for (const { pods, trouble } of input.exams.values()) {
     const pod = pods[workload];
     const isRejected = trouble.warnings.some(
       ({ object, reason }) => reason === 'FailedCreate' && new RegExp(`^\\w+/${name}(-|$)`).test(object),
@@ -134,7 +136,7 @@ function failureOf(workload: string, { exams }: DamageInput): { title: string; f
         title: `the cluster rejects the pods of ${name}`,
         fix: { text: `change or delete what rejects them, which the evidence shows. Then run kubewright verify` },
       };
-    if (pod !== undefined && !pod.isReady && pod.hasEnded)
+    if (pod !== undefined && !pod.isReady && pod.hasEnded && settled.includes(pod.node))
       return {
         title: `the pods of ${name} keep ending`,
         fix: {

@@ -72,12 +72,18 @@ function isLeaseStale({ host }: Examined, input: DamageInput): boolean {
 
 function looksIll(patient: Examined, cluster: SeenCluster | undefined): boolean {
   const { name, role, address, host, flaws } = patient;
-  if (Object.keys(flaws).length > 0 || stoppedServices(host).length > 0 || cluster?.nodes[name]?.isReady === false)
+  if (
+    Object.keys({ ...flaws, ...patient.health.ownFlaws }).length > 0 ||
+    stoppedServices(host).length > 0 ||
+    cluster?.nodes[name]?.isReady === false
+  )
     return true;
-  if (role === 'worker') return false;
+  if (Object.values(NODE_SERVICES).some((unit) => host.units[unit]?.hasEndedLately)) return true;
+  const lacks = (program: string): boolean => host.processes.every((process) => process.name !== program);
+  if (role === 'worker' || lacks('kubelet')) return lacks('kubelet');
   if (cluster?.etcdMembers.state !== 'known' || !host.hasEtcdData || hasNoMember(cluster, patient)) return true;
   return (
-    STATIC_PODS.some((program) => host.processes.every((process) => process.name !== program)) ||
+    STATIC_PODS.some(lacks) ||
     !cluster.apiEndpoints.includes(address) ||
     cluster.etcdMembers.value.some((member) => member.name === name && !member.isHealthy)
   );

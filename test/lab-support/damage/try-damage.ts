@@ -1,0 +1,104 @@
+import { pollUntil } from '../../../src/util/poll.ts';
+import { mustKubewright } from '../kubewright.ts';
+import { ask, askEach, read } from '../on-machine.ts';
+import type { Machine } from '../test-lab.ts';
+import { followAdvice } from './follow-advice.ts';
+import { KUBECTL, type Damage } from './list-damages.ts';
+
+export interface Ward {
+  readonly machines: readonly Machine[];
+  readonly clusterFile: string;
+}
+
+export interface Tried {
+  readonly damage: string;
+  readonly group: string;
+  /** `person`: the advice has ended with a step for a person. `harmless` does not count. */
+  readonly result: 'repaired' | 'person' | 'failed' | 'harmless';
+  readonly cause: string;
+  readonly reportSeconds: number;
+  readonly commands: readonly string[];
+  /** Promises that kubewright has broken on the way. */
+  readonly faults: readonly string[];
+}
+
+/** The controllers are not listed, because they end by design when they lose their lease. */
+const OWN_PROCESSES = `systemctl show -p MainPID --value kubelet containerd
+crictl ps -q --name '^(etcd|kube-apiserver)$' | sort`;
+const VOLUME = '/var/lib/kubelet/kept-volume';
+const NODES = `${KUBECTL} get nodes -o jsonpath='{.items[*].metadata.uid} {.items[*].metadata.labels.kept}'`;
+const KEPT = `${NODES}; ${KUBECTL} get configmap kept -o name`;
+
+/** Makes the things that no repair may lose: an object, a label of each node, and a file of a local volume. */
+export async function leaveKeepsakes({ machines }: Ward): Promise<void> {
+  await askEach(machines, (machine) => read(machine, `mkdir -p ${VOLUME}; echo data > ${VOLUME}/data`));
+  await read(machines[0]!, `${KUBECTL} label nodes --all --overwrite kept=yes; ${KUBECTL} create configmap kept || :`);
+}
+
+/** Whether all nodes are Ready, and all pods of the add-ons. It does not ask kubewright. */
+async function serves(controlPlane: Machine): Promise<boolean> {
+  const ready = `{range .items[*]}{.status.conditions[?(@.type=="Ready")].status} {end}`;
+  const asked = await ask(controlPlane, `${KUBECTL} get nodes,pods -A -o jsonpath='${ready}'`);
+  return asked.exitCode === 0 && !/False|Unknown/.test(asked.stdout);
+}
+
+async function inflict({ machine, shell, then }: Damage): Promise<void> {
+  await read(machine, shell);
+  if (then === 'boot') {
+    await mustKubewright(['lab', 'cut', `${machine.lab}/${machine.name}`]);
+    await mustKubewright(['lab', 'start', `${machine.lab}/${machine.name}`]);
+    return;
+  }
+  // This fails if the damage has taken the rights of admin.conf.
+  const pods = `delete pods -l '!tier' --grace-period=1`;
+  await ask(
+    machine,
+    `${KUBECTL} -n kube-system ${pods}; ${KUBECTL} -n kube-flannel delete pods --all --grace-period=1`,
+  );
+}
+
+/** Damages a healthy cluster, and follows kubewright's advice. `onOutput` gets all that kubewright has printed. */
+export async function tryDamage(damage: Damage, ward: Ward, onOutput: (text: string) => void): Promise<Tried> {
+  const { machines, clusterFile } = ward;
+  const witness = machines[0]!;
+  const others = machines.filter(({ name }) => name !== damage.subject);
+  const processes = (): Promise<ReadonlyMap<string, string>> => askEach(others, (each) => read(each, OWN_PROCESSES));
+  const [kept, before] = await Promise.all([read(witness, KEPT), processes()]);
+  await inflict(damage);
+  const { report, reportSeconds, commands, isHealthy, lastAdvice, output } = await followAdvice(clusterFile);
+  onOutput(output);
+  const errors = report.findings.filter(({ severity }) => severity === 'error');
+  const [cause] = errors;
+  const about = { damage: damage.name, group: damage.group, reportSeconds: Math.round(reportSeconds), commands };
+  if (report.ok) {
+    const late = { what: 'the cluster to serve', deadlineMs: 60_000, everyMs: 2000 };
+    const isWell = await pollUntil(async () => (await serves(witness)) || undefined, late).catch(() => false);
+    await ask(damage.machine, damage.undo);
+    return {
+      ...about,
+      result: isWell ? 'harmless' : 'failed',
+      cause: '',
+      faults: isWell ? [] : ['verify found nothing'],
+    };
+  }
+  const after = await processes();
+  const isRestored = commands.some((command) => command.includes(' restore '));
+  const volumes = await askEach(machines, (each) => ask(each, `cat ${VOLUME}/data`));
+  const said = cause === undefined ? '' : [cause.node, cause.title, ...cause.evidence].join(' ');
+  const faults = [
+    ...(said.includes(damage.subject) ? [] : [`the first finding does not name ${damage.subject}`]),
+    ...errors.flatMap(({ node = damage.subject, code }) => (node === damage.subject ? [] : `${code} blames ${node}`)),
+    ...others.flatMap(({ name }) =>
+      isRestored || before.get(name) === after.get(name) ? [] : `${name} has restarted`,
+    ),
+    ...[...volumes].flatMap(([name, { exitCode }]) => (exitCode === 0 ? [] : `${name} has lost its volume`)),
+    ...(isHealthy && !isRestored && (await read(witness, KEPT)) !== kept ? ['an object or a label is lost'] : []),
+  ];
+  const isForPerson = lastAdvice !== '' && !lastAdvice.startsWith('kubewright ') && commands.length === 0;
+  return {
+    ...about,
+    result: isHealthy ? 'repaired' : isForPerson ? 'person' : 'failed',
+    cause: cause?.title ?? '',
+    faults,
+  };
+}
