@@ -19,7 +19,7 @@ import { pollUntil } from '../../util/poll.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 
-const EXAM_MS = 30_000;
+const EXAM_MS = 60_000;
 const LOOK_EVERY_MS = 3000;
 
 /** The causes of all that is broken, and the facts that show them. */

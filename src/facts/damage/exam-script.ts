@@ -23,7 +23,7 @@ export interface ExamWish {
   readonly leases: boolean;
 }
 
-const NODE_SECONDS = 12;
+const NODE_SECONDS = 40;
 
 /** Fields of a container. crictl accepts a template only for one container at a time. */
 const CONTAINER = ['state', 'exitCode', 'reason', 'startedAt', 'finishedAt', 'logPath']

@@ -4,6 +4,7 @@ import { limitWord, timeFlag } from '../../shell/time-limit.ts';
 import { KUBELET_FLAGS } from '../kubernetes-paths.ts';
 import { LISTENERS } from '../preflight/preflight-script.ts';
 import { sectionScript, type ScriptSection } from '../section-script.ts';
+import { LAST_ERROR_SHELL } from '../../shell/component-shell.ts';
 
 /** Time limit for each question. All questions run in parallel, so that one that hangs does not block the others. */
 const SECTION_SECONDS = 6;
@@ -37,11 +38,13 @@ const log = (unit: string, errors: string): string =>
 
 /** Fields of a container that has ended. crictl accepts a template only for one container at a time. */
 const CONTAINER = '{{.status.metadata.name}}|{{.status.exitCode}}|{{.status.reason}}|{{.status.logPath}}';
-const ENDED = `crictl ps | awk '{ for (i = 1; i < NF; i++) if ($i == "Running") print "running|" $(i + 1) }'
+const ENDED = `${LAST_ERROR_SHELL}
+crictl ps | awk '{ for (i = 1; i < NF; i++) if ($i == "Running") print "running|" $(i + 1) }'
 for id in $(crictl ps -a -q --state exited --last ${ENDED_CONTAINERS}); do
   line=$(${command('crictl', 'inspect', '-o', 'go-template', '--template', CONTAINER)} "$id") || continue
   printf 'ended|%s\\n' "$line"
   tail -n 5 "\${line##*|}" 2>/dev/null | cut -d' ' -f4- | cut -c1-1000 | sed 's/^/log|/'
+  kw_pod_error "\${line##*|}" | sed 's/^/error|/'
 done`;
 
 /** When an event was last seen, for both forms of events. */

@@ -12,7 +12,7 @@ import type { ObjectDamage } from '../../rules/damage/wanted.ts';
 import { AUDIT_POLICY, ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import type { Action } from '../../actions/action.ts';
 import { DraftBoard } from '../board/draft-board.ts';
-import { after } from '../board/step-handle.ts';
+import { after, type DraftNeed } from '../board/step-handle.ts';
 import { means, type DeployPlan } from '../board/step-types.ts';
 import { defaultsOfCluster } from '../changes/cluster-record.ts';
 import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
@@ -59,7 +59,7 @@ export function planRepairs(input: RepairInput): Repairs {
   const ofNodes = planNodeRepairs(planning, damages, ward);
   const ofCluster = damages.filter(({ cure }) => {
     const through = contexts.find(({ node }) => cure.by === 'admin-binding' && node.name === cure.through);
-    if (cure.by === 'objects') planObjects(board, cure.objects, seen);
+    if (cure.by === 'objects') planObjects(board, cure.objects, seen, after(...ofNodes.lastSteps.values()));
     if (through !== undefined && permits.adminBinding)
       board.addMeans({
         id: 'cluster/admin-binding',
@@ -95,8 +95,7 @@ function defaultsOnNodes(snapshot: Snapshot): Features {
 
 const json = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
 
-function planObjects(board: DraftBoard, objects: readonly ObjectDamage[], { snapshot, workloads }: DamageInput): void {
-  if (snapshot.cluster.state !== 'known') return;
+function planObjects(board: DraftBoard, objects: readonly ObjectDamage[], { workloads }: DamageInput, needs: readonly DraftNeed[]): void {
   // A service takes effect at once, and a workload that changes replaces its pods itself.
   const isReadAtStart = ({ ref: { kind } }: ObjectDamage): boolean => /ConfigMap|ServiceAccount|^Cluster/.test(kind);
   const restarted = [...new Set(objects.filter(isReadAtStart).flatMap(({ workload }) => workload ?? []))];
@@ -105,7 +104,8 @@ function planObjects(board: DraftBoard, objects: readonly ObjectDamage[], { snap
   board.addMeans({
     id: 'cluster/repair',
     title: `put back ${objects.map(({ ref: { kind, name } }) => `${kind} ${name}`).join(', ')}`,
-    on: { hostId: snapshot.cluster.value.via },
+    on: { anyOf: CONTROL_PLANES },
+    needs,
     actions: [
       ...objects.map((object) => means(repairOf(object, board))),
       ...(hasPods ? [means({ kind: 'pods-replaced', restarted, woken })] : []),

@@ -33,7 +33,11 @@ export function adviceWithoutQuorum(links: Links, input: DamageInput): Advice {
     };
   return others.length >= majority(controlPlanes.length)
     ? { text: `repair ${others.join(' and ')} first, so that etcd has a quorum. Then run kubewright verify again` }
-    : runAdvice('kubewright recover', `which lets etcd go on with the data of ${others.join(' or ')}`);
+    : runAdvice(
+        `kubewright recover --allow recover=${input.expected.name}`,
+        `which lets etcd go on with the data of ${others.join(' or ')}. The other control planes then join again, ` +
+          'and lose labels and taints that the cluster file does not have',
+      );
 }
 
 /** A member that has started empty may have taken snapshots of nothing since. */
@@ -51,7 +55,7 @@ function restoreAdvice(links: Links, { exams, expected }: DamageInput): Advice {
     };
   const time = new Date(newest.at * 1000).toISOString().replace('.000', '');
   return runAdvice(
-    `kubewright restore ${newest.node}:${newest.name} --allow replace=${expected.name}`,
+    `kubewright restore ${newest.node}:${newest.name} --allow restore=${expected.name} --allow replace=${expected.name}`,
     `because no member has usable data. All changes of objects since ${time} are lost, and all pods restart`,
   );
 }

@@ -36,7 +36,7 @@ export function rejectedLogin({ exams, expected }: DamageInput): readonly Damage
 }
 
 /** Controllers that run, and of which none works. */
-export function missingLeaders({ exams }: DamageInput): readonly Damage[] {
+export function missingLeaders({ exams }: Pick<DamageInput, 'exams'>): readonly Damage[] {
   const [exam] = [...exams.values()].filter(({ staleLeases }) => Object.keys(staleLeases).length > 0);
   if (exam === undefined) return [];
   const stale = ELECTED.filter((name) => name in exam.staleLeases);
