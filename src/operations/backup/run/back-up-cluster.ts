@@ -20,7 +20,9 @@ import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { Fleet } from '../../../app/fleet/fleet.ts';
 import { nodeListFiles } from '../../../app/files/node-list.ts';
 import { notWritten } from '../../../app/files/not-written.ts';
+import { controlPlanesOf, expectedOf } from '../../../rules/verify/expected-cluster.ts';
 import { encrypted } from './age.ts';
+import { agreeingMembers } from './agreeing-members.ts';
 import { chooseMember, type SeenMember } from './choose-member.ts';
 import { areSameFiles, readKeyFiles, type KeyFile } from './read-key-files.ts';
 import { readMembers, readRevision, type RevisionSeen } from './read-members.ts';
@@ -59,13 +61,8 @@ export async function backUpCluster({
   onProgress,
 }: BackupRequest): Promise<BackupJson> {
   const remote = isS3Address(directory) ? s3PlaceOf(directory) : undefined;
-  const controlPlanes = loaded.cluster.nodes.flatMap(({ name, role }) =>
-    role === 'control-plane' ? (fleet.get(toHostId(name)) ?? []) : [],
-  );
-  const { members, silent } = await readMembers(controlPlanes, signal);
-  const member = chooseMember(members, silent);
-  const host = fleet.get(toHostId(member.node));
-  if (host === undefined) throw new Error(`${member.node} is not in the fleet`);
+  const member = await findSource({ loaded, fleet, signal, onProgress });
+  const host = hostOf(member, fleet);
   onProgress(`taking a snapshot of etcd on ${member.node}`);
   const keys = await readKeyFiles(host, signal);
   const seen = await readRevision(host, member.revision, signal);
@@ -94,6 +91,24 @@ export async function backUpCluster({
       : await uploadToS3(remote, name, content, signal);
   const { apiVersion: _version, kind: _kind, files: _files, ...facts } = manifest;
   return backupJson({ path, sizeBytes, ...facts });
+}
+
+async function findSource({
+  loaded,
+  fleet,
+  ...asking
+}: Omit<BackupRequest, 'directory' | 'recipients'>): Promise<SeenMember> {
+  const controlPlanes = controlPlanesOf(expectedOf(loaded.cluster));
+  const hosts = controlPlanes.flatMap(({ name }) => fleet.get(toHostId(name)) ?? []);
+  const { members, silent } = await readMembers(hosts, asking.signal);
+  const host = hostOf(chooseMember(members, silent), fleet);
+  return chooseMember(await agreeingMembers(members, { ...asking, controlPlanes, host }), silent);
+}
+
+function hostOf({ node }: SeenMember, fleet: Fleet): Host {
+  const host = fleet.get(toHostId(node));
+  if (host === undefined) throw new Error(`${node} is not in the fleet`);
+  return host;
 }
 
 /** Secrets in the snapshot may need a key that a rotation has removed meanwhile. */
