@@ -34,8 +34,10 @@ function nextLines({ survival }: PlannedRecovery, option: string): readonly stri
     lost.length === 0
       ? ''
       : `install new machines for ${lost.join(', ')}, or remove these nodes from the cluster file. Then `;
+  const others = survival?.others ?? [];
+  const joins = others.length === 0 ? '' : `, which joins ${others.join(', ')} again`;
   return [
-    `next: ${replaced}run kubewright apply${option}`,
+    `next: ${replaced}run kubewright apply${option}${joins}`,
     ...(survival === undefined
       ? []
       : [

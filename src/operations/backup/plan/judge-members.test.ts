@@ -115,7 +115,7 @@ it.each<
   [
     [bare('cp-1'), silent('cp-2'), silent('cp-3')],
     ['cp-2'],
-    'no control plane that can be reached has data',
+    'no control plane that can be reached has usable data',
     undefined,
   ],
   [[holds('cp-1', '2.40'), silent('cp-2')], ['cp-1', 'cp-2'], '--dead names cp-1, but the machine answers', undefined],

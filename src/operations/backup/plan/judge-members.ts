@@ -11,6 +11,8 @@ export interface RecoveryObstacle {
   readonly dead?: readonly string[];
   /** What does not run on reachable machines with data, each with a fix. */
   readonly stopped?: readonly string[];
+  /** Only a restore is left. */
+  readonly needsRestore?: true;
 }
 
 /** A control plane with what its machine knows about etcd. Undefined if the machine cannot be reached. */
@@ -114,9 +116,10 @@ function unreadLogs(names: readonly string[], dead: ReadonlySet<string>): { read
 }
 
 function nothingLeft(silent: readonly string[]): { readonly obstacle: RecoveryObstacle } {
-  const hint =
-    silent.length === 0 ? RESTORE : `make ${listOf(silent, 'or')} reachable. If their data is lost too, ${RESTORE}`;
-  return obstacle('no control plane that can be reached has data of etcd', hint);
+  const why = 'no control plane that can be reached has usable data of etcd';
+  return silent.length === 0
+    ? { obstacle: { why, hint: RESTORE, needsRestore: true } }
+    : obstacle(why, `make ${listOf(silent, 'or')} reachable. If their data is lost too, ${RESTORE}`);
 }
 
 /**

@@ -3,7 +3,7 @@ import { hostTraces, joinProbes } from '../../../facts/join-state.ts';
 import { clusterKey, fileKey, ownEtcdKey } from '../../../facts/keys.ts';
 import { manifestPath } from '../../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../../facts/node-services.ts';
-import type { EtcdLog } from '../../../facts/own-etcd/own-etcd.ts';
+import type { EtcdLog, OwnEtcdFacts } from '../../../facts/own-etcd/own-etcd.ts';
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import { whyApiDown } from '../../../facts/why-api-down.ts';
@@ -26,6 +26,8 @@ export interface RecoveryInput {
   readonly snapshot: Snapshot;
   /** Control planes that the user has named as lost. */
   readonly dead: ReadonlySet<string>;
+  /** Reachable control planes whose data etcd cannot use. */
+  readonly unusable: ReadonlySet<string>;
 }
 
 export interface Survival {
@@ -71,6 +73,7 @@ export function planRecovery({
   desired,
   snapshot,
   dead,
+  unusable,
 }: RecoveryInput): Recovery | { readonly obstacle: RecoveryObstacle } {
   const board = new DraftBoard(snapshot);
   const answer = (survival?: Survival): Recovery => ({ plan: board.plan(desired), refused: board.refused(), survival });
@@ -81,13 +84,15 @@ export function planRecovery({
     for (const node of left) planForgetting(board, { node, hostId: snapshot.cluster.value.via, needs: [] });
     return answer();
   }
-  const serving = whyServing(board, hostIds);
+  const serving = whyServing(board, hostIds, unusable);
   if (serving !== undefined) return { obstacle: serving };
-  if (isBefore(cluster.wide.kubernetesVersion, '1.34')) return { obstacle: OLD_ETCD };
   const planes = cluster.nodes
     .filter(({ role }) => role === 'control-plane')
-    .map(({ name }) => ({ name, etcd: board.read(toHostId(name), ownEtcdKey) }));
+    .map(({ name }) => ({ name, etcd: board.read(toHostId(name), ownEtcdKey) }))
+    .map(({ name, etcd }) => ({ name, etcd: etcd && unusable.has(name) ? withoutData(etcd) : etcd }));
   const survivor = judgeMembers(planes, dead);
+  const needsRestore = 'obstacle' in survivor && survivor.obstacle.needsRestore === true;
+  if (!needsRestore && isBefore(cluster.wide.kubernetesVersion, '1.34')) return { obstacle: OLD_ETCD };
   if ('obstacle' in survivor) {
     // A service or a manifest that is missing on a reachable machine may be all that etcd lacks.
     const stopped = planes.flatMap(({ name, etcd }) =>
@@ -108,6 +113,8 @@ export function planRecovery({
   draft(board, cluster, survival);
   return answer(survival);
 }
+
+const withoutData = ({ log: _log, ...etcd }: OwnEtcdFacts): OwnEtcdFacts => ({ ...etcd, sizeBytes: 0, members: [] });
 
 /** Named after the data, so that a run that continues another one makes no second copy. */
 const keptIn = (log: EtcdLog | undefined): string => `${KEPT_DIR}/etcd-${log?.term ?? 0}-${log?.committed ?? 0}`;

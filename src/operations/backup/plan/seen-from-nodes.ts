@@ -11,17 +11,22 @@ const MINUTE_SECONDS = 60;
 /**
  * Why the cluster still works, although this workstation reaches no API server: a control plane has a leader, or the
  * API proxy of a node still reaches an API server. To recover then would make two clusters of one.
+ * `unusable` control planes do not count, because a member that has started empty leads itself.
  */
-export function whyServing(board: DraftBoard, hostIds: readonly HostId[]): RecoveryObstacle | undefined {
+export function whyServing(
+  board: DraftBoard,
+  hostIds: readonly HostId[],
+  unusable: ReadonlySet<string>,
+): RecoveryObstacle | undefined {
   for (const hostId of hostIds) {
     const etcd = board.read(hostId, ownEtcdKey);
-    const served = etcd?.upstreams.find(({ isReady }) => isReady);
+    const served = etcd?.upstreams.find(({ name, isReady }) => isReady && !unusable.has(name));
     if (served !== undefined)
       return {
         why: `the cluster still works: ${hostId} reaches the API server of ${served.name}`,
         hint: `make ${served.name} reachable for this workstation, and run kubewright status`,
       };
-    if (etcd?.hasLeader === true)
+    if (etcd?.hasLeader === true && !unusable.has(hostId))
       return {
         why: `etcd works: the member on ${hostId} has a leader. Only the API server does not answer`,
         hint:
@@ -35,11 +40,13 @@ export function whyServing(board: DraftBoard, hostIds: readonly HostId[]): Recov
 /**
  * Whether something still answered a moment ago. API proxies and members of etcd need some seconds to notice a failure.
  */
-export function isJustFailing(snapshot: Snapshot): boolean {
+export function isJustFailing(snapshot: Snapshot, unusable: ReadonlySet<string>): boolean {
   return (
     snapshot.cluster.state !== 'known' &&
     knownHosts(snapshot).some(
-      ([, { ownEtcd }]) => ownEtcd?.hasLeader === true || ownEtcd?.upstreams.some(({ isReady }) => isReady) === true,
+      ([hostId, { ownEtcd }]) =>
+        (ownEtcd?.hasLeader === true && !unusable.has(hostId)) ||
+        ownEtcd?.upstreams.some(({ name, isReady }) => isReady && !unusable.has(name)) === true,
     )
   );
 }
@@ -74,9 +81,10 @@ export function memberLines(names: readonly string[], { hosts }: Snapshot): read
     const { ownEtcd } = fact.value;
     if (ownEtcd?.log === undefined) return `${name}: has no data of etcd`;
     const { term, committed } = ownEtcd.log;
+    const running = ownEtcd.hasLeader ? 'runs, and has a leader' : 'runs, but has no leader';
     return (
       `${name}: has data of etcd up to term ${term}, index ${committed}. ` +
-      `etcd ${ownEtcd.isAnswering ? 'runs, but has no leader' : 'does not answer'}`
+      `etcd ${ownEtcd.isAnswering ? running : 'does not answer'}`
     );
   });
 }

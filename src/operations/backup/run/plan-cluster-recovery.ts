@@ -3,6 +3,12 @@ import { controlPlaneIds } from '../../../facts/decisions/control-plane-authorit
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import { scaled } from '../../../hosts/timeout-factor.ts';
 import { toHostId } from '../../../plan/plan.ts';
+import type { Cluster } from '../../../model/cluster.ts';
+import type { Advice } from '../../../rules/damage/damage.ts';
+import { damageProbes } from '../../../rules/damage/suspects.ts';
+import { diagnoseDamage } from '../../../app/damage/diagnose-damage.ts';
+import { NO_DAMAGE, damagedMembers, type DamagedMembers } from '../plan/damaged-members.ts';
+import type { RecoveryObstacle } from '../plan/judge-members.ts';
 import { planRecovery, recoveryProbes, type Survival } from '../plan/plan-recovery.ts';
 import { isJustFailing, memberLines, newerThan } from '../plan/seen-from-nodes.ts';
 import { quote } from '../../../shell/quote.ts';
@@ -10,7 +16,7 @@ import { count } from '../../../util/count.ts';
 import { nameRanges } from '../../../util/name-ranges.ts';
 import { pollUntil, type PollClock } from '../../../util/poll.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
-import { observeSettled, type SettleContext } from '../../../app/look/observe-settled.ts';
+import { observeSettled, type SettleContext, type SettledLook } from '../../../app/look/observe-settled.ts';
 import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { refuseDisputed } from '../../../app/refusals/refuse-disputed.ts';
@@ -42,33 +48,26 @@ export async function planClusterRecovery(
   const dead = new Set(context.dead);
   const controlPlanes = controlPlaneIds(cluster.nodes);
   context.onProgress(`looking at ${count(context.fleet.size, 'machine')}`);
-  const snapshot = await lookUntilSettled({ ...context, controlPlanes });
+  const { snapshot, damaged } = await lookUntilSettled(cluster, { ...context, controlPlanes });
   refuseDisputed(cluster.nodes, snapshot);
-  const answer = planRecovery({ cluster, desired, snapshot, dead });
+  const fault = damaged.blocking ?? damaged.undecided;
+  if (fault !== undefined) throw refusal(fault.title, withFile(fault.fix, path), fault.evidence);
+  const answer = planRecovery({ cluster, desired, snapshot, dead, unusable: new Set(damaged.unusable.keys()) });
   const unreachable = controlPlanes.filter((hostId) => snapshot.hosts[hostId]?.state !== 'known');
+  const members = controlPlanes.flatMap((name) => damaged.unusable.get(name) ?? memberLines([name], snapshot));
   if ('obstacle' in answer) {
-    const { why, survivor, dead: named, stopped = [] } = answer.obstacle;
-    const hint =
-      `${answer.obstacle.hint}` +
-      (named === undefined
-        ? ''
-        : `: kubewright recover -f ${quote(path)}${named.map((name) => ` --dead ${name}`).join('')}`);
+    const { why, survivor, stopped = [] } = answer.obstacle;
     const newer = survivor === undefined ? [] : newerThan(survivor, unreachable, snapshot);
-    throw new AppError('refused', `${why}; nothing was changed`, {
-      hint,
-      details: [
-        ...newer,
-        ...stopped,
-        ...(snapshot.cluster.state === 'known' ? [] : memberLines(controlPlanes, snapshot)),
-      ],
-    });
+    const details = [...newer, ...stopped, ...(snapshot.cluster.state === 'known' ? [] : members)];
+    throw refusal(why, hintOf(answer.obstacle, damaged, path), details);
   }
   const { plan, refused, survival } = answer;
   if (survival !== undefined)
     for (const line of [
       ...newerThan(survival.survivor.name, unreachable, snapshot),
-      ...memberLines(controlPlanes, snapshot),
+      ...members,
       ...missedLines(cluster, snapshot),
+      ...rejoinLines(survival),
     ])
       context.onProgress(line);
   checkWellFormed(plan);
@@ -87,8 +86,25 @@ export async function planClusterRecovery(
   };
 }
 
+const refusal = (why: string, hint: string, details: readonly string[]): AppError =>
+  new AppError('refused', `${why}; nothing was changed`, { hint, details });
+
+const withFile = ({ text, command }: Advice, path: string): string =>
+  command === undefined ? text : text.replace(command, () => `${command} -f ${quote(path)}`);
+
+function hintOf({ hint, dead, needsRestore }: RecoveryObstacle, { restore }: DamagedMembers, path: string): string {
+  if (needsRestore === true && restore !== undefined) return withFile(restore, path);
+  if (dead === undefined) return hint;
+  return `${hint}: kubewright recover -f ${quote(path)}${dead.map((name) => ` --dead ${name}`).join('')}`;
+}
+
+function rejoinLines({ others }: Survival): readonly string[] {
+  const loss = 'with new Node objects. Labels, taints and cordons that are not in the cluster file are lost';
+  return others.length === 0 ? [] : [`the next kubewright apply joins ${nameRanges(others)} again, ${loss}`];
+}
+
 /** Workers that keep their list of control planes. */
-function missedLines({ nodes }: LoadedCluster['cluster'], { hosts }: Snapshot): readonly string[] {
+function missedLines({ nodes }: Cluster, { hosts }: Snapshot): readonly string[] {
   const missed = nodes
     .filter(({ name, role }) => role === 'worker' && hosts[toHostId(name)]?.state !== 'known')
     .map(({ name }) => name);
@@ -97,16 +113,34 @@ function missedLines({ nodes }: LoadedCluster['cluster'], { hosts }: Snapshot): 
     : [`${nameRanges(missed)} cannot be reached. The next kubewright apply updates the API proxy there`];
 }
 
-async function lookUntilSettled({
-  clock,
-  ...context
-}: RecoveryContext & { readonly controlPlanes: ReturnType<typeof controlPlaneIds> }): Promise<Snapshot> {
-  let snapshot = await observeSettled(recoveryProbes, context);
-  if (!isJustFailing(snapshot)) return snapshot;
-  context.onProgress('a part of the cluster still worked a moment ago. Looking again until that is certain');
+interface Look {
+  readonly snapshot: Snapshot;
+  readonly damaged: DamagedMembers;
+}
+
+async function look(cluster: Cluster, context: RecoveryContext & SettledLook): Promise<Look> {
+  const { fleet, signal, dead } = context;
+  const snapshot = await observeSettled([...recoveryProbes, ...damageProbes], context);
+  if (snapshot.cluster.state === 'known') return { snapshot, damaged: NO_DAMAGE };
+  const diagnosis = await diagnoseDamage({ snapshot }, { cluster, fleet, signal });
+  return { snapshot, damaged: damagedMembers(diagnosis, new Set(dead)) };
+}
+
+/** Undefined if another look would show the same. */
+function whyUnsettled({ snapshot, damaged: { blocking, undecided, unusable } }: Look): string | undefined {
+  if (blocking !== undefined) return undefined;
+  if (isJustFailing(snapshot, new Set(unusable.keys()))) return 'a part of the cluster still worked a moment ago';
+  return undecided?.title;
+}
+
+async function lookUntilSettled(cluster: Cluster, { clock, ...context }: RecoveryContext & SettledLook): Promise<Look> {
+  let last = await look(cluster, context);
+  const why = whyUnsettled(last);
+  if (why === undefined) return last;
+  context.onProgress(`${why}. Looking again until that is certain`);
   const again = async (): Promise<true | undefined> => {
-    snapshot = await observeSettled(recoveryProbes, context);
-    return isJustFailing(snapshot) ? undefined : true;
+    last = await look(cluster, context);
+    return whyUnsettled(last) === undefined || undefined;
   };
   const time = {
     deadlineMs: scaled(SETTLE_MS),
@@ -120,5 +154,5 @@ async function lookUntilSettled({
     // The planner says what still works.
     if (!(error instanceof AppError) || error.code !== 'gate-closed') throw error;
   }
-  return snapshot;
+  return last;
 }
