@@ -13,9 +13,17 @@ vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 const SAVE = `for last; do :; done
 case " $* " in
   *' status '*) echo '[{"Status":{"dbSize":4096000,"dbSizeInUse":1}}]' ;;
+  *' --keys-only '*) echo key ;;
   *' save '*) head -c 3000 /dev/urandom > "$last"; openssl dgst -sha256 -binary "$last" > "$last.digest"; \
 cat "$last.digest" >> "$last"; rm "$last.digest" ;;
 esac`;
+
+const BINDINGS = '/registry/clusterrolebindings';
+
+/** An etcd with only these keys. */
+const withKeys = (...keys: readonly string[]): string => `for last; do :; done
+case " $* " in *' --keys-only '*) printf '%s\\n' ${keys.join(' ')} | grep "^$last" | head -n 1; exit ;; esac
+${SAVE}`;
 
 let root: FakeRoot;
 beforeEach(() => {
@@ -106,6 +114,17 @@ ${SAVE}`,
 });
 
 it.each([
+  ["kubeadm's bindings", [`${BINDINGS}/cluster-admin`, '/registry/configmaps/kube-system/kubeadm-config']],
+  ["kubeadm's ConfigMap", [`${BINDINGS}/cluster-admin`, `${BINDINGS}/kubeadm:node-proxier`]],
+  ['the usual prefix', ['/other/clusterrolebindings/cluster-admin']],
+])('a cluster without %s gets its snapshot', async (_what, keys) => {
+  root.standIn('etcdctl', withKeys(...keys));
+  expect(await take()).toEqual({ exitCode: 0, said: '' });
+});
+
+it.each([
+  ['a member without keys', withKeys(), '', 'without the data of the cluster'],
+  ['a member that has started empty', withKeys(`${BINDINGS}/cluster-admin`), '', 'without the data of the cluster'],
   ['a member without a quorum', `case " $* " in *' get '*) exit 1 ;; esac\n${SAVE}`, '', 'etcd has no quorum'],
   [
     'a damaged snapshot',

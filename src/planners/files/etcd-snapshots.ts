@@ -1,4 +1,5 @@
 import type { SnapshotSchedule } from '../../model/cluster.ts';
+import { fixedEtcdctl } from '../../shell/kubectl.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { LAST_SNAPSHOT, SNAPSHOT_DIR, SNAPSHOT_ETCD } from '../../shell/remote-paths.ts';
 import { SNAPSHOT_ORDER_SHELL, SNAPSHOT_SHELL, MEMBER_STATE_SHELL } from '../../shell/snapshot-shell.ts';
@@ -14,6 +15,24 @@ export const ETCD_SNAPSHOTS_INPUTS: readonly string[] = [SNAPSHOT_ETCD, UNIT_PAT
 /** The longest that a control plane waits after it is due, so that not all of them read their databases at once. */
 const SPREAD_SECONDS = 60;
 const RETRY_SECONDS = 600;
+
+const BINDINGS = '/registry/clusterrolebindings';
+const firstKey = (...words: readonly string[]): string => fixedEtcdctl('get', '--keys-only', '--limit=1', ...words);
+
+/**
+ * `is_empty`: 0 if etcd has started without the data of the cluster, 1 if it has the data, 2 if it does not answer.
+ * Such a member has no key at all, or `cluster-admin`, which every API server creates, and nothing of kubeadm.
+ * An adopted cluster may lack kubeadm's bindings or its ConfigMap, or have another prefix than `/registry`.
+ */
+const IS_EMPTY = `is_empty() {
+  key=$(${firstKey('--prefix', `${BINDINGS}/kubeadm:`)}) || return 2
+  [ -n "$key" ] || key=$(${firstKey('/registry/configmaps/kube-system/kubeadm-config')}) || return 2
+  [ -z "$key" ] || return 1
+  key=$(${firstKey(`${BINDINGS}/cluster-admin`)}) || return 2
+  [ -z "$key" ] || return 0
+  key=$(${firstKey('--from-key', '')}) || return 2
+  [ -z "$key" ]
+}`;
 
 /**
  * A service with its own clock instead of a systemd timer. It makes up for a snapshot that was due while the machine
@@ -34,8 +53,15 @@ ${PIDS_SHELL}
 ${SNAPSHOT_SHELL}
 ${SNAPSHOT_ORDER_SHELL}
 ${MEMBER_STATE_SHELL}
+${IS_EMPTY}
 
 take() {
+  is_empty; empty=$?
+  case $empty in
+    0) echo 'no snapshot: etcd has started without the data of the cluster. Older snapshots stay. Run kubewright verify'
+      return 1 ;;
+    2) echo 'no snapshot: etcd has no quorum, or does not answer'; return 1 ;;
+  esac
   now=$(date -u +%Y-%m-%dT%H%M%SZ) seen=
   [ -z "$node" ] || seen=$(kw_witness "$node")
   kw_snapshot "etcd-$now" || return 1
@@ -57,7 +83,10 @@ while :; do
   # A clock that went back makes the age negative. The first upload does not wait for the next interval.
   if [ "$age" -lt 0 ] || [ "$age" -ge "$((every * 3600))" ] || { [ -n "$node" ] && [ ! -e "\${last%.db}.seen" ]; }; then
     # Before the control plane has joined, there is no member.
-    if [ -e /etc/kubernetes/manifests/etcd.yaml ]; then take || pause=${RETRY_SECONDS}; fi
+    if [ -e /etc/kubernetes/manifests/etcd.yaml ]; then
+      # A new cluster is empty for some seconds. That must not delay its first snapshot.
+      take || [ "$empty$last" = 0 ] || pause=${RETRY_SECONDS}
+    fi
   fi
   sleep "$pause"
 done
