@@ -1,5 +1,6 @@
 import { command } from '../../../shell/quote.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
+import { leaseSection } from '../../../facts/damage/ties.ts';
 import { tokenSection } from '../../../facts/probes/bootstrap-tokens.ts';
 import { OVERVIEW_SECTIONS } from '../../../facts/probes/cluster-overview.ts';
 import { etcdMemberSections } from '../../../facts/probes/etcd-members.ts';
@@ -61,6 +62,7 @@ const QUESTIONS: readonly ApiQuestion[] = [
   tokenSection(['.data.expiration']),
   ...ADMISSION_QUESTIONS,
   servingRequestsSection,
+  leaseSection,
 ];
 
 function etcdSections({ endpoints, caFile, certFile, keyFile, pid }: EtcdAccess): readonly ScriptSection[] {

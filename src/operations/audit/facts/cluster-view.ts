@@ -2,10 +2,11 @@ import type { Fact } from '../../../plan/fact.ts';
 import type { ForeignObjects } from '../../../model/foreign.ts';
 import type { UnservedApi, WebhookView } from './admission.ts';
 import type { BootstrapTokenFact, WorkloadFact } from '../../../facts/cluster-facts.ts';
+import type { Ties } from '../../../facts/damage/ties.ts';
 import type { ClusterOverview } from '../../../facts/probes/cluster-overview.ts';
 
 /** The cluster as an audit sees it through one control plane. */
-export interface ClusterView extends ClusterOverview {
+export interface ClusterView extends ClusterOverview, Pick<Ties, 'renewals'> {
   /** The machine that answered. */
   readonly via: string;
   /** `namespace/name` to data. */

@@ -1,4 +1,5 @@
 import { known, unknown, type Fact } from '../../../plan/fact.ts';
+import { parseTies } from '../../../facts/damage/ties.ts';
 import { configMapsOf } from '../../../facts/observe/parse-cluster.ts';
 import { fieldsOf, linesOf, sectionsOf } from '../../../facts/observe/sections.ts';
 import { parseTokens } from '../../../facts/probes/bootstrap-tokens.ts';
@@ -52,6 +53,7 @@ export function parseClusterView(answer: string, via: string): Fact<ClusterView>
     answers: answersOf(linesOf(sections.get('servers') ?? '').map((line) => fieldsOf(line, 3))),
     tokens: tokensOf(sections),
     ...admissionOf(sections),
+    ...parseTies(sections),
   });
 }
 

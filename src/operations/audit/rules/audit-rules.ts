@@ -51,6 +51,7 @@ import { manifestBroken } from './manifest-broken.ts';
 import { manifestNotRunning } from './manifest-not-running.ts';
 import { manifestsDiffer } from './manifests-differ.ts';
 import { manualEndpointsStale } from './manual-endpoints-stale.ts';
+import { noLeader } from './no-leader.ts';
 import { nodeIpForeign } from './node-ip-foreign.ts';
 import { nodeNotReady } from './node-not-ready.ts';
 import { pluginEtcdEndpoints } from './plugin-etcd-endpoints.ts';
@@ -135,6 +136,7 @@ export const auditRules: readonly AuditRule[] = [
   sameSshHostKey,
   nodeIpForeign,
   nodeNotReady,
+  noLeader,
   webhookUnserved,
   webhookAuthorityExpired,
   apiUnserved,

@@ -10,9 +10,11 @@ export interface AuditView extends Present {
   readonly departed: Departed;
   readonly now: Date;
   readonly search?: AuditSnapshot['search'];
+  readonly exams?: AuditSnapshot['exams'];
+  readonly leasesVia?: AuditSnapshot['leasesVia'];
 }
 
-export function auditView({ machines: audited, cluster: fact, search }: AuditSnapshot, now: Date): AuditView {
+export function auditView({ machines: audited, cluster: fact, ...asked }: AuditSnapshot, now: Date): AuditView {
   const cluster = fact.state === 'known' ? fact.value : undefined;
   const members = cluster?.etcdMembers.state === 'known' ? cluster.etcdMembers.value : undefined;
   const names = new Set([...Object.keys(cluster?.nodes ?? {}), ...audited.map(({ name }) => name)]);
@@ -33,5 +35,5 @@ export function auditView({ machines: audited, cluster: fact, search }: AuditSna
     members,
     shared: sharedDocuments(cluster),
   };
-  return { ...known, departed: departedOf(known), now, search };
+  return { ...known, departed: departedOf(known), now, ...asked };
 }

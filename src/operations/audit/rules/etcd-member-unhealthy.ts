@@ -2,6 +2,7 @@ import { complainOf } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
 import { applyFirst } from './evidence/apply-first.ts';
+import { lastErrorLines } from './evidence/last-error.ts';
 import { componentOn, type Machine } from './evidence/machine.ts';
 import { isEtcdStacked } from './evidence/membership.ts';
 import { manifestsPath } from '../../../facts/machine/kubelet-files.ts';
@@ -26,7 +27,10 @@ export const etcdMemberUnhealthy = defineAuditRule({
       return isHealthy || isLearner || machine === undefined
         ? []
         : complainOf(
-            [`member ${name || 'without a name'} (${id}) at ${peerURLs.join(', ')} does not answer as healthy`],
+            [
+              `member ${name || 'without a name'} (${id}) at ${peerURLs.join(', ')} does not answer as healthy`,
+              ...lastErrorLines(view, machine.name, 'etcd'),
+            ],
             { node: machine.name, ...fixOn(view, machine) },
           );
     }),

@@ -6,6 +6,7 @@ import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
 import { applyFirst, RESTORES_FLAGS } from './evidence/apply-first.ts';
 import { bindFaultOf } from './evidence/bind-address-faults.ts';
+import { lastErrorLines } from './evidence/last-error.ts';
 import { componentOn, seenMachines, type Machine } from './evidence/machine.ts';
 import { flagPairs } from '../../../facts/machine/flag-pairs.ts';
 import { samePodManifests } from './evidence/same-pod-manifests.ts';
@@ -40,7 +41,7 @@ function judge(view: AuditView, machine: Machine, component: MachineComponent): 
   if (process !== undefined && samePodManifests(machine.facts?.manifests ?? []).has(manifest.name)) return [];
   const evidence =
     process === undefined
-      ? [`${manifest.path} exists, but no ${name} runs`]
+      ? [`${manifest.path} exists, but no ${name} runs`, ...lastErrorLines(view, machine.name, name)]
       : differences(component, toldOn(machine, component));
   const fault = bindFaultOf(view, machine, component);
   const common = { node: machine.name, fix: applyFirst(view, RESTORES_FLAGS, fault?.byHand ?? BY_HAND) };

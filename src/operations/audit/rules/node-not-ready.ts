@@ -1,5 +1,7 @@
+import { NODE_SERVICES } from '../../../facts/node-services.ts';
 import { complainOf } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
+import { lastErrorLines } from './evidence/last-error.ts';
 
 export const nodeNotReady = defineAuditRule({
   code: 'node-not-ready',
@@ -11,8 +13,13 @@ export const nodeNotReady = defineAuditRule({
   fix:
     'check whether the machine runs, and read journalctl -u kubelet. ' +
     'If the machine will not come back, remove it from the cluster, with its etcd member',
-  judge: ({ cluster }) =>
-    Object.values(cluster?.nodes ?? {}).flatMap(({ name, isReady }) =>
-      complainOf(isReady ? [] : [`condition Ready of node ${name} is not True`], { node: name }),
-    ),
+  judge: (view) =>
+    Object.values(view.cluster?.nodes ?? {}).flatMap(({ name, isReady }) => {
+      // The kubelet needs containerd, so only the first error counts.
+      const quotes = [NODE_SERVICES.containerd, NODE_SERVICES.kubelet].flatMap((unit) =>
+        lastErrorLines(view, name, unit),
+      );
+      const evidence = [`condition Ready of node ${name} is not True`, ...quotes.slice(0, 1)];
+      return complainOf(isReady ? [] : evidence, { node: name });
+    }),
 });

@@ -11,6 +11,7 @@ import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
 import { lookForAudit, type AuditLook } from './observe-for-audit.ts';
 import { searchAddresses } from '../../../app/look/search-addresses.ts';
 import { apiServersOf } from './api-servers-of.ts';
+import { withExams } from './with-exams.ts';
 import { upgradeRules } from '../rules/upgrade/upgrade-rules.ts';
 
 export interface AuditRequest {
@@ -28,7 +29,8 @@ export async function auditCluster({
   only = [],
   ...request
 }: AuditRequest & { readonly only?: readonly string[] }): Promise<ReportJson> {
-  const { snapshot } = await lookAtCluster(request);
+  const startedAt = new Date();
+  const snapshot = await withExams(await lookAtCluster(request), startedAt, request.signal);
   return reportOf(onlyOf(auditFindings(snapshot, new Date()), only), snapshot);
 }
 

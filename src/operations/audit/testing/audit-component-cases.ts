@@ -1,3 +1,7 @@
+import { parseExam } from '../../../facts/damage/exam.ts';
+import { encoded } from '../../../facts/testing/recorded-answers.ts';
+import { known } from '../../../plan/fact.ts';
+import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
 import type { AuditCase } from './audit-case.ts';
 import {
   KUBEADM_CONFIG,
@@ -11,8 +15,48 @@ import {
   setFlag,
 } from './audit-changes.ts';
 
+function examined(snapshot: AuditSnapshot, node: string, sections: Readonly<Record<string, string>>): AuditSnapshot {
+  const exam = parseExam(encoded({ ...sections, node: `${sections['node'] ?? ''}\nnow|9` }), { workloads: [] });
+  return exam === undefined ? snapshot : { ...snapshot, exams: { [node]: known(exam) }, leasesVia: node };
+}
+
 /** Problems of a component on one machine, of its manifest, or of its etcd member. */
 export const componentCases: readonly AuditCase[] = [
+  [
+    'a lease that nobody renews',
+    examined(
+      broken(() => undefined),
+      'cp-1',
+      { 'lease.kube-scheduler': 'stale|no answer' },
+    ),
+    'no-leader',
+    'error',
+    'kube-scheduler says: no answer',
+  ],
+  [
+    'a scheduler that keeps ending',
+    examined(
+      broken((draft) => {
+        on(draft, 'cp-2').processes = on(draft, 'cp-2').processes.filter(({ name }) => name !== 'kube-scheduler');
+      }),
+      'cp-2',
+      { node: 'container|kube-scheduler|CONTAINER_EXITED|1|Error|||unknown flag' },
+    ),
+    'manifest-not-running',
+    'error',
+    'kube-scheduler says: unknown flag',
+  ],
+  [
+    'a kubelet that keeps ending',
+    examined(
+      broken((draft) => Object.assign(cluster(draft).nodes['w-1'] ?? {}, { isReady: false })),
+      'w-1',
+      { node: 'error|kubelet.service|invalid checkpoint' },
+    ),
+    'node-not-ready',
+    'error',
+    'kubelet says: invalid checkpoint',
+  ],
   [
     "another's advertise-address in one manifest",
     broken((draft) => setFlag(draft, 'cp-2', ['kube-apiserver', 'advertise-address'], '10.88.210.11')),
