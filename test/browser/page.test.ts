@@ -17,7 +17,7 @@ import { watchPage } from './watched-page.ts';
 import { noteFailedChecks } from '../../src/app/journal/failed-checks.ts';
 import { listJournals } from '../../src/app/journal/journal-file.ts';
 import { journalDirectory } from '../../src/app/journal/run-journal.ts';
-import { reportJson } from '../../src/contract/report.ts';
+import { reportJson, withNext } from '../../src/contract/report.ts';
 
 const MINUTE_MS = 60_000;
 const MORE_PODS = { kubelet: { config: { maxPods: 200 } } };
@@ -56,6 +56,36 @@ async function planFile(site: SimulatedSite, verbs = site.verbs()): Promise<stri
   writeFileSync(join(scratch, 'plan.html'), stdout);
   return pathToFileURL(join(scratch, 'plan.html')).href;
 }
+
+it('shows the cause of a fault first, and the next step', async () => {
+  const { site } = await deployed('broken', 1);
+  const verbs = site.verbs();
+  const fault = {
+    ...({ code: 'component-down', severity: 'error', node: 'cp-2', title: 'etcd keeps ending on cp-2' } as const),
+    ...{ evidence: ['etcd says: <b>panic</b>'], why: 'it has no vote', fix: 'rebuild it', command: 'kubewright apply' },
+  };
+  await using ui = await site.ui({
+    ...verbs,
+    status: async () => ({
+      clusterStatus: async (request) => ({
+        ...(await (await verbs.status!()).clusterStatus(request)),
+        faults: [fault],
+      }),
+    }),
+    verify: async () => ({ verifyCluster: async () => withNext(reportJson([fault], [])) }),
+    estimate: async () => ({ withEstimate: (planned) => ({ ...planned, json: { ...planned.json, faults: [fault] } }) }),
+  });
+  await using watched = await watchPage(browser, ui.url);
+  const { page, picture, problems } = watched;
+  await heading(page, fault.title);
+  expect(await card(page, 'Fault').innerText()).toContain('etcd says: <b>panic</b>');
+  await card(page, 'Findings').getByText(fault.command).waitFor();
+  await picture('fault');
+  await page.keyboard.press('2');
+  await heading(page, 'This plan cannot repair the cluster');
+  expect(await card(page, 'Fault').innerText()).toContain('etcd says: <b>panic</b>');
+  expect(problems).toEqual([]);
+});
 
 it('follows a cluster from its first plan, through its deployment, to a step that fails', async () => {
   const site = new SimulatedSite('prod', scratch, files);

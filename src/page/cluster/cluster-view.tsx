@@ -4,9 +4,10 @@ import type { StatusJson } from '../../contract/status.ts';
 import { formatAge } from '../../render/duration.ts';
 import { count } from '../../util/count.ts';
 import type { Look } from '../data/use-look.ts';
+import { Faults } from '../parts/faults.tsx';
 import { FindingList } from '../parts/finding-list.tsx';
 import { Awaited, Refresh } from '../parts/look-state.tsx';
-import { Card, Heading, Mark, type Tone } from '../parts/surfaces.tsx';
+import { Card, Heading, Mark, sentence, type Tone } from '../parts/surfaces.tsx';
 import { AddonsCard } from './addons-card.tsx';
 import { BackupsCard } from './backups-card.tsx';
 import { CertificatesCard } from './certificates-card.tsx';
@@ -41,6 +42,7 @@ export function ClusterView({
           : `Kubernetes ${status.kubernetes ?? ''}, reported by ${status.via}`}
         {status.timedOut && ` · ${status.timedOut.hint} for kubewright ui`}
       </Heading>
+      <Faults faults={status.faults} />
       <ClusterFigures status={status} nodes={nodes} />
       {!isBare(status) && <FindingsCard look={findings} status={status} />}
       <NodesCard
@@ -73,6 +75,8 @@ function verdictOf(
   nodes: readonly NodeHealth[],
   report: ReportJson | undefined,
 ): readonly [Tone, string] {
+  const [fault] = status.faults ?? [];
+  if (fault !== undefined) return ['bad', sentence(fault.title)];
   if (isBare(status)) return ['quiet', 'No cluster on these machines yet'];
   if (status.timedOut?.hidesCluster === true) return ['warn', `No answer within ${status.timedOut.seconds} s`];
   if (status.via === null) return ['bad', 'The API does not answer'];
@@ -109,7 +113,7 @@ function FindingsCard({ look, status }: { readonly look: Look<ReportJson>; reado
           <Mark tone="good">Nothing found</Mark>
         </p>
       ) : (
-        <FindingList report={report} />
+        <FindingList report={report} next={look.value?.next} />
       )}
     </Card>
   );

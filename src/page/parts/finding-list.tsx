@@ -21,8 +21,10 @@ const nodesOf = (entries: readonly { readonly node?: string | undefined }[]): st
  */
 export function FindingList({
   report: { findings, unknown },
+  next,
 }: {
   readonly report: Pick<ReportJson, 'findings' | 'unknown'>;
+  readonly next?: ReportJson['next'];
 }): VNode {
   const groups = SEVERITIES.flatMap(([severity, tone]) =>
     groupsOf(
@@ -43,6 +45,14 @@ export function FindingList({
     <div class="entries">
       {shown}
       {more}
+      {next && (
+        <dl class="facts wide">
+          <Fact label="Next">
+            <p>{next.text}</p>
+            {next.command && <code class="command">{next.command}</code>}
+          </Fact>
+        </dl>
+      )}
     </div>
   );
 }

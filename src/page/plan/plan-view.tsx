@@ -9,6 +9,7 @@ import { stagesWords } from '../../render/stages-words.ts';
 import { sendsWords } from '../../render/transfer-words.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
+import { Faults } from '../parts/faults.tsx';
 import { Card, Fact, Figure, Heading, Mark, Output, sentence } from '../parts/surfaces.tsx';
 import { AddonChangesCard } from './addon-changes-card.tsx';
 import { FilesCard } from './files-card.tsx';
@@ -36,6 +37,15 @@ export function PlanView({
       <Output lines={skipped} />
     </section>
   );
+  const faults = <Faults faults={plan.faults} />;
+  if (plan.steps.length === 0 && (plan.faults ?? []).length > 0)
+    return (
+      <>
+        <Heading title="This plan cannot repair the cluster" tone="bad" actions={actions} />
+        {faults}
+        {incomplete}
+      </>
+    );
   if (plan.steps.length === 0)
     return (
       <>
@@ -57,6 +67,7 @@ export function PlanView({
         Plan <code title={plan.digest}>{plan.digest.slice(0, DIGEST_SHOWN)}</code>
         {sendsWords(plan)}
       </Heading>
+      {faults}
       {incomplete}
       <Overview report={report} />
       <PodsCard workloads={plan.workloads} dependents={plan.dependents} />
