@@ -21,6 +21,11 @@ export const certificateListSchema = z.strictObject({
     .array(z.strictObject({ node: z.string(), path: z.string() }))
     .readonly()
     .describe('files that a node of its role has, and that hold no readable certificate here'),
+  damaged: z
+    .array(z.strictObject({ node: z.string(), path: z.string() }))
+    .readonly()
+    .optional()
+    .describe('certificates, keys and kubeconfigs that a node needs and cannot read; absent if there are none'),
   unknown: z.array(unseenSchema).readonly().describe('nodes that could not be seen'),
 });
 

@@ -3,14 +3,16 @@ import {
   type CertificateJson,
   type CertificateListJson,
 } from '../../contract/certificate-list.ts';
+import { kubeadmFilesOf } from '../../facts/damage/kubeadm-files.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
-import { SUPER_ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
+import { KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, SUPER_ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
 import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import { patientsOf, type Patient } from '../../rules/damage/patients.ts';
 import { certificateExpiry, certificatesOn } from '../../rules/verify/certificate-expiry.ts';
 import { expectedOf, type ExpectedCluster, type ExpectedNode } from '../../rules/verify/expected-cluster.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
@@ -31,6 +33,7 @@ const probes: readonly ProbeRequest[] = [
   ...certificateExpiry.probes({ role: 'control-plane' }),
   ...[KUBELET_SERVING_CERTIFICATE, SELF_SIGNED_SERVING].map((path) => ({ probe: 'certificate', path }) as const),
   { probe: 'kubeconfig', path: SUPER_ADMIN_CONF },
+  { probe: 'file-health' },
 ];
 
 export interface CertificatesRequest {
@@ -47,12 +50,28 @@ export async function listCertificates({
   signal,
   onProgress,
 }: CertificatesRequest): Promise<CertificateListJson> {
-  const { hosts } = await observeFleet(fleet, [...probes, ...copyProbes(cluster)], {
+  const snapshot = await observeFleet(fleet, [...probes, ...copyProbes(cluster)], {
     signal,
     controlPlanes: [],
     onProgress,
   });
-  return certificateListOf(expectedOf(cluster), { hosts }, new Date());
+  const expected = expectedOf(cluster);
+  const list = certificateListOf(expected, snapshot, new Date());
+  // A node that has not joined yet lacks its certificates with good reason.
+  const damaged = patientsOf({ expected, snapshot }).flatMap((patient) =>
+    damagedOn(patient).map((path) => ({ node: patient.name, path })),
+  );
+  return damaged.length === 0 ? list : { ...list, damaged };
+}
+
+function damagedOn({ host, role, health: { flaws } }: Patient): readonly string[] {
+  const unread = certificatesOn(host, role).flatMap(([path, certificate]) => (certificate === undefined ? path : []));
+  // kubelet.conf only refers to the kubelet's certificate.
+  const own = unread.filter((path) => path !== KUBELET_CONF || !unread.includes(KUBELET_CLIENT_CERTIFICATE));
+  const malformed = kubeadmFilesOf(role)
+    .map(({ path }) => path)
+    .filter((path) => /\.(crt|key|pem|conf)$/.test(path) && (flaws[path] === 'empty' || flaws[path] === 'unreadable'));
+  return [...new Set([...own, ...malformed])];
 }
 
 type Entry = readonly [path: string, certificate: CertificateFact | undefined];

@@ -50,6 +50,16 @@ it.each([
   );
 });
 
+it('certs names a damaged certificate, advises apply, and exits with 7', async () => {
+  const damaged = [{ node: 'w-1', path: '/var/lib/kubelet/pki/kubelet-client-current.pem' }];
+  const verbs = worldWith({ ...seen, missing: damaged, damaged });
+  const { exitCode, stdout } = await runOnBench(['certs', '-f', 'prod.yaml'], { verbs });
+  expect({ exitCode, last: stdout.split('\n\n').slice(1) }).toEqual({
+    exitCode: 7,
+    last: [`w-1: ${damaged[0]!.path} is missing, empty or unreadable\nnext: run kubewright apply -f prod.yaml\n`],
+  });
+});
+
 it('certs renew shows the plan, runs it, checks the cluster, and names copies of the old certificate', async () => {
   const verbs = worldWith();
   const { exitCode, stdout } = await runOnBench(['certs', 'renew', '--yes', '-f', 'prod.yaml'], { verbs });

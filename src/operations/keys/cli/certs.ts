@@ -1,7 +1,7 @@
 import { exitCodes } from '../../../errors/codes.ts';
 import { renderCertificates } from './render-certificates.ts';
 import { exitWith, type CliContext } from '../../../cli/context.ts';
-import type { CommonFlags, FileFlag } from '../../../cli/flags/flags.ts';
+import { fileWords, type CommonFlags, type FileFlag } from '../../../cli/flags/flags.ts';
 import type { SudoFlags } from '../../../cli/flags/sudo-flags.ts';
 import { answer, say } from '../../../cli/terminal.ts';
 import { withFleet } from '../../../cli/run/with-fleet.ts';
@@ -17,7 +17,8 @@ export async function certs(this: CliContext, { file, ...sudo }: CertsFlags): Pr
       signal: this.interruption.signal,
       onProgress: (line) => say(this.terminal, line),
     });
-    answer(this.terminal, list, renderCertificates);
+    answer(this.terminal, list, (json, paint) => renderCertificates(json, paint, fileWords(file)));
     if (list.unknown.length > 0) exitWith(this, exitCodes.unreachable);
+    else if (list.damaged !== undefined) exitWith(this, exitCodes.findings);
   });
 }

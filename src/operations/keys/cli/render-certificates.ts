@@ -8,8 +8,12 @@ import { renderTable } from '../../../render/table.ts';
 const SOON_DAYS = 30;
 const DATE_LENGTH = '2026-01-31'.length;
 
-/** The certificates of a cluster for people. Ends with a newline. */
-export function renderCertificates({ certificates, missing, unknown }: CertificateListJson, paint: Paint): string {
+/** The certificates of a cluster for people. Ends with a newline. `option` names the cluster file. */
+export function renderCertificates(
+  { certificates, missing, damaged = [], unknown }: CertificateListJson,
+  paint: Paint,
+  option = '',
+): string {
   const tableOf = (cutsPaths: boolean): string =>
     renderTable(
       ['node', 'file', 'days', 'expires'],
@@ -21,8 +25,12 @@ export function renderCertificates({ certificates, missing, unknown }: Certifica
   const blocks = [
     table,
     earlyLines(certificates),
-    missingLines(certificates, missing),
+    missingLines(
+      certificates,
+      missing.filter(({ node }) => damaged.every((each) => each.node !== node)),
+    ),
     ...unknownBlock(unknown, paint).map((lines) => `${lines.join('\n')}\n`),
+    damagedLines(damaged, option),
   ];
   return blocks.filter((block) => block !== '').join('\n');
 }
@@ -63,6 +71,11 @@ function earlyLines(certificates: readonly CertificateJson[]): string {
     startsAt === undefined ? [] : [`${node}: ${path} is not valid before ${startsAt}\n`],
   );
   return lines.length === 0 ? '' : `${lines.join('')}next: check the clocks, then run kubewright certs renew\n`;
+}
+
+function damagedLines(damaged: CertificateListJson['missing'], option: string): string {
+  const lines = damaged.map(({ node, path }) => `${node}: ${path} is missing, empty or unreadable\n`);
+  return lines.length === 0 ? '' : `${lines.join('')}next: run kubewright apply${option}\n`;
 }
 
 function missingLines(certificates: readonly CertificateJson[], missing: CertificateListJson['missing']): string {
