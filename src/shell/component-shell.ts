@@ -25,6 +25,7 @@ export const WORKS_SHELL = `kw_works() {
   esac
 }`;
 
+const INFO = String.raw`^I[0-9]{4} |"level":"info"|level=info`;
 const FATAL = String.raw`^F[0-9]{4} |^panic|^Error: |^containerd: |"level":"(fatal|panic)"|level=fatal|command failed|ALERT`;
 const ERROR = String.raw`^E[0-9]{4} |"level":"(error|warn)"|level=error|ERROR|[Ee]rror|[Ff]ailed|forbidden`;
 
@@ -33,7 +34,7 @@ const ERROR = String.raw`^E[0-9]{4} |"level":"(error|warn)"|level=error|ERROR|[E
  * That is the last fatal one, else the last error, else the last line.
  */
 export const LAST_ERROR_SHELL = `kw_last_error() {
-  awk '/${FATAL}/ { fatal = $0 } /${ERROR}/ { error = $0 } NF { last = $0 }
+  awk '/${FATAL}/ { fatal = $0 } /${ERROR}/ && !/${INFO}/ { error = $0 } NF { last = $0 }
     END { line = fatal != "" ? fatal : error != "" ? error : last; if (line != "") print substr(line, 1, 2000) }'
 }
 kw_unit_error() { journalctl --no-pager -q -o cat -b -n 60 "_SYSTEMD_UNIT=$1" 2> /dev/null | kw_last_error; }

@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest';
 import { listCertificates } from '../app/inspect/list-certificates.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import { printFileHealth, type Mark } from '../facts/damage/flaws.ts';
+import type { Mark } from '../facts/damage/flaws.ts';
 import { KUBELET_CLIENT_CERTIFICATE, manifestPath } from '../facts/kubernetes-paths.ts';
 import { encoded } from '../facts/testing/recorded-answers.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf } from './deployment.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
+import { printFileHealth } from '../facts/testing/damage-answers.ts';
 
 const cluster = clusterOf(plainEntry);
 

@@ -75,7 +75,7 @@ export const memberRebuiltKind: MeansKind<MemberRebuiltAction> = {
       `mv ${ETCD_DATA}/member ${DAMAGED_DIR}-TIME`,
       command('etcdctl', 'member', 'add', node, '--learner', `--peer-urls=${peerURL}`),
     ].join('\n'),
-    restarts: `the control plane of ${node}`,
+    restarts: 'the control plane',
   }),
   disrupts: () => ['membership'],
   addsEtcdMember: true,
@@ -109,7 +109,7 @@ rm -f /var/lib/cni/networks/*/[0-9]*; sync -f "$root"`;
 
 export const stateSetAsideKind: MeansKind<StateSetAsideAction> = {
   words: ({ node, of }) => `move the state of ${of} on ${node} aside`,
-  details: ({ node, of }) => ({ restarts: of === 'kubelet' ? 'kubelet.service' : `all pods on ${node}` }),
+  details: ({ of }) => ({ restarts: of === 'kubelet' ? 'kubelet.service' : 'all pods' }),
   disrupts: ({ of }) => (of === 'containerd' ? ['runtime'] : []),
   probes: () => [],
   script: ({ of }) => ({ shell: of === 'kubelet' ? `${SET_ASIDE_SHELL}\n${OF_KUBELET}` : OF_CONTAINERD, inputs: [] }),

@@ -1,5 +1,5 @@
 import type { Release } from '../../catalogue/release.ts';
-import { examScript, type ExamWish } from '../../facts/damage/exam-script.ts';
+import { EXAM_MS, examScript, type ExamWish } from '../../facts/damage/exam-script.ts';
 import { parseExam, type Exam } from '../../facts/damage/exam.ts';
 import { HASHES_SCRIPT, HASH_SECONDS, divergenceOf, parseHashes } from '../../facts/damage/member-hashes.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
@@ -19,7 +19,6 @@ import { pollUntil } from '../../util/poll.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 
-const EXAM_MS = 60_000;
 const LOOK_EVERY_MS = 3000;
 
 /** The causes of all that is broken, and the facts that show them. */

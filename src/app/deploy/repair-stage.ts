@@ -136,6 +136,7 @@ export class LeftDamage {
     const mayCure = ({ node, cure }: Damage): boolean =>
       steps
         .flatMap(({ on, actions }) => ('hostId' in on && on.hostId === node ? actions : []))
+        .filter(({ role }) => role === 'goal')
         .some(({ action }) => !kindOf(action).onlyWaits() && (action.kind !== 'unit' || cure.by !== 'nothing'));
     return new Map(
       this.#damages.flatMap((each) => (each.node === undefined || mayCure(each) ? [] : [[each.node, each.title]])),

@@ -23,7 +23,9 @@ export interface ExamWish {
   readonly leases: boolean;
 }
 
+/** A node that has just booted is slow. */
 const NODE_SECONDS = 40;
+export const EXAM_MS = 60_000;
 
 /** Fields of a container. crictl accepts a template only for one container at a time. */
 const CONTAINER = ['state', 'exitCode', 'reason', 'startedAt', 'finishedAt', 'logPath']

@@ -43,8 +43,8 @@ crictl ps | awk '{ for (i = 1; i < NF; i++) if ($i == "Running") print "running|
 for id in $(crictl ps -a -q --state exited --last ${ENDED_CONTAINERS}); do
   line=$(${command('crictl', 'inspect', '-o', 'go-template', '--template', CONTAINER)} "$id") || continue
   printf 'ended|%s\\n' "$line"
-  tail -n 5 "\${line##*|}" 2>/dev/null | cut -d' ' -f4- | cut -c1-1000 | sed 's/^/log|/'
-  kw_pod_error "\${line##*|}" | sed 's/^/error|/'
+  { tail -n 5 "\${line##*|}" 2>/dev/null | cut -d' ' -f4-; kw_pod_error "\${line##*|}"; } | cut -c1-1000 |
+    awk '!seen[$0]++ { print "log|" $0 }'
 done`;
 
 /** When an event was last seen, for both forms of events. */

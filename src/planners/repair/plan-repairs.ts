@@ -13,7 +13,7 @@ import { AUDIT_POLICY, ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import type { Action } from '../../actions/action.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import { after, type DraftNeed } from '../board/step-handle.ts';
-import { means, type DeployPlan } from '../board/step-types.ts';
+import { CONTROL_PLANES, means, type DeployPlan } from '../board/step-types.ts';
 import { defaultsOfCluster } from '../changes/cluster-record.ts';
 import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
 import { apiServerOf, type Planning } from '../planning/planning.ts';
@@ -95,7 +95,12 @@ function defaultsOnNodes(snapshot: Snapshot): Features {
 
 const json = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
 
-function planObjects(board: DraftBoard, objects: readonly ObjectDamage[], { workloads }: DamageInput, needs: readonly DraftNeed[]): void {
+function planObjects(
+  board: DraftBoard,
+  objects: readonly ObjectDamage[],
+  { workloads }: DamageInput,
+  needs: readonly DraftNeed[],
+): void {
   // A service takes effect at once, and a workload that changes replaces its pods itself.
   const isReadAtStart = ({ ref: { kind } }: ObjectDamage): boolean => /ConfigMap|ServiceAccount|^Cluster/.test(kind);
   const restarted = [...new Set(objects.filter(isReadAtStart).flatMap(({ workload }) => workload ?? []))];

@@ -116,6 +116,9 @@ function podsOf(workload: string, spec: object): WantedObject {
 const hasKind = (kind: string) => (text: string) =>
   (isFields(readYaml(text)) || lenientDocument(text) !== undefined) && text.includes(kind);
 
+/** A loop of queries comes from the resolver of the node, and is logged with a level in front. */
+const COREFILE_ERRORS = /Corefile|server block|^plugin\//;
+
 const TOKENS = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 function entriesOf(snapshot: Snapshot, { wide, defaults }: PartContext): readonly WantedEntry[] {
@@ -137,7 +140,12 @@ function entriesOf(snapshot: Snapshot, { wide, defaults }: PartContext): readonl
     { ...KUBELET, document: kubeletConfiguration(wide, defaults), kind: 'KubeletConfiguration' },
     { ...KUBE_PROXY, ...ofProxy, document: kubeProxyConfiguration(wide, conntrack), kind: 'KubeProxyConfiguration' },
   ];
-  const ofDns = { configMap: KUBEADM_ADDONS.coredns.configMap, key: 'Corefile', workload: COREDNS_PODS };
+  const ofDns = {
+    configMap: KUBEADM_ADDONS.coredns.configMap,
+    key: 'Corefile',
+    workload: COREDNS_PODS,
+    rejection: COREFILE_ERRORS,
+  };
   return [
     ...documents.map(({ document, kind, ...name }) => ({
       ...name,

@@ -78,7 +78,7 @@ export const applyAdvice = (effect: string): Advice => runAdvice('kubewright app
 
 export const NO_CURE: Cure = { by: 'nothing' };
 
-export const UNKNOWN_CAUSE = 'kubewright does not know the cause';
+export const UNKNOWN_CAUSE = 'the cause is unknown';
 
 export const seenClusterOf = ({ snapshot: { cluster } }: Pick<DamageInput, 'snapshot'>): SeenCluster | undefined =>
   cluster.state === 'known' ? cluster.value : undefined;

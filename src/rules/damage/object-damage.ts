@@ -81,7 +81,7 @@ function differenceWords({ path, found, wanted }: FieldDifference): string {
 }
 
 function entryDamage(entry: WantedEntry, input: DamageInput, isBroken: boolean): readonly ObjectDamage[] {
-  const { configMap, key, text, workload, isReadable } = entry;
+  const { configMap, key, text, workload, isReadable, rejection } = entry;
   const [namespace = '', name = ''] = configMap.split('/');
   const ref = { apiVersion: 'v1', kind: 'ConfigMap', name, namespace };
   const document = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: { [key]: text } };
@@ -90,7 +90,7 @@ function entryDamage(entry: WantedEntry, input: DamageInput, isBroken: boolean):
   if (data === undefined)
     return entry.isPartial === true ? [] : [{ ...about, fields: [], evidence: [`${objectWords(ref)} is missing`] }];
   const found = data[key] ?? '';
-  const isRejected = [...input.exams.values()].some(({ pods }) => pods[workload ?? '']?.error.includes(key));
+  const isRejected = [...input.exams.values()].some(({ pods }) => rejection?.test(pods[workload ?? '']?.error ?? ''));
   if (found.trim() !== '' && (isReadable?.(found) ?? !(isBroken && isRejected && found !== text))) return [];
   const why = found.trim() === '' ? 'is empty or missing' : 'cannot be used';
   const fields = [{ path: ['data', key], found: undefined, wanted: text }];

@@ -15,8 +15,9 @@ export interface WantedObject {
 /** An entry of a ConfigMap that all nodes share. */
 export interface WantedEntry extends SharedName {
   readonly text: string;
-  /** Without it, only the program that reads the entry can judge it. */
   readonly isReadable?: (found: string) => boolean;
+  /** For an entry that only its reader can judge: the errors with which that rejects it. */
+  readonly rejection?: RegExp;
   readonly workload?: string;
   /** The usual plan creates the ConfigMap if it is missing. */
   readonly isPartial?: true;

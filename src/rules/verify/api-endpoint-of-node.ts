@@ -9,7 +9,7 @@ export const apiEndpointOfNode = defineIdentityRule({
   why:
     'pods reach the API through that service. ' +
     'A missing control plane does not serve them, also when all others fail',
-  fix: 'check the log of the API server, kubectl -n kube-system logs kube-apiserver-NODE, and its --advertise-address',
+  fix: 'on the node, check --advertise-address in the manifest of the API server, and its log in /var/log/pods',
   judgeNode: (node, { snapshot }) =>
     node.role === 'worker'
       ? []

@@ -27,7 +27,7 @@ export const etcdMemberIdentity = defineIdentityRule({
   why:
     'the other members connect to the peer URL. With a wrong one, ' +
     'this member is lost after its next restart, and nobody knows which member belongs to which node',
-  fix: 'run etcdctl member list, and correct a URL with etcdctl member update ID --peer-urls=https://ADDRESS:2380',
+  fix: "find the member's ID with etcdctl member list, and give it the node's own URL with etcdctl member update",
   judgeNode: (node, { snapshot }) =>
     node.role === 'worker'
       ? []

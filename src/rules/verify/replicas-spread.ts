@@ -8,6 +8,8 @@ import type { VerifyInput, VerifyRule } from './verify-input.ts';
 const COREDNS = 'kube-system/Deployment/coredns';
 const REPLICAS = 2;
 
+const RESTART = 'when two nodes are Ready, run kubectl -n kube-system rollout restart deployment';
+
 const DOWN = {
   title: 'a service that every node needs does not run',
   fix:
@@ -35,7 +37,7 @@ function judgeWorkload(
         : [`${name} has ${workload.ready} pods ready, ${replicas} are needed`]),
       ...(hosts.size >= replicas || hosts.size === 0 ? [] : [`all pods of ${name} run on ${[...hosts].join(', ')}`]),
     ],
-    workload.ready === 0 ? DOWN : {},
+    workload.ready === 0 ? DOWN : { fix: `${RESTART} ${name.split('/').at(-1) ?? ''}` },
   );
 }
 
@@ -45,7 +47,7 @@ export const replicasSpread: VerifyRule = defineRule({
   severity: 'error',
   title: 'a service that every node needs depends on one node',
   why: 'without a ready pod of it, the whole cluster has no names or metrics',
-  fix: 'when two nodes are Ready, run kubectl -n kube-system rollout restart deployment NAME',
+  fix: `${RESTART} with its name`,
   judge: ({ snapshot, expected, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and metrics-server' }, ({ workloads, nodes }) => {
       // The rule `node-not-ready` reports nodes without a network. No pod can run there.

@@ -59,9 +59,7 @@ export const servingCertificates = defineIdentityRule({
   why:
     "clients that use the node's address or the endpoint's name reject the connection. " +
     "With another node's address in its certificate, this node can pretend to be that one",
-  fix:
-    'remove the certificate and its key, ' +
-    "run kubeadm init phase certs NAME with the node's own configuration, and restart the static pod",
+  fix: 'on the node, remove the reported certificate and its key. Then run kubewright apply, which issues them again',
   probes: ({ role }) => (role === 'worker' ? [] : SERVING.map((path) => ({ probe: 'certificate', path }) as const)),
   judgeNode: (node, input) =>
     node.role === 'worker'

@@ -30,11 +30,12 @@ export async function followAdvice(clusterFile: string): Promise<Followed> {
     const { exitCode, stdout, stderr } = await kubewright(words);
     output += `\n$ kubewright ${words.join(' ')}\n${stderr}${stdout}exit code ${exitCode}\n`;
     advice = [...`${stderr}${stdout}`.matchAll(/^next: +(.*)$/gm)].at(-1)?.[1] ?? '';
+    advice = /^(?:run )?(kubewright [^,#]+)/.exec(advice)?.[1]?.trim() ?? advice;
     isHealthy = exitCode === 0 && (words[0] === 'verify' || /^done +verify the cluster/m.test(stdout));
     return exitCode === 0;
   };
   while (!isHealthy && advice.startsWith('kubewright ') && commands.length < MOST_COMMANDS) {
-    const words = advice.replace(/ +#.*/, '').split(' ').slice(1);
+    const words = advice.split(' ').slice(1);
     commands.push(advice.replace(/ -f \S+/, ''));
     const hasSucceeded = await run(words[0] === 'verify' ? words : [...words, '--yes']);
     if (hasSucceeded && !isHealthy && !advice.startsWith('kubewright ')) await run(['verify', '-f', clusterFile]);

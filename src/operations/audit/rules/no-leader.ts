@@ -1,5 +1,4 @@
 import { DAMAGE_TEXTS } from '../../../rules/damage/damage-findings.ts';
-import type { DamageInput } from '../../../rules/damage/damage.ts';
 import { missingLeaders } from '../../../rules/damage/shared-damage.ts';
 import { judgeSeen } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
@@ -12,13 +11,12 @@ export const noLeader = defineAuditRule({
   judge: ({ exams, leasesVia = '' }) => {
     const fact = exams?.[leasesVia];
     if (fact === undefined) return [];
-    return judgeSeen(fact, { what: 'the leaders of the controller manager and the scheduler' }, (exam) => {
-      const input: Pick<DamageInput, 'exams'> = { exams: new Map([[leasesVia, exam]]) };
-      return missingLeaders(input as DamageInput).map(({ title, evidence, fix }) => ({
+    return judgeSeen(fact, { what: 'the leaders of the controller manager and the scheduler' }, (exam) =>
+      missingLeaders({ exams: new Map([[leasesVia, exam]]) }).map(({ title, evidence, fix }) => ({
         title,
         evidence,
         fix: fix.text,
-      }));
-    });
+      })),
+    );
   },
 });

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { EXAM_MARK } from '../../../facts/damage/exam-script.ts';
 import { encoded } from '../../../facts/testing/recorded-answers.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { ALL, world } from '../testing/answering-machines.ts';
 import { auditCluster } from './audit-cluster.ts';
+import { isExam } from '../../../facts/testing/damage-answers.ts';
 
 const WEBHOOK = {
   node: 'now|9',
@@ -20,7 +20,7 @@ async function audit(leaseAgeMs: number, exam: Readonly<Record<string, string>>)
   const host = (address: string): Host => {
     const plain = world(ALL).host(address);
     const read: Host['read'] = async (script, options) => {
-      if (script.startsWith(EXAM_MARK)) return (asked.push(address), encoded(exam));
+      if (isExam(script)) return (asked.push(address), encoded(exam));
       const answer = await plain.read(script, options);
       return script.includes('/leases') ? `${answer.slice(0, -1)},${leases.slice(1)}` : answer;
     };

@@ -1,4 +1,4 @@
-import { examScript } from '../../../facts/damage/exam-script.ts';
+import { EXAM_MS, examScript } from '../../../facts/damage/exam-script.ts';
 import { parseExam, type Exam } from '../../../facts/damage/exam.ts';
 import { ELECTED } from '../../../facts/damage/ties.ts';
 import { valueOf } from '../../../facts/machine/components.ts';
@@ -11,7 +11,6 @@ import { componentOn, seenMachines, type Machine } from '../rules/evidence/machi
 import { factOf } from './look-at-machine.ts';
 import type { AuditLook } from './observe-for-audit.ts';
 
-const EXAM_MS = 30_000;
 /** A lease lasts 15 s, unless a flag changes that. */
 const STALE_MS = { usual: 20_000, changed: 300_000 };
 /** Some are enough to show a cause. */

@@ -2,8 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { TRIAL } from '../../../app/consents/purpose.ts';
 import { pollClockOf } from '../../../app/run/poll-clock.ts';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
-import { EXAM_MARK } from '../../../facts/damage/exam-script.ts';
-import { printFileHealth, type Flaws } from '../../../facts/damage/flaws.ts';
+import type { Flaws } from '../../../facts/damage/flaws.ts';
 import { printOwnEtcd, type OwnEtcdFacts } from '../../../facts/own-etcd/own-etcd.ts';
 import { encoded } from '../../../facts/testing/recorded-answers.ts';
 import type { Host } from '../../../hosts/host.ts';
@@ -15,6 +14,7 @@ import { ownEtcdOf } from '../../../sim/sim-own-etcd.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
 import { goOn } from '../../../sim/testing/go-on.ts';
 import { planClusterRecovery } from './plan-cluster-recovery.ts';
+import { isExam, printFileHealth } from '../../../facts/testing/damage-answers.ts';
 
 vi.setConfig({ testTimeout: 300_000 });
 const cluster = clusterOf(plainEntry);
@@ -55,7 +55,7 @@ function damage(ill: Readonly<Record<string, Illness>>) {
     ...host,
     read: async (script, options) => {
       const { exam = { node: WAITS }, etcd, flaws = {} } = ill[name] ?? {};
-      if (script.startsWith(EXAM_MARK)) return encoded(exam);
+      if (isExam(script)) return encoded(exam);
       const more = encoded({
         filehealth: printFileHealth({ flaws, marks: ['installed'] }),
         ownetcd: printOwnEtcd({ ...ownEtcdOf(world, world.machine(name)), ...etcd }),
@@ -92,7 +92,7 @@ it('advises the newest snapshot if no member has usable data', async () => {
     damage({ 'cp-1': EMPTY, 'cp-2': { exam: { node: nodeWith(CRASH) } }, 'cp-3': ENDING }).recover(),
   ).rejects.toMatchObject({
     message: 'no control plane that can be reached has usable data of etcd; nothing was changed',
-    hint: expect.stringMatching(/^run kubewright restore cp-3:etcd-one --allow replace=.* -f cluster.yaml, /) as string,
+    hint: expect.stringMatching(/^run kubewright restore cp-3:etcd-one --allow restore=.* -f cluster.yaml, /) as string,
   });
 });
 

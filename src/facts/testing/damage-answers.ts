@@ -1,0 +1,13 @@
+import type { FileHealth } from '../damage/flaws.ts';
+
+/** Whether a script asks a node why it fails. */
+export const isExam = (script: string): boolean => script.includes('echo "now|');
+
+/** The section `filehealth` of a machine with these facts. */
+export function printFileHealth({ flaws = {}, ownFlaws = {}, marks = [] }: Partial<FileHealth>): string {
+  return [
+    ...Object.entries(flaws).map(([path, flaw]) => `${path}|${flaw}`),
+    ...Object.entries(ownFlaws).map(([path, flaw]) => `own|${path}|${flaw}`),
+    `marks|${marks.map((mark) => `${mark} `).join('')}`,
+  ].join('\n');
+}
