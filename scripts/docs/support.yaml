@@ -240,7 +240,8 @@ Build and change a cluster:
   - what: Updates with dnf
     simulated: [src/facts/machine/os-updates.test.ts]
   - what: Repair of damage
-    long: [outages/damage]
+    every: [test/e2e/07-repairs.test.ts]
+    long: [damage/three-control-planes, damage/one-control-plane, outages/damage]
   - what: Checks while an API server hangs
     long: [outages/hung-api-server]
   - what: Reset

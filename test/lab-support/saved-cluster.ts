@@ -30,13 +30,15 @@ const shapesTheCluster = (path: string): boolean =>
   /^(src\/|assets\/|package-lock\.json$|test\/lab-support\/(saved-cluster|test-lab)\.ts$)/.test(path) &&
   !path.endsWith('.test.ts');
 
+export const codeOfSavedCluster = (): Promise<string> => digestOf(ROOT, shapesTheCluster);
+
 /**
  * Brings back a cluster that this code has deployed and verified, and writes its cluster file and lock file. Deploys
  * and saves it first if there is none. Every test gets it as after a restart of all machines, also the first one, so
  * that the order of the tests does not matter.
  */
 export async function startSavedCluster(clusterFile: string): Promise<readonly Machine[]> {
-  const code = await digestOf(ROOT, shapesTheCluster);
+  const code = await codeOfSavedCluster();
   if (!existsSync(MADE_BY) || readFileSync(MADE_BY, 'utf8') !== code) await deployAndSave(code);
   rmSync(journalDirectory(SAVED_LAB.name), { recursive: true, force: true });
   const beganMs = Date.now();

@@ -61,6 +61,9 @@ export const HOSTILE_LAB: TestLab = { name: 'kwhostile', subnet: '10.88.245.0/24
 /** For a cluster in which things are deleted, stopped and filled. */
 export const DAMAGE_LAB: TestLab = { name: 'kwdamage', subnet: '10.88.247.0/24', controlPlanes: 1, workers: 2 };
 
+/** For damages of the only control plane. */
+export const SINGLE_LAB: TestLab = { name: 'kwsingle', subnet: '10.88.209.0/24', controlPlanes: 1, workers: 0 };
+
 /**
  * Three of its four control planes are nodes. The fourth takes the place of one of them while clients use the cluster.
  */
