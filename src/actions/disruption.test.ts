@@ -10,7 +10,7 @@ it('only repairs of a cluster that is down restart a part of a control plane wit
   );
   const silent = restarting.filter((action) => kindOf(action).disrupts().length === 0);
   expect(new Set(silent.map(({ kind }) => kind))).toEqual(
-    new Set(['certificates-written', 'etcd-alone', 'etcd-set-aside']),
+    new Set(['certificates-written', 'etcd-alone', 'etcd-set-aside', 'node-started']),
   );
   expect(restarting.length).toBeGreaterThan(silent.length);
 });

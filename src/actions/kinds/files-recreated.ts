@@ -90,6 +90,9 @@ kw_set_aside ${KUBELET_CONF}; mkdir -p "$(dirname ${KUBELET_CONF})"; kw_replace 
 const phasesOf = (paths: readonly string[]): ReadonlyMap<string, readonly string[]> =>
   new Map(paths.map(originOf).flatMap((origin) => (origin?.from === 'phase' ? [[origin.phase, origin.paths]] : [])));
 
+/** kubeadm takes a CA without its key for an external one, and then asks a worker for the files of a control plane. */
+const WITHOUT_PKI = `unshare --mount sh -c 'mount -t tmpfs none ${PKI_DIR} && exec "$@"' sh`;
+
 function phaseShell(action: FilesRecreatedAction, phase: string, written: readonly string[]): readonly string[] {
   const isOfKubelet = phase === KUBELET_PHASE;
   // That phase writes both files, and the one that is intact must stay as it is.
@@ -102,7 +105,7 @@ function phaseShell(action: FilesRecreatedAction, phase: string, written: readon
     `(umask 077; cat ${inputWords(phase.startsWith('etcd') ? action.etcdConfig : action.config)} > "$KW_IN/kubeadm.yaml")`,
     ...(intact ?? []).map((path) => `cp -p ${path} "$KW_IN/intact"`),
     command('kw_set_aside', ...(lost ?? [])),
-    `${CLEAN_ENVIRONMENT} kubeadm init phase ${phase} --config "$KW_IN/kubeadm.yaml"`,
+    `${CLEAN_ENVIRONMENT} ${isOfKubelet ? `${WITHOUT_PKI} ` : ''}kubeadm init phase ${phase} --config "$KW_IN/kubeadm.yaml"`,
     ...(intact ?? []).map((path) => `cp -p "$KW_IN/intact" ${path}`),
   ];
 }

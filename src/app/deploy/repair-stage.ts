@@ -7,7 +7,7 @@ import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { whyFileDiffers } from '../../planners/repair/file-fits.ts';
 import { planRepairs, type RepairInput } from '../../planners/repair/plan-repairs.ts';
 import { findingOfDamage } from '../../rules/damage/damage-findings.ts';
-import { runAdvice, type Advice, type Damage } from '../../rules/damage/damage.ts';
+import { type Advice, type Damage } from '../../rules/damage/damage.ts';
 import type { Finding } from '../../rules/finding.ts';
 import { artifactsForPlan } from '../artifacts/needed-artifacts.ts';
 import { artifactRefsOf, filesOf } from '../artifacts/planned-artifact-refs.ts';
@@ -102,10 +102,9 @@ function sayUnusedConsents(
       context.onProgress(`--allow rebuild=${name} has no effect, because ${name} has no damage that a rebuild repairs`);
 }
 
-const VERIFY = runAdvice('kubewright verify', 'which shows what is still broken');
-
 /** A command that has failed does not advise itself. */
-const afterFailure = ({ otherwise }: Damage): Advice => otherwise ?? VERIFY;
+const afterFailure = ({ otherwise }: Damage): Advice =>
+  otherwise ?? { text: 'fix what the failed step reports. Then run kubewright verify' };
 
 /** The advice for a damage that `apply` cannot repair now. */
 function adviceBeyondApply(damage: Damage, { cluster, snapshot }: Look['input'], context: PlanContext): Advice {
