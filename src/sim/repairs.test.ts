@@ -156,6 +156,34 @@ describe('a member of etcd without data', () => {
   });
 });
 
+it('writes the manifest again, and advises no restore, if etcd ends for another reason than its data', async () => {
+  const ends =
+    'container|etcd|CONTAINER_EXITED|2|Error|1970-01-01T00:16:00Z|1970-01-01T00:16:01Z|invalid value for flag';
+  const ill = { stops: 'kubelet.service', exam: { node: nodeWith(`${working('kubelet.service')}\n${ends}`) } };
+  const { json } = await planWith({ 'cp-1': ill, 'cp-2': ill, 'cp-3': ill });
+  expect(json.steps.map(({ actions }) => actions[0]?.title)).toEqual(
+    Array(3).fill('put back /etc/kubernetes/manifests/etcd.yaml'),
+  );
+  expect(JSON.stringify(json.faults)).not.toMatch(/restore|rebuild/);
+});
+
+it('believes no worker about snapshots, leases or rotations', async () => {
+  const exam = { node: WORKS, 'lease.kube-scheduler': 'stale|x', login: '403', bindings: 'a\nb' };
+  const { json } = await planWith({
+    'cp-2': { flaws: { '/etc/kubernetes/pki/sa.key': 'empty' } },
+    'w-1': { marks: ['rotation'], stops: 'kubelet.service', exam },
+  });
+  expect(json.faults?.map(({ node }) => node)).toEqual(['w-1', 'cp-2']);
+  expect(json.steps.map(({ id }) => id)).toContain('cp-2/repair');
+});
+
+it('judges nothing during an adoption', async () => {
+  const { json } = await planWith({
+    'cp-1': { marks: ['adoption'], flaws: { '/etc/kubernetes/admin.conf': 'empty' } },
+  });
+  expect(json.faults).toBeUndefined();
+});
+
 describe('a kubelet that keeps ending', () => {
   it('is quoted, and not just restarted', async () => {
     const planned = await planWith({ 'w-1': kubeletEnds('could not restore state from checkpoint') });
@@ -193,7 +221,7 @@ describe('objects', async () => {
     configMaps[configMap] = { ...configMaps[configMap], [key]: text };
   const damageWith = (objects: object, more: object = {}): readonly Damage[] => {
     const value = { ...facts, configMaps, kubeadmObjects: { ...live, ...objects }, servedServices: [], ...more };
-    const seen = { ...snapshot, cluster: { state: 'known', value } } as DamageInput['snapshot'];
+    const seen = { ...snapshot, cluster: { state: 'known', value } } as unknown as DamageInput['snapshot'];
     const rest = { expected: expectedOf(cluster), exams: new Map(), hashes: [], nowMs: 0 };
     return findDamage({ ...wanted, ...rest, snapshot: seen });
   };
@@ -220,6 +248,15 @@ describe('objects', async () => {
     const edited = { 'service/kube-dns': { ...service, spec: { ...service.spec, selector: { 'k8s-app': 'dnz' } } } };
     expect(damageWith(edited)).toMatchObject([{ cure: { objects: [{ fields: [{ path: ['spec', 'selector'] }] }] } }]);
     expect(damageWith(edited, { servedServices: ['kube-dns'] })).toEqual([]);
+  });
+
+  it('wants no object from a cluster file that has another range', () => {
+    const network = { ...cluster.wide.network, podCIDR: '10.200.0.0/16' };
+    const edited = { ...cluster, wide: { ...cluster.wide, network } } as typeof cluster;
+    expect(wantedOf(edited, snapshot, madeFor(cluster.wide.kubernetesVersion).release)).toMatchObject({
+      objects: [],
+      entries: [],
+    });
   });
 
   it('wants no token, and no anonymous access', () => {

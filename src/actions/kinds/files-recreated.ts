@@ -96,17 +96,14 @@ const WITHOUT_PKI = `unshare --mount sh -c 'mount -t tmpfs none ${PKI_DIR} && ex
 function phaseShell(action: FilesRecreatedAction, phase: string, written: readonly string[]): readonly string[] {
   const isOfKubelet = phase === KUBELET_PHASE;
   // That phase writes both files, and the one that is intact must stay as it is.
-  const [lost, intact] = [true, false].map((isLost) =>
-    (isOfKubelet ? [KUBELET_CONFIG, KUBELET_FLAGS] : written).filter(
-      (path) => (!isOfKubelet || action.paths.includes(path)) === isLost,
-    ),
-  );
+  const lost = isOfKubelet ? [KUBELET_CONFIG, KUBELET_FLAGS].filter((path) => action.paths.includes(path)) : written;
+  const intact = isOfKubelet ? [KUBELET_CONFIG, KUBELET_FLAGS].filter((path) => !lost.includes(path)) : [];
   return [
     `(umask 077; cat ${inputWords(phase.startsWith('etcd') ? action.etcdConfig : action.config)} > "$KW_IN/kubeadm.yaml")`,
-    ...(intact ?? []).map((path) => `cp -p ${path} "$KW_IN/intact"`),
-    command('kw_set_aside', ...(lost ?? [])),
+    ...intact.map((path) => `cp -p ${path} "$KW_IN/intact"`),
+    command('kw_set_aside', ...lost),
     `${CLEAN_ENVIRONMENT} ${isOfKubelet ? `${WITHOUT_PKI} ` : ''}kubeadm init phase ${phase} --config "$KW_IN/kubeadm.yaml"`,
-    ...(intact ?? []).map((path) => `cp -p "$KW_IN/intact" ${path}`),
+    ...intact.map((path) => `cp -p "$KW_IN/intact" ${path}`),
   ];
 }
 

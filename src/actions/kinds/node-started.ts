@@ -25,7 +25,6 @@ const MOST_ENDS = 2;
 /** `start_unit UNIT CHECK...`: a unit works if its check passes twice, with the same process. */
 const START_UNIT = `is_reader() { case " $readers " in *" $1 "*) ;; *) return 1 ;; esac; }
 main_pid() { systemctl show -p MainPID --value "$unit"; }
-fail() { printf '%s does not work. It says: %s\\n' "$1" "$2"; exit 1; }
 stays() {
   case $(systemctl show -p SubState --value "$unit") in
     failed | auto-restart*) fail "$unit" "$(kw_unit_error "$unit")" ;;
@@ -42,7 +41,11 @@ start_unit() {
 }
 runtime_works() { timeout 10 ctr version > /dev/null 2>&1; }`;
 
-const AWAIT_POD = `ended() { crictl ps -a -q --state exited --name "^$1\\$"; }
+/** `pod_works NAME` ends the script if the static pod keeps ending. Set `seen=$(ended NAME) ends=0` first. */
+export const AWAIT_POD = `${WORKS_SHELL}
+${LAST_ERROR_SHELL}
+fail() { printf '%s does not work. It says: %s\\n' "$1" "$2"; exit 1; }
+ended() { crictl ps -a -q --state exited --name "^$1\\$"; }
 pod_error() { kw_pod_error "$(ls -t /var/log/pods/kube-system_"$1"-*/"$1"/*.log | head -n 1)"; }
 pod_works() {
   kw_works "$1" && return 0
@@ -61,7 +64,7 @@ await_pod() {
  */
 function startedShell({ pods, readers }: NodeStartedAction): string {
   const { containerd, kubelet, 'the API proxy': proxy } = NODE_SERVICES;
-  return `${[WORKS_SHELL, LAST_ERROR_SHELL, STOP, START_UNIT, AWAIT_POD].join('\n')}
+  return `${[AWAIT_POD, STOP, START_UNIT].join('\n')}
 readers=${command(readers.join(' '))} down=
 systemctl daemon-reload
 start_unit ${containerd} runtime_works
@@ -70,7 +73,7 @@ ${
   pods.length === 0
     ? ''
     : `for pod in ${command(...pods)}; do
-  if is_reader "$pod" || ! kw_works "$pod"; then down="$down $pod"; fi
+  if is_reader "$pod" || ! { kw_works "$pod" || kw_works "$pod" || kw_works "$pod"; }; then down="$down $pod"; fi
 done`
 }
 for pod in $down; do [ "$pod" = etcd ] && ! is_reader etcd || stop "$pod"; done

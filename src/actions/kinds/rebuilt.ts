@@ -7,6 +7,7 @@ import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 import { expectSpace } from './etcd-set-aside.ts';
 import { DAMAGED_DIR, SET_ASIDE_SHELL } from './files-recreated.ts';
+import { AWAIT_POD } from './node-started.ts';
 
 /** Gives a control plane a new etcd member, which gets its data from the others. An earlier step removes the old one. */
 export interface MemberRebuiltAction {
@@ -47,7 +48,7 @@ const JOINING = `joining() {
 
 function memberShell({ node, peerURL, servers }: MemberRebuiltAction): string {
   const others = (...words: readonly string[]): string => etcdctlAt(servers, 'member', ...words);
-  return `${[STILL_CONTROL_PLANE, SET_ASIDE_SHELL, JOINING].join('\n')}
+  return `${[STILL_CONTROL_PLANE, SET_ASIDE_SHELL, JOINING, AWAIT_POD].join('\n')}
 export KW_NODE=${quote(node)} KW_URL=${quote(peerURL)}
 members=$(${others('list')})
 own() { printf '%s\\n' "$members" | awk -F', ' '$4 == ENVIRON["KW_URL"] { print $1 }'; }
@@ -62,8 +63,10 @@ is_added() {
   members=$(${others('list')}) && [ -n "$(own)" ]
 }
 kw_until ${ADD_SECONDS} 'etcd to take the new member' is_added || { tail -n 1 "$KW_IN/said"; exit 1; }
+seen=$(ended etcd) ends=0
 kw_resume
-votes() { ${others('promote')} "$(own)" > /dev/null 2> "$KW_IN/said" || grep -q 'only promote a learner member$' "$KW_IN/said"; }
+votes() { pod_works etcd || :
+  ${others('promote')} "$(own)" > /dev/null 2> "$KW_IN/said" || grep -q 'only promote a learner member$' "$KW_IN/said"; }
 kw_pause=1
 kw_until ${CATCH_UP_SECONDS} 'the new member to get the data' votes || { tail -n 1 "$KW_IN/said"; exit 1; }`;
 }
@@ -95,6 +98,7 @@ kw_set_aside "$kw_kubelet_data"/*_state /var/lib/kubelet/device-plugins/kubelet_
  */
 const OF_CONTAINERD = `root=$(containerd config dump | sed -n "s/^root = ['\\"]\\(.*\\)['\\"]$/\\1/p")
 [ -d "$root" ] || { echo 'containerd does not name its data folder'; exit 1; }
+[ ! -S /run/docker.sock ] || { echo 'Docker runs on this node, and may share the data of containerd'; exit 1; }
 aside=$root/kubewright-damaged
 if grep -qF " $aside/" /proc/self/mounts; then echo "something is mounted below $aside"; exit 1; fi
 systemctl stop kubelet.service containerd.service

@@ -91,7 +91,7 @@ export async function diagnoseSettled<L>(
 }
 
 /** Whether something is broken for a reason that no wait removes. */
-export const hasCause = ({ damages }: Pick<Diagnosis, 'damages'>): boolean =>
+const hasCause = ({ damages }: Pick<Diagnosis, 'damages'>): boolean =>
   damages.some(({ isStarting }) => isStarting !== true);
 
 /** A node that does not answer has no exam. The first look has told what is known about it. */

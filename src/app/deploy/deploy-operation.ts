@@ -45,10 +45,11 @@ export function deployOperation(
   const planner = async (): Promise<PlanWith> => planWith ?? (await verbs.plan()).planCluster;
   // By then, the file has its edits, and the nodes have joined or left.
   const { edited: _written, ...saved } = loaded;
-  const planNext = async (reached: string): Promise<PlannedCluster> =>
-    (await planner())(saved, { ...context, dead: undefined, changed: undefined, reached });
-  const planRest = async ({ repaired }: PlannedCluster): Promise<PlannedCluster> =>
-    (await planner())(saved, { ...context, repaired });
+  const contextAt = (reached: string | undefined): PlanContext =>
+    reached === undefined ? context : { ...context, dead: undefined, changed: undefined, reached };
+  const planNext = async (reached: string): Promise<PlannedCluster> => (await planner())(saved, contextAt(reached));
+  const planRest = async ({ repaired }: PlannedCluster, reached?: string): Promise<PlannedCluster> =>
+    (await planner())(saved, { ...contextAt(reached), repaired });
   const pins = HostKeyPins.of(loaded, {
     fleet,
     onProgress,

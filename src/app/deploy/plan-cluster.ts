@@ -118,7 +118,7 @@ function checkedContext({ cluster }: LoadedCluster, context: PlanContext): PlanC
 async function planNextVersion(loaded: LoadedCluster, sources: Sources, context: PlanContext): Promise<PlannedCluster> {
   const first = await firstLook(loaded, sources.last, context);
   // A restore replaces what is broken, and a command that edits the file has its own task.
-  const isPlain = context.restoring === undefined && loaded.edited === undefined;
+  const isPlain = context.restoring === undefined && loaded.edited === undefined && context.takenOver === undefined;
   const diagnosed = isPlain ? await diagnoseForPlan(loaded, first, context) : undefined;
   const repair = diagnosed && (await planRepairStage(loaded, sources.last, diagnosed, context));
   if (repair !== undefined) return repair;

@@ -79,7 +79,8 @@ export async function planRepairStage(
   };
 }
 
-const allowedBy = ({ command = '' }: Advice): readonly string[] => /--allow (\S+)/.exec(command)?.slice(1) ?? [];
+const allowedBy = ({ apply: { allow } = {} }: Advice): readonly string[] =>
+  allow === undefined ? [] : [`${allow.code}=${allow.name}`];
 
 function permitsOf(name: string, damages: readonly Damage[], context: PlanContext): RepairInput['permits'] {
   const advised = context.purpose.kind === 'preview' ? damages.flatMap(({ fix }) => allowedBy(fix)) : [];
@@ -109,10 +110,9 @@ const afterFailure = ({ otherwise }: Damage): Advice =>
 /** The advice for a damage that `apply` cannot repair now. */
 function adviceBeyondApply(damage: Damage, { cluster, snapshot }: Look['input'], context: PlanContext): Advice {
   const { fix, otherwise, node } = damage;
-  const [code = '', name] = allowedBy(fix)[0]?.split('=') ?? [];
-  if (fix.command?.startsWith('kubewright apply') !== true || (name !== undefined && !isGiven(context, code, name)))
-    return fix;
-  const key = whyFileDiffers(cluster, snapshot);
+  const allow = fix.apply?.allow;
+  if (fix.apply === undefined || (allow !== undefined && !isGiven(context, allow.code, allow.name))) return fix;
+  const key = whyFileDiffers(cluster, snapshot, node);
   if (key !== undefined)
     return { text: `set ${key} in the cluster file to the value that the cluster has, and run kubewright apply` };
   const place = node === undefined ? '' : ` on ${node}`;

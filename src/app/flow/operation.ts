@@ -21,7 +21,7 @@ export interface Operation<P extends RunnablePlan> {
   /** Plans again after an upgrade has reached a version on its way. Without it, the operation ends after one plan. */
   readonly planNext?: ((reached: string) => Promise<P>) | undefined;
   /** Plans again after a plan that only repairs. Without it, the operation ends after the repair. */
-  readonly planRest?: ((repair: P) => Promise<P>) | undefined;
+  readonly planRest?: ((repair: P, reached?: string) => Promise<P>) | undefined;
 }
 
 /** The result of the checks of `verify` after a run. */

@@ -58,7 +58,7 @@ export async function runOperation<P extends RunnablePlan>(
     if (planned.json.isRepair && planRest !== undefined && outcome.exitCode === exitCodes.ok) {
       requester.onProgress('the repair has ended. Planning the rest');
       return carryOut(
-        await planRest(planned).catch(stoppedAfter('a repair has run, and the rest stopped')),
+        await planRest(planned, reached).catch(stoppedAfter('a repair has run, and the rest stopped')),
         reached,
         outcome,
       );

@@ -36,7 +36,7 @@ import { patientsOf } from '../../rules/damage/patients.ts';
 import { damageProbes } from '../../rules/damage/suspects.ts';
 import type { Finding } from '../../rules/finding.ts';
 import { afterDamage, isSymptom } from '../../rules/verify/after-damage.ts';
-import { diagnoseSettled, hasCause, type Diagnosis, type DiagnosisRequest } from '../damage/diagnose-damage.ts';
+import { diagnoseSettled, type Diagnosis, type DiagnosisRequest } from '../damage/diagnose-damage.ts';
 
 /**
  * Enough for an image that the node already has, and for two scrapes of metrics-server.
@@ -109,7 +109,7 @@ export async function verifyCluster({
   const { look: outside, damages } = diagnosis;
   if (damages.length === 0 && seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
   // Probe pods would only wait for what is down, and then blame healthy nodes.
-  if (hasCause(diagnosis)) {
+  if (damages.some(({ isDown, isStarting }) => isDown && !isStarting)) {
     needless.abort();
     await fromPods;
     return reportOf({ ...outside, podView: unknown(NO_PODS), now: new Date() }, damages, fleet);

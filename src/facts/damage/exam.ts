@@ -72,15 +72,17 @@ export interface Exam {
 }
 
 /** Undefined if the node has not finished its answer. Throws `remote-failed` if the text is no answer at all. */
-export function parseExam(answer: string, { workloads }: Pick<ExamWish, 'workloads'>): Exam | undefined {
-  const sections = sectionsOf(answer);
+export function parseExam(answer: string, wish: Pick<ExamWish, 'workloads'> & Partial<ExamWish>): Exam | undefined {
+  const { workloads, isControlPlane = true } = wish;
+  // A worker speaks only about its own units and files.
+  const sections = new Map([...sectionsOf(answer)].filter(([name]) => isControlPlane || name === 'node'));
   const lines = (name: string): readonly string[] => linesOf(sections.get(name) ?? '');
   const of = (word: string): readonly string[] =>
     lines('node').flatMap((line) => (line.startsWith(`${word}|`) ? [line.slice(word.length + 1)] : []));
   const [now] = of('now');
   if (now === undefined) return undefined;
   return {
-    trouble: parseTrouble(answer),
+    trouble: { ...parseTrouble(answer), ...(workloads.length === 0 && { warnings: [] }) },
     components: componentsOf(of, Number(now)),
     flaws: parseFlaws(of('flaw'), isOfKubeadm),
     ownFlaws: parseOwnFlaws(lines('node')),

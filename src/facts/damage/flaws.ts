@@ -7,6 +7,7 @@ import { awkEachLine, awkForEach } from '../probes/awk-program.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
 import { KUBEADM_FILES, originOf } from './kubeadm-files.ts';
 import { sha256 } from '../../util/sha256.ts';
+import { ADOPTION_DIR } from '../../shell/adoption-paths.ts';
 
 /** What can be wrong with a file, in the words of a report. */
 export const FLAW_WORDS = {
@@ -30,6 +31,7 @@ const MARKS = {
   restore: RESTORE_MARK,
   upgrade: UPGRADE_DIR,
   rotation: CA_ROTATION_DIR,
+  adoption: ADOPTION_DIR,
   installed: STORE_DIR,
 } as const;
 
@@ -117,5 +119,12 @@ export function parseFileHealth(text = ''): { readonly fileHealth?: FileHealth }
   const last = lines.at(-1) ?? '';
   if (!last.startsWith(END)) return {};
   const marks = (Object.keys(MARKS) as readonly Mark[]).filter((mark) => last.includes(`${mark} `));
-  return { fileHealth: { flaws: parseFlaws(lines, isOfKubeadm), ownFlaws: parseOwnFlaws(lines), marks, isYoung: lines.includes('young') } };
+  return {
+    fileHealth: {
+      flaws: parseFlaws(lines, isOfKubeadm),
+      ownFlaws: parseOwnFlaws(lines),
+      marks,
+      isYoung: lines.includes('young'),
+    },
+  };
 }

@@ -1,34 +1,53 @@
-import { ADMIN_CONF, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { ADMIN_CONF, KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { imageIn, imageVersion } from '../../facts/node-versions.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
+import { plainVersion } from '../../util/plain-version.ts';
+import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
 
 const COMPONENTS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
+const textOf = (file: FileFact | undefined): string => (file?.type === 'file' ? (file.text ?? '') : '');
+
+const manifestsOf = ({ files }: HostFacts): readonly string[] =>
+  COMPONENTS.map((name) => textOf(files[manifestPath(name)]));
+
 /**
- * The key of the cluster file that no control plane has, among those that never change or only change in an upgrade.
- * It needs no API, and no ConfigMap that may be lost.
+ * A key of the cluster file whose value the cluster does not have, among those that only an upgrade or nothing changes.
+ * It needs no API, and no ConfigMap that may be lost. With `node`, the version of that node counts.
  */
-export function whyFileDiffers({ wide, nodes }: Cluster, snapshot: Pick<Snapshot, 'hosts'>): string | undefined {
-  const hosts = nodes.flatMap(({ name, role }) => {
+export function whyFileDiffers({ wide, nodes }: Cluster, snapshot: Snapshot, node?: string): string | undefined {
+  const planes = nodes.flatMap(({ name, role }) => {
     const host = hostOfNode(snapshot, name);
-    return role === 'control-plane' && host.state === 'known' ? [host.value] : [];
+    return role === 'control-plane' && host.state === 'known' ? [{ name, ...host.value }] : [];
   });
-  const manifests = hosts.flatMap(({ files }) =>
-    COMPONENTS.map((name) => files[manifestPath(name)]).flatMap((file) => (file?.type === 'file' && file.text) || []),
-  );
-  const flag = (name: string): readonly string[] =>
-    manifests.flatMap((text) => new RegExp(`--${name}=([\\w.:/,-]+)`).exec(text)?.[1] ?? []);
-  const servers = hosts.map(({ kubeconfigs }) => kubeconfigs[ADMIN_CONF]?.server ?? '');
-  const versions = manifests.map((text) => imageVersion(imageIn(text)));
+  const found = (pattern: string, texts = planes.flatMap(manifestsOf)): readonly string[] =>
+    texts.flatMap((text) => new RegExp(`${pattern}([\\w.:/,-]+)`).exec(text)?.[1] ?? []);
+  const servers = planes.map(({ kubeconfigs }) => kubeconfigs[ADMIN_CONF]?.server ?? '');
+  const kubelets = planes.map(({ files }) => textOf(files[KUBELET_CONFIG]));
   const compared: readonly (readonly [key: string, wanted: string, found: readonly string[]])[] = [
-    ['metadata.name', wide.name, flag('cluster-name')],
+    ['metadata.name', wide.name, found('--cluster-name=')],
     ['spec.endpoint', `https://${wide.endpoint.host}:${wide.endpoint.port}`, servers],
-    ['spec.network.podCIDR', rangesOf(wide.network, 'podCIDR'), flag('cluster-cidr')],
-    ['spec.network.serviceCIDR', rangesOf(wide.network, 'serviceCIDR'), flag('service-cluster-ip-range')],
-    ['spec.kubernetes.version', wide.kubernetesVersion, versions],
+    ['spec.network.podCIDR', rangesOf(wide.network, 'podCIDR'), found('--cluster-cidr=')],
+    ['spec.network.serviceCIDR', rangesOf(wide.network, 'serviceCIDR'), found('--service-cluster-ip-range=')],
+    ['spec.dns.domain', wide.network.dnsDomain, found('clusterDomain: ', kubelets)],
+    ...versionsOf(planes, snapshot, node).map(
+      (own) => ['spec.kubernetes.version', wide.kubernetesVersion, own] as const,
+    ),
   ];
-  return compared.find(([, wanted, found]) => found.some((value) => value !== '') && !found.includes(wanted))?.[0];
+  return compared.find(([, wanted, values]) => values.some((value) => value !== '') && !values.includes(wanted))?.[0];
+}
+
+/** One list for each node that counts. One of its values is enough, because a manifest may be damaged. */
+function versionsOf(
+  planes: readonly (HostFacts & { readonly name: string })[],
+  { cluster }: Snapshot,
+  node: string | undefined,
+): readonly (readonly string[])[] {
+  const kubelet = cluster.state === 'known' ? cluster.value.nodes[node ?? '']?.kubeletVersion : undefined;
+  const counted = kubelet === undefined ? planes : planes.filter(({ name }) => name === node);
+  const ofManifests = counted.map((host) => manifestsOf(host).map((text) => imageVersion(imageIn(text))));
+  return [...ofManifests, ...(kubelet === undefined ? [] : [[plainVersion(kubelet)]])];
 }

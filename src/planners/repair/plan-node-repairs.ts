@@ -5,11 +5,11 @@ import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { slotId, toHostId, type Planned, type Slot } from '../../plan/plan.ts';
 import type { Damage, DamageInput } from '../../rules/damage/damage.ts';
-import { sourceOf, type Examined } from '../../rules/damage/shared-files.ts';
+import { isRotating, sourceOf, type Examined } from '../../rules/damage/shared-files.ts';
 import { expectedServer } from '../../rules/verify/kubeconfig-server.ts';
 import { STATIC_PODS } from '../../shell/component-shell.ts';
 import { after, type SomeStep, type StepHandle, type StepsByNode } from '../board/step-handle.ts';
-import { QUORUM_DEADLINE_MS, controlPlanesBut, goal, means } from '../board/step-types.ts';
+import { CONTROL_PLANES, QUORUM_DEADLINE_MS, controlPlanesBut, goal, means } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
 import { phaseConfiguration } from '../documents/kubeadm-node.ts';
 import { clusterConfiguration, kubeletConfiguration, restoredMember } from '../documents/kubeadm-shared.ts';
@@ -27,49 +27,50 @@ export interface Permits {
   readonly endsPods: (node: string) => boolean;
 }
 
-interface Ward {
+interface Damaged {
   readonly contexts: readonly NodeContext[];
   readonly patients: readonly Examined[];
   readonly seen: DamageInput;
-  /** The cluster file has another name, endpoint, range or version than the cluster. */
-  readonly isOtherFile: boolean;
+  /** Whether the cluster file has the name, the endpoint, the ranges and the version that this node has. */
+  readonly fitsFile: (node: string) => boolean;
   readonly permits: Permits;
 }
 
 /** The repair of one node. */
-interface Case extends Ward {
+interface Case extends Damaged {
   readonly planning: Planning;
   readonly context: NodeContext;
   readonly patient: Examined;
+  readonly isOtherFile: boolean;
   /** The last steps of the nodes before it. */
   readonly lastSteps: StepsByNode;
 }
 
 /**
- * Drafts the repair of each damaged node. Files need no turns, because they only start what is down.
+ * Drafts the repair of each damaged node. Nodes that still work take turns, because readers of a file restart.
  * Control planes come first, because they sign for workers.
  */
 export function planNodeRepairs(
   planning: Planning,
   damages: readonly Damage[],
-  ward: Ward,
+  damaged: Damaged,
 ): { readonly treated: readonly Damage[]; readonly lastSteps: StepsByNode } {
   const lastSteps = new Map<string, SomeStep>();
   const treated: Damage[] = [];
-  const controlPlanes = ward.contexts.filter(isControlPlane);
+  const controlPlanes = damaged.contexts.filter(isControlPlane);
   const turns = new Turns(planning.board, { controlPlanes: servingNodes(controlPlanes) });
-  for (const context of new Set([...controlPlanes, ...ward.contexts])) {
+  for (const context of new Set([...controlPlanes, ...damaged.contexts])) {
     const { name } = context.node;
     const [damage, patient] = [
       damages.find(({ node }) => node === name),
-      ward.patients.find((each) => each.name === name),
+      damaged.patients.find((each) => each.name === name),
     ];
     if (damage === undefined || patient === undefined) continue;
-    const each: Case = { ...ward, planning, context, patient, lastSteps };
+    const each: Case = { ...damaged, planning, context, patient, lastSteps, isOtherFile: !damaged.fitsFile(name) };
     const step =
-      damage.rebuilds !== undefined && ward.permits.rebuilds(name)
+      damage.rebuilds !== undefined && damaged.permits.rebuilds(name)
         ? planRebuild(each, damage, turns)
-        : planFiles(each, damage);
+        : planFiles(each, damage, damage.isDown ? planning.board : turns);
     if (step === undefined) continue;
     lastSteps.set(name, step);
     treated.push(damage);
@@ -77,7 +78,7 @@ export function planNodeRepairs(
   return { treated, lastSteps };
 }
 
-function planFiles(each: Case, { cure }: Damage): SomeStep {
+function planFiles(each: Case, { cure }: Damage, order: Pick<Turns, 'addMeans'>): SomeStep {
   if (cure.by !== 'files') return undefined;
   const { planning, context, seen } = each;
   const [paths, ownPaths] = [Object.keys(cure.flaws), Object.keys(cure.ownFlaws)];
@@ -91,8 +92,7 @@ function planFiles(each: Case, { cure }: Damage): SomeStep {
   const started = startedAction(context, [...paths, ...ownPaths]);
   const title = paths.length + ownPaths.length === 0 ? 'start what does not work' : 'put back damaged files';
   const draft = { id: `${context.node.name}/repair`, title, on: { hostId: hostIdOfNode(context) }, needs: files.needs };
-  if (!paths.includes(KUBELET_CLIENT_CERTIFICATE))
-    return planning.board.addMeans({ ...draft, actions: [...restored, started] });
+  if (!paths.includes(KUBELET_CLIENT_CERTIFICATE)) return order.addMeans({ ...draft, actions: [...restored, started] });
   const signer = sourceOf(`${PKI_DIR}/ca.key`, each.patients, seen);
   if (!('from' in signer)) return undefined;
   const repaired = planning.board.addMeans({ ...draft, actions: restored });
@@ -100,7 +100,7 @@ function planFiles(each: Case, { cure }: Damage): SomeStep {
     signer: toHostId(signer.from),
     needs: after(repaired, each.lastSteps.get(signer.from)),
   });
-  return planning.board.addMeans({
+  return order.addMeans({
     ...signed,
     actions: [...signed.actions.map(({ action }) => means(action)), started],
   });
@@ -148,7 +148,8 @@ function recreation(each: Case, paths: readonly string[]): Recreation | undefine
   const traits = traitsOf(planning, context);
   if (paths.length === 0) return { needs: [], actions: [] };
   const isGenerated = (path: string): boolean => path === KUBELET_CONF || originOf(path)?.from === 'phase';
-  if (traits === undefined || (each.isOtherFile && paths.some(isGenerated))) return undefined;
+  if (traits === undefined || ((each.isOtherFile || isRotating(each.patients)) && paths.some(isGenerated)))
+    return undefined;
   const copies = paths.flatMap((path) => (originOf(path)?.from === 'copy' ? [copyOf(path, patient.name)] : []));
   const own = `${nodeText(phaseConfiguration(context, traits))}---\n`;
   const isOfKubelet = paths.map(originOf).some((origin) => origin?.from === 'phase' && origin.phase === KUBELET_PHASE);
@@ -226,9 +227,12 @@ function planRebuild(each: Case, { rebuilds: link }: Damage, turns: Turns): Some
     });
   if (link === 'containerd') {
     if (each.isOtherFile) return undefined;
-    const hasOtherServer = seen.snapshot.cluster.state === 'known' && seen.snapshot.cluster.value.via !== node;
-    const budgets = { id: `${node}/budgets`, title: `ask whether the pods of ${node} may end`, ...elsewhere };
-    if (hasOtherServer && !permits.endsPods(node))
+    const budgets = {
+      id: `${node}/budgets`,
+      title: `ask whether the pods of ${node} may end`,
+      on: { anyOf: CONTROL_PLANES },
+    } as const;
+    if (seen.snapshot.cluster.state === 'known' && !permits.endsPods(node))
       turns.addMeans({ ...budgets, actions: [means({ kind: 'budgets-asked', node })] });
     const images = imageActions(planning, context).map(({ action }) => means(action));
     const emptied = [means({ kind: 'state-set-aside', node, of: link }), startedAction(context, [], false)];

@@ -21,6 +21,7 @@ import { whyFileDiffers } from './file-fits.ts';
 import { planNodeRepairs, type Permits } from './plan-node-repairs.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { damageProbes } from '../../rules/damage/suspects.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 
 /** What the search for damage and its repair need of each node. */
 export const repairProbes: readonly ProbeRequest[] = [
@@ -54,9 +55,9 @@ export function planRepairs(input: RepairInput): Repairs {
   const planning = planningOf(input);
   const { board } = planning;
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
-  const isOtherFile = whyFileDiffers(cluster, snapshot) !== undefined;
-  const ward = { contexts, patients: examinedOf(seen), seen, isOtherFile, permits };
-  const ofNodes = planNodeRepairs(planning, damages, ward);
+  const fitsFile = (node: string): boolean => whyFileDiffers(cluster, snapshot, node) === undefined;
+  const damaged = { contexts, patients: examinedOf(seen), seen, fitsFile, permits };
+  const ofNodes = planNodeRepairs(planning, damages, damaged);
   const ofCluster = damages.filter(({ cure }) => {
     const through = contexts.find(({ node }) => cure.by === 'admin-binding' && node.name === cure.through);
     if (cure.by === 'objects') planObjects(board, cure.objects, seen, after(...ofNodes.lastSteps.values()));
@@ -75,16 +76,19 @@ export function planRepairs(input: RepairInput): Repairs {
   return { plan: board.plan(input.desired), treated: [...ofNodes.treated, ...ofCluster] };
 }
 
-function planningOf({ cluster: { wide }, snapshot, artifacts, release, isContent }: RepairInput): Planning {
+function planningOf({ cluster, snapshot, artifacts, release, isContent }: RepairInput): Planning {
+  const { wide } = cluster;
   const board = new DraftBoard(snapshot);
-  const defaults = snapshot.cluster.state === 'known' ? defaultsOfCluster(board) : defaultsOnNodes(snapshot);
+  const defaults = snapshot.cluster.state === 'known' ? defaultsOfCluster(board) : defaultsOnNodes(cluster, snapshot);
   const parts = partsOf({ wide, defaults, found: foundNetworkOf(snapshot.cluster) });
   return { wide, board, artifacts, release, defaults, parts, isContent, ca: undefined, leftOut: new Map() };
 }
 
 /** Only the API has the record of the defaults. These are those without which a component would do harm or fail. */
-function defaultsOnNodes(snapshot: Snapshot): Features {
-  const hosts = knownHosts(snapshot).map(([, host]) => host);
+function defaultsOnNodes({ nodes }: Cluster, snapshot: Snapshot): Features {
+  const hosts = knownHosts(snapshot).flatMap(([hostId, host]) =>
+    controlPlaneIds(nodes).includes(hostId) ? [host] : [],
+  );
   const traces: readonly (readonly [Feature, boolean])[] = [
     ['encrypted-secrets', hosts.some(({ files }) => files[ENCRYPTION_CONFIG]?.type === 'file')],
     ['audit-log', hosts.some(({ files }) => files[AUDIT_POLICY]?.type === 'file')],

@@ -9,7 +9,6 @@ import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { contextOf, type Cluster } from '../../model/cluster.ts';
 import { corefileWith, defaultCorefile } from '../../model/corefile.ts';
-import { withAsked } from '../../model/features.ts';
 import { parseReported } from '../../model/reported.ts';
 import { KUBELET_CLIENT_BINDING, OBJECTS_OF_COREDNS, OBJECTS_OF_KUBE_PROXY } from '../../parts/kubeadm-objects.ts';
 import { OBJECTS_OF_NODES, refOf, type PlainObject } from '../../parts/kubeadm-objects.ts';
@@ -26,6 +25,11 @@ import { clusterConfiguration, kubeProxyConfiguration, kubeletConfiguration } fr
 import { isFields, readYaml } from '../documents/read-yaml.ts';
 import { nodeText, sharedText } from '../documents/shared-text.ts';
 import { whyFileDiffers } from './file-fits.ts';
+import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import { digestOf } from '../built-ins/objects-action.ts';
+import { APPLIED_ANNOTATION } from '../../actions/kinds/objects.ts';
 
 export type Wanted = Pick<DamageInput, 'workloads' | 'objects' | 'entries'>;
 
@@ -41,7 +45,7 @@ export function wantedOf(cluster: Cluster, snapshot: Snapshot, release: Release)
   if (snapshot.cluster.state !== 'known') return NOTHING_WANTED;
   const { wide } = cluster;
   const { workloads } = snapshot.cluster.value;
-  const defaults = withAsked(defaultsOfCluster(new DraftBoard(snapshot)), wide.defaults);
+  const defaults = defaultsOfCluster(new DraftBoard(snapshot));
   const parts = partsOf({ wide, defaults, found: foundNetworkOf(snapshot.cluster) });
   const context = partContext(
     { wide, release, defaults },
@@ -54,11 +58,11 @@ export function wantedOf(cluster: Cluster, snapshot: Snapshot, release: Release)
   const isWanted = ({ workload }: { readonly workload?: string }): boolean =>
     workload === undefined || (workload in workloads && all.some(({ name }) => name === workload));
   // Nothing may be made from a file that describes another cluster. The usual plan says what differs.
-  const isOther = whyFileDiffers(cluster, snapshot) !== undefined;
+  if (whyFileDiffers(cluster, snapshot) !== undefined) return { ...NOTHING_WANTED, workloads: all };
   return {
     workloads: all,
-    objects: [...objectsOfKubeadm(snapshot, context), ...objectsOfParts(parts, context)].filter(isWanted),
-    entries: isOther ? [] : entriesOf(snapshot, context).filter(isWanted),
+    objects: [...objectsOfKubeadm(snapshot, context), ...objectsOfParts(parts, context, workloads)].filter(isWanted),
+    entries: entriesOf(snapshot, context).filter(isWanted),
   };
 }
 
@@ -68,13 +72,20 @@ const wanted = (document: PlainObject, workload?: string): WantedObject => ({
   ...(workload !== undefined && { workload }),
 });
 
-function objectsOfParts({ network, addons }: Parts, context: PartContext): readonly WantedObject[] {
-  const applied = [network, ...addons].filter(
+/** A part that was applied with other settings, or by another release, gets all its objects from the usual plan. */
+function objectsOfParts(
+  parts: Parts,
+  context: PartContext,
+  workloads: ClusterFacts['workloads'],
+): readonly WantedObject[] {
+  const own = [parts.network, ...parts.addons].filter(
     ({ owner, objects = [] }) => owner === 'kubewright' && objects.length > 0,
   );
-  return applied.flatMap((part) =>
-    (part.documents(context) as unknown as readonly PlainObject[]).map((each) => wanted(each, mainWorkloadOf(part))),
-  );
+  return own.flatMap((part) => {
+    const [documents, workload] = [part.documents(context), mainWorkloadOf(part)];
+    const isApplied = workloads[workload]?.annotations[APPLIED_ANNOTATION] === digestOf(documents);
+    return isApplied ? (documents as unknown as readonly PlainObject[]).map((each) => wanted(each, workload)) : [];
+  });
 }
 
 /** The ports that the probes of CoreDNS name. Older versions of kubeadm give the probes their numbers. */
@@ -83,11 +94,19 @@ const PROBE_PORTS = [
   { name: 'readiness-probe', containerPort: 8181 },
 ];
 
+const APPROVES_JOINS = 'kubeadm:node-autoapprove-bootstrap';
+
+function answeringHost(snapshot: Snapshot): HostFacts | undefined {
+  const host = snapshot.cluster.state === 'known' ? hostOfNode(snapshot, snapshot.cluster.value.via) : undefined;
+  return host?.state === 'known' ? host.value : undefined;
+}
+
 function objectsOfKubeadm(snapshot: Snapshot, { wide }: PartContext): readonly WantedObject[] {
-  const subjects = knownHosts(snapshot).flatMap(
-    ([, { certificates }]) => certificates[`${PKI_DIR}/apiserver-kubelet-client.crt`]?.subject ?? [],
-  );
-  const needsBinding = subjects.some((subject) => !subject.includes('O='));
+  const subject = answeringHost(snapshot)?.certificates[`${PKI_DIR}/apiserver-kubelet-client.crt`]?.subject;
+  const needsBinding = subject?.includes('O=') === false;
+  const isAdopted = snapshot.cluster.state === 'known' && adoptionStateOf(snapshot.cluster.value) !== 'none';
+  // kubeadm's manual describes how to delete this binding, so that people approve each join.
+  const ofNodes = OBJECTS_OF_NODES.filter(({ metadata }) => !isAdopted || metadata.name !== APPROVES_JOINS);
   const live = snapshot.cluster.state === 'known' ? snapshot.cluster.value.objects?.['deployment/coredns'] : undefined;
   const ports = PROBE_PORTS.filter(({ name }) => JSON.stringify(live ?? {}).includes(`"port":"${name}"`));
   const nodeSelector = { 'kubernetes.io/os': 'linux' };
@@ -96,7 +115,7 @@ function objectsOfKubeadm(snapshot: Snapshot, { wide }: PartContext): readonly W
     containers: [{ name: 'coredns', ports }],
   };
   return [
-    ...[...OBJECTS_OF_NODES, ...(needsBinding ? [KUBELET_CLIENT_BINDING] : [])].map((each) => wanted(each)),
+    ...[...ofNodes, ...(needsBinding ? [KUBELET_CLIENT_BINDING] : [])].map((each) => wanted(each)),
     ...OBJECTS_OF_KUBE_PROXY.map((each) => wanted(each, KUBE_PROXY_PODS)),
     ...OBJECTS_OF_COREDNS.map((each) => ({
       ...wanted(each, COREDNS_PODS),
@@ -167,8 +186,7 @@ function entriesOf(snapshot: Snapshot, { wide, defaults }: PartContext): readonl
 
 /** With the CA of the control plane that has answered, which is that of the majority. */
 function clusterInfoOf(snapshot: Snapshot, server: string): readonly string[] {
-  const host = snapshot.cluster.state === 'known' ? hostOfNode(snapshot, snapshot.cluster.value.via) : undefined;
-  const file = host?.state === 'known' ? host.value.files[CLUSTER_CA] : undefined;
+  const file = answeringHost(snapshot)?.files[CLUSTER_CA];
   const authority = file?.type === 'file' ? parseReported('certificates', file.text) : undefined;
   if (authority === undefined) return [];
   const cluster = { 'certificate-authority-data': Buffer.from(authority).toString('base64'), server };

@@ -33,6 +33,8 @@ export interface Advice {
   readonly text: string;
   /** Without the options that name the cluster file and the login. */
   readonly command?: string;
+  /** Set if the command is `apply`: the word of `--allow` that it needs, if any. */
+  readonly apply?: { readonly allow?: { readonly code: string; readonly name: string } };
 }
 
 /** A part of a node that others depend on. */
@@ -74,7 +76,10 @@ export interface Damage {
 
 export const runAdvice = (command: string, effect: string): Advice => ({ text: `run ${command}, ${effect}`, command });
 
-export const applyAdvice = (effect: string): Advice => runAdvice('kubewright apply', effect);
+export function applyAdvice(effect: string, allow?: { readonly code: string; readonly name: string }): Advice {
+  if (allow === undefined) return { ...runAdvice('kubewright apply', effect), apply: {} };
+  return { ...runAdvice(`kubewright apply --allow ${allow.code}=${allow.name}`, effect), apply: { allow } };
+}
 
 export const NO_CURE: Cure = { by: 'nothing' };
 

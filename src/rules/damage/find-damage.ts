@@ -9,6 +9,7 @@ import { damageOfNode } from './node-damage.ts';
 import { patientsOf } from './patients.ts';
 import { damagedObjects, failingAddon, missingLeaders, rejectedLogin } from './shared-damage.ts';
 import type { Examined } from './shared-files.ts';
+import { ELECTED } from '../../facts/damage/ties.ts';
 
 export function examinedOf(input: DamageInput): readonly Examined[] {
   const patients = patientsOf(input);
@@ -21,8 +22,13 @@ export function findDamage(input: DamageInput): readonly Damage[] {
   if (patients.length === 0) return [];
   const links = brokenLinks(patients, input);
   const ofNodes = patients.flatMap((patient) => damageOfNode(patient, { patients, links, input }) ?? []);
-  const isElectionDown = [...links.values()].some(({ link }) => !/controller-manager|scheduler/.test(link));
-  const ofLeaders = isElectionDown ? [] : missingLeaders(input);
+  const hasOtherFault = [...links.values()].some(({ link }) => ELECTED.every((name) => name !== link));
+  // After a boot, a controller waits until the lease of its predecessor has ended.
+  const isEarly = patients.every(({ role, health }) => role === 'worker' || health.isYoung);
+  const ofLeaders = (hasOtherFault ? [] : missingLeaders(input)).map((each) => ({
+    ...each,
+    ...(isEarly && { isStarting: true as const }),
+  }));
   // Controllers end when they lose their lease.
   const own = ofNodes.filter(({ cure }) => ofLeaders.length === 0 || cure.by === 'files');
   const hasOwnCause = own.some(({ isDown, isStarting }) => isDown && isStarting !== true);

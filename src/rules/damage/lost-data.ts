@@ -7,9 +7,15 @@ import { runAdvice, seenClusterOf, type Advice, type DamageInput } from './damag
 /** The broken links of all nodes, by node. */
 export type Links = ReadonlyMap<string, BrokenLink>;
 
+/** What etcd says if it cannot use its files. Other errors may come from its manifest, or from a lack of memory. */
+const DATA_ERRORS = /panic|database|bolt|\bwal\b|snap(?!shot-)|crc|raft|corrupt|bootstrapped|removed from/i;
+
 /** Whether etcd cannot go on with what this member has. */
-export const hasLostData = (broken: BrokenLink | undefined): boolean =>
-  broken?.link === 'etcd' && ['no-data', 'empty', 'no-member', 'diverged', 'ending'].includes(broken.state);
+export function hasLostData(broken: BrokenLink | undefined): boolean {
+  if (broken?.link !== 'etcd') return false;
+  if (broken.state === 'ending') return DATA_ERRORS.test(broken.quote) && !/\bflag\b/.test(broken.quote);
+  return ['no-data', 'empty', 'no-member', 'diverged'].includes(broken.state);
+}
 
 /** Whether the other members can take this one out, and in again. */
 export function haveOthersQuorum(node: string, input: DamageInput): boolean {

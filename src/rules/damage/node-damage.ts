@@ -20,10 +20,10 @@ import {
 } from './damage.ts';
 import { textOn } from './flaws-of-node.ts';
 import { adviceWithoutQuorum, hasLostData, haveOthersQuorum, type Links } from './lost-data.ts';
-import { copiedFiles, sourceOf, type Examined } from './shared-files.ts';
+import { copiedFiles, isRotating, sourceOf, type Examined } from './shared-files.ts';
 
 /** All nodes, for the judgement of one. */
-export interface Ward {
+export interface Round {
   readonly patients: readonly Examined[];
   readonly links: Links;
   readonly input: DamageInput;
@@ -38,9 +38,9 @@ const flawLines = (flaws: Flaws): readonly string[] =>
   Object.entries(flaws).map(([path, flaw]) => `${path} ${FLAW_WORDS[flaw]}`);
 
 /** The one damage of a node. Undefined if it has none. */
-export function damageOfNode(patient: Examined, ward: Ward): Damage | undefined {
+export function damageOfNode(patient: Examined, round: Round): Damage | undefined {
   const { name: node } = patient;
-  const [broken, exam] = [ward.links.get(node), ward.input.exams.get(node)];
+  const [broken, exam] = [round.links.get(node), round.input.exams.get(node)];
   const flaws = { ...(broken && suspectedFiles(patient, broken, exam)), ...patient.flaws };
   const certain = patient.health.ownFlaws;
   const lines = flawLines({ ...flaws, ...certain });
@@ -48,12 +48,12 @@ export function damageOfNode(patient: Examined, ward: Ward): Damage | undefined 
   if (broken === undefined || exam === undefined) {
     // Pods need the programs of the node.
     const isDown = Object.keys(certain).some((path) => path.includes('/bin/'));
-    return lines.length === 0 ? undefined : { ...ofFiles, evidence: lines, isDown, ...byFiles(flaws, certain, ward) };
+    return lines.length === 0 ? undefined : { ...ofFiles, evidence: lines, isDown, ...byFiles(flaws, certain, round) };
   }
   const { link, state, quote } = broken;
   const ownFlaws = { ...(state !== 'starting' && exam.ownFlaws), ...certain };
   const outside = byOutsideCause(patient, exam);
-  const remedy = outside ?? (lines.length > 0 ? byFiles(flaws, ownFlaws, ward) : byLink(patient, broken, ward));
+  const remedy = outside ?? (lines.length > 0 ? byFiles(flaws, ownFlaws, round) : byLink(patient, broken, round));
   // The exam needs some of kubewright's own files, so it may be wrong about a component that runs.
   const isDoubtful = state === 'starting' ? lines.length > 0 : Object.keys(certain).length > 0 && quote === '';
   const ofLink = { code: codeOf(link), node, title: `${linkWords(link)} ${STATE_WORDS[state]} on ${node}` };
@@ -71,6 +71,8 @@ export function damageOfNode(patient: Examined, ward: Ward): Damage | undefined 
   };
 }
 
+const unitOf = (link: Link): string | undefined => Object.entries(NODE_SERVICES).find(([name]) => name === link)?.[1];
+
 function codeOf(link: Link): Damage['code'] {
   if (link in NODE_SERVICES) return 'service-stopped';
   return link === 'kube-apiserver' ? 'api-not-ready' : 'component-down';
@@ -80,7 +82,7 @@ function stateLines({ link, state }: BrokenLink, { trouble, components }: Exam):
   if (state === 'no-data') return ['/var/lib/etcd/member is missing, or has no write-ahead log'];
   if (state === 'empty') return ['its data has none of the objects that kubeadm creates'];
   if (state === 'diverged') return ['the hash of its data differs from that of the majority, at the same revision'];
-  const unit = Object.entries(NODE_SERVICES).find(([name]) => name === link)?.[1];
+  const unit = unitOf(link);
   const service = trouble.services[unit ?? ''];
   if (service !== undefined) return [`${unit} is ${service.active} (${service.sub})`];
   const failed = state === 'ending' ? components[link]?.containers.find(({ hasFailed }) => hasFailed) : undefined;
@@ -115,29 +117,36 @@ function byOutsideCause({ name: node, host }: Examined, { trouble }: Exam): Reme
   const cause = findCause([{ node, output: [], facts: trouble }], rules);
   if (cause === undefined) return undefined;
   const text = cause.remedy.replace('run the command again', 'run kubewright verify');
-  // The usual plan turns swap off and puts flags back, if the cluster file asks for that.
   const remedy = { evidence: [cause.what], fix: { text }, cure: NO_CURE };
   return cause.code === 'disk-full' ? { ...remedy, code: 'disk-full' } : remedy;
 }
 
-function byFiles(flaws: Flaws, ownFlaws: Flaws, { patients, input }: Ward): Remedy {
+function byFiles(flaws: Flaws, ownFlaws: Flaws, { patients, input }: Round): Remedy {
   const sources = copiedFiles(flaws).map((path) => sourceOf(path, patients, input));
   const [text] = sources.flatMap((source) =>
     'advice' in source ? [`${source.advice}. Then run kubewright verify`] : [],
   );
   if (text !== undefined) return { fix: { text }, cure: NO_CURE };
+  const ofKubeadm = Object.keys(flaws).join(', ');
+  // kubeadm would sign with one CA, and write a manifest that does not start while there are two.
+  if (ofKubeadm !== '' && isRotating(patients))
+    return { fix: { text: `the CAs are being replaced, so put ${ofKubeadm} back yourself` }, cure: NO_CURE };
   const what = Object.keys({ ...flaws, ...ownFlaws }).length === 1 ? 'the file' : 'the files';
   return { fix: applyAdvice(`which puts ${what} back`), cure: { by: 'files', flaws, ownFlaws } };
 }
 
-function byLink(patient: Examined, broken: BrokenLink, ward: Ward): Remedy {
-  const { ownFlaws = {} } = ward.input.exams.get(patient.name) ?? {};
-  const last = lastResort(patient, broken, ward);
+function byLink(patient: Examined, broken: BrokenLink, round: Round): Remedy {
+  const { ownFlaws = {} } = round.input.exams.get(patient.name) ?? {};
+  const last = lastResort(patient, broken, round);
   const started = { cure: { by: 'files', flaws: {}, ownFlaws }, otherwise: last.fix } as const;
   if (hasLostData(broken) && broken.state !== 'ending') return last;
   if (Object.keys(ownFlaws).length > 0) return { ...last, ...started, fix: applyAdvice('which puts its files back') };
   if (broken.state === 'stopped' || broken.state === 'starting' || broken.link === 'the API proxy')
     return { ...started, fix: applyAdvice(`which starts ${linkWords(broken.link)}`) };
+  if (broken.link === 'etcd' && broken.state === 'ending' && !hasLostData(broken)) {
+    const cure = { by: 'files', flaws: { [manifestPath('etcd')]: 'changed' }, ownFlaws } as const;
+    return { ...last, otherwise: last.fix, fix: applyAdvice('which writes its manifest again'), cure };
+  }
   // These have no state, so it is more likely that their settings or their images are wrong.
   if (broken.link.startsWith('kube-') || broken.state === 'absent')
     return { ...last, otherwise: last.fix, fix: applyAdvice('which puts its settings back'), cure: { by: 'plan' } };
@@ -151,25 +160,26 @@ const REBUILT: Readonly<Partial<Record<Link, string>>> = {
 };
 
 /** What is left if the files and the settings are right. */
-function lastResort({ name: node, role }: Examined, broken: BrokenLink, { links, input }: Ward): Remedy {
+function lastResort({ name: node, role }: Examined, broken: BrokenLink, { links, input }: Round): Remedy {
   const { link, state } = broken;
   if (hasLostData(broken) && !haveOthersQuorum(node, input))
     return { fix: adviceWithoutQuorum(links, input), cure: NO_CURE };
   const peers = input.expected.nodes.filter((other) => link in NODE_SERVICES || other.role === role);
   const isAlone = peers.length === 1 || peers.some(({ name }) => links.get(name)?.link !== link);
+  const mayLeave = hasLostData(broken) || (state === 'ending' && haveOthersQuorum(node, input));
   // A member or a kubelet that runs may only be cut off from the others.
-  const isOwn = state !== 'silent' && state !== 'starting' && !(link === 'etcd' && !hasLostData(broken));
+  const isOwn = state !== 'silent' && state !== 'starting' && (link !== 'etcd' || mayLeave);
   if (!isAlone || !isOwn || link === 'the API proxy') return { fix: unknownCause(node, link, isAlone), cure: NO_CURE };
   const effect = REBUILT[link] ?? `writes the manifest of ${link} again`;
   return {
-    fix: runAdvice(`kubewright apply --allow rebuild=${node}`, `which ${effect}`),
+    fix: applyAdvice(`which ${effect}`, { code: 'rebuild', name: node }),
     cure: NO_CURE,
     rebuilds: link,
   };
 }
 
 function unknownCause(node: string, link: Link, isAlone: boolean): Advice {
-  const unit = Object.entries(NODE_SERVICES).find(([name]) => name === link)?.[1];
+  const unit = unitOf(link);
   const log = unit === undefined ? `the log in /var/log/pods/kube-system_${link}-*` : `journalctl -u ${unit}`;
   const hint = isAlone ? 'Check also its network' : 'It fails on all nodes, so look for what they share';
   return { text: `${UNKNOWN_CAUSE}. Read ${log} on ${node}. ${hint}` };

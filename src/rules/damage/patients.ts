@@ -1,12 +1,13 @@
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
-import type { FileHealth } from '../../facts/damage/flaws.ts';
+import type { FileHealth, Mark } from '../../facts/damage/flaws.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { CLUSTER_CA, KUBELET_CONF, KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { hostOfNode, viewOfHost } from '../../facts/observed.ts';
 import { kubeletIdentity } from '../../facts/own-kubelet.ts';
 import type { ExpectedNode } from '../verify/expected-cluster.ts';
 import { seenClusterOf, type DamageInput, type SeenCluster } from './damage.ts';
+import { STATIC_PODS } from '../../shell/component-shell.ts';
 
 /** A node that had joined, and on which no work is unfinished. Only there is a missing file a damage. */
 export interface Patient extends ExpectedNode {
@@ -25,17 +26,24 @@ export function patientsOf(input: Input): readonly Patient[] {
     return host.state === 'known' && health !== undefined ? [{ ...node, host: host.value, health }] : [];
   });
   const isBeginning = seen.some(
-    ({ role, health: { marks } }) => role === 'control-plane' && (marks.includes('init') || marks.includes('restore')),
+    ({ role, health: { marks } }) => role === 'control-plane' && marks.some((mark) => BEGINNINGS.includes(mark)),
   );
   const adoption = adoptionStateOf({ configMaps: cluster?.configMaps ?? {} });
   if (isBeginning || !['none', 'finished'].includes(adoption)) return [];
-  return seen.filter((node) => hasJoined(node) && (cluster === undefined || isNodeOf(cluster, node)));
+  return seen.filter((node) => hasJoined(node) && (cluster === undefined ? hasItsRole(node) : isNodeOf(cluster, node)));
 }
+
+const BEGINNINGS: readonly Mark[] = ['init', 'restore', 'adoption'];
+
+/** A worker that the cluster file promotes has no part of a control plane yet. */
+const hasItsRole = ({ role, host, health }: Patient): boolean =>
+  role === 'worker' || host.hasEtcdData || STATIC_PODS.some((pod) => health.flaws[manifestPath(pod)] !== 'missing');
 
 function hasJoined({ host, health: { marks, flaws }, address }: Patient): boolean {
   return (
     marks.includes('installed') &&
     !marks.includes('join') &&
+    !marks.includes('adoption') &&
     !marks.includes('upgrade') &&
     host.runs.every(({ state }) => state !== 'running') &&
     host.addresses.some((own) => own.address === address) &&

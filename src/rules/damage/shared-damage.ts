@@ -2,7 +2,7 @@ import { ELECTED } from '../../facts/damage/ties.ts';
 import { missingParts } from '../../facts/kubeadm-addons.ts';
 import { wordsOf } from '../diagnosis/service-stopped-cause.ts';
 import { quoteLines } from './broken-link.ts';
-import { NO_CURE, UNKNOWN_CAUSE, applyAdvice, runAdvice, seenClusterOf } from './damage.ts';
+import { NO_CURE, UNKNOWN_CAUSE, applyAdvice, seenClusterOf } from './damage.ts';
 import type { Advice, Damage, DamageInput } from './damage.ts';
 import { isFailing, objectDamages, objectWords } from './object-damage.ts';
 import type { ObjectDamage } from './wanted.ts';
@@ -25,10 +25,10 @@ export function rejectedLogin({ exams, expected }: DamageInput): readonly Damage
         `the API server of ${through} answers admin.conf with 403 Forbidden`,
         `ClusterRoleBinding ${ADMIN_BINDING} ${state}`,
       ],
-      fix: runAdvice(
-        `kubewright apply --allow admin-binding=${expected.name}`,
-        'unless somebody has taken these rights on purpose. Every copy of admin.conf then works again',
-      ),
+      fix: applyAdvice('unless somebody has taken these rights on purpose. Every copy of admin.conf then works again', {
+        code: 'admin-binding',
+        name: expected.name,
+      }),
       cure: { by: 'admin-binding', through },
       isDown: true,
     },
@@ -62,13 +62,16 @@ export function missingLeaders({ exams }: Pick<DamageInput, 'exams'>): readonly 
   ];
 }
 
+/** Whether the object of an event, as `Kind/name`, is this workload or belongs to it. */
+const isOf = (object: string, name = ''): boolean => new RegExp(`^\\w+/${name}(-|$)`).test(object);
+
 /** What one pod of an add-on and its controller say. */
 function podLines(workload: string | undefined, { exams }: DamageInput): readonly string[] {
   const name = workload?.split('/')[2];
   return [...exams.values()].flatMap(({ pods, trouble }) => {
     if (workload === undefined || name === undefined) return [];
     const pod = pods[workload];
-    const warning = trouble.warnings.findLast(({ object }) => new RegExp(`^\\w+/${name}(-|$)`).test(object));
+    const warning = trouble.warnings.findLast(({ object }) => isOf(object, name));
     const ofPod = pod === undefined ? [] : quoteLines(`the pod ${pod.name}`, wordsOf(pod.error));
     const isToldByEvent = warning !== undefined && (warning.reason === 'FailedCreate' || ofPod.length === 0);
     return isToldByEvent ? [`${warning.object}: ${warning.reason}: ${warning.message}`] : ofPod;
@@ -92,7 +95,7 @@ export function damagedObjects(input: DamageInput, areNodesWell: boolean): reado
       evidence: [...objects.flatMap(({ evidence }) => evidence), ...quoted.flatMap((name) => podLines(name, input))],
       fix: applyAdvice(isMissing ? 'which creates it again' : 'which puts back what the cluster file calls for'),
       cure: { by: 'objects', objects },
-      isDown: workloads.length > 0,
+      isDown: objects.some(({ workload, ref }) => workload !== undefined && ref.kind !== 'PodDisruptionBudget'),
     },
   ];
 }
@@ -128,9 +131,7 @@ function failureOf(workload: string, input: DamageInput): { title: string; fix: 
   const settled = patientsOf(input).flatMap((patient) => (patient.health.isYoung ? [] : patient.name));
   for (const { pods, trouble } of input.exams.values()) {
     const pod = pods[workload];
-    const isRejected = trouble.warnings.some(
-      ({ object, reason }) => reason === 'FailedCreate' && new RegExp(`^\\w+/${name}(-|$)`).test(object),
-    );
+    const isRejected = trouble.warnings.some(({ object, reason }) => reason === 'FailedCreate' && isOf(object, name));
     if (isRejected && pod?.isReady !== false)
       return {
         title: `the cluster rejects the pods of ${name}`,

@@ -16,6 +16,9 @@ export type Source = { readonly from: string } | { readonly advice: string };
 export const copiedFiles = (flaws: Flaws): readonly string[] =>
   Object.keys(flaws).filter((path) => originOf(path)?.from === 'copy');
 
+export const isRotating = (all: readonly Patient[]): boolean =>
+  all.some(({ role, health }) => role === 'control-plane' && health.marks.includes('rotation'));
+
 /** All control planes that still have the file must have the same. */
 export function sourceOf(path: string, all: readonly Examined[], { exams }: Pick<DamageInput, 'exams'>): Source {
   const controlPlanes = all.filter(({ role }) => role === 'control-plane');
@@ -24,8 +27,7 @@ export function sourceOf(path: string, all: readonly Examined[], { exams }: Pick
     holders.flatMap(({ host: { files } }) => (files[path]?.type === 'file' ? files[path].sha256 : [])),
   );
   const [first] = holders;
-  if (all.some(({ health }) => health.marks.includes('rotation')))
-    return { advice: `the CAs are being replaced, so copy ${path} from a control plane yourself` };
+  if (isRotating(all)) return { advice: `the CAs are being replaced, so copy ${path} from a control plane yourself` };
   if (digests.size > 1)
     return {
       advice:

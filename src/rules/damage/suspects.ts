@@ -28,8 +28,8 @@ export const damageProbes: readonly ProbeRequest[] = [
   }),
 ];
 
-/** A lease lasts 15 s. The workstation's clock only decides whether to ask the node. */
-const STALE_MS = 20_000;
+/** A lease lasts 15 s, unless a flag changes that. The workstation's clock only decides whether to ask the node. */
+export const STALE_MS = { usual: 20_000, changed: 300_000 };
 /** Each takes seconds of its node's processor, and some are enough to show a cause. */
 const MOST_WORKERS = 20;
 
@@ -65,8 +65,10 @@ export function suspectsOf(input: DamageInput, named: readonly string[] = []): R
 
 function isLeaseStale({ host }: Examined, input: DamageInput): boolean {
   return ELECTED.some((name) => {
-    const isElected = host.processes.some((each) => each.name === name && each.args.includes('--leader-elect=true'));
-    return isElected && input.nowMs - Date.parse(seenClusterOf(input)?.renewals?.[name] ?? '') > STALE_MS;
+    const args = host.processes.find((each) => each.name === name)?.args ?? [];
+    const staleMs = args.some((arg) => arg.startsWith('--leader-elect-')) ? STALE_MS.changed : STALE_MS.usual;
+    const ageMs = input.nowMs - Date.parse(seenClusterOf(input)?.renewals?.[name] ?? '');
+    return args.includes('--leader-elect=true') && ageMs > staleMs;
   });
 }
 

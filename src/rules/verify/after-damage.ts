@@ -22,7 +22,7 @@ export function afterDamage(result: RuleResult, damages: readonly Damage[], unre
   const causeOf = ({ code, node, severity }: Finding): Damage | undefined => {
     if (node !== undefined && unreached.includes(node)) return undefined;
     const own = damages.find((damage) => node !== undefined && damage.node === node);
-    if (own !== undefined && severity === 'error') return own;
+    if (own?.isDown === true && severity === 'error') return own;
     return SYMPTOMS.has(code) ? down : undefined;
   };
   const causes = damages.map((damage) => {

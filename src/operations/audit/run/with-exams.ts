@@ -10,9 +10,8 @@ import { auditView, type AuditView } from '../rules/audit-view.ts';
 import { componentOn, seenMachines, type Machine } from '../rules/evidence/machine.ts';
 import { factOf } from './look-at-machine.ts';
 import type { AuditLook } from './observe-for-audit.ts';
+import { STALE_MS } from '../../../rules/damage/suspects.ts';
 
-/** A lease lasts 15 s, unless a flag changes that. */
-const STALE_MS = { usual: 20_000, changed: 300_000 };
 /** Some are enough to show a cause. */
 const MOST_WORKERS = 20;
 
