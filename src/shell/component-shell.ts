@@ -25,9 +25,9 @@ export const WORKS_SHELL = `kw_works() {
   esac
 }`;
 
-const INFO = String.raw`^I[0-9]{4} |"level":"info"|level=info`;
-const FATAL = String.raw`^F[0-9]{4} |^panic|^Error: |^containerd: |"level":"(fatal|panic)"|level=fatal|command failed|ALERT`;
-const ERROR = String.raw`^E[0-9]{4} |"level":"(error|warn)"|level=error|ERROR|[Ee]rror|[Ff]ailed|forbidden`;
+const INFO = String.raw`^I[0-9]+ |"level":"info"|level=info`;
+const FATAL = '^F[0-9]+ |^panic|^Error: |^containerd: |"level":"(fatal|panic)"|level=fatal|command failed|ALERT';
+const ERROR = String.raw`^E[0-9]+ |"level":"(error|warn)"|level=error|ERROR|[Ee]rror|[Ff]ailed|forbidden`;
 
 /**
  * `kw_last_error`: prints the line of a log that best says why its program fails.

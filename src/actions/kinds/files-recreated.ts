@@ -97,12 +97,14 @@ function phaseShell(action: FilesRecreatedAction, phase: string, written: readon
   const isOfKubelet = phase === KUBELET_PHASE;
   // That phase writes both files, and the one that is intact must stay as it is.
   const lost = isOfKubelet ? [KUBELET_CONFIG, KUBELET_FLAGS].filter((path) => action.paths.includes(path)) : written;
+  const config = phase.startsWith('etcd') ? action.etcdConfig : action.config;
+  const kubeadm = isOfKubelet ? `${WITHOUT_PKI} kubeadm` : 'kubeadm';
   const intact = isOfKubelet ? [KUBELET_CONFIG, KUBELET_FLAGS].filter((path) => !lost.includes(path)) : [];
   return [
-    `(umask 077; cat ${inputWords(phase.startsWith('etcd') ? action.etcdConfig : action.config)} > "$KW_IN/kubeadm.yaml")`,
+    `(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml")`,
     ...intact.map((path) => `cp -p ${path} "$KW_IN/intact"`),
     command('kw_set_aside', ...lost),
-    `${CLEAN_ENVIRONMENT} ${isOfKubelet ? `${WITHOUT_PKI} ` : ''}kubeadm init phase ${phase} --config "$KW_IN/kubeadm.yaml"`,
+    `${CLEAN_ENVIRONMENT} ${kubeadm} init phase ${phase} --config "$KW_IN/kubeadm.yaml"`,
     ...intact.map((path) => `cp -p "$KW_IN/intact" ${path}`),
   ];
 }

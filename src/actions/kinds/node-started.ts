@@ -3,6 +3,7 @@ import { LAST_ERROR_SHELL, WORKS_SHELL, type StaticPod } from '../../shell/compo
 import { command } from '../../shell/quote.ts';
 import type { MeansKind } from '../kind.ts';
 import { STOP } from './renewal-shell.ts';
+import { limit } from '../../shell/time-limit.ts';
 
 /**
  * Starts the parts of a node that do not work, and waits until each works.
@@ -39,7 +40,7 @@ start_unit() {
   systemctl restart "$unit" || :
   kw_until ${UNIT_SECONDS} "$unit to work" stays "$@" || fail "$unit" "$(kw_unit_error "$unit")"
 }
-runtime_works() { timeout 10 ctr version > /dev/null 2>&1; }`;
+runtime_works() { timeout ${limit(10)} ctr version > /dev/null 2>&1; }`;
 
 /** `pod_works NAME` ends the script if the static pod keeps ending. Set `seen=$(ended NAME) ends=0` first. */
 export const AWAIT_POD = `${WORKS_SHELL}

@@ -47,7 +47,8 @@ function repairCommand({ object, how }: ObjectRepairedAction): string {
 
 function keepShell({ object }: ObjectRepairedAction): string {
   const file = `"$kept"/${command(`${object.kind}-${object.name}.yaml`)}`;
-  return `${SET_ASIDE_SHELL}\n(umask 077; mkdir -p "$kept"; ${kubectl('get', ...namesOf(object), '-o', 'yaml')} > ${file})`;
+  return `${SET_ASIDE_SHELL}
+(umask 077; mkdir -p "$kept"; ${kubectl('get', ...namesOf(object), '-o', 'yaml')} > ${file})`;
 }
 
 export const objectRepairedKind: MeansKind<ObjectRepairedAction> = {
@@ -59,7 +60,8 @@ export const objectRepairedKind: MeansKind<ObjectRepairedAction> = {
   }),
   probes: () => [],
   script: (action) => ({
-    shell: `${action.how === 'create' ? '' : keepShell(action)}\n${repairCommand(action)} ${inputWords([action.content])}`,
+    shell: `${action.how === 'create' ? '' : keepShell(action)}
+${repairCommand(action)} ${inputWords([action.content])}`,
     inputs: [action.content],
   }),
 };
@@ -69,7 +71,8 @@ const PODS = 'jsonpath={range .items[*]}{.metadata.name} {.status.conditions[?(@
 function wakeShell(namespace: string, workloads: readonly string[]): string {
   const names = workloads.map((workload) => workload.split('/')).filter(([each]) => each === namespace);
   const pattern = `^(${names.map(([, , name]) => name).join('|')})-[a-z0-9-]+ (False)?$`;
-  return `pods=$(${kubectl('-n', namespace, 'get', 'pods', '-o', PODS)} | ${command('grep', '-E', pattern)} | cut -d' ' -f1)
+  return `pods=$(${kubectl('-n', namespace, 'get', 'pods', '-o', PODS)} |
+  ${command('grep', '-E', pattern)} | cut -d' ' -f1)
 [ -z "$pods" ] || ${kubectl('-n', namespace, 'delete', 'pod', '--wait=false', '--ignore-not-found')} $pods`;
 }
 

@@ -9,7 +9,7 @@ import { expectSpace } from './etcd-set-aside.ts';
 import { DAMAGED_DIR, SET_ASIDE_SHELL } from './files-recreated.ts';
 import { AWAIT_POD } from './node-started.ts';
 
-/** Gives a control plane a new etcd member, which gets its data from the others. An earlier step removes the old one. */
+/** Gives a control plane a new etcd member, with the data of the others. An earlier step removes the old one. */
 export interface MemberRebuiltAction {
   readonly kind: 'member-rebuilt';
   readonly node: string;
@@ -66,7 +66,9 @@ kw_until ${ADD_SECONDS} 'etcd to take the new member' is_added || { tail -n 1 "$
 seen=$(ended etcd) ends=0
 kw_resume
 votes() { pod_works etcd || :
-  ${others('promote')} "$(own)" > /dev/null 2> "$KW_IN/said" || grep -q 'only promote a learner member$' "$KW_IN/said"; }
+  ${others('promote')} "$(own)" > /dev/null 2> "$KW_IN/said" ||
+    grep -q 'only promote a learner member$' "$KW_IN/said"
+}
 kw_pause=1
 kw_until ${CATCH_UP_SECONDS} 'the new member to get the data' votes || { tail -n 1 "$KW_IN/said"; exit 1; }`;
 }

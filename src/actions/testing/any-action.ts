@@ -34,9 +34,8 @@ import {
   type AnyFields,
 } from './any-values.ts';
 import { anyChangeFields } from './any-change-fields.ts';
-import { anyLoginFields } from './any-login-fields.ts';
-import { TERMS } from './kubeadm-certs.ts';
 import { anyDamageFields } from './any-damage-fields.ts';
+import { TERMS } from './kubeadm-certs.ts';
 
 const byKind: AnyFields<ActionKind> = {
   ...anyAdoptFields,
@@ -257,7 +256,6 @@ const byKind: AnyFields<ActionKind> = {
     },
     { requiredKeys: ['path', 'from', 'to'] },
   ),
-  ...anyLoginFields,
   ...anyDamageFields,
   'kubelet-certificate': fc.record({ node, address: fc.constantFrom('10.0.0.1', 'fd00::1'), deadlineSeconds }),
   'kubelet-prepared': fc.record({ node, config: content }),

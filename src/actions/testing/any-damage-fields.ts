@@ -2,8 +2,10 @@ import fc from 'fast-check';
 import { KUBEADM_FILES } from '../../facts/damage/kubeadm-files.ts';
 import { STATIC_PODS } from '../../shell/component-shell.ts';
 import { type AnyFields, content, node, objectRef, path, slot, text, word, workload } from './any-values.ts';
+import { anyLoginFields } from './any-login-fields.ts';
 
 export const anyDamageFields: AnyFields<
+  | keyof typeof anyLoginFields
   | 'admin-binding'
   | 'budgets-asked'
   | 'files-recreated'
@@ -13,6 +15,7 @@ export const anyDamageFields: AnyFields<
   | 'pods-replaced'
   | 'state-set-aside'
 > = {
+  ...anyLoginFields,
   'admin-binding': fc.record({ binding: text, server: word }),
   'budgets-asked': fc.record({ node }),
   'files-recreated': fc.record({

@@ -80,11 +80,7 @@ export function deployOperation(
       await afterRun?.();
     },
     verify: (planned) => {
-      const { json, repaired } = planned;
-      const changes = json.steps.length > 0 || repaired !== undefined;
-      // The faults of a plan with skipped steps are known, and the checks would only wait for them.
-      const staysBroken = json.faults !== undefined && planned.refused.length > 0;
-      if (!verify || !changes || json.isRepair || staysBroken || awaitsNetworkPlugin(planned)) return undefined;
+      if (!verify || !isWorthVerifying(planned)) return undefined;
       const looked = new Map([...fleet].filter(([hostId]) => planned.fleet?.has(hostId) !== false));
       return async (onCheck) =>
         (await verbs.verifyApplied()).verifyApplied({
@@ -98,6 +94,14 @@ export function deployOperation(
     planNext: until === undefined && reviewed === undefined ? planNext : undefined,
     planRest: reviewed === undefined ? planRest : undefined,
   };
+}
+
+function isWorthVerifying(planned: PlannedCluster): boolean {
+  const { json, repaired, refused } = planned;
+  const changes = json.steps.length > 0 || repaired !== undefined;
+  // The faults of a plan with skipped steps are known, and the checks would only wait for them.
+  const staysBroken = json.faults !== undefined && refused.length > 0;
+  return changes && json.isRepair === undefined && !staysBroken && !awaitsNetworkPlugin(planned);
 }
 
 const JOINING: readonly string[] = ['kubeadm-init', 'kubeadm-join'] satisfies readonly Action['kind'][];

@@ -39,11 +39,12 @@ export async function runOperation<P extends RunnablePlan>(
   requester: Requester<P>,
   runner: Runner,
 ): Promise<OperationEnd<P>> {
-  const { command, planNext, planRest, runsDuringAdoption = false } = operation;
+  const { command, runsDuringAdoption = false } = operation;
   const carryOut = async (planned: P, reached?: string, repair?: VerifiedOutcome): Promise<OperationEnd<P>> => {
-    if (planned.json.steps.length > 0 && !runsDuringAdoption) refuseDuringAdoption(planned.snapshot);
+    const hasSteps = planned.json.steps.length > 0;
+    if (hasSteps && !runsDuringAdoption) refuseDuringAdoption(planned.snapshot);
     requester.show(planned);
-    if (planned.json.steps.length > 0 && !(await requester.agrees(planned)))
+    if (hasSteps && !(await requester.agrees(planned)))
       return { kind: 'declined', planned, reached, ...(repair !== undefined && { hasRepaired: true }) };
     await operation.beforeRun?.(planned);
     const outcome = await runAndVerify(planned, {
@@ -54,25 +55,21 @@ export async function runOperation<P extends RunnablePlan>(
       watch: () => requester.watch(planned),
     });
     if (outcome.result === 'succeeded') await operation.afterRun?.(planned);
-
-    if (planned.json.isRepair && planRest !== undefined && outcome.exitCode === exitCodes.ok) {
+    return outcome.exitCode === exitCodes.ok ? goOn(planned, outcome, reached) : { kind: 'ran', planned, outcome };
+  };
+  const goOn = async (planned: P, outcome: VerifiedOutcome, reached?: string): Promise<OperationEnd<P>> => {
+    const { planNext, planRest } = operation;
+    if (planned.json.isRepair && planRest !== undefined) {
       requester.onProgress('the repair has ended. Planning the rest');
-      return carryOut(
-        await planRest(planned, reached).catch(stoppedAfter('a repair has run, and the rest stopped')),
-        reached,
-        outcome,
-      );
+      const rest = await planRest(planned, reached).catch(stoppedAfter('a repair has run, and the rest stopped'));
+      return carryOut(rest, reached, outcome);
     }
     const [version = '', next] = planned.json.stages ?? [];
-    if (next === undefined || planNext === undefined || outcome.exitCode !== exitCodes.ok || outcome.stepsRun === 0)
+    if (next === undefined || planNext === undefined || outcome.stepsRun === 0)
       return { kind: 'ran', planned, outcome };
     requester.onProgress(`the cluster has Kubernetes ${version} now. Planning the upgrade to ${next}`);
-    return carryOut(
-      await planNext(version).catch(
-        stoppedAfter(`the cluster has Kubernetes ${version}, and the upgrade stopped there`),
-      ),
-      version,
-    );
+    const stopped = stoppedAfter(`the cluster has Kubernetes ${version}, and the upgrade stopped there`);
+    return carryOut(await planNext(version).catch(stopped), version);
   };
   return carryOut(await operation.plan());
 }

@@ -42,7 +42,8 @@ const [LEAST_FOR_DEPARTED_MS, MOST_FOR_DEPARTED_MS] = [500, 2000];
 
 /**
  * The current state of a cluster, as far as it can be seen within ten seconds.
- * Takes one round trip to each machine and one more to a control plane. Nodes that look ill are asked why. Changes nothing.
+ * Takes one round trip to each machine and one more to a control plane, and asks nodes that look ill why.
+ * Changes nothing.
  */
 export async function clusterStatus({
   cluster,

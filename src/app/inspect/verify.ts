@@ -120,17 +120,26 @@ export async function verifyCluster({
   const pods = (await fromPods) ?? (withPods ? await observeFromPods(request, expected, controlPlanes) : undefined);
   const podView = pods === undefined ? unknown(NO_PODS) : await fromTrusted(pods, snapshot, { request, expected });
   const addons = await addonFacts(request, snapshot, podView.state === 'known');
-  const report = reportOf({ ...addons, ...outside, podView, now: new Date() }, damages, fleet);
+  const input = { ...addons, ...outside, podView, now: new Date() };
+  return withSecondLook(reportOf(input, damages, fleet), input, diagnosis, request);
+}
+
+/** The cause may have begun during the wait, such as an API server that failed, or only the pods may show it. */
+async function withSecondLook(
+  report: ReportJson,
+  input: VerifyInput,
+  diagnosis: Diagnosis,
+  request: PodsRequest,
+): Promise<ReportJson> {
+  const { snapshot, podView, expected } = input;
   const isUnexplained = hasUnexplainedPods(report, podView, snapshot);
-  const named = damages.length > 0 ? undefined : blamedNodes(report, diagnosis);
+  const named = diagnosis.damages.length > 0 ? undefined : blamedNodes(report, diagnosis);
   if (!isUnexplained && named === undefined) return report;
-  // The cause may have begun during the wait, such as an API server that failed.
-  onProgress(
-    `looking at the machines again, because ${isUnexplained ? 'a probe pod did not start' : 'a check failed'}`,
-  );
+  const why = isUnexplained ? 'a probe pod did not start' : 'a check failed';
+  request.onProgress(`looking at the machines again, because ${why}`);
   const again = await observeFromOutside(request, expected);
   const latest = await diagnose({ ...again, snapshot: withEarlierFacts(again.snapshot, snapshot) }, request, { named });
-  return reportOf({ ...addons, ...latest.look, podView, now: new Date() }, latest.damages, fleet);
+  return reportOf({ ...input, ...latest.look, now: new Date() }, latest.damages, request.fleet);
 }
 
 type Outside = Pick<VerifyInput, 'expected' | 'reach' | 'parts' | 'snapshot'>;

@@ -4,12 +4,10 @@ import { renderReport, briefFindings } from '../../render/findings.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import { exitCodeOfFindings } from '../failures/exit-code.ts';
 import { answer, say } from '../terminal.ts';
-import type { CommonFlags, FileFlag } from '../flags/flags.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
+import { type CommonFlags, type FileFlag, fileWords } from '../flags/flags.ts';
+import { type SudoFlags, sudoWords } from '../flags/sudo-flags.ts';
 import { withFleet } from '../run/with-fleet.ts';
 import { withCompleteCommands } from '../run/complete-commands.ts';
-import { fileWords } from '../flags/flags.ts';
-import { sudoWords } from '../flags/sudo-flags.ts';
 
 export interface VerifyFlags extends CommonFlags, FileFlag, SudoFlags {
   readonly failOn: ReportSeverity;

@@ -35,7 +35,8 @@ const CONTAINER = ['state', 'exitCode', 'reason', 'startedAt', 'finishedAt', 'lo
 /** Field 22 of `stat` is the start of a process, in hundredths of a second since the boot (proc(5)). */
 const AGE = `age() {
   for p in $2; do
-    awk -v name="$1" 'NR == FNR { up = $1; next } { sub(/^.*\\) /, ""); printf "age|%s|%d\\n", name, up - $20 / 100 }' \\
+    awk -v name="$1" 'NR == FNR { up = $1; next }
+      { sub(/^.*\\) /, ""); printf "age|%s|%d\\n", name, up - $20 / 100 }' \\
       /proc/uptime "/proc/$p/stat"
   done
 }`;
@@ -92,11 +93,16 @@ kubeconfig() {
 const pairOf = (name: string, ca = ''): string =>
   command('pair', `${PKI_DIR}/${name}.crt`, `${PKI_DIR}/${name}.key`, ca && `${PKI_DIR}/${ca}.crt`);
 
+const PAIRS = [
+  ...CA_FILES.map((name) => pairOf(name)),
+  ...Object.entries(SIGNED_BY).map(([name, ca]) => pairOf(name, ca)),
+];
+
 /** While the CAs are replaced, files of two CAs lie next to each other. */
 const KEYS = `if [ ! -e ${CA_ROTATION_DIR} ] && command -v openssl > /dev/null; then
 ${JUDGE_KEYS}
 ${command('pair', KUBELET_CLIENT_CERTIFICATE, KUBELET_CLIENT_CERTIFICATE, `${PKI_DIR}/ca.crt`)}
-${[...CA_FILES.map((name) => pairOf(name)), ...Object.entries(SIGNED_BY).map(([name, ca]) => pairOf(name, ca))].join('\n')}
+${PAIRS.join('\n')}
 ${['kubelet', ...SIGNED_KUBECONFIGS].map((name) => `kubeconfig ${KUBERNETES_DIR}/${name}.conf`).join('\n')}
 [ ! -s ${PKI_DIR}/sa.key ] || openssl pkey -noout -in ${PKI_DIR}/sa.key || echo 'flaw|${PKI_DIR}/sa.key|unreadable'
 fi`;

@@ -74,7 +74,10 @@ END {
     got = (getline line < path)
     flaw = got == 0 ? "empty" : got < 0 && is_program ? "missing" : ""
     if (is_program && got > 0 && substr(line, 2, 3) != "ELF" && line !~ /^#!/) flaw = "unreadable"
-    for (n = 0; !is_program && got > 0 && n < 200; n++) { if (line ~ /[^\t\r -\377]/) flaw = "unreadable"; got = (getline line < path) }
+    for (n = 0; !is_program && got > 0 && n < 200; n++) {
+      if (line ~ /[^\t\r -\377]/) flaw = "unreadable"
+      got = (getline line < path)
+    }
     close(path)
     if (flaw != "") print "own|" path "|" flaw
   }
@@ -98,8 +101,8 @@ ${awkForEach(JUDGE_FORM)} && {
 
 /** Lines `PATH|FLAW`. A node can name only files of which `isAsked` holds. */
 export function parseFlaws(lines: readonly string[], isAsked: (path: string) => boolean): Flaws {
-  const pairs = lines.map((line) => fieldsOf(line, 2));
-  return Object.fromEntries(pairs.filter(([path = '', flaw = '']) => isAsked(path) && Object.hasOwn(FLAW_WORDS, flaw)));
+  const pairs = lines.map((line) => fieldsOf(line, 2)).map(([path = '', flaw = '']) => [path, flaw as Flaw] as const);
+  return Object.fromEntries(pairs.filter(([path, flaw]) => isAsked(path) && Object.hasOwn(FLAW_WORDS, flaw)));
 }
 
 export const isOfKubeadm = (path: string): boolean => originOf(path) !== undefined;

@@ -42,7 +42,13 @@ export function parseTies(sections: ReadonlyMap<string, string>, objects: readon
     linesOf(sections.get(name) ?? '').map((line) => fieldsOf(line, 2));
   const isElected = ([name]: readonly string[]): boolean => ELECTED.some((each) => each === name);
   return {
-    ...(has('leases') && { renewals: Object.fromEntries(rows('leases').filter(isElected)) }),
+    ...(has('leases') && {
+      renewals: Object.fromEntries(
+        rows('leases')
+          .filter(isElected)
+          .map(([name = '', time = '']) => [name, time] as const),
+      ),
+    }),
     ...(has('served') && { servedServices: rows('served').flatMap(([name = '', address]) => (address ? [name] : [])) }),
     ...(has('ties') && { kubeadmObjects: parseAddonObjects(objects, sections.get('ties') ?? '') }),
   };

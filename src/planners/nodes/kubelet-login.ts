@@ -6,9 +6,8 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { type Slot, slotId, type HostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { type DraftNeed, type SomeStep, after } from '../board/step-handle.ts';
-import { means, goal } from '../board/step-types.ts';
+import { means, goal, type Draft } from '../board/step-types.ts';
 import { hostIdOfNode } from '../planning/planning.ts';
-import type { Draft } from '../board/step-types.ts';
 
 const CA_KEY = `${PKI_DIR}/ca.key`;
 

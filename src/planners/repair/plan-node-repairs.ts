@@ -17,8 +17,14 @@ import { nodeText, sharedText } from '../documents/shared-text.ts';
 import { actionsOrObstacle } from '../machine/prepare-actions.ts';
 import { imageActions } from '../machine/prepare.ts';
 import { planSignedKubelet } from '../nodes/kubelet-login.ts';
-import { hostIdOfNode, isControlPlane, peerURLOf, servingNodes, traitsOf } from '../planning/planning.ts';
-import type { Planning } from '../planning/planning.ts';
+import {
+  hostIdOfNode,
+  isControlPlane,
+  peerURLOf,
+  servingNodes,
+  traitsOf,
+  type Planning,
+} from '../planning/planning.ts';
 
 /** Names of nodes. */
 export interface Permits {

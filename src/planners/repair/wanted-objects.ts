@@ -10,8 +10,14 @@ import type { Release } from '../../catalogue/release.ts';
 import { contextOf, type Cluster } from '../../model/cluster.ts';
 import { corefileWith, defaultCorefile } from '../../model/corefile.ts';
 import { parseReported } from '../../model/reported.ts';
-import { KUBELET_CLIENT_BINDING, OBJECTS_OF_COREDNS, OBJECTS_OF_KUBE_PROXY } from '../../parts/kubeadm-objects.ts';
-import { OBJECTS_OF_NODES, refOf, type PlainObject } from '../../parts/kubeadm-objects.ts';
+import {
+  KUBELET_CLIENT_BINDING,
+  OBJECTS_OF_COREDNS,
+  OBJECTS_OF_KUBE_PROXY,
+  OBJECTS_OF_NODES,
+  refOf,
+  type PlainObject,
+} from '../../parts/kubeadm-objects.ts';
 import { mainWorkloadOf, type PartContext } from '../../parts/part.ts';
 import { partsOf, type Parts } from '../../parts/parts-of.ts';
 import type { DamageInput } from '../../rules/damage/damage.ts';

@@ -12,7 +12,7 @@ export const DAMAGE_TEXTS = {
   'component-down': {
     title: 'etcd, the controller manager or the scheduler of a control plane does not work',
     why: 'the cluster needs it on a majority of control planes for etcd, and on one for the others',
-    fix: 'follow the advice of the finding. It is kubewright apply, perhaps with --allow rebuild=NODE, or recover or restore',
+    fix: 'follow the advice of the finding: kubewright apply, perhaps with a rebuild, or else recover or restore',
   },
   'file-damaged': {
     title: 'a file that the node needs is damaged',

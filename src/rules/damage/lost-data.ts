@@ -61,7 +61,8 @@ function restoreAdvice(links: Links, { exams, expected }: DamageInput): Advice {
     };
   const time = new Date(newest.at * 1000).toISOString().replace('.000', '');
   return runAdvice(
-    `kubewright restore ${newest.node}:${newest.name} --allow restore=${expected.name} --allow replace=${expected.name}`,
+    `kubewright restore ${newest.node}:${newest.name} ` +
+      `--allow restore=${expected.name} --allow replace=${expected.name}`,
     `because no member has usable data. All changes of objects since ${time} are lost, and all pods restart`,
   );
 }

@@ -54,14 +54,23 @@ export function objectDamages(input: DamageInput, areNodesWell: boolean): readon
 }
 
 /** Whether a difference breaks something. Undefined if only a part that fails shows that. */
-function breaks({ path, found }: FieldDifference, wanted: WantedObject, input: DamageInput): boolean | undefined {
+function breaks(field: FieldDifference, wanted: WantedObject, input: DamageInput): boolean | undefined {
   const { ref, workload } = wanted;
   const cluster = seenClusterOf(input);
-  const [first, second] = path;
+  const { path } = field;
+  const [first] = path;
   if (cluster === undefined || (first === 'metadata' && ref.kind !== 'Namespace')) return false;
   if (first === 'subjects' || first === 'roleRef' || (first === 'rules' && workload === undefined)) return true;
   if (path.at(-1) === 'nodeSelector') return hasNoNode(workload ?? '', input);
-  if (ref.kind !== 'Service') return undefined;
+  return ref.kind === 'Service' ? breaksService(field, wanted, cluster) : undefined;
+}
+
+function breaksService(
+  { path, found }: FieldDifference,
+  { ref, workload }: WantedObject,
+  cluster: SeenCluster,
+): boolean | undefined {
+  const [, second] = path;
   if (second === 'selector') return cluster.servedServices?.includes(ref.name) === false;
   if (path.at(-1) !== 'targetPort') return second === 'ports' || undefined;
   const ports = valueAt(liveWorkload(cluster, workload), 'spec', 'template', 'spec', 'containers', '0', 'ports');
@@ -80,8 +89,11 @@ function differenceWords({ path, found, wanted }: FieldDifference): string {
   return `${path.join('.')} is ${shown(found)}, and should be ${shown(wanted)}`;
 }
 
+const isRejected = ({ workload = '', rejection }: WantedEntry, { exams }: DamageInput): boolean =>
+  [...exams.values()].some(({ pods }) => rejection?.test(pods[workload]?.error ?? ''));
+
 function entryDamage(entry: WantedEntry, input: DamageInput, isBroken: boolean): readonly ObjectDamage[] {
-  const { configMap, key, text, workload, isReadable, rejection } = entry;
+  const { configMap, key, text, workload } = entry;
   const [namespace = '', name = ''] = configMap.split('/');
   const ref = { apiVersion: 'v1', kind: 'ConfigMap', name, namespace };
   const document = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: { [key]: text } };
@@ -90,8 +102,8 @@ function entryDamage(entry: WantedEntry, input: DamageInput, isBroken: boolean):
   if (data === undefined)
     return entry.isPartial === true ? [] : [{ ...about, fields: [], evidence: [`${objectWords(ref)} is missing`] }];
   const found = data[key] ?? '';
-  const isRejected = [...input.exams.values()].some(({ pods }) => rejection?.test(pods[workload ?? '']?.error ?? ''));
-  if (found.trim() !== '' && (isReadable?.(found) ?? !(isBroken && isRejected && found !== text))) return [];
+  const isUsable = (): boolean => entry.isReadable?.(found) ?? !(isBroken && isRejected(entry, input));
+  if (found === text || (found.trim() !== '' && isUsable())) return [];
   const why = found.trim() === '' ? 'is empty or missing' : 'cannot be used';
   const fields = [{ path: ['data', key], found: undefined, wanted: text }];
   return [{ ...about, fields, evidence: [`${objectWords(ref)}: the entry ${key} ${why}`] }];

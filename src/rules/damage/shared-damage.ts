@@ -2,8 +2,15 @@ import { ELECTED } from '../../facts/damage/ties.ts';
 import { missingParts } from '../../facts/kubeadm-addons.ts';
 import { wordsOf } from '../diagnosis/service-stopped-cause.ts';
 import { quoteLines } from './broken-link.ts';
-import { NO_CURE, UNKNOWN_CAUSE, applyAdvice, seenClusterOf } from './damage.ts';
-import type { Advice, Damage, DamageInput } from './damage.ts';
+import {
+  NO_CURE,
+  UNKNOWN_CAUSE,
+  applyAdvice,
+  seenClusterOf,
+  type Advice,
+  type Damage,
+  type DamageInput,
+} from './damage.ts';
 import { isFailing, objectDamages, objectWords } from './object-damage.ts';
 import type { ObjectDamage } from './wanted.ts';
 import { patientsOf } from './patients.ts';
@@ -43,6 +50,7 @@ export function missingLeaders({ exams }: Pick<DamageInput, 'exams'>): readonly 
   const quotes = stale.map((name) => wordsOf(exam.staleLeases[name] ?? ''));
   const [webhook = ''] = quotes.flatMap((quote) => /webhook "([^"]+)"/.exec(quote)?.[1] ?? []);
   const configuration = exam.webhooks.get(webhook);
+  const because = configuration === undefined ? '' : `, because of the webhook ${webhook}`;
   const text =
     configuration === undefined
       ? `${UNKNOWN_CAUSE}. Read the log in /var/log/pods/kube-system_${stale[0]}-* on a control plane`
@@ -50,7 +58,7 @@ export function missingLeaders({ exams }: Pick<DamageInput, 'exams'>): readonly 
   return [
     {
       code: 'no-leader',
-      title: `no ${stale.join(' and no ')} leads${configuration === undefined ? '' : `, because of the webhook ${webhook}`}`,
+      title: `no ${stale.join(' and no ')} leads${because}`,
       evidence: stale.flatMap((name, index) => [
         `nobody renews the lease kube-system/${name}`,
         ...quoteLines(name, quotes[index] ?? ''),
@@ -103,7 +111,8 @@ export function damagedObjects(input: DamageInput, areNodesWell: boolean): reado
 function titleOf({ ref, fields }: ObjectDamage, input: DamageInput): string {
   if (fields.length === 0) return `the ${objectWords(ref)} is missing`;
   const isUnserved = ref.kind === 'Service' && seenClusterOf(input)?.servedServices?.includes(ref.name) === false;
-  return `the ${objectWords(ref)} ${isUnserved ? 'has no endpoints, because of an edit' : 'has an edit that breaks it'}`;
+  const state = isUnserved ? 'has no endpoints, because of an edit' : 'has an edit that breaks it';
+  return `the ${objectWords(ref)} ${state}`;
 }
 
 /** The first add-on whose pods keep ending or cannot be created, if nothing else explains that. */

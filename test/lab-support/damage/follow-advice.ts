@@ -18,8 +18,9 @@ export interface Followed {
 /** Runs `verify`, and then at most three commands of `next:` with `--yes`. */
 export async function followAdvice(clusterFile: string): Promise<Followed> {
   const first = await kubewright(['verify', '-f', clusterFile, '-o', 'json']);
-  const { findings = [], unknown = [], ...rest } = JSON.parse(first.stdout) as ReportJson;
-  const report = { ...rest, findings, unknown };
+  const { findings = [], unknown = [], ...rest } = JSON.parse(first.stdout) as Partial<ReportJson>;
+  // An error in place of a report has none of these fields.
+  const report = { ...rest, findings, unknown } as ReportJson;
   const commands: string[] = [];
   let [isHealthy, advice, output] = [
     first.exitCode === 0,

@@ -17,7 +17,7 @@ export interface Damage {
   /** The machine that runs the shell. */
   readonly machine: Machine;
   /** After it, the machine boots, or the pods of the add-ons restart. */
-  readonly then: 'boot' | 'new-pods';
+  readonly effect: 'boot' | 'new-pods';
   readonly shell: string;
   /** Undoes a damage that has broken nothing. */
   readonly undo: string;
@@ -68,7 +68,7 @@ async function damagesOfFiles(machine: Machine): Promise<readonly Damage[]> {
         group: `${GROUPS.find(([, pattern]) => pattern.test(path))?.[0]}`,
         subject: machine.name,
         machine,
-        then: 'boot',
+        effect: 'boot',
         shell: `set -e; ${file}; rm -rf ${COPY}; cp -a "$f" ${COPY}; ${WAYS[way]}`,
         undo: `${file}; [ -s "$f" ] && [ ${way} != garble ] || case $f in /var/*) ;; *) cp -a ${COPY} "$f" ;; esac`,
       };
@@ -142,7 +142,7 @@ async function damagesOfObjects(machine: Machine): Promise<readonly Damage[]> {
       group: /Role|Account/.test(kind) ? 'rights' : kind === 'ConfigMap' ? 'ConfigMaps' : 'workloads and services',
       subject: metadata.name,
       machine,
-      then: 'new-pods',
+      effect: 'new-pods',
       shell: `set -e; ${names}; ${KUBECTL} get "$@" -o yaml | ${portable} > ${COPY}.yaml; ${KUBECTL} ${words}`,
       undo: `${KUBECTL} replace --force -f ${COPY}.yaml`,
     }));

@@ -42,9 +42,9 @@ async function serves(controlPlane: Machine): Promise<boolean> {
   return asked.exitCode === 0 && !/False|Unknown/.test(asked.stdout);
 }
 
-async function inflict({ machine, shell, then }: Damage): Promise<void> {
+async function inflict({ machine, shell, effect }: Damage): Promise<void> {
   await read(machine, shell);
-  if (then === 'boot') {
+  if (effect === 'boot') {
     await mustKubewright(['lab', 'cut', `${machine.lab}/${machine.name}`]);
     await mustKubewright(['lab', 'start', `${machine.lab}/${machine.name}`]);
     return;
