@@ -41,6 +41,16 @@ it('says each action in words', () => {
     record the boot IDs of w-1
     download 1 package
     install libc6 2.36-9 to 2.36-10
+    create the binding for administrators, with a credential that lasts 5 minutes
+    ask the disruption budgets whether the pods of w-1 may end
+    put back /etc/kubernetes/pki/ca.key, /etc/kubernetes/kubelet.conf, /var/lib/kubelet/config.yaml, /etc/kubernetes/pki/apiserver.key
+    move the data of etcd on cp-2 aside, and add a new member
+    start what does not work on cp-2, and wait until it works
+    start what does not work on w-1, and wait until it works
+    put back what was changed in the Service kube-dns
+    replace the pods of add-ons that could not work
+    move the state of kubelet on w-1 aside
+    move the state of containerd on w-1 aside
     remove /etc/kubernetes/super-admin.conf: a key past all RBAC
     upgrade CoreDNS and kube-proxy: registry.k8s.io/kube-proxy:v1.37.2
     wait until the API server of cp-2 is ready and 10.0.0.12 is an endpoint of the service kubernetes
@@ -209,6 +219,18 @@ it('shows of each action what it runs, restarts and writes', () => {
     reboots-noted
     updates-downloaded
     updates-installed | apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 --no-remove libc6=2.36-10
+    admin-binding | kubectl replace --force -f binding.json | binding.json 0600 root:root
+    budgets-asked | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache drain w-1 --dry-run=server --ignore-daemonsets --delete-emptydir-data --force --timeout=20s
+    files-recreated | kubeadm init phase kubelet-start --config kubeadm.yaml
+    kubeadm init phase certs apiserver --config kubeadm.yaml | kubeadm.yaml 0600 root:root
+    member-rebuilt | mv /var/lib/etcd/member /var/lib/kubewright/kept/damaged-TIME
+    etcdctl member add cp-2 --learner --peer-urls=https://10.0.0.12:2380 | restarts the control plane
+    node-started | restarts kube-scheduler
+    node-started | restarts what does not work
+    object-repaired | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache patch -n kube-system service/kube-dns --type=json --patch-file object.json | object.json 0600 root:root
+    pods-replaced | restarts the pods of kube-system/DaemonSet/kube-proxy, pods of add-ons that are not ready
+    state-set-aside | restarts kubelet.service
+    state-set-aside | restarts all pods
     absent | rm -f /etc/kubernetes/super-admin.conf
     addons-upgraded | kubectl -n kube-system set image deployment/coredns; kubeadm upgrade node phase addon kube-proxy --config kubeadm.yaml | kubeadm.yaml 0600 root:root
     api-serving | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --server https://10.0.0.12:6443 get --raw /readyz

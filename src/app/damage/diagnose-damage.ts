@@ -56,7 +56,7 @@ export async function diagnoseDamage(look: FirstLook, request: DiagnosisRequest)
   if (patientsOf(first).length === 0) return { damages: [], seen: first };
   const compared = comparesData ? { ...first, hashes: await hashesOf(first, request) } : first;
   const suspects = [...suspectsOf(compared, named)];
-  if (suspects.length > 0) onProgress?.(`asking ${nameRanges(suspects.map(([node]) => node))} what is wrong`);
+  if (suspects.length > 0) onProgress?.(`checking the components of ${nameRanges(suspects.map(([node]) => node))}`);
   const exams = await Promise.all(suspects.map(([node, wish]) => examine(node, wish, request)));
   const seen = { ...compared, exams: new Map(exams.flat()) };
   return { damages: findDamage(seen), seen };

@@ -55,6 +55,7 @@ interface PodsRequest extends Required<Omit<VerifyRequest, 'withPods' | 'onEarly
    * whose images the nodes may lack.
    */
   readonly versions: ReadonlyMap<HostId, string>;
+  readonly needless?: AbortSignal;
 }
 
 export interface VerifyRequest {
@@ -168,16 +169,13 @@ function blamedNodes({ findings }: ReportJson, { seen }: Diagnosis): readonly st
 }
 
 /** Undefined if `needless` has ended it. */
-function observeUnlessNeedless(
+async function observeUnlessNeedless(
   request: PodsRequest,
   apiServers: AsyncIterable<HostId>,
   needless: AbortSignal,
 ): Promise<PodsSeen | undefined> {
-  const stoppable = { ...request, signal: AbortSignal.any([request.signal, needless]) };
-  return observeFromPods(stoppable, expectedOf(request.cluster), apiServers).then(
-    (seen) => (needless.aborted ? undefined : seen),
-    (error: unknown) => (needless.aborted && !request.signal.aborted ? undefined : Promise.reject(error)),
-  );
+  const seen = await observeFromPods({ ...request, needless }, expectedOf(request.cluster), apiServers);
+  return needless.aborted ? undefined : seen;
 }
 
 /** A look that reaches less must not take back what an earlier one has found. */
@@ -312,7 +310,7 @@ interface PodsSeen {
  * Uses the first of these control planes whose API server is ready. It does not wait until all machines have answered.
  */
 async function observeFromPods(
-  { cluster, fleet, signal, onProgress, unable, versions }: PodsRequest,
+  { cluster, fleet, signal, onProgress, unable, versions, needless }: PodsRequest,
   { nodes }: ExpectedCluster,
   apiServers: AsyncIterable<HostId> | Iterable<HostId>,
 ): Promise<PodsSeen> {
@@ -322,6 +320,7 @@ async function observeFromPods(
     isDualStack: ipv6 !== undefined,
     nodesWithMetrics: partListsOf(cluster).hasMetrics ? nodes.length : 0,
     patience: PATIENCE,
+    ...(needless !== undefined && { needless }),
   };
   for await (const hostId of apiServers) {
     const host = fleet.get(hostId);

@@ -5,6 +5,7 @@ import {
   INSIDE_SLOT,
   PROBE_MANIFEST_INPUT,
   podViewScript,
+  stopPodViewScript,
   type PodViewRequest,
 } from '../../facts/pod-view/pod-view-script.ts';
 import { otherVerification, parsePodView } from '../../facts/pod-view/parse-pod-view.ts';
@@ -13,8 +14,10 @@ import { NAMESPACE_INPUT } from '../../facts/pod-view/take-namespace.ts';
 import type { Fence, Host, RunRequest } from '../../hosts/host.ts';
 import { unknown, type Fact } from '../../plan/fact.ts';
 import { unseenFact } from './unseen-fact.ts';
+import { pollUntil } from '../../util/poll.ts';
 
 const DEADLINE_MS = 240_000;
+const STOP_MS = 15_000;
 
 /** Errors that end the command. All others make the answer unknown. */
 const ENDING: ReadonlySet<string> = new Set(['locked', 'interrupted']);
@@ -22,6 +25,8 @@ const ENDING: ReadonlySet<string> = new Set(['locked', 'interrupted']);
 export interface PodViewAsk extends PodViewRequest {
   /** The agnhost image of the catalogue. */
   readonly image: string;
+  /** Ends the checks early. The answer is then unknown, and comes when the pods are removed. */
+  readonly needless?: AbortSignal;
 }
 
 /**
@@ -38,7 +43,7 @@ export function bystanderFence(): Fence {
  */
 export async function observePodView(
   host: Host,
-  { image, ...ask }: PodViewAsk,
+  { image, needless, ...ask }: PodViewAsk,
   signal: AbortSignal,
   onProgress: (line: string) => void,
 ): Promise<Fact<PodViewFacts>> {
@@ -56,15 +61,28 @@ export async function observePodView(
     mode: 'attached',
     deadlineMs: DEADLINE_MS,
   };
+  if (needless?.aborted === true) return unknown('the checks from pods were not needed');
+  const ended = new AbortController();
+  const stop = (): void => void stopScript(host, run, AbortSignal.any([signal, ended.signal]));
+  needless?.addEventListener('abort', stop, { signal: ended.signal });
   try {
-    const answer = await slotOf(host, request, signal, onProgress);
+    const answer = await slotOf(host, request, signal, (line) => (needless?.aborted ? undefined : onProgress(line)));
     if (answer === undefined) return unknown(`${host.target.name} could not run the checks from inside the cluster`);
     refuseBeside(answer);
     return parsePodView(answer);
   } catch (error) {
     if (error instanceof AppError && ENDING.has(error.code)) throw error;
     return unseenFact(error, signal);
+  } finally {
+    ended.abort();
   }
+}
+
+/** The script may not have started yet. If it cannot be stopped, it ends by itself. */
+async function stopScript(host: Host, run: ProbeRun, signal: AbortSignal): Promise<void> {
+  const ask = async (): Promise<true | undefined> =>
+    (await host.read(stopPodViewScript(run), { signal, timeoutMs: STOP_MS })).includes('stopped') || undefined;
+  await pollUntil(ask, { what: 'the end of the checks', deadlineMs: STOP_MS, everyMs: 500, signal }).catch(() => false);
 }
 
 function refuseBeside(answer: string): void {

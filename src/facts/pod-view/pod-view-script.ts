@@ -137,10 +137,24 @@ function clean({ runId }: ProbeRun): string {
   ${deleteNamespaceOf(quote(runId), '--wait=false')} >/dev/null 2>&1
   api -f --fail-early -X DELETE ${urls.join(' ')} >/dev/null 2>&1 ||
     ${inNamespace('delete', 'daemonsets,pods', '--selector', selector, '--wait=false')} >/dev/null 2>&1
-  rm -rf "$d"
+  rm -rf "$d" ${pidFile(runId)}
 }
 trap clean EXIT
-trap 'exit 1' HUP INT TERM PIPE`;
+trap 'exit 1' HUP INT TERM PIPE
+{ read -r self _ < /proc/self/stat && echo "$self" > ${pidFile(runId)}; } 2> /dev/null || :`;
+}
+
+const pidFile = (runId: string): string => quote(`/run/kubewright-${runId}.pid`);
+
+/**
+ * Ends the script of this run, which then removes its pods. A closed connection would end it only at its next output.
+ * A shell handles a signal only after its command has ended, so all its descendants get one too.
+ */
+export function stopPodViewScript({ runId }: ProbeRun): string {
+  return `read -r root 2> /dev/null < ${pidFile(runId)} || exit 0
+kill -TERM $(cat /proc/[0-9]*/stat 2> /dev/null | awk -v root="$root" '{ p = $1; sub(/^.*\\) /, ""); up[p] = $2 }
+  END { for (p in up) { for (q = p; q + 0 > 1 && q != root; q = up[q]); if (q == root) print p } }') 2> /dev/null
+echo stopped`;
 }
 
 const PROBES_PATH = `"/api/v1/namespaces/$ns/pods?labelSelector=${encodeURIComponent(PROBE_SELECTOR)}"`;

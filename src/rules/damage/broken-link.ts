@@ -16,7 +16,7 @@ export const STATE_WORDS = {
   'no-data': 'has no data',
   empty: 'has started without the data of the cluster',
   'no-member': 'has no vote in the cluster',
-  diverged: 'has other data than the other members',
+  diverged: 'has different data from the other members',
 } as const;
 
 export interface BrokenLink {

@@ -11,7 +11,7 @@ export const DAMAGE_TEXTS = {
   'addon-down': { why: 'the cluster lacks something that its file asks for' },
   'component-down': {
     title: 'etcd, the controller manager or the scheduler of a control plane does not work',
-    why: 'the cluster needs it on a majority of control planes for etcd, and on one for the others',
+    why: 'the cluster tolerates one failure less. A member of etcd with wrong data may also give wrong answers',
     fix: 'follow the advice of the finding: kubewright apply, perhaps with a rebuild, or else recover or restore',
   },
   'file-damaged': {

@@ -56,7 +56,7 @@ export function damageOfNode(patient: Examined, round: Round): Damage | undefine
   const remedy = outside ?? (lines.length > 0 ? byFiles(flaws, ownFlaws, round) : byLink(patient, broken, round));
   // The exam needs some of kubewright's own files, so it may be wrong about a component that runs.
   const isDoubtful = state === 'starting' ? lines.length > 0 : Object.keys(certain).length > 0 && quote === '';
-  const ofLink = { code: codeOf(link), node, title: `${linkWords(link)} ${STATE_WORDS[state]} on ${node}` };
+  const ofLink = { code: codeOf(link), node, title: titleOf(node, broken) };
   return {
     ...(isDoubtful ? ofFiles : ofLink),
     isDown: true,
@@ -72,6 +72,11 @@ export function damageOfNode(patient: Examined, round: Round): Damage | undefine
 }
 
 const unitOf = (link: Link): string | undefined => Object.entries(NODE_SERVICES).find(([name]) => name === link)?.[1];
+
+const titleOf = (node: string, { link, state }: BrokenLink): string =>
+  state === 'diverged'
+    ? `etcd on ${node} ${STATE_WORDS[state]}`
+    : `${linkWords(link)} ${STATE_WORDS[state]} on ${node}`;
 
 function codeOf(link: Link): Damage['code'] {
   if (link in NODE_SERVICES) return 'service-stopped';

@@ -58,7 +58,7 @@ export function missingLeaders({ exams }: Pick<DamageInput, 'exams'>): readonly 
   return [
     {
       code: 'no-leader',
-      title: `no ${stale.join(' and no ')} leads${because}`,
+      title: `${stale.join(' and ')} ${stale.length === 1 ? 'has' : 'have'} no leader${because}`,
       evidence: stale.flatMap((name, index) => [
         `nobody renews the lease kube-system/${name}`,
         ...quoteLines(name, quotes[index] ?? ''),

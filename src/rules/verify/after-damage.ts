@@ -26,7 +26,9 @@ export function afterDamage(result: RuleResult, damages: readonly Damage[], unre
     return SYMPTOMS.has(code) ? down : undefined;
   };
   const causes = damages.map((damage) => {
-    const consequences = result.findings.filter((finding) => causeOf(finding) === damage).map(({ code }) => code);
+    const consequences = result.findings.flatMap((finding) =>
+      causeOf(finding) === damage && finding.code !== damage.code ? finding.code : [],
+    );
     return { ...findingOfDamage(damage), ...(consequences.length > 0 && { consequences }) };
   });
   const isOfOwnCause = ({ node }: Unseen): boolean =>

@@ -34,7 +34,7 @@ async function audit(leaseAgeMs: number, exam: Readonly<Record<string, string>>)
 it('reports that nobody leads, with the webhook that causes it', async () => {
   expect(await audit(60_000, WEBHOOK)).toMatchObject({
     asked: ['10.88.210.11'],
-    found: [{ severity: 'error', title: 'no kube-scheduler leads, because of the webhook leases.example.com' }],
+    found: [{ severity: 'error', title: 'kube-scheduler has no leader, because of the webhook leases.example.com' }],
   });
 });
 
