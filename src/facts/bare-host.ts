@@ -3,9 +3,9 @@ import type { HostId } from '../plan/plan.ts';
 import type { HostFacts } from './host-facts.ts';
 import { mergeProbes, type ProbeRequest } from './probe-request.ts';
 import type { Snapshot } from './snapshot.ts';
+import { HOSTS_FILE } from './kubernetes-paths.ts';
 
 const DEFAULT_OPEN_FILES = 1_048_576;
-const HOSTS_FILE = '/etc/hosts';
 
 /**
  * Facts of a machine on which nothing is installed: everything requested is absent. kubewright plans for such machines

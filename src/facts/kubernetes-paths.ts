@@ -51,3 +51,5 @@ export const KUBEADM_TRACES = [
 export const KUBELET_CLIENT_CERTIFICATE = '/var/lib/kubelet/pki/kubelet-client-current.pem';
 
 export const VIRTUAL_ADDRESS_UNIT = 'kubewright-virtual-address.service';
+
+export const HOSTS_FILE = '/etc/hosts';

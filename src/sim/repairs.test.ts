@@ -32,6 +32,7 @@ interface Illness extends Partial<FileHealth> {
   /** Sections of its exam. */
   readonly exam?: Readonly<Record<string, string>>;
   readonly stops?: string;
+  readonly loses?: string;
 }
 
 const PODS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
@@ -58,6 +59,7 @@ async function planWith(
 ): Promise<PlannedCluster & { readonly examined: readonly string[]; readonly said: readonly string[] }> {
   const world = copyWorld(deployed, cluster);
   for (const [name, { stops }] of Object.entries(ill)) if (stops !== undefined) world.machine(name).stop(stops);
+  for (const [name, { loses }] of Object.entries(ill)) if (loses !== undefined) world.machine(name).remove(loses);
   settleWorld(world);
   const [examined, said] = [[] as string[], [] as string[]];
   const answering = (name: string, host: Host): Host => ({
@@ -120,6 +122,14 @@ describe('a key that all control planes share', () => {
 it('installs a damaged program again', async () => {
   const { json } = await planWith({ 'w-1': { ownFlaws: { '/usr/local/bin/runc': 'unreadable' } } });
   expect(json.steps.flatMap(({ actions }) => actions.map(({ kind }) => kind))).toEqual(['program', 'node-started']);
+});
+
+it('writes a lost hosts file again, also for the pods that have copied it', async () => {
+  const { plan } = await planWith({ 'w-1': { loses: '/etc/hosts' } });
+  expect(plan.steps.flatMap(({ actions }) => actions.map(({ action }) => action))).toMatchObject([
+    { kind: 'file', path: '/etc/hosts' },
+    { kind: 'node-started', hasNewHosts: true },
+  ]);
 });
 
 describe('a member of etcd without data', () => {

@@ -1,9 +1,12 @@
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { LAST_ERROR_SHELL, WORKS_SHELL, type StaticPod } from '../../shell/component-shell.ts';
-import { command } from '../../shell/quote.ts';
+import { command, quote } from '../../shell/quote.ts';
 import type { MeansKind } from '../kind.ts';
 import { STOP } from './renewal-shell.ts';
 import { limit } from '../../shell/time-limit.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
+import { HOST_NETWORK_HEADER } from '../../facts/observe/host-script.ts';
+import { HOSTS_FILE } from '../../facts/kubernetes-paths.ts';
 
 /**
  * Starts the parts of a node that do not work, and waits until each works.
@@ -16,6 +19,8 @@ export interface NodeStartedAction {
   readonly pods: readonly StaticPod[];
   /** Units and static pods that restart even if they work, because they read a new file only at their start. */
   readonly readers: readonly string[];
+  /** Pods on the network of the host get the node's hosts file again. */
+  readonly hasNewHosts?: true;
 }
 
 const [UNIT_SECONDS, POD_SECONDS] = [60, 180];
@@ -59,14 +64,22 @@ await_pod() {
   kw_until ${POD_SECONDS} "$1 to work" pod_works "$1" || fail "$1" "$(pod_error "$1")"
 }`;
 
+/** The kubelet copies the file only for a new container. Running ones see a change in place. */
+const NEW_HOSTS = `${KUBELET_DATA_SHELL}
+for copy in "$kw_kubelet_data"/pods/*/etc-hosts; do
+  [ ! -L "$copy" ] && grep -qsxF ${quote(HOST_NETWORK_HEADER)} "$copy" || continue
+  { echo ${quote(HOST_NETWORK_HEADER)}; cat ${HOSTS_FILE}; } > "$copy"
+done`;
+
 /**
  * A new kubelet has forgotten how long it would wait before it starts a failed container again.
  * One that has started before its API server may wait half a minute before its next request.
  */
-function startedShell({ pods, readers }: NodeStartedAction): string {
+function startedShell({ pods, readers, hasNewHosts }: NodeStartedAction): string {
   const { containerd, kubelet, 'the API proxy': proxy } = NODE_SERVICES;
   return `${[AWAIT_POD, STOP, START_UNIT].join('\n')}
 readers=${command(readers.join(' '))} down=
+${hasNewHosts ? NEW_HOSTS : ''}
 systemctl daemon-reload
 start_unit ${containerd} runtime_works
 start_unit ${proxy} true

@@ -23,7 +23,7 @@ export const damageExamples: readonly Action[] = [
   },
   { kind: 'member-rebuilt', node: 'cp-2', peerURL: 'https://10.0.0.12:2380', servers: ['https://10.0.0.11:2379'] },
   { kind: 'node-started', node: 'cp-2', pods: STATIC_PODS, readers: ['kube-scheduler'] },
-  { kind: 'node-started', node: 'w-1', pods: [], readers: [] },
+  { kind: 'node-started', node: 'w-1', pods: [], readers: [], hasNewHosts: true },
   { kind: 'object-repaired', object, how: 'json', content: text },
   {
     kind: 'pods-replaced',

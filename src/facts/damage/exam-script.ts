@@ -109,13 +109,13 @@ fi`;
 
 /**
  * The ledger has each content that a path ever had, in no useful order.
- * Other software writes to /etc/hosts too, and the first look has judged the programs.
+ * The first look has judged /etc/hosts and the programs.
  */
 const OWN_FILES = `awk -F'"' '$8 == "file" && $12 != "" { sums[$4] = sums[$4] " " $12 } $8 == "removed" { gone[$4] = 1 }
   END { for (path in sums) if (!(path in gone) && path !~ /[ \\\\]/) print path sums[path] }' ${LEDGER} |
 while read -r path sums; do
-  if [ ! -e "$path" ]; then echo "own|$path|missing"
-  elif [ "$path" = /etc/hosts ]; then grep -q kubewright "$path" || echo "own|$path|changed"
+  if [ "$path" = /etc/hosts ]; then :
+  elif [ ! -e "$path" ]; then echo "own|$path|missing"
   else sum=$(sha256sum < "$path"); case $sums in *"\${sum%% *}"*) ;; *) echo "own|$path|changed" ;; esac
   fi
 done`;

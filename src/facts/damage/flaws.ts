@@ -17,6 +17,7 @@ export const FLAW_WORDS = {
   unpaired: 'is part of a certificate and a key that do not belong together',
   unsigned: 'has a certificate that the CA of the node has not signed',
   misdirected: 'has a wrong address, port or name',
+  nameless: 'lacks the name of the endpoint',
   changed: 'is not as kubewright wrote it',
 } as const;
 

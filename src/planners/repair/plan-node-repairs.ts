@@ -1,6 +1,12 @@
 import type { Action } from '../../actions/action.ts';
 import { KUBELET_PHASE, originOf } from '../../facts/damage/kubeadm-files.ts';
-import { KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, PKI_DIR, manifestPath } from '../../facts/kubernetes-paths.ts';
+import {
+  KUBELET_CLIENT_CERTIFICATE,
+  KUBELET_CONF,
+  PKI_DIR,
+  manifestPath,
+  HOSTS_FILE,
+} from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { slotId, toHostId, type Planned, type Slot } from '../../plan/plan.ts';
@@ -128,7 +134,7 @@ function ownFiles({ planning, context, isOtherFile }: Case, paths: readonly stri
 
 const READERS: readonly (readonly [reader: string, paths: RegExp])[] = [
   [NODE_SERVICES.containerd, /containerd/],
-  [NODE_SERVICES.kubelet, /\/kubelet[./]/],
+  [NODE_SERVICES.kubelet, /\/kubelet[./]|^\/etc\/hosts$/],
   ['kube-controller-manager', /controller-manager\.conf$/],
   ['kube-scheduler', /scheduler\.conf$/],
 ];
@@ -139,7 +145,13 @@ function startedAction(
   hasPods = isControlPlane(context),
 ): Planned<Action> {
   const readers = READERS.flatMap(([reader, read]) => (paths.some((path) => read.test(path)) ? [reader] : []));
-  return means({ kind: 'node-started', node: context.node.name, pods: hasPods ? STATIC_PODS : [], readers });
+  return means({
+    kind: 'node-started',
+    node: context.node.name,
+    pods: hasPods ? STATIC_PODS : [],
+    readers,
+    ...(paths.includes(HOSTS_FILE) && { hasNewHosts: true }),
+  });
 }
 
 interface Recreation {

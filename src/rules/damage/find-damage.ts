@@ -3,7 +3,7 @@ import { hostOfNode } from '../../facts/observed.ts';
 import { controlPlanesOf } from '../verify/expected-cluster.ts';
 import { brokenLinkOf, type BrokenLink } from './broken-link.ts';
 import { NO_CURE, seenClusterOf, type Damage, type DamageInput } from './damage.ts';
-import { flawsOf } from './flaws-of-node.ts';
+import { flawsOf, ownFlawsOf } from './flaws-of-node.ts';
 import type { Links } from './lost-data.ts';
 import { damageOfNode } from './node-damage.ts';
 import { patientsOf } from './patients.ts';
@@ -13,7 +13,11 @@ import { ELECTED } from '../../facts/damage/ties.ts';
 
 export function examinedOf(input: DamageInput): readonly Examined[] {
   const patients = patientsOf(input);
-  return patients.map((patient) => ({ ...patient, flaws: flawsOf(patient, patients, input) }));
+  return patients.map((patient) => ({
+    ...patient,
+    flaws: flawsOf(patient, patients, input),
+    ownFlaws: ownFlawsOf(patient, patients, input),
+  }));
 }
 
 /** The causes of all that is broken, in the order in which they must be repaired. */

@@ -7,6 +7,7 @@ import {
   KUBELET_CONF,
   KUBELET_CONFIG,
   manifestPath,
+  HOSTS_FILE,
 } from '../../facts/kubernetes-paths.ts';
 import { lenientDocument } from '../../facts/lenient-document.ts';
 import { parseManifest } from '../../facts/probes/manifests.ts';
@@ -60,9 +61,21 @@ function unparsed(patient: Patient): Flaws {
 }
 
 /** If no node has the endpoint of the cluster file, the file has changed, and not the nodes. */
-function misdirected(patient: Patient, all: readonly Patient[], { expected }: Input): Flaws {
-  const servers = all.flatMap(({ host }) => Object.values(host.kubeconfigs).map(({ server }) => server));
-  if (!servers.includes(endpointServer(expected))) return {};
+const isEndpointInUse = (all: readonly Patient[], { expected }: Input): boolean =>
+  all.some(({ host }) => Object.values(host.kubeconfigs).some(({ server }) => server === endpointServer(expected)));
+
+/** The flaws of kubewright's own files. Other software writes the hosts file too, so only one name in it counts. */
+export function ownFlawsOf(patient: Patient, all: readonly Patient[], input: Input): Flaws {
+  const file = patient.host.files[HOSTS_FILE];
+  const text =
+    file?.type === 'absent' || (file?.type === 'file' && file.sizeBytes === 0) ? '' : textOn(patient, HOSTS_FILE);
+  const lacksName = text?.includes(input.expected.endpoint.host) === false && isEndpointInUse(all, input);
+  return { ...patient.health.ownFlaws, ...(lacksName && { [HOSTS_FILE]: 'nameless' }) };
+}
+
+function misdirected(patient: Patient, all: readonly Patient[], input: Input): Flaws {
+  const { expected } = input;
+  if (!isEndpointInUse(all, input)) return {};
   const flaws = kubeconfigsOf(patient.role).flatMap((path): readonly (readonly [string, Flaw])[] => {
     const server = patient.host.kubeconfigs[path]?.server;
     if (server === undefined || server === expectedServer(path, patient, expected)) return [];

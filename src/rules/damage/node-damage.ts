@@ -1,7 +1,7 @@
 import type { Exam } from '../../facts/damage/exam.ts';
 import { FLAW_WORDS, type Flaws } from '../../facts/damage/flaws.ts';
 import { expiredKey, kubeletExpiredKey } from '../../facts/expiring-certificates.ts';
-import { KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { KUBELET_CONFIG, manifestPath, HOSTS_FILE } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { parseManifest } from '../../facts/probes/manifests.ts';
 import { viewOfHost } from '../../facts/observed.ts';
@@ -42,12 +42,14 @@ export function damageOfNode(patient: Examined, round: Round): Damage | undefine
   const { name: node } = patient;
   const [broken, exam] = [round.links.get(node), round.input.exams.get(node)];
   const flaws = { ...(broken && suspectedFiles(patient, broken, exam)), ...patient.flaws };
-  const certain = patient.health.ownFlaws;
+  const certain = patient.ownFlaws;
   const lines = flawLines({ ...flaws, ...certain });
   const ofFiles = { code: 'file-damaged', node, title: `a file that ${node} needs is damaged` } as const;
   if (broken === undefined || exam === undefined) {
-    // Pods need the programs of the node.
-    const isDown = Object.keys(certain).some((path) => path.includes('/bin/'));
+    // Pods need the programs of the node, and get a copy of its hosts file when they start.
+    const isDown = Object.keys(certain).some(
+      (path) => path.includes('/bin/') || (path === HOSTS_FILE && patient.health.isYoung),
+    );
     return lines.length === 0 ? undefined : { ...ofFiles, evidence: lines, isDown, ...byFiles(flaws, certain, round) };
   }
   const { link, state, quote } = broken;

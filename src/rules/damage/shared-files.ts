@@ -8,6 +8,7 @@ import type { Patient } from './patients.ts';
 /** A patient with all its flaws. */
 export interface Examined extends Patient {
   readonly flaws: Flaws;
+  readonly ownFlaws: Flaws;
 }
 
 /** The control plane that gives a file which nothing may generate, or the step for a person. */

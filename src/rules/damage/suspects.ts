@@ -2,7 +2,13 @@ import type { ExamWish } from '../../facts/damage/exam-script.ts';
 import { divergenceOf } from '../../facts/damage/member-hashes.ts';
 import { kubeadmFilesOf } from '../../facts/damage/kubeadm-files.ts';
 import { ELECTED } from '../../facts/damage/ties.ts';
-import { KUBELET_CLIENT_CERTIFICATE, KUBELET_CONFIG, manifestPath, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import {
+  KUBELET_CLIENT_CERTIFICATE,
+  KUBELET_CONFIG,
+  manifestPath,
+  PKI_DIR,
+  HOSTS_FILE,
+} from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { STATIC_PODS } from '../../shell/component-shell.ts';
@@ -21,7 +27,9 @@ export const damageProbes: readonly ProbeRequest[] = [
     (path) => ({ probe: 'certificate', path }) as const,
   ),
   ...Object.values(NODE_SERVICES).map((unit) => ({ probe: 'unit', unit }) as const),
-  ...[KUBELET_CONFIG, ...STATIC_PODS.map(manifestPath)].map((path) => ({ probe: 'file', path, text: true }) as const),
+  ...[KUBELET_CONFIG, HOSTS_FILE, ...STATIC_PODS.map(manifestPath)].map(
+    (path) => ({ probe: 'file', path, text: true }) as const,
+  ),
   ...kubeadmFilesOf('control-plane').flatMap(({ path, origin }): readonly ProbeRequest[] => {
     if (origin.from === 'copy') return [{ probe: 'file', path, text: false }];
     return path.endsWith('.conf') ? [{ probe: 'kubeconfig', path }] : [];
@@ -75,7 +83,7 @@ function isLeaseStale({ host }: Examined, input: DamageInput): boolean {
 function looksIll(patient: Examined, cluster: SeenCluster | undefined): boolean {
   const { name, role, address, host, flaws } = patient;
   if (
-    Object.keys({ ...flaws, ...patient.health.ownFlaws }).length > 0 ||
+    Object.keys({ ...flaws, ...patient.ownFlaws }).length > 0 ||
     stoppedServices(host).length > 0 ||
     cluster?.nodes[name]?.isReady === false
   )

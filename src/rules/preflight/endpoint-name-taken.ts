@@ -1,6 +1,6 @@
 import { defineMachineRule } from './preflight-rule.ts';
+import { HOSTS_FILE } from '../../facts/kubernetes-paths.ts';
 
-const HOSTS_FILE = '/etc/hosts';
 const LOOPBACK = '127.0.0.1';
 
 export const endpointNameTaken = defineMachineRule({

@@ -4,8 +4,8 @@ import { complainOf, type Verdict } from '../rule.ts';
 import type { ExpectedNode } from './expected-cluster.ts';
 import { defineIdentityRule, onHost } from './identity-rule.ts';
 import { ADOPTED_REMARK, isAdopted } from '../../facts/adoption/adoption-record.ts';
+import { HOSTS_FILE } from '../../facts/kubernetes-paths.ts';
 
-const HOSTS_FILE = '/etc/hosts';
 const LOOPBACK = '127.0.0.1';
 
 /** Addresses of a name in a hosts file. */

@@ -22,8 +22,8 @@ import { goal } from '../../../planners/board/step-types.ts';
 import { NO_AUTHORITY, authorityText } from './endpoint-proofs.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
 import { apiPort, hostIdOfMachine, notSeen, type RepairPlanning } from './repair-planning.ts';
+import { HOSTS_FILE } from '../../../facts/kubernetes-paths.ts';
 
-const HOSTS_FILE = '/etc/hosts';
 const PACKAGES = ['haproxy', 'openssl'];
 
 const NO_MANAGER = 'kubewright does not know how to install haproxy on its distribution';
