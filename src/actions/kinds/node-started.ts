@@ -67,8 +67,8 @@ await_pod() {
 /** The kubelet copies the file only for a new container. Running ones see a change in place. */
 const NEW_HOSTS = `${KUBELET_DATA_SHELL}
 for copy in "$kw_kubelet_data"/pods/*/etc-hosts; do
-  [ ! -L "$copy" ] && grep -qsxF ${quote(HOST_NETWORK_HEADER)} "$copy" || continue
-  { echo ${quote(HOST_NETWORK_HEADER)}; cat ${HOSTS_FILE}; } > "$copy"
+  [ ! -L "$copy" ] && grep -qsF ${quote(HOST_NETWORK_HEADER)} "$copy" || continue
+  { echo ${quote(`${HOST_NETWORK_HEADER}.`)}; cat ${HOSTS_FILE}; } > "$copy"
 done`;
 
 /**
