@@ -33,7 +33,7 @@ export const unseenSchema = z.strictObject({
     .describe('for an unreachable machine: its messages, and what to do'),
 });
 
-export const nextSchema = z
+const nextSchema = z
   .strictObject({
     text: z.string().describe('imperative'),
     command: z.string().optional().describe('absent if a person must act'),

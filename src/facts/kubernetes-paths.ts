@@ -53,3 +53,8 @@ export const KUBELET_CLIENT_CERTIFICATE = '/var/lib/kubelet/pki/kubelet-client-c
 export const VIRTUAL_ADDRESS_UNIT = 'kubewright-virtual-address.service';
 
 export const HOSTS_FILE = '/etc/hosts';
+
+/** Static pods of a control plane. Each needs those before it. */
+export const STATIC_PODS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+
+export type StaticPod = (typeof STATIC_PODS)[number];

@@ -1,10 +1,5 @@
 import { limit } from './time-limit.ts';
 
-/** Static pods of a control plane. Each needs those before it. */
-export const STATIC_PODS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
-
-export type StaticPod = (typeof STATIC_PODS)[number];
-
 /**
  * `kw_works NAME`: whether the kubelet or a static pod on this node reports that it is ready.
  * A server that rejects a question without a login counts as ready.

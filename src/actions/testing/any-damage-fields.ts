@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { KUBEADM_FILES } from '../../facts/damage/kubeadm-files.ts';
-import { STATIC_PODS } from '../../shell/component-shell.ts';
+import { STATIC_PODS } from '../../facts/kubernetes-paths.ts';
 import { type AnyFields, content, node, objectRef, path, slot, text, word, workload } from './any-values.ts';
 import { anyLoginFields } from './any-login-fields.ts';
 

@@ -1,4 +1,4 @@
-import { STATIC_PODS } from '../../shell/component-shell.ts';
+import { STATIC_PODS } from '../../facts/kubernetes-paths.ts';
 import type { Action } from '../action.ts';
 import { token } from './example-token.ts';
 
@@ -22,8 +22,7 @@ export const damageExamples: readonly Action[] = [
     server: 'https://10.0.0.12:6443',
   },
   { kind: 'member-rebuilt', node: 'cp-2', peerURL: 'https://10.0.0.12:2380', servers: ['https://10.0.0.11:2379'] },
-  { kind: 'node-started', node: 'cp-2', pods: STATIC_PODS, readers: ['kube-scheduler'] },
-  { kind: 'node-started', node: 'w-1', pods: [], readers: [], hasNewHosts: true },
+  { kind: 'node-started', node: 'cp-2', pods: STATIC_PODS, readers: ['kube-scheduler'], hasNewHosts: true },
   { kind: 'object-repaired', object, how: 'json', content: text },
   {
     kind: 'pods-replaced',

@@ -1,5 +1,13 @@
 import { API_ACCESS, urlOf } from '../../shell/api-requests.ts';
-import { LAST_ERROR_SHELL, STATIC_PODS, WORKS_SHELL } from '../../shell/component-shell.ts';
+import { LAST_ERROR_SHELL, WORKS_SHELL } from '../../shell/component-shell.ts';
+import {
+  ADMIN_CONF,
+  ETCD_DATA,
+  KUBELET_CLIENT_CERTIFICATE,
+  KUBERNETES_DIR,
+  PKI_DIR,
+  STATIC_PODS,
+} from '../kubernetes-paths.ts';
 import { etcdctl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { LEDGER } from '../../shell/remote-paths.ts';
@@ -8,7 +16,6 @@ import { LIST_SNAPSHOTS } from '../../shell/snapshot-shell.ts';
 import type { ApiQuestion } from '../api/api-questions.ts';
 import { CA_FILES, CA_ROTATION_DIR } from '../ca-rotation.ts';
 import { bounded, troubleSections } from '../diagnosis/trouble-script.ts';
-import { ADMIN_CONF, ETCD_DATA, KUBELET_CLIENT_CERTIFICATE, KUBERNETES_DIR, PKI_DIR } from '../kubernetes-paths.ts';
 import { NODE_SERVICES } from '../node-services.ts';
 import { OWN_DIRECTORY, sectionsShell, type ScriptSection, type Section } from '../section-script.ts';
 import { SIGNED_BY, SIGNED_KUBECONFIGS } from './kubeadm-files.ts';

@@ -4,7 +4,8 @@ import { plainLine } from '../diagnosis/plain-line.ts';
 import type { TroubleFacts } from '../diagnosis/trouble-facts.ts';
 import { fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
 import { WEBHOOK_KINDS, type ExamWish } from './exam-script.ts';
-import { isOfKubeadm, parseFlaws, parseOwnFlaws, type Flaws } from './flaws.ts';
+import type { Flaws } from './flaws.ts';
+import { isOfKubeadm, parseFlaws, parseOwnFlaws } from './file-health.ts';
 import { ELECTED } from './ties.ts';
 
 /** A container of a static pod that is not ready. */

@@ -69,7 +69,10 @@ const OF_EVERY_NODE: readonly KubeadmFile[] = [
   ...ofPhase(KUBELET_PHASE, KUBELET_FLAGS),
 ];
 
-const SHARED = [...SHARED_PKI_FILES.map((name) => `${PKI_DIR}/${name}`), ENCRYPTION_CONFIG];
+/** Not of kubeadm, but all control planes share it like a CA. */
+export const ENCRYPTION_KEYS = ENCRYPTION_CONFIG;
+
+const SHARED = [...SHARED_PKI_FILES.map((name) => `${PKI_DIR}/${name}`), ENCRYPTION_KEYS];
 
 /** In the order in which they can be made. */
 export const KUBEADM_FILES: readonly KubeadmFile[] = [

@@ -23,7 +23,7 @@ import { RESOLVED_STATE } from '../probes/resolver.ts';
 import { RESOURCES } from '../machine/resources.ts';
 import { AWK_BASE64, awkForEach, regularFiles } from '../probes/awk-program.ts';
 import { apart, packedScript } from './packed-sections.ts';
-import { FILE_HEALTH } from '../damage/flaws.ts';
+import { FILE_HEALTH } from '../damage/file-health.ts';
 
 /** First line of the hosts file that the kubelet writes for a pod on the host's network (kubelet_pods.go). */
 export const HOST_NETWORK_HEADER = '# Kubernetes-managed hosts file (host network)';

@@ -23,7 +23,7 @@ import { parseManifestCopies } from '../manifest-copies.ts';
 import { parseRebootState } from '../machine/reboot-state.ts';
 import { parseResources } from '../machine/resources.ts';
 import { keepLast } from '../../util/keep-last.ts';
-import { parseFileHealth } from '../damage/flaws.ts';
+import { parseFileHealth } from '../damage/file-health.ts';
 
 const ABSENT: FileFact = { type: 'absent' };
 const KIBIBYTE = 1024;

@@ -1,19 +1,19 @@
 import type { Action } from '../../actions/action.ts';
 import { KUBELET_PHASE, originOf } from '../../facts/damage/kubeadm-files.ts';
-import {
-  KUBELET_CLIENT_CERTIFICATE,
-  KUBELET_CONF,
-  PKI_DIR,
-  manifestPath,
-  HOSTS_FILE,
-} from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { slotId, toHostId, type Planned, type Slot } from '../../plan/plan.ts';
 import type { Damage, DamageInput } from '../../rules/damage/damage.ts';
 import { isRotating, sourceOf, type Examined } from '../../rules/damage/shared-files.ts';
 import { expectedServer } from '../../rules/verify/kubeconfig-server.ts';
-import { STATIC_PODS } from '../../shell/component-shell.ts';
+import {
+  KUBELET_CLIENT_CERTIFICATE,
+  KUBELET_CONF,
+  PKI_DIR,
+  manifestPath,
+  HOSTS_FILE,
+  STATIC_PODS,
+} from '../../facts/kubernetes-paths.ts';
 import { after, type SomeStep, type StepHandle, type StepsByNode } from '../board/step-handle.ts';
 import { CONTROL_PLANES, QUORUM_DEADLINE_MS, controlPlanesBut, goal, means } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';

@@ -6,7 +6,7 @@ import type { Observed } from '../../facts/observed.ts';
 import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Workload } from '../../model/part-lists.ts';
-import type { StaticPod } from '../../shell/component-shell.ts';
+import type { StaticPod } from '../../facts/kubernetes-paths.ts';
 import type { ExpectedCluster } from '../verify/expected-cluster.ts';
 import type { ObjectDamage, WantedEntry, WantedObject } from './wanted.ts';
 

@@ -1,5 +1,4 @@
 import type { Flaw, Flaws } from '../../facts/damage/flaws.ts';
-import { kubeadmFilesOf } from '../../facts/damage/kubeadm-files.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import {
   CONTROL_PLANE_COMPONENTS,
@@ -11,7 +10,7 @@ import {
 } from '../../facts/kubernetes-paths.ts';
 import { lenientDocument } from '../../facts/lenient-document.ts';
 import { parseManifest } from '../../facts/probes/manifests.ts';
-import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
+import { kubeadmFilesOf, ENCRYPTION_KEYS } from '../../facts/damage/kubeadm-files.ts';
 import { expectedServer, kubeconfigsOf } from '../verify/kubeconfig-server.ts';
 import { endpointServer } from '../verify/expected-cluster.ts';
 import type { DamageInput } from './damage.ts';
@@ -44,7 +43,7 @@ function isNeeded(path: string, patient: Patient, all: readonly Patient[]): bool
   if (path === KUBELET_CLIENT_CERTIFICATE) return patient.host.kubeconfigs[KUBELET_CONF]?.embedsCertificate !== true;
   const isNamedIn = (component: 'kube-apiserver' | 'kube-controller-manager'): boolean =>
     textOn(patient, manifestPath(component))?.includes(`=${path}`) === true;
-  if (path === ENCRYPTION_CONFIG) return isNamedIn('kube-apiserver');
+  if (path === ENCRYPTION_KEYS) return isNamedIn('kube-apiserver');
   // The owner of an adopted cluster may keep the keys of its CAs elsewhere.
   const isKeptElsewhere = path.endsWith('ca.key') && all.every(({ health }) => health.flaws[path] === 'missing');
   return !isKeptElsewhere || isNamedIn('kube-controller-manager');

@@ -2,12 +2,11 @@ import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import type { FileHealth, Mark } from '../../facts/damage/flaws.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
-import { CLUSTER_CA, KUBELET_CONF, KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { hostOfNode, viewOfHost } from '../../facts/observed.ts';
 import { kubeletIdentity } from '../../facts/own-kubelet.ts';
 import type { ExpectedNode } from '../verify/expected-cluster.ts';
 import { seenClusterOf, type DamageInput, type SeenCluster } from './damage.ts';
-import { STATIC_PODS } from '../../shell/component-shell.ts';
+import { CLUSTER_CA, KUBELET_CONF, KUBELET_CONFIG, manifestPath, STATIC_PODS } from '../../facts/kubernetes-paths.ts';
 
 /** A node that had joined, and on which no work is unfinished. Only there is a missing file a damage. */
 export interface Patient extends ExpectedNode {

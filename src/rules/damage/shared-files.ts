@@ -1,7 +1,6 @@
 import type { Flaws } from '../../facts/damage/flaws.ts';
-import { originOf } from '../../facts/damage/kubeadm-files.ts';
 import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
-import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
+import { originOf, ENCRYPTION_KEYS } from '../../facts/damage/kubeadm-files.ts';
 import type { DamageInput } from './damage.ts';
 import type { Patient } from './patients.ts';
 
@@ -42,7 +41,7 @@ export function sourceOf(path: string, all: readonly Examined[], { exams }: Pick
   const lost = `no reachable control plane has ${path}, and kubewright never generates it`;
   if (kept === undefined) return { advice: `${lost}. Put it back from a backup` };
   const line =
-    path === ENCRYPTION_CONFIG
+    path === ENCRYPTION_KEYS
       ? `cp -p ${kept.base}.encryption.json ${path}`
       : `tar -xf ${kept.base}.pki.tar -C ${PKI_DIR} ${path.slice(PKI_DIR.length + 1)}`;
   return { advice: `${lost}. If it has not changed since the last snapshot, run on ${kept.node}: ${line}` };

@@ -2,16 +2,16 @@ import type { ExamWish } from '../../facts/damage/exam-script.ts';
 import { divergenceOf } from '../../facts/damage/member-hashes.ts';
 import { kubeadmFilesOf } from '../../facts/damage/kubeadm-files.ts';
 import { ELECTED } from '../../facts/damage/ties.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
 import {
   KUBELET_CLIENT_CERTIFICATE,
   KUBELET_CONFIG,
   manifestPath,
   PKI_DIR,
   HOSTS_FILE,
+  STATIC_PODS,
 } from '../../facts/kubernetes-paths.ts';
-import { NODE_SERVICES } from '../../facts/node-services.ts';
-import type { ProbeRequest } from '../../facts/probe-request.ts';
-import { STATIC_PODS } from '../../shell/component-shell.ts';
 import { stoppedServices } from '../verify/service-stopped.ts';
 import { controlPlanesOf } from '../verify/expected-cluster.ts';
 import { seenClusterOf, type DamageInput, type SeenCluster } from './damage.ts';

@@ -4,7 +4,7 @@ import { ELECTED } from '../../../facts/damage/ties.ts';
 import { valueOf } from '../../../facts/machine/components.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { toHostId } from '../../../plan/plan.ts';
-import { STATIC_PODS } from '../../../shell/component-shell.ts';
+import { STATIC_PODS } from '../../../facts/kubernetes-paths.ts';
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
 import { auditView, type AuditView } from '../rules/audit-view.ts';
 import { componentOn, seenMachines, type Machine } from '../rules/evidence/machine.ts';
