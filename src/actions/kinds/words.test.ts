@@ -46,7 +46,6 @@ it('says each action in words', () => {
     put back /etc/kubernetes/pki/ca.key, /etc/kubernetes/kubelet.conf, /var/lib/kubelet/config.yaml, /etc/kubernetes/pki/apiserver.key
     move the data of etcd on cp-2 aside, and add a new member
     start what does not work on cp-2, and wait until it works
-    start what does not work on w-1, and wait until it works
     put back what was changed in the Service kube-dns
     replace the pods of add-ons that could not work
     move the state of kubelet on w-1 aside
@@ -226,7 +225,6 @@ it('shows of each action what it runs, restarts and writes', () => {
     member-rebuilt | mv /var/lib/etcd/member /var/lib/kubewright/kept/damaged-TIME
     etcdctl member add cp-2 --learner --peer-urls=https://10.0.0.12:2380 | restarts the control plane
     node-started | restarts kube-scheduler
-    node-started | restarts what does not work
     object-repaired | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache patch -n kube-system service/kube-dns --type=json --patch-file object.json | object.json 0600 root:root
     pods-replaced | restarts the pods of kube-system/DaemonSet/kube-proxy, pods of add-ons that are not ready
     state-set-aside | restarts kubelet.service
