@@ -102,6 +102,11 @@ const isStopped = ({ items, containers, others: left }: LedgerFacts, { units, ot
   !others.some((one) => left.includes(one)) &&
   items.every(({ what, path, now }) => what !== 'unit' || !units.includes(path) || now.endsWith(' inactive'));
 
+/** runc freezes a container while it starts it. With cgroup v1, a frozen process does not die. */
+const THAW =
+  'find /sys/fs/cgroup/freezer/kubepods* -name freezer.state ' +
+  `-exec sh -c 'for f; do echo THAWED > "$f"; done' sh {} + 2>/dev/null`;
+
 export const nodeStoppedKind: Kind<NodeStoppedAction> = {
   words: ({ units, others }) =>
     'stop ' +
@@ -132,7 +137,7 @@ export const nodeStoppedKind: Kind<NodeStoppedAction> = {
       ...later.map((unit) => command('stop', unit)),
       // Containers keep running when containerd or the kubelet stops.
       `left() { ${command('kw_shims', namespacesOf(others))}; kw_contained; ${command('kw_inits', ...others)}; }`,
-      `ended() { for p in $(left); do kill -9 "$p" 2>/dev/null; done; [ -z "$(left)" ]; }`,
+      `ended() { for p in $(left); do kill -9 "$p" 2>/dev/null; done; [ -z "$(left)" ] || { ${THAW}; false; }; }`,
       `kw_pause=0.05 kw_until ${ENDED_SECONDS} 'every container has ended' ended`,
       `systemctl stop kubepods.slice 2>/dev/null || :`,
       KUBELET_DATA_SHELL,

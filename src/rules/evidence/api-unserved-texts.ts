@@ -8,5 +8,5 @@ export const apiUnservedTexts = {
     'If it is an API for metrics, autoscaling and kubectl top stop too',
   fix:
     'repair the service behind the API. ' +
-    'If its software was removed, delete the registration: kubectl delete apiservice NAME',
+    'If its software was removed, delete the reported APIService with kubectl delete',
 } as const;

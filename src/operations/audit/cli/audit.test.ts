@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NamedHost, OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
-import { auditReportJson, type ReportJson, type ReportSeverity } from '../../../contract/report.ts';
+import { auditReportJson, withNext, type ReportJson, type ReportSeverity } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { ruleJson, ruleSchema } from '../../../contract/rule.ts';
 import { parseNamedHost } from '../../../app/fleet/parse-named-host.ts';
@@ -68,7 +68,7 @@ describe('audit', () => {
     const { verbs } = auditing(report);
     const run = await runOnBench([...line.split(' '), '-o', 'json'], { verbs });
     expect(run.exitCode).toBe(exitCode);
-    expect(JSON.parse(run.stdout)).toEqual(report);
+    expect(JSON.parse(run.stdout)).toEqual(withNext(report));
     expect(run.stderr).toBe('looking\n');
   });
 
@@ -218,6 +218,6 @@ it('is not ok for people if its time ran out, and keeps the meaning of ok for pr
   const unknown = [{ what: 'the cluster', why: 'a script on cp-1 did not end within 20 s' }];
   const report = reportOf({ findings: [], unknown }, { machines: [] });
   const { stdout } = await runOnBench(['audit'], auditing(report));
-  expect(stdout).toMatch(/KUBEWRIGHT_TIMEOUT_FACTOR=3\n\nnot ok: 1 could not be checked\n$/);
+  expect(stdout).toMatch(/KUBEWRIGHT_TIMEOUT_FACTOR=3\n\nnot ok: 1 could not be checked\nnext: .*\n$/);
   expect(report).toMatchObject({ ok: true, complete: false });
 });

@@ -15,6 +15,7 @@ import type { RuleJson } from '../../../contract/rule.ts';
 import type { Paint } from '../../../render/paint.ts';
 import { renderReportMarkdown } from './report-markdown.ts';
 import { renderAudit } from './render-audit.ts';
+import { withNext } from '../../../contract/report.ts';
 
 export interface AuditFlags extends Omit<CommonFlags, 'output'>, FixFlags, SudoFlags {
   readonly output: CommonFlags['output'] | 'markdown';
@@ -41,7 +42,7 @@ export async function audit(this: CliContext, flags: AuditFlags): Promise<void> 
       ? await (await this.verbs.audit()).auditCluster(request)
       : await (await this.verbs.auditUpgrade()).auditUpgrade(flags.upgrade, request);
   if (flags.output === 'markdown') this.terminal.stdout.write(renderReportMarkdown(report));
-  else answer(this.terminal, report, renderAudit);
+  else answer(this.terminal, withNext(report), renderAudit);
   exitWith(this, exitCodeOfFindings(report, flags.failOn));
 }
 

@@ -20,7 +20,7 @@ export const certificateNamesMissing = defineAuditRule({
   why: 'clients that use that name or address reject the connection',
   fix:
     'move the certificate and its key away, ' +
-    "run kubeadm init phase certs NAME with the machine's own configuration, and restart the static pod",
+    "issue them again with kubeadm init phase certs and the machine's own configuration, and restart the static pod",
   judge: (view) =>
     seenMachines(view).flatMap((machine) =>
       complainOf([...ofApiServer(view, machine), ...ofEtcd(machine)], { node: machine.name }),

@@ -9,7 +9,7 @@ export const corednsOnOneNode = defineAuditRule({
   title: "the cluster's DNS depends on one machine",
   why: 'when that machine fails, no name resolves in the whole cluster for five minutes or more',
   fix:
-    'when two nodes are Ready, run kubectl -n kube-system rollout restart deployment NAME. ' +
+    'when two nodes are Ready, restart the reported Deployment with kubectl rollout restart. ' +
     'If it has only one replica, scale it to two first',
   isRepaired: true,
   grades: 'an error if no pod is ready',

@@ -9,8 +9,8 @@ export const etcdLearner = defineAuditRule({
     'a learner does not vote, and etcd allows only one. No control plane can join until it is promoted or removed. ' +
     'A learner that stays is left from an interrupted join',
   fix:
-    'wait if a join is still running. If its machine is healthy, run etcdctl member promote ID. ' +
-    'Otherwise run etcdctl member remove ID, and join the machine again',
+    'wait if a join is still running. If its machine is healthy, promote it with etcdctl member promote. ' +
+    'Otherwise remove it with etcdctl member remove, and join the machine again',
   judge: ({ members = [] }) =>
     members.flatMap(({ name, id, peerURLs, isLearner }) =>
       complainOf(

@@ -38,7 +38,7 @@ export const etcdMemberWithoutNode = defineAuditRule({
   why:
     'a member that does not run still counts for the quorum. ' +
     'Fewer machines may fail than it seems, and the next member that joins waits for it',
-  fix: 'if its machine will not come back, run etcdctl member remove ID through a healthy member',
+  fix: 'if its machine will not come back, remove it with etcdctl member remove, through a healthy member',
   grades: 'a warning if the member is healthy',
   judge: (view) =>
     runsOnNodes(view)

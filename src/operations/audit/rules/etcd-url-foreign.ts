@@ -19,7 +19,7 @@ export const etcdUrlForeign = defineAuditRule({
     'the other members and the API servers connect to that address and do not reach this member. ' +
     'It counts as lost although it runs',
   fix:
-    'correct the peer URL with etcdctl member update ID --peer-urls=https://ADDRESS:2380. ' +
+    'give the member a peer URL with the address of its machine, with etcdctl member update. ' +
     'Correct the flags in the reported manifest or environment file, and restart the member',
   judge: (view) => {
     const shared = new Set(extraArgsIn(view, 'etcd.local').map(({ flag }) => flag));

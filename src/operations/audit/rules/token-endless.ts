@@ -6,7 +6,7 @@ export const tokenEndless = defineAuditRule({
   severity: 'warning',
   title: 'a bootstrap token never expires',
   why: 'anyone who finds it in a shell history or a log can join a machine at any time and get the secrets of its pods',
-  fix: 'run kubeadm token delete ID. For each join, create a token that is valid for a few minutes',
+  fix: 'delete it with kubeadm token delete. For each join, create a token that is valid for a few minutes',
   isRepaired: true,
   judge: ({ cluster }) => {
     if (cluster?.tokens.state !== 'known') return [];

@@ -8,7 +8,7 @@ export const tokenExpired = defineAuditRule({
   why:
     'the controller manager deletes expired tokens. ' +
     'If they still exist, its token cleaner does not run, and other tokens will stay too',
-  fix: 'run kubeadm token delete ID, and check that --controllers of kube-controller-manager contains tokencleaner',
+  fix: 'delete it with kubeadm token delete. Check that --controllers of kube-controller-manager has tokencleaner',
   isRepaired: true,
   judge: ({ cluster, now }) => {
     if (cluster?.tokens.state !== 'known') return [];

@@ -7,11 +7,11 @@ export const webhookUnserved = defineAuditRule({
   severity: 'error',
   title: 'a webhook that must approve new pods does not answer',
   why:
-    'the API server rejects every pod that the webhook would judge. ' +
-    'Running pods stay, but a pod that ends is not replaced',
+    'the API server rejects every request that the webhook would judge. ' +
+    'If it judges pods, running pods stay, but a pod that ends is not replaced',
   fix:
     'repair the service of the webhook. ' +
-    'If its software was removed, delete the configuration: kubectl delete CONFIGURATION, as the evidence names it',
+    'If its software was removed, delete the reported configuration with kubectl delete',
   grades: 'a warning if the webhook judges other objects than pods',
   judge: ({ cluster }) =>
     (cluster?.webhooks ?? [])

@@ -8,7 +8,7 @@ export const workloadRestartDue = defineAuditRule({
   why:
     'a repair changed a ConfigMap, but ended before it restarted the pods that read it. ' +
     'They still use the old content',
-  fix: 'run kubectl -n kube-system rollout restart KIND NAME, then remove the annotation kubewright.dev/restart-due',
+  fix: 'restart it with kubectl rollout restart, then remove the annotation kubewright.dev/restart-due',
   isRepaired: true,
   judge: ({ cluster }) =>
     Object.entries(cluster?.workloads ?? {}).flatMap(([workload, { restartDue }]) =>
