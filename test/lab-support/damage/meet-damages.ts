@@ -21,15 +21,16 @@ export async function meetDamages(ward: Ward, { damages, count, folder }: Sample
   const file = join(folder, 'results.jsonl');
   const tried = linesOf(existsSync(file) ? readFileSync(file, 'utf8') : '').map((line) => JSON.parse(line) as Tried);
   const counted = (): readonly Tried[] => tried.filter(({ result }) => result !== 'harmless');
-  await leaveKeepsakes(ward);
   for (const damage of damages.filter(({ name }) => tried.every((each) => each.damage !== name))) {
     if (counted().length >= count) break;
+    // A restore has removed them.
+    await leaveKeepsakes(ward);
     const log = join(folder, `${tried.length}.log`);
     const last = await tryDamage(damage, ward, (output) => writeFileSync(log, `${damage.name}\n${output}`));
     tried.push(last);
     appendFileSync(file, `${JSON.stringify(last)}\n`);
     console.log(`${last.result}: ${damage.name}: ${[last.cause, ...last.commands, ...last.faults].join('; ')}`);
-    if (last.result === 'failed' || last.result === 'person') await restore(ward);
+    if (counted().length < count && (last.result === 'failed' || last.result === 'person')) await restore(ward);
   }
   return counted();
 }
@@ -39,5 +40,4 @@ async function restore(ward: Ward): Promise<void> {
   const beganMs = Date.now();
   await mustKubewright(['lab', 'restore', '--name', first!.lab]);
   await untilServing(first!, beganMs);
-  await leaveKeepsakes(ward);
 }
