@@ -44,7 +44,7 @@ export const applyAllows: AllowList = {
   commands: ['apply', 'node add', 'node remove', 'node replace', 'node move'],
   words: [
     ...membershipWords,
-    { code: 'rebuild', takes: '=NODE', meaning: 'replace the broken state of etcd, the kubelet or containerd on it' },
+    { code: 'rebuild', takes: '=NODE', meaning: 'replace its broken etcd, kubelet or containerd' },
     { code: 'admin-binding', takes: '=CLUSTER', meaning: 'give admin.conf its rights again' },
     { code: 'unstarted-member', takes: '=ADDRESS', meaning: 'remove an etcd member that never finished its join' },
     {

@@ -63,6 +63,7 @@ function restoreAdvice(links: Links, { exams, expected }: DamageInput): Advice {
   return runAdvice(
     `kubewright restore ${newest.node}:${newest.name} ` +
       `--allow restore=${expected.name} --allow replace=${expected.name}`,
-    `because no member has usable data. All changes of objects since ${time} are lost, and all pods restart`,
+    `because no member has usable data. All changes of objects since ${time} are lost. ` +
+      'All pods restart, and lose their emptyDir volumes',
   );
 }

@@ -25,13 +25,14 @@ export interface Tried {
 /** The controllers are not listed, because they end by design when they lose their lease. */
 const OWN_PROCESSES = `systemctl show -p MainPID --value kubelet containerd
 crictl ps -q --name '^(etcd|kube-apiserver)$' | sort`;
-const VOLUME = '/var/lib/kubelet/kept-volume';
+/** The second one stands for an emptyDir, which a restore does not keep. */
+const VOLUMES = ['/srv/kept-volume', '/var/lib/kubelet/kept-volume'];
 const NODES = `${KUBECTL} get nodes -o jsonpath='{.items[*].metadata.uid} {.items[*].metadata.labels.kept}'`;
 const KEPT = `${NODES}; ${KUBECTL} get configmap kept -o name`;
 
-/** Makes the things that no repair may lose: an object, a label of each node, and a file of a local volume. */
+/** Makes the things that no repair may lose: an object, a label of each node, and the folders of volumes. */
 export async function leaveKeepsakes({ machines }: Ward): Promise<void> {
-  await askEach(machines, (machine) => read(machine, `mkdir -p ${VOLUME}; echo data > ${VOLUME}/data`));
+  await askEach(machines, (machine) => read(machine, `mkdir -p ${VOLUMES.join(' ')}`));
   await read(machines[0]!, `${KUBECTL} label nodes --all --overwrite kept=yes; ${KUBECTL} create configmap kept || :`);
 }
 
@@ -83,7 +84,7 @@ export async function tryDamage(damage: Damage, ward: Ward, onOutput: (text: str
   }
   const after = await processes();
   const isRestored = commands.some((command) => command.includes(' restore '));
-  const volumes = await askEach(machines, (each) => ask(each, `cat ${VOLUME}/data`));
+  const volumes = await askEach(machines, (each) => ask(each, `ls ${VOLUMES.slice(0, isRestored ? 1 : 2).join(' ')}`));
   const said = cause === undefined ? '' : [cause.node, cause.title, ...cause.evidence].join(' ');
   const faults = [
     ...(said.includes(damage.subject) ? [] : [`the first finding does not name ${damage.subject}`]),
