@@ -44,8 +44,8 @@ export const applyAllows: AllowList = {
   commands: ['apply', 'node add', 'node remove', 'node replace', 'node move'],
   words: [
     ...membershipWords,
-    { code: 'rebuild', takes: '=NODE', meaning: 'replace its broken etcd, kubelet or containerd' },
-    { code: 'admin-binding', takes: '=CLUSTER', meaning: 'give admin.conf its rights again' },
+    { code: 'rebuild', takes: '=NODE', meaning: 'rebuild the broken part of a node' },
+    { code: 'admin-binding', takes: '=CLUSTER', meaning: 'restore the rights of admin.conf' },
     { code: 'unstarted-member', takes: '=ADDRESS', meaning: 'remove an etcd member that never finished its join' },
     {
       code: 'dependents',

@@ -25,7 +25,7 @@ const list = buildCommand<CertsFlags, []>({
       'Lists every certificate of every node with its file, the days left and its expiry date. The first to ' +
         'expire comes first. The list includes certificates in kubeconfigs and the serving certificates of kubelets.',
       'It reads only the files on the nodes, so it also works after everything has expired. ' +
-        'It exits with 4 for an unreachable node, and with 7 for a damaged file.',
+        'It exits with 4 if a node is unreachable, 7 if a file is damaged.',
       'A timer on each control plane, and kubewright apply, renew its certificates if they expire within 60 days, ' +
         'or within spec.controlPlane.certificateRenewalDays. ' +
         'kubewright certs renew renews them at once. Kubelets renew their own.',
