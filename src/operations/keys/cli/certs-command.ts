@@ -24,7 +24,7 @@ const list = buildCommand<CertsFlags, []>({
     text: [
       'Lists every certificate of every node with its file, the days left and its expiry date. The first to ' +
         'expire comes first. The list includes certificates in kubeconfigs and the serving certificates of kubelets.',
-      'It reads only the files on the nodes, so it also works after everything has expired. ' +
+      'It only reads files, so it also works after all have expired. ' +
         'It exits with 4 if a node is unreachable, 7 if a file is damaged.',
       'A timer on each control plane, and kubewright apply, renew its certificates if they expire within 60 days, ' +
         'or within spec.controlPlane.certificateRenewalDays. ' +
