@@ -12,7 +12,7 @@ export const DAMAGE_TEXTS = {
   'component-down': {
     title: 'etcd, the controller manager or the scheduler of a control plane does not work',
     why: 'the cluster tolerates one failure less. A member of etcd with wrong data may also give wrong answers',
-    fix: 'follow the advice of the finding: kubewright apply, perhaps with a rebuild, or else recover or restore',
+    fix: 'run the command that the finding shows. It repairs the node, or recovers or restores the cluster',
   },
   'file-damaged': {
     title: 'a file that the node needs is damaged',

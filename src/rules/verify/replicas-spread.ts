@@ -47,7 +47,7 @@ export const replicasSpread: VerifyRule = defineRule({
   severity: 'error',
   title: 'a service that every node needs depends on one node',
   why: 'without a ready pod of it, the whole cluster has no names or metrics',
-  fix: `${RESTART} with its name`,
+  fix: 'when two nodes are Ready, restart the reported Deployment with kubectl rollout restart',
   judge: ({ snapshot, expected, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and metrics-server' }, ({ workloads, nodes }) => {
       // The rule `node-not-ready` reports nodes without a network. No pod can run there.
