@@ -4,7 +4,7 @@ import { operationVerbs } from '../operations/verbs.ts';
 /** The code of each command. */
 export const verbs: Verbs = {
   ...operationVerbs,
-  clusterFile: () => import('../app/files/cluster-file.ts'),
+  clusterFile: () => import('../app/journal/continued-edit.ts'),
   editedFile: () => import('../app/files/save-edited-file.ts'),
   init: async () => ({
     ...(await import('../app/files/init-cluster-file.ts')),

@@ -31,6 +31,21 @@ export function editNodes(text: string, edits: readonly NodeEdit[]): NodeEditRes
   return { ok: true, text: endsLinesWithCr ? edited.replaceAll('\n', '\r') : edited };
 }
 
+/** Whether the nodes of a cluster file are as after these edits. */
+export function hasEdits(text: string, edits: readonly NodeEdit[]): boolean {
+  const nodes = expanded(withLineFeeds(text.replace(BYTE_ORDER_MARK, '')))?.tree?.spec?.nodes ?? [];
+  const named = (name: string): Entry | undefined => nodes.find((node) => node['name'] === name);
+  const renames = new Map(
+    edits.flatMap((edit) => (edit.edit === 'set' && edit.field === 'name' ? [[edit.name, edit.value]] : [])),
+  );
+  const holds = (edit: NodeEdit): boolean => {
+    if (edit.edit === 'add') return named(edit.node.name)?.['address'] === edit.node.address;
+    if (edit.edit === 'remove') return named(edit.name) === undefined;
+    return valueAt(named(renames.get(edit.name) ?? edit.name), edit.field.split('.')) === edit.value;
+  };
+  return nodes.length > 0 && edits.every(holds);
+}
+
 function editNode(given: string, wish: NodeEdit): NodeEditResult {
   const mark = given.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK : '';
   const text = given.slice(mark.length);

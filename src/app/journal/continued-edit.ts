@@ -1,0 +1,30 @@
+import { AppError } from '../../errors/app-error.ts';
+import { hasEdits } from '../../spec/edit/edit-nodes.ts';
+import { readClusterFile as readStrictly, type LoadedCluster } from '../files/cluster-file.ts';
+import { journalDirectory, lastRun } from './run-journal.ts';
+
+/**
+ * Reads the cluster file for a command. A command such as `node remove` writes its edit before its run, and must
+ * continue if the user repeats it. After a run that has succeeded, an edit that the file has already stays an error.
+ */
+export const readClusterFile: typeof readStrictly = async (path, signal, options = {}) => {
+  const { edits = [] } = options;
+  try {
+    return await readStrictly(path, signal, options);
+  } catch (error) {
+    if (edits.length === 0 || !(error instanceof AppError) || error.code !== 'usage') throw error;
+    const loaded = await readStrictly(path, signal, { ...options, edits: [] }).catch(() => Promise.reject(error));
+    if (hasEdits(loaded.text, edits) && isUnfinished(loaded)) return loaded;
+    throw error;
+  }
+};
+
+function isUnfinished({ cluster }: LoadedCluster): boolean {
+  try {
+    const run = lastRun(journalDirectory(cluster.wide.name));
+    return run !== undefined && run.finished?.result !== 'succeeded';
+  } catch {
+    // The error about the edit advises `apply`, which reports the journal.
+    return false;
+  }
+}
