@@ -90,6 +90,16 @@ export async function diagnoseSettled<L>(
   return last;
 }
 
+/** Whether so many control planes are broken that no wait brings the API back. */
+export async function isMajorityBroken(look: FirstLook, request: DiagnosisRequest): Promise<boolean> {
+  const { damages, seen } = await diagnoseDamage(look, request);
+  const controlPlanes = controlPlanesOf(seen.expected);
+  const broken = controlPlanes.filter(({ name }) =>
+    damages.some(({ node, isDown, isStarting }) => node === name && isDown && isStarting !== true),
+  );
+  return 2 * broken.length >= controlPlanes.length;
+}
+
 /** Whether something is broken for a reason that no wait removes. */
 const hasCause = ({ damages }: Pick<Diagnosis, 'damages'>): boolean =>
   damages.some(({ isStarting }) => isStarting !== true);

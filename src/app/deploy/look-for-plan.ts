@@ -21,6 +21,7 @@ import type { PlanContext } from './plan-context.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
 import { observeBooted } from '../look/observe-booted.ts';
 import { repairProbes } from '../../planners/repair/plan-repairs.ts';
+import { isMajorityBroken } from '../damage/diagnose-damage.ts';
 
 /** The result of one look at the machines. */
 export interface Look {
@@ -76,7 +77,9 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   const { cluster } = input;
   const { restoring = NO_RESTORE } = context;
   const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes, ...repairProbes];
-  const looking = { ...context, fleet: looked, controlPlanes: controlPlaneIds(cluster.nodes) };
+  const isBroken = (snapshot: Snapshot): Promise<boolean> =>
+    isMajorityBroken({ snapshot, release: input.release }, { cluster, fleet: looked, signal: context.signal });
+  const looking = { ...context, fleet: looked, controlPlanes: controlPlaneIds(cluster.nodes), isBroken };
   const machines = cluster.nodes.map(({ name, role, address }) => ({ name, role, address: address.openFor(name) }));
   const seen = await observeBooted(machines, () => observeStarted(probes, looking), looking);
   if (concernsOthers(before, seen, context))

@@ -13,7 +13,7 @@ const fail = (): never => {
   throw new AppError('step-failed', 'exit code 1');
 };
 
-async function look({ age = (): string => '    7\n', servesAtMs = 20_000, purpose = TRIAL }) {
+async function look({ age = (): string => '    7\n', servesAtMs = 20_000, purpose = TRIAL, isBroken = false }) {
   let nowMs = 0;
   const answer = (script: string): string => {
     if (script === BOOT_AGE_SCRIPT) return age();
@@ -28,6 +28,7 @@ async function look({ age = (): string => '    7\n', servesAtMs = 20_000, purpos
     signal: new AbortController().signal,
     onProgress: (line) => lines.push(line),
     purpose,
+    isBroken: () => Promise.resolve(isBroken),
     clock: { now: () => nowMs, delay: async (ms) => void (nowMs += ms) },
   });
   return { isKnown: cluster.state === 'known', waitedMs: nowMs, lines };
@@ -50,6 +51,7 @@ describe('a look while no API server answers', () => {
     ['the boot was long ago', { age: () => '86400\n' }],
     ['the machine does not tell its age', { age: () => '' }],
     ['the machine has no ps', { age: fail }],
+    ['the cause is known', { isBroken: true }],
     ['the plan is only shown', { purpose: PREVIEW }],
   ])('does not wait if %s', async (_what, given) => {
     expect(await look(given)).toEqual({ isKnown: false, waitedMs: 0, lines: [] });

@@ -14,16 +14,19 @@ import { observeSettled, type SettleContext, type SettledLook } from './observe-
 const STARTING_SECONDS = 180;
 const TIMEOUT_MS = 15_000;
 
+interface StartedLook extends SettledLook {
+  readonly clock?: PollClock;
+  /** Whether the API is down for a reason that no wait removes. */
+  readonly isBroken?: (snapshot: Snapshot) => Promise<boolean>;
+}
+
 /**
  * Like `observeSettled`, for commands that need the API. SSH answers earlier after a boot than the API does. So if the
  * API is down and a control plane has just booted, this waits once for an API server and looks again.
  * The cluster may still be unknown then. A plan that is only shown does not wait.
  */
-export async function observeStarted(
-  probes: readonly ProbeRequest[],
-  context: SettledLook & { readonly clock?: PollClock },
-): Promise<Snapshot> {
-  const { fleet, controlPlanes, signal, onProgress, purpose, clock } = context;
+export async function observeStarted(probes: readonly ProbeRequest[], context: StartedLook): Promise<Snapshot> {
+  const { fleet, controlPlanes, signal, onProgress, purpose, clock, isBroken } = context;
   const snapshot = await observeSettled(probes, context);
   if (snapshot.cluster.state === 'known' || purpose.kind === 'preview') return snapshot;
   // An interrupted `kubeadm init` may never serve.
@@ -36,7 +39,7 @@ export async function observeStarted(
   const booted = (
     await Promise.all(able.map(async (hostId) => ((await hasJustBooted(hostId, context)) ? [hostId] : [])))
   ).flat();
-  if (booted.length === 0) return snapshot;
+  if (booted.length === 0 || (await isBroken?.(snapshot)) === true) return snapshot;
   const onWaiting = (_why: string, mostMs: number): void =>
     onProgress(`${nameRanges(booted)} booted a moment ago. Waiting up to ${mostMs / 1000} s for an API server`);
   await new ClusterReader(fleet, able, snapshot, clock)
