@@ -93,7 +93,7 @@ interface Listed {
 
 const KINDS = [
   ...['configmaps', 'serviceaccounts', 'services', 'daemonsets', 'deployments', 'apiservices'],
-  ...['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'],
+  ...['namespaces', 'roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'],
 ];
 
 /** Kubernetes creates its own objects again by itself. */
@@ -125,6 +125,8 @@ function editsOf({ kind, data = {}, spec }: Listed): Readonly<Record<string, str
     return {
       'change the node selector of': replace('/spec/template/spec/nodeSelector', { 'kubernetes.io/os': 'linuz' }),
     };
+  if (kind === 'Namespace')
+    return { 'change the label of': replace('/metadata/labels/pod-security.kubernetes.io~1enforce', 'restricted') };
   if (kind.endsWith('Binding')) return { 'change the subject of': replace('/subjects/0/name', 'other') };
   return kind === 'APIService' ? { 'change the port of': replace('/spec/service/port', 444) } : {};
 }

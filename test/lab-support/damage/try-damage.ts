@@ -27,13 +27,17 @@ const OWN_PROCESSES = `systemctl show -p MainPID --value kubelet containerd
 crictl ps -q --name '^(etcd|kube-apiserver)$' | sort`;
 /** The second one stands for an emptyDir, which a restore does not keep. */
 const VOLUMES = ['/srv/kept-volume', '/var/lib/kubelet/kept-volume'];
-const NODES = `${KUBECTL} get nodes -o jsonpath='{.items[*].metadata.uid} {.items[*].metadata.labels.kept}'`;
+const OF_NODES = ['metadata.uid', 'metadata.labels.kept', 'metadata.annotations.kept', 'spec.taints[?(@.key=="kept")]'];
+const NODES = `${KUBECTL} get nodes -o jsonpath='${OF_NODES.map((field) => `{.items[*].${field}}`).join(' ')}'`;
 const KEPT = `${NODES}; ${KUBECTL} get configmap kept -o name`;
 
-/** Makes the things that no repair may lose: an object, a label of each node, and the folders of volumes. */
+/** Makes the things that no repair may lose: an object, marks on each node, and the folders of volumes. */
 export async function leaveKeepsakes({ machines }: Ward): Promise<void> {
   await askEach(machines, (machine) => read(machine, `mkdir -p ${VOLUMES.join(' ')}`));
-  await read(machines[0]!, `${KUBECTL} label nodes --all --overwrite kept=yes; ${KUBECTL} create configmap kept || :`);
+  const marks = { label: 'kept=yes', annotate: 'kept=yes', taint: 'kept=yes:PreferNoSchedule' };
+  for (const [verb, mark] of Object.entries(marks))
+    await read(machines[0]!, `${KUBECTL} ${verb} nodes --all --overwrite ${mark}`);
+  await read(machines[0]!, `${KUBECTL} create configmap kept || :`);
 }
 
 /** Whether all nodes are Ready, and all pods of the add-ons. It does not ask kubewright. */
@@ -93,7 +97,9 @@ export async function tryDamage(damage: Damage, ward: Ward, onOutput: (text: str
       isRestored || before.get(name) === after.get(name) ? [] : `${name} has restarted`,
     ),
     ...[...volumes].flatMap(([name, { exitCode }]) => (exitCode === 0 ? [] : `${name} has lost its volume`)),
-    ...(isHealthy && !isRestored && (await read(witness, KEPT)) !== kept ? ['an object or a label is lost'] : []),
+    ...(isHealthy && !isRestored && (await read(witness, KEPT)) !== kept
+      ? ['an object or a mark of a node is lost']
+      : []),
   ];
   const isForPerson = lastAdvice !== '' && !lastAdvice.startsWith('kubewright ') && commands.length === 0;
   return {
