@@ -29,6 +29,8 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'install/cluster': { image: true },
   'install/executable': { image: true },
   'interruptions/killed-join': { sharedCluster: true },
+  'lives/adoption': { releases: ['1.36.8'] },
+  'lives/nodes': { releases: ['1.36.8', '1.37.3'] },
   'network/firewalled-ipvs': { vm: true },
   'network/ipvs': { vm: true },
   'outages/hung-api-server': { sharedCluster: true },

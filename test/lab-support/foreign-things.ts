@@ -6,6 +6,11 @@ import type { Machine } from './test-lab.ts';
  * plugins, files that a deployment replaces or does not know, and a directory tree without files, as packages make it.
  */
 export async function plantForeignThings(machine: Machine): Promise<void> {
+  await plantForeignFiles(machine);
+  await plantForeignNamespaces(machine);
+}
+
+export async function plantForeignFiles(machine: Machine): Promise<void> {
   await read(
     machine,
     [
@@ -13,7 +18,6 @@ export async function plantForeignThings(machine: Machine): Promise<void> {
       'mkdir -p /etc/containerd/certs.d /etc/kubernetes/manifests; echo x > /etc/containerd/certs.d/theirs',
     ].join('; '),
   );
-  await plantForeignNamespaces(machine);
 }
 
 export async function plantForeignNamespaces(machine: Machine): Promise<void> {

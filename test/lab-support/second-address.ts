@@ -1,18 +1,28 @@
+import { appendFileSync } from 'node:fs';
+import { labPaths } from '../../src/lab/lab-paths.ts';
 import { read } from './on-machine.ts';
 import type { Machine } from './test-lab.ts';
 
 /** This number is added to the last part of the address. */
 const FURTHER = 100;
 
-/** Gives the machine a second address, from which it sends. ssh continues to use the first one. */
+export const secondAddressOf = ({ address }: Machine): string =>
+  address.replace(/\d+$/, (last) => String(Number(last) + FURTHER));
+
+/** Gives a Debian machine a second address, from which it sends, also after a boot. ssh knows its key there. */
 export async function addSecondAddress(machine: Machine): Promise<string> {
-  const parts = machine.address.split('.');
-  const network = parts.slice(0, 3).join('.');
-  const next = `${network}.${Number(parts[3]) + FURTHER}`;
-  await read(
-    machine,
-    `link=$(ip -o -4 address show to ${machine.address} | awk '{print $2}'); ip address add ${next}/24 ` +
-      `dev "$link"; ip route replace ${network}.0/24 dev "$link" proto kernel scope link src ${next}`,
+  const next = secondAddressOf(machine);
+  // Both halves of the network win over the kernel's route to the whole.
+  const routes = [0, 128].map(
+    (half) => `[Route]\nDestination=${next.replace(/\d+$/, `${half}/25`)}\nScope=link\nPreferredSource=${next}`,
   );
+  const key = await read(
+    machine,
+    `set -e; folder=$(ls /etc/systemd/network/10-*.network).d; mkdir -p "$folder"
+cat > "$folder/second.conf" <<'END'\n[Network]\nAddress=${next}/24\n${routes.join('\n')}\nEND
+networkctl reload; until ip route | grep -q '/25 .*src ${next}'; do sleep 0.1; done
+cat /etc/ssh/ssh_host_ed25519_key.pub`,
+  );
+  appendFileSync(labPaths(machine.lab).knownHostsFile, `${next} ${key}\n`);
   return next;
 }

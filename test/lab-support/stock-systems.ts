@@ -28,7 +28,7 @@ export interface StockCluster {
   readonly machine: (name: string) => Machine;
 }
 
-const UFW_ON = 'ufw allow 22/tcp && ufw deny from any && ufw --force enable';
+export const UFW_ON = 'ufw allow 22/tcp && ufw deny from any && ufw --force enable';
 const NO_LOCALHOST = `sed -i '/^127\\.0\\.0\\.1[[:space:]]/d' /etc/hosts`;
 
 /** The rules as their owner sees them, now and after a boot. */
@@ -77,7 +77,9 @@ async function raise({ name, subnet, controlPlanes, workers }: StockLab): Promis
   return machinesOf(name);
 }
 
-async function stateOf(machine: Machine) {
+export type MachineState = Awaited<ReturnType<typeof stateOf>>;
+
+export async function stateOf(machine: Machine) {
   // One after another, because the contents take all ten sessions that sshd allows.
   return {
     contents: await machineContents(machine),
@@ -87,7 +89,7 @@ async function stateOf(machine: Machine) {
 }
 
 /** Changes since then, without those of packages that came later. */
-async function changesSince(machine: Machine, before: Awaited<ReturnType<typeof stateOf>>): Promise<readonly string[]> {
+export async function changesSince(machine: Machine, before: MachineState): Promise<readonly string[]> {
   const now = await stateOf(machine);
   const added = now.packages.filter((name) => !before.packages.includes(name)).join(' ');
   const list = `if command -v dpkg-query > /dev/null; then dpkg-query --listfiles ${added}; else rpm -ql ${added}; fi`;
@@ -124,7 +126,7 @@ export function testStockSystems(
   const allowed = stock.some(({ system }) => system.startsWith('rocky')) ? ['--allow', 'os-untried'] : [];
   const clear = (): Promise<void> => clearLab({ ...lab, controlPlanes: 0, workers: 0 });
   let machines: readonly Machine[];
-  let before: ReadonlyMap<string, Awaited<ReturnType<typeof stateOf>>>;
+  let before: ReadonlyMap<string, MachineState>;
 
   beforeAll(async () => {
     await clear();

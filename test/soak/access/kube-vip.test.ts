@@ -5,7 +5,7 @@ import { pollUntil } from '../../../src/util/poll.ts';
 import { installPackage } from '../../lab-support/debian-packages.ts';
 import { keepFigures } from '../../lab-support/figures.ts';
 import { mustKubewright } from '../../lab-support/kubewright.ts';
-import { nodeMirrorUrl, startNodeMirror } from '../../lab-support/life/node-mirror.ts';
+import { nodeMirrorUrl, startNodeMirror } from '../../lab-support/real-kubespray/node-mirror.ts';
 import { askEach, read } from '../../lab-support/on-machine.ts';
 import { withOutsideClient } from '../../lab-support/outside-client.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';

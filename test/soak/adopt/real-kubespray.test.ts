@@ -8,12 +8,12 @@ import { labPaths } from '../../../src/lab/lab-paths.ts';
 import { workloadContainers } from '../../lab-support/adoption/foreign-cluster.ts';
 import { expectNoAddressHits, expectPlantedObstacles } from '../../lab-support/audit-proofs.ts';
 import { mustKubewright } from '../../lab-support/kubewright.ts';
-import { guardPods, startGuardedPods, strangerKeptOut } from '../../lab-support/life/guarded-pods.ts';
-import { FIRST_VERSIONS, inventoryIn, writeInventory } from '../../lab-support/life/kubespray-inventory.ts';
-import { StagedCluster } from '../../lab-support/life/staged-cluster.ts';
-import { nodeMirrorUrl, startNodeMirror } from '../../lab-support/life/node-mirror.ts';
-import { runKubespray } from '../../lab-support/life/run-kubespray.ts';
-import { stagedLab } from '../../lab-support/life/staged-lab.ts';
+import { guardPods, startGuardedPods, strangerKeptOut } from '../../lab-support/real-kubespray/guarded-pods.ts';
+import { FIRST_VERSIONS, inventoryIn, writeInventory } from '../../lab-support/real-kubespray/kubespray-inventory.ts';
+import { StagedCluster } from '../../lab-support/real-kubespray/staged-cluster.ts';
+import { nodeMirrorUrl, startNodeMirror } from '../../lab-support/real-kubespray/node-mirror.ts';
+import { runKubespray } from '../../lab-support/real-kubespray/run-kubespray.ts';
+import { stagedLab } from '../../lab-support/staged-lab.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { kubectl } from '../../lab-support/operator-kubectl.ts';
 import { allGood } from '../../lab-support/samples.ts';
@@ -35,14 +35,14 @@ const canRun = checkout !== '' && mirror !== '';
 if (!canRun) console.warn('the test of Kubespray needs KUBEWRIGHT_TEST_KUBESPRAY and KUBEWRIGHT_UPSTREAM_MIRROR');
 
 describe.skipIf(!canRun)('the life of a cluster of Kubespray, with Calico and its hardening settings', () => {
-  const { directory, restoredAtMs } = stagedLab(LAB);
+  const { directory, takePause } = stagedLab(LAB);
   const open = (through = STAYS): Promise<StagedCluster> => StagedCluster.open(LAB.name, directory, through);
   const identity = join(directory, 'backup.key');
   const backups = join(directory, 'backups');
 
   beforeAll(() => startNodeMirror(LAB, mirror));
   beforeAll(async () => {
-    const sinceMs = restoredAtMs();
+    const sinceMs = takePause();
     if (sinceMs !== undefined) await untilServing((await open()).machine(STAYS), sinceMs);
   });
 

@@ -1,0 +1,44 @@
+import { describe, expect, it } from 'vitest';
+import { commandSurface } from '../../../scripts/released/command-surface.ts';
+import { commandGroups } from '../../../src/cli/command-list.ts';
+import { courseOf } from './course.ts';
+import { Draw } from './draw.ts';
+import { LIVES } from './lives.ts';
+
+const SEEDS = Array.from({ length: 50 }, (_, seed) => String(seed));
+
+it('has an operation for every command that changes a cluster', () => {
+  const commands = Object.values(commandGroups).flatMap((group) => Object.entries(group));
+  const places = commands.flatMap(([name, route]) => commandSurface(name, route)).map(([place]) => place);
+  // Each of them asks first. `artifacts prune` changes only the workstation.
+  const asking = places.flatMap((place) => /^(?!artifacts )(.*) --yes$/.exec(place)?.[1] ?? []);
+  const covered = LIVES.flatMap(({ stages }) => stages.flat().map(({ command }) => command));
+  expect(asking).toContain('node add');
+  expect(asking.filter((command) => !covered.includes(command))).toEqual([]);
+});
+
+describe.each(LIVES)('the life $name', (life) => {
+  const courses = SEEDS.map((seed) => courseOf(life, new Draw(seed)));
+  const operations = life.stages.flat();
+
+  it('has each of its operations once, with every seed', () => {
+    const names = operations.map(({ name }) => name).toSorted();
+    expect(new Set(names).size).toBe(names.length);
+    for (const course of courses) expect(course.map(({ operation }) => operation.name).toSorted()).toEqual(names);
+  });
+
+  it('makes the same choices with the same seed, and others with another', () => {
+    expect(courseOf(life, new Draw('0'))).toEqual(courses[0]);
+    expect(new Set(courses.map((course) => course.map(({ operation }) => operation.name).join())).size).toBeGreaterThan(
+      5,
+    );
+  });
+
+  it('interrupts a third of its runs, in all three ways', () => {
+    const runs = operations.filter(({ isInterruptible }) => isInterruptible !== false).length;
+    for (const course of courses) {
+      const kinds = course.flatMap(({ interruption }) => interruption?.kind ?? []);
+      expect([kinds.length, new Set(kinds).size]).toEqual([Math.ceil(runs / 3), 3]);
+    }
+  });
+});

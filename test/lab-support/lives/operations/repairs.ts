@@ -1,0 +1,82 @@
+import { expect } from 'vitest';
+import { etcdMembers } from '../../etcd.ts';
+import { read } from '../../on-machine.ts';
+import type { LivingCluster } from '../living-cluster.ts';
+import type { Operation } from '../operation.ts';
+import type { ReportJson } from '../../../../src/contract/report.ts';
+
+/** The words of the command that `verify` advises, after `kubewright apply`. It must blame only this subject. */
+async function advice(cluster: LivingCluster, subject: string): Promise<readonly string[]> {
+  const { findings, next } = JSON.parse((await cluster.start(['verify']).ended).stdout) as ReportJson;
+  expect([findings[0]?.node, findings[0]?.title].join(' ')).toContain(subject);
+  expect(next?.command).toMatch(/^kubewright apply/);
+  return [...(next!.command!.match(/--allow \S+/g) ?? []).flatMap((flag) => flag.split(' ')), '--yes'];
+}
+
+export const repairFiles: Operation = {
+  name: 'repair lost files of a control plane',
+  command: 'apply',
+  prepare: async (cluster, draw) => {
+    const { name, machine } = draw.one('node', cluster.controlPlanes);
+    const lost = draw.one('file', ['pki/apiserver.crt', 'pki/etcd/peer.key', 'scheduler.conf', 'pki/sa.key']);
+    await read(machine, `cd /etc/kubernetes; rm ${lost}; : > manifests/kube-controller-manager.yaml`);
+    return {
+      words: await advice(cluster, name),
+      check: () => read(machine, `cd /etc/kubernetes; [ -s ${lost} ] && pidof kube-controller-manager`),
+    };
+  },
+};
+
+export const repairBinding: Operation = {
+  name: 'give admin.conf its rights again',
+  command: 'apply',
+  prepare: async (cluster) => {
+    const binding = 'clusterrolebinding kubeadm:cluster-admins';
+    await cluster.kubectl(`delete ${binding} --wait=false`);
+    return { words: await advice(cluster, 'admin.conf'), stops: 'API', check: () => cluster.kubectl(`get ${binding}`) };
+  },
+};
+
+export const rebuildMember: Operation = {
+  name: 'rebuild a member of etcd that has lost its data',
+  command: 'apply',
+  prepare: async (cluster, draw) => {
+    const { name, machine } = draw.one('node', cluster.controlPlanes);
+    const idOf = async (): Promise<string> => (await etcdMembers(machine)).find((each) => each.name === name)!.id;
+    const before = await idOf();
+    await read(machine, 'rm -r /var/lib/etcd/member; pkill -KILL -x etcd');
+    return {
+      words: await advice(cluster, name),
+      hasTwoMembers: true,
+      check: async () => expect(await idOf()).not.toBe(before),
+    };
+  },
+};
+
+const GARBLE_CONTAINERD = `systemctl stop containerd; file=/var/lib/containerd/io.containerd.metadata.v1.bolt/meta.db
+head -c 65536 /dev/urandom > $file; systemctl start --no-block containerd`;
+
+export const rebuildWorker: Operation = {
+  name: 'rebuild a cordoned worker whose containerd has lost its data',
+  command: 'apply',
+  prepare: async (cluster, draw) => {
+    const { name, machine } = draw.one('worker', cluster.workers);
+    await cluster.kubectl(`cordon ${name}`, `annotate node ${name} kept=yes`);
+    const fields = '{.metadata.uid} {.metadata.annotations.kept} {.spec.unschedulable}';
+    const marks = (): Promise<string> => cluster.kubectl(`get node ${name} -o 'jsonpath=${fields}'`);
+    const before = await marks();
+    await read(machine, `mkdir -p /srv/volume; echo rows > /srv/volume/data; ${GARBLE_CONTAINERD}`);
+    return {
+      // Both replicas of the web server may be on this node.
+      words: [...(await advice(cluster, name)), '--allow', `blocked-drain=${name}`],
+      stops: 'pods',
+      check: async () => {
+        expect([await marks(), await read(machine, 'cat /srv/volume/data; rm -r /srv/volume')]).toEqual([
+          before,
+          'rows\n',
+        ]);
+        await cluster.kubectl(`uncordon ${name}`);
+      },
+    };
+  },
+};

@@ -1,0 +1,4 @@
+import { live } from '../../lab-support/lives/live.ts';
+import { ADOPTION } from '../../lab-support/lives/lives.ts';
+
+live(ADOPTION);
