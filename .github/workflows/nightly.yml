@@ -56,3 +56,42 @@ jobs:
           name: failure-${{ env.NAME }}
           path: .test-results
           include-hidden-files: true
+
+  lives:
+    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        life: [nodes, keys, adoption, machines]
+    env:
+      LIFE: ${{ matrix.life }}
+      # A new seed each night. A repeated job keeps it.
+      SEED: ${{ github.run_id }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: '24'
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.26'
+          cache: false
+      - name: Make room for the disks of the machines
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+      - name: Let packets between the machines pass Docker's rules
+        run: sudo iptables --policy FORWARD ACCEPT
+      - run: sudo env "PATH=$PATH" "KUBEWRIGHT_TEST_SEED=$SEED" make soak "TOPIC=lives/$LIFE"
+        timeout-minutes: 240
+      - if: always()
+        run: sudo chown -R "$USER" .test-results bench/results
+      - if: always()
+        uses: actions/upload-artifact@v6
+        with:
+          name: life-${{ matrix.life }}
+          path: |
+            .test-results/lives
+            bench/results/soak.json
+            bench/results/life-${{ matrix.life }}.json
+          include-hidden-files: true

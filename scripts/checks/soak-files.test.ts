@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defaultVersion } from '../../src/catalogue/catalogue.ts';
-import { NEEDS, soakNames, soakTiers, soakTopics } from './soak-files.ts';
+import { NEEDS, soakNames, soakTiers } from './soak-files.ts';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
 const checksFor = (wanted: string): readonly string[] =>
@@ -27,9 +27,4 @@ it('has needs and records only of tests that exist', () => {
   const recorded = JSON.parse(read('bench/results/soak.json')) as object;
   const names = soakNames();
   expect(Object.keys({ ...NEEDS, ...recorded }).filter((name) => !names.includes(name))).toEqual([]);
-});
-
-it('CONTRIBUTING.md says which change needs each topic', () => {
-  const page = read('CONTRIBUTING.md');
-  expect(soakTopics().filter((topic) => !page.includes(`\n| \`${topic}\` `))).toEqual([]);
 });

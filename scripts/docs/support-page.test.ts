@@ -6,9 +6,8 @@ const passes = { 'backup/restore': { commit: 'a'.repeat(40), day: '2026-01-31', 
 it.each([
   [{ every: ['test/e2e/a.test.ts'], long: ['backup/restore'] }, 'every change'],
   [{ long: ['backup/restore'], simulated: ['a.test.ts'] }, 'long test'],
-  [{ byHand: true }, 'long test'],
   [{ long: ['backup/unrecorded'], simulated: ['a.test.ts'] }, 'simulation only'],
-  [{ long: ['backup/unrecorded'] }, 'never run'],
+  [{ long: ['backup/unrecorded'] }, 'untested'],
 ])('%j has the level %s', (evidence, level) => {
   expect(levelOf({ what: 'a feature', ...evidence }, passes)).toBe(level);
 });

@@ -14,7 +14,6 @@ const rowSchema = z.strictObject({
   every: z.array(z.string().startsWith('test/e2e/')).optional(),
   long: z.array(z.string()).optional(),
   publishers: z.string().optional(),
-  byHand: z.boolean().optional(),
   simulated: z.array(z.string()).optional(),
   note: z.string().optional(),
 });
@@ -23,9 +22,9 @@ type Passes = z.infer<typeof historySchema>;
 
 const LEVELS = {
   'every change': '`make test` runs it on [lab machines](lab.md).',
-  'long test': 'It has passed on lab machines, with the commit shown or by hand. Later changes may have broken it.',
+  'long test': 'It has passed on lab machines, with the commit shown. Later changes may have broken it.',
   'simulation only': 'Tests use simulated machines, imitations or single programs. Try it on a spare cluster first.',
-  'never run': 'The code follows the documentation or source of the other software. Try it on a spare cluster first.',
+  untested: 'No test has a recorded pass. Try it on a spare cluster first.',
 } as const;
 
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
@@ -51,29 +50,23 @@ export function supportPage(ofPublishers: Passes = readPublisherPasses(ROOT)): s
 }
 
 export function levelOf(
-  { every = [], long = [], byHand, simulated = [] }: Row,
+  { every = [], long = [], simulated = [] }: Row,
   passes: Passes,
   runs: readonly string[] = [],
 ): keyof typeof LEVELS {
   if (every.length > 0) return 'every change';
-  if (byHand === true || runs.length > 0 || long.some((name) => name in passes)) return 'long test';
-  return simulated.length > 0 ? 'simulation only' : 'never run';
+  if (runs.length > 0 || long.some((name) => name in passes)) return 'long test';
+  return simulated.length > 0 ? 'simulation only' : 'untested';
 }
 
-function evidenceOf(
-  { every = [], long = [], byHand, simulated = [] }: Row,
-  passes: Passes,
-  runs: readonly string[],
-): string {
+function evidenceOf({ every = [], long = [], simulated = [] }: Row, passes: Passes, runs: readonly string[]): string {
   const link = (path: string): string => `[${path.replace(/^(test|src)\/(soak\/)?|\.test\.ts$/g, '')}](../${path})`;
   const ofLong = long.map((name) => {
     const pass = passes[name];
     const when = pass === undefined ? 'no pass recorded' : whenOf(pass);
     return `${link(`test/soak/${name}.test.ts`)} (${when})`;
   });
-  const evidence = [...every.map(link), ...ofLong, ...runs, ...simulated.map(link)];
-  if (byHand === true) evidence.push('by hand');
-  return evidence.join(', ');
+  return [...every.map(link), ...ofLong, ...runs, ...simulated.map(link)].join(', ');
 }
 
 /** The passes of `make test-publishers` that cover this row. */

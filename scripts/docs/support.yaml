@@ -1,9 +1,8 @@
 # The rows of docs/support.md, by section. Run `make generate` after a change.
-# A row gets the highest level for which it has evidence. Without any, it is "never run".
+# A row gets the highest level for which it has evidence. Without any, it is "untested". A run by hand is no evidence.
 #   every:     files of `make test` that run it on lab machines
 #   long:      long tests that do so, as TOPIC/NAME. They count only with a pass in bench/results/soak.json
 #   publishers: a pattern for the passes of `make test-publishers` that cover it, which are named OS-PLUGIN[-SUITE]
-#   byHand:    true if it has passed on machines without such a record
 #   simulated: files that test it with simulated machines, imitations or single programs
 #   note:      what the evidence covers or lacks. No stories of runs
 
@@ -54,7 +53,6 @@ Systems:
     simulated: [src/app/files/node-names.test.ts, src/planners/machine/machine-defaults.test.ts]
   - what: Nodes from OpenTofu, cloud-init, pinned host keys, tunnel
     long: [deploy/rented]
-    byHand: true
     simulated: [src/app/files/node-list.test.ts, src/app/look/observe-booted.test.ts, test/protocol/tunnel.test.ts]
     note: One control plane behind a bastion. The modules for Proxmox and Hetzner have never run.
   - what: Changed host keys, failures of jump hosts
@@ -113,7 +111,7 @@ Releases and sizes:
 Network:
   - what: flannel, NetworkPolicies, kube-proxy with iptables
     every: [test/e2e/03-network-policies.test.ts]
-    note: With kube-router 2.1.0. Source `upstream` installs 2.11.1, which has passed only by hand.
+    note: With kube-router 2.1.0. Source `upstream` installs 2.11.1, which no test runs.
   - what: kube-proxy with nftables
     long: [network/kube-proxy]
   - what: kube-proxy with ipvs, or no kube-proxy
@@ -122,11 +120,9 @@ Network:
   - what: Calico
     long: [network/calico, network/calico-policies]
     simulated: [test/soak/charts/public-charts.test.ts]
-    byHand: true
-    note: 3.31.7 with vxlan, built from source without eBPF code and BIRD. It passes upstream's 45 NetworkPolicy cases.
+    note: 3.31.7 with vxlan, built from source without eBPF code and BIRD.
   - what: firewalld with ipvs and a DNS cache
     long: [network/firewalled-ipvs]
-    byHand: true
     note: On one virtual worker with its own kube-proxy.
   - what: NetworkManager's settings, and firewall rules for BGP and other tunnels
     simulated: [src/sim/found-parts.test.ts, src/sim/calico.test.ts]
@@ -146,14 +142,12 @@ Network:
     note: With flannel.
   - what: Settings of DNS
     long: [network/dns-settings, upgrade/edited-coredns]
-    byHand: true
     note: Without a restore.
   - what: Virtual address
     long: [access/api-access]
     note: Without the installation of keepalived from a mirror.
   - what: Upstream's network tests
-    byHand: true
-    note: All 90 [selected cases](conformance.md#cases) pass with 1.36.3, without retries.
+    note: '`make conformance` runs 90 [selected cases](conformance.md#cases), and keeps no record.'
   - what: Upstream's whole conformance suite
     publishers: -all$
 
@@ -181,7 +175,6 @@ Add-ons:
   - what: Manifests from a URL, nodes that pull pinned images
   - what: MetalLB, Traefik, local-path
     long: [charts/presets]
-    byHand: true
     note: Upstream's charts, with images built from source. Traefik 3.7.1 instead of 3.7.11.
   - what: Metrics for Prometheus
     long: [settings/monitoring]
@@ -217,7 +210,7 @@ Build and change a cluster:
   - what: Packages and sysctls of new nodes
     long: [reboot/os-update]
   - what: Runtimes and data folders of new nodes
-    byHand: true
+    simulated: [src/sim/node-system.test.ts]
   - what: Changes of these on running nodes, extra kernel modules, reset of data folders
     simulated: [src/sim/node-system.test.ts]
   - what: Files for authentication, authorization and the scheduler
@@ -251,21 +244,17 @@ Build and change a cluster:
     note: With Chromium.
   - what: An external cloud controller
     long: [nodes/cloud]
-    byHand: true
     simulated: [src/sim/cloud.test.ts]
     note: Upstream's node controllers with a fake cloud. Adoption and a vanished control plane are only simulated.
   - what: Files on nodes, flags of kubelets, and a sysctl with `*`
     long: [nodes/cloud]
-    byHand: true
     simulated: [src/sim/node-system.test.ts]
   - what: Your commands around drains
     long: [nodes/cloud]
-    byHand: true
     simulated: [src/operations/reboot/run/user-commands.test.ts]
     note: On machines only with `node drain` and `node uncordon`, and without Ceph.
   - what: The MTU, and the nodes of CoreDNS
     long: [nodes/cloud]
-    byHand: true
     note: Only in a new cluster with flannel.
 
 Data and keys:
@@ -311,11 +300,9 @@ Clusters of other tools:
     every: [test/e2e/04-audit.test.ts]
     long: [audit/corruptions]
   - what: Search for a node's address
-    byHand: true
     simulated: [test/soak/audit/address-search.test.ts]
     note: Static pods and restores only with prepared answers.
   - what: Audit before an upgrade
-    byHand: true
     simulated: [src/operations/audit/run/audit-upgrade.test.ts]
     note: Removed APIs only with prepared answers.
   - what: Findings of a full disk, of a pod that cannot start, and of an early certificate
@@ -330,21 +317,14 @@ Clusters of other tools:
   - what: The same with three control planes, and its undo
     long: [adopt/kubespray]
     note: Power cuts, and kills during the undo, are only simulated.
-  - what: Import, repair and adoption of a cluster that Kubespray built
-    byHand: true
-    note: Kubespray 46dbdd39, Kubernetes 1.36.3, flannel, three control planes and a worker.
   - what: Adoption of kubeadm's layout, one control plane
     long: [adopt/kubeadm]
   - what: Adoption of kubeadm's layout, several control planes
     simulated: [src/operations/adopt/run/older-releases.test.ts]
-  - what: Import, `adopt --check` and `audit --upgrade` with Kubespray's Calico and hardening settings
-    byHand: true
-    note: Kubespray 46dbdd39, Kubernetes 1.36.3, Calico 3.31.7, three control planes and a worker.
-  - what: Its adoption, hand-over, a join, a removal, reboots, minor upgrades and a restore
+  - what: A cluster that Kubespray built, with Calico, from `import` to its first reboots
     long: [adopt/real-kubespray]
-    byHand: true
     simulated: [src/operations/adopt/run/hardened-life.test.ts, test/soak/charts/hand-over-calico.test.ts]
-    note: Stage by stage, not in one run. With Kubespray's settings, reboots [lose requests and briefly bypass policies](hand-over.md#before-you-reboot). No reboot has run with both advised settings.
+    note: Kubespray 46dbdd39, Kubernetes 1.36.3, Calico 3.31.7.
   - what: Adoption with ipvs, a DNS cache, kube-vip or a load balancer
     simulated: [src/operations/adopt/run/adoption.test.ts, src/operations/adopt/run/adoption-variants.test.ts]
   - what: Hand-over of the DNS cache and autoscaler, and of Calico with BGP, Typha or its API server

@@ -7,7 +7,7 @@ import { mustKubewright } from '../../lab-support/kubewright.ts';
 import { codeOfSavedCluster, startSavedCluster, stopSavedCluster } from '../../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 
-const SEED = process.env['KUBEWRIGHT_DAMAGE_SEED'] ?? '1';
+const SEED = process.env['KUBEWRIGHT_TEST_SEED'] ?? '1';
 const COUNT = 30;
 const DEADLINE_MS = 3 * 3_600_000;
 

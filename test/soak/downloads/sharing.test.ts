@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { uplinkOf } from '../../../scripts/bench/uplink.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { kubewright, mustKubewright, startKubewright, type Ended } from '../../lab-support/kubewright.ts';
-import { ask, askEach, read } from '../../lab-support/on-machine.ts';
+import { ask, askEach, linesOf, read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { SHARING_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
@@ -31,19 +31,11 @@ describe('nodes that share files', () => {
   afterAll(() => clearLab(SHARING_LAB));
 
   const apply = (): Promise<Ended> => kubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
-  const cleanEverywhere = (): Promise<true> =>
-    pollUntil(
-      async () =>
-        [...(await askEach(machines, (machine) => ask(machine, LEFT))).values()].every(
-          ({ stdout }) => stdout.trim() === '',
-        )
-          ? true
-          : undefined,
-      {
-        what: 'the sharing to leave nothing',
-        deadlineMs: SETTLED_MS,
-      },
+  const left = async (): Promise<readonly string[]> =>
+    [...(await askEach(machines, (machine) => ask(machine, LEFT)))].flatMap(([name, { stdout }]) =>
+      linesOf(stdout).map((line) => `${name}: ${line}`),
     );
+  const cleanEverywhere = (): Promise<void> => expect.poll(left, { timeout: SETTLED_MS, interval: 1000 }).toEqual([]);
 
   it('get each file from the workstation only once', async () => {
     const { exitCode, stdout, stderr } = await apply();
