@@ -18,6 +18,7 @@ import { nameRanges } from '../../util/name-ranges.ts';
 import { pollUntil } from '../../util/poll.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
+import { startingPod } from '../../rules/damage/shared-damage.ts';
 
 const LOOK_EVERY_MS = 3000;
 
@@ -38,6 +39,8 @@ export interface DiagnosisRequest {
   readonly named?: readonly string[] | undefined;
   /** Called before a wait for components that start. */
   readonly onWaiting?: () => void;
+  /** `diagnoseSettled` also waits for pods of add-ons that start. */
+  readonly waitsForPods?: boolean;
   readonly timeoutMs?: number;
 }
 
@@ -72,10 +75,11 @@ export async function diagnoseSettled<L>(
   request: DiagnosisRequest,
 ): Promise<Diagnosis & { readonly look: L }> {
   let last = { look: first, ...(await diagnoseDamage(factsOf(first), request)) };
-  const isSettled = (): boolean => last.damages.length === 0 || hasCause(last);
+  const latePod = (): string | undefined => (request.waitsForPods === true ? startingPod(last.seen) : undefined);
+  const isSettled = (): boolean => hasCause(last) || (last.damages.length === 0 && latePod() === undefined);
   if (isSettled()) return last;
   request.onWaiting?.();
-  request.onProgress?.(`waiting, because ${last.damages.find(({ isStarting }) => isStarting)?.title ?? ''}`);
+  request.onProgress?.(`waiting, because ${last.damages[0]?.title ?? `the pod ${latePod() ?? ''} is not ready yet`}`);
   const again = async (): Promise<true | undefined> => {
     const look = await lookAgain();
     const named = last.damages.flatMap(({ node }) => node ?? []);

@@ -139,7 +139,9 @@ async function withSecondLook(
   const why = isUnexplained ? 'a probe pod did not start' : 'a check failed';
   request.onProgress(`looking at the machines again, because ${why}`);
   const again = await observeFromOutside(request, expected);
-  const latest = await diagnose({ ...again, snapshot: withEarlierFacts(again.snapshot, snapshot) }, request, { named });
+  const look = { ...again, snapshot: withEarlierFacts(again.snapshot, snapshot) };
+  // The probe pods need only one replica of an add-on, and the other may still be starting.
+  const latest = await diagnose(look, request, { named, waitsForPods: !isUnexplained });
   return reportOf({ ...input, ...latest.look, now: new Date() }, latest.damages, request.fleet);
 }
 
@@ -148,7 +150,7 @@ type Outside = Pick<VerifyInput, 'expected' | 'reach' | 'parts' | 'snapshot'>;
 function diagnose(
   first: Outside,
   request: PodsRequest,
-  more: Pick<DiagnosisRequest, 'named' | 'onWaiting'>,
+  more: Pick<DiagnosisRequest, 'named' | 'onWaiting' | 'waitsForPods'>,
 ): Promise<Diagnosis & { readonly look: Outside }> {
   const release = presumedRelease(request.cluster.wide.kubernetesVersion);
   const looks = {

@@ -1,13 +1,17 @@
 import { AppError } from '../../errors/app-error.ts';
 import { hasEdits } from '../../spec/edit/edit-nodes.ts';
-import { readClusterFile as readStrictly, type LoadedCluster } from '../files/cluster-file.ts';
+import { readClusterFile as readStrictly, type ClusterFileOptions, type LoadedCluster } from '../files/cluster-file.ts';
 import { journalDirectory, lastRun } from './run-journal.ts';
 
 /**
  * Reads the cluster file for a command. A command such as `node remove` writes its edit before its run, and must
  * continue if the user repeats it. After a run that has succeeded, an edit that the file has already stays an error.
  */
-export const readClusterFile: typeof readStrictly = async (path, signal, options = {}) => {
+export async function readClusterFile(
+  path?: string,
+  signal?: AbortSignal,
+  options: ClusterFileOptions = {},
+): Promise<LoadedCluster> {
   const { edits = [] } = options;
   try {
     return await readStrictly(path, signal, options);
@@ -17,7 +21,7 @@ export const readClusterFile: typeof readStrictly = async (path, signal, options
     if (hasEdits(loaded.text, edits) && isUnfinished(loaded)) return loaded;
     throw error;
   }
-};
+}
 
 function isUnfinished({ cluster }: LoadedCluster): boolean {
   try {

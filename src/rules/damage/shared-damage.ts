@@ -17,6 +17,8 @@ import { patientsOf } from './patients.ts';
 
 const ADMIN_BINDING = 'kubeadm:cluster-admins';
 const FORBIDDEN = 403;
+/** What a container waits for while it starts. Nothing, if it runs. */
+const STARTING = ['', 'ContainerCreating', 'PodInitializing'];
 
 /** The API works, but gives administrators no rights. */
 export function rejectedLogin({ exams, expected }: DamageInput): readonly Damage[] {
@@ -133,6 +135,14 @@ export function failingAddon(input: DamageInput): readonly Damage[] {
     return [{ code: 'addon-down', ...state, evidence, cure: { by: 'plan' }, isDown: true }];
   });
   return found.slice(0, 1);
+}
+
+/** A pod of an add-on that is not ready, although nothing has failed in it. */
+export function startingPod({ exams }: Pick<DamageInput, 'exams'>): string | undefined {
+  const pods = [...exams.values()].flatMap((exam) => Object.values(exam.pods));
+  return pods.find(
+    ({ node, isReady, hasEnded, waitsFor }) => node !== '' && !isReady && !hasEnded && STARTING.includes(waitsFor),
+  )?.name;
 }
 
 function failureOf(workload: string, input: DamageInput): { title: string; fix: Advice } | undefined {

@@ -65,11 +65,13 @@ function webClient(cluster: LivingCluster): () => Promise<boolean> {
   let turn = 0;
   const through = (host: string): Promise<void> =>
     new Promise((resolve, reject) => {
-      get({ host, port: NODE_PORT, path: DIAL, agent: false, signal: AbortSignal.timeout(PATIENCE_MS) }, (answer) =>
-        text(answer).then(
-          (body) => (body.includes('"responses":["web-') ? resolve() : reject(new Error(body))),
-          reject,
-        ),
+      get(
+        { host, port: NODE_PORT, path: DIAL, agent: false, signal: AbortSignal.timeout(PATIENCE_MS) },
+        (answer) =>
+          void text(answer).then(
+            (body) => (body.includes('"responses":["web-') ? resolve() : reject(new Error(body))),
+            reject,
+          ),
       ).once('error', reject);
     });
   return async () => {
@@ -135,11 +137,13 @@ class Writer {
   #send(options: RequestOptions, good: readonly number[], body?: string): Promise<string> {
     const common = { port: 6443, agent: this.#agent, headers: { 'content-type': 'application/json' } };
     return new Promise((resolve, reject) => {
-      request({ ...options, ...common, signal: AbortSignal.timeout(PATIENCE_MS) }, (answer) =>
-        text(answer).then(
-          (said) => (good.includes(answer.statusCode!) ? resolve(said) : reject(new Error(said))),
-          reject,
-        ),
+      request(
+        { ...options, ...common, signal: AbortSignal.timeout(PATIENCE_MS) },
+        (answer) =>
+          void text(answer).then(
+            (said) => (good.includes(answer.statusCode!) ? resolve(said) : reject(new Error(said))),
+            reject,
+          ),
       )
         .once('error', reject)
         .end(body);

@@ -47,6 +47,7 @@ export function live(life: Life): void {
       return LivingCluster.open(life.lab, staged.directory, logFile);
     };
 
+    // oxlint-disable-next-line vitest/expect-expect -- `carryOut` has the assertions.
     it.for(course.map((visit) => [titleOf(visit), visit] as const))('%s', async ([title, visit]) => {
       const cluster = await (opened ??= open());
       onTestFailed(() => keepDiagnosis(cluster, life), 600_000);
