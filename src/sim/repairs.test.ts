@@ -215,6 +215,21 @@ describe('a kubelet that keeps ending', () => {
   });
 });
 
+it.each([
+  [1, undefined],
+  [2, 'containerd runs, but starts no pod on w-1'],
+])('blames containerd only if it has failed to create a sandbox twice (%i)', async (times, title) => {
+  const error = 'sandbox|level=error msg="RunPodSandbox for kube-proxy-x failed, error" error="missing parent"\n';
+  const node = nodeWith(`${error.repeat(times)}${working('kubelet.service')}`);
+  const { json } = await planWith({ 'w-1': { stops: 'kubewright-api-proxy.service', exam: { node } } });
+  const advice = {
+    title,
+    command: 'kubewright apply --allow rebuild=w-1',
+    evidence: ['containerd says: missing parent'],
+  };
+  expect(json.faults).toEqual(title && [expect.objectContaining(advice)]);
+});
+
 it('rebuilds no healthy node', async () => {
   const planned = await planWith({}, running('rebuild=cp-2'));
   expect(idsOf(planned)).toEqual([]);

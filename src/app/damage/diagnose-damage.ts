@@ -11,7 +11,7 @@ import { SETTLE_SECONDS } from '../../rules/damage/broken-link.ts';
 import { seenClusterOf, type Damage, type DamageInput } from '../../rules/damage/damage.ts';
 import { findDamage } from '../../rules/damage/find-damage.ts';
 import { patientsOf } from '../../rules/damage/patients.ts';
-import { suspectsOf } from '../../rules/damage/suspects.ts';
+import { nodesOfFailingPods, suspectsOf } from '../../rules/damage/suspects.ts';
 import { controlPlanesOf, expectedOf } from '../../rules/verify/expected-cluster.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
@@ -60,8 +60,17 @@ export async function diagnoseDamage(look: FirstLook, request: DiagnosisRequest)
   const compared = comparesData ? { ...first, hashes: await hashesOf(first, request) } : first;
   const suspects = [...suspectsOf(compared, named)];
   if (suspects.length > 0) onProgress?.(`checking the components of ${nameRanges(suspects.map(([node]) => node))}`);
-  const exams = await Promise.all(suspects.map(([node, wish]) => examine(node, wish, request)));
-  const seen = { ...compared, exams: new Map(exams.flat()) };
+  const examined = async (input: DamageInput, nodes: typeof suspects): Promise<DamageInput> => {
+    const exams = await Promise.all(nodes.map(([node, wish]) => examine(node, wish, request)));
+    return { ...input, exams: new Map([...input.exams, ...exams.flat()]) };
+  };
+  const asked = await examined(compared, suspects);
+  // Only the first answers show on which node a pod of an add-on fails. A command with a time limit leaves that out.
+  const hosts = request.timeoutMs === undefined ? [...suspectsOf(asked, nodesOfFailingPods(asked))] : [];
+  const seen = await examined(
+    asked,
+    hosts.filter(([node]) => suspects.every(([other]) => other !== node)),
+  );
   return { damages: findDamage(seen), seen };
 }
 

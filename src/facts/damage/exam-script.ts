@@ -57,6 +57,13 @@ done
 kw_works kubelet && echo 'works|kubelet.service' || is_ill=yes
 crictl --timeout 3s version > /dev/null && echo 'works|containerd.service' || is_ill=yes`;
 
+/** These pods need no network plugin. If one has no sandbox, prints containerd's last two errors about that. */
+const SANDBOXES = `for name in etcd kube-proxy; do
+  [ -z "$(crictl --timeout 3s pods -q --state ready --name "^$name-" || echo unknown)" ] || continue
+  journalctl --no-pager -q -o cat -b --since=-3min _SYSTEMD_UNIT=containerd.service |
+    grep "RunPodSandbox for .*ame:[^a-z]*$name-.*kube-system.* failed" | tail -n 2 | cut -c 1-2000 | sed 's/^/sandbox|/'
+done`;
+
 const PODS = `for name in ${command(...STATIC_PODS)}; do
   age "$name" "$(kw_pids "$name")"
   if kw_works "$name"; then echo "works|$name"; continue; fi
@@ -129,7 +136,8 @@ done`;
 
 /** Keys take many processes, so they are checked only if a component fails. */
 function nodeSection({ isControlPlane }: ExamWish): ScriptSection {
-  const checks = [UNITS, ...(isControlPlane ? [PODS] : []), `if [ -n "$is_ill" ]; then\n${KEYS}\nfi`, OWN_FILES];
+  const ofIll = `if [ -n "$is_ill" ]; then\n${KEYS}\nfi`;
+  const checks = [UNITS, SANDBOXES, ...(isControlPlane ? [PODS] : []), ofIll, OWN_FILES];
   const shell = [PIDS_SHELL, WORKS_SHELL, LAST_ERROR_SHELL, AGE, 'is_ill=', ...checks, 'echo "now|$(date +%s)"'];
   return bounded({ name: 'node', shell: shell.join('\n') }, NODE_SECONDS);
 }

@@ -70,6 +70,8 @@ export interface Exam {
   readonly webhooks: ReadonlyMap<string, string>;
   /** By `namespace/Kind/name`. */
   readonly pods: Readonly<Record<string, SeenPod>>;
+  /** The last errors of containerd about a pod of Kubernetes that still has no sandbox. */
+  readonly sandboxErrors: readonly string[];
 }
 
 /** Undefined if the node has not finished its answer. Throws `remote-failed` if the text is no answer at all. */
@@ -85,6 +87,9 @@ export function parseExam(answer: string, wish: Pick<ExamWish, 'workloads'> & Pa
   return {
     trouble: { ...parseTrouble(answer), ...(workloads.length === 0 && { warnings: [] }) },
     components: componentsOf(of, Number(now)),
+    sandboxErrors: of('sandbox')
+      .slice(-2)
+      .map((line) => plainLine(line.replace(/^.* failed, error" /, ''))),
     flaws: parseFlaws(of('flaw'), isOfKubeadm),
     ownFlaws: parseOwnFlaws(lines('node')),
     login: Number(lines('login')[0]) || 0,

@@ -11,6 +11,7 @@ export const STATE_WORDS = {
   ending: 'keeps ending',
   starting: 'is not ready yet',
   unready: 'runs, but is not ready',
+  unable: 'runs, but starts no pod',
   absent: 'does not start',
   silent: 'does not report to the cluster',
   'no-data': 'has no data',
@@ -47,7 +48,9 @@ export function brokenLinkOf(patient: Patient, seen: Seen): BrokenLink | undefin
   const { exam } = seen;
   const ofUnits = (['containerd', 'kubelet', 'the API proxy'] as const).map((link) => brokenUnit(link, exam));
   const ofPods = patient.role === 'worker' ? [] : [lostMember(patient, seen), brokenPod(exam)];
-  return [...ofUnits, ...ofPods, silentKubelet(patient, seen)].find((broken) => broken !== undefined);
+  return [...ofUnits, unableRuntime(exam), ...ofPods, silentKubelet(patient, seen)].find(
+    (broken) => broken !== undefined,
+  );
 }
 
 function brokenUnit(link: keyof typeof NODE_SERVICES, { trouble, components }: Exam): BrokenLink | undefined {
@@ -64,6 +67,11 @@ function brokenUnit(link: keyof typeof NODE_SERVICES, { trouble, components }: E
   // The user may have moved the port of the kubelet's health. `silentKubelet` judges one that has run for long.
   if (ageSeconds >= SETTLE_SECONDS && link === 'kubelet') return undefined;
   return { link, state: ageSeconds < SETTLE_SECONDS ? 'starting' : 'unready', quote: wordsOf(error) };
+}
+
+/** One error may come from a boot. The kubelet tries again within seconds. */
+function unableRuntime({ sandboxErrors: [, repeated] }: Exam): BrokenLink | undefined {
+  return repeated === undefined ? undefined : { link: 'containerd', state: 'unable', quote: wordsOf(repeated) };
 }
 
 function lostMember(patient: Patient, { exam, cluster, isDiverged }: Seen): BrokenLink | undefined {

@@ -71,6 +71,9 @@ export function suspectsOf(input: DamageInput, named: readonly string[] = []): R
   );
 }
 
+export const nodesOfFailingPods = ({ exams }: DamageInput): readonly string[] =>
+  [...exams.values()].flatMap(({ pods }) => Object.values(pods).flatMap(({ node, isReady }) => (isReady ? [] : node)));
+
 function isLeaseStale({ host }: Examined, input: DamageInput): boolean {
   return ELECTED.some((name) => {
     const args = host.processes.find((each) => each.name === name)?.args ?? [];
