@@ -59,7 +59,7 @@ export type BinaryName = keyof typeof componentOf;
 export type ImageArchiveName = 'images-control-plane' | 'images-node' | 'images-policy' | 'images-etcd-bridge';
 /**
  * Layers of Debian's programs. The images of kube-proxy, flannel and kube-router share the first.
- * Only kube-router needs the second, with ipset.
+ * kube-proxy and kube-router also need the second, with ipset.
  */
 export type ImageBaseName = 'image-base' | 'image-ipset';
 /** An archive of packages from the distribution, for machines that reach no mirror. */
@@ -177,8 +177,8 @@ export const allArtifacts: readonly ArtifactName[] = [
 export const imageBaseSuite = 'bookworm';
 
 /**
- * The version of an artifact in a release. Archives end in `+2` if they are assembled in the second way, so that locks
- * and bundles show which they have.
+ * The version of an artifact in a release. Archives end in `+2` or `+3` if they are assembled in the second or third
+ * way, so that locks and bundles show which they have. The third way changes only the image of kube-proxy.
  */
 export function artifactVersion(release: Release, name: ArtifactName): string {
   if (isBinaryName(name))
@@ -187,7 +187,13 @@ export function artifactVersion(release: Release, name: ArtifactName): string {
   if (imageBases.includes(name)) return imageBaseSuite;
   const component =
     name === 'images-policy' ? 'kube-router' : name === 'images-etcd-bridge' ? 'etcd-bridge' : 'kubernetes';
-  return `${release.versions[component]}${release.imageSet === 'assembled-2' ? '+2' : ''}`;
+  const ways = {
+    published: '',
+    'assembled-1': '',
+    'assembled-2': '+2',
+    'assembled-3': name === 'images-node' ? '+3' : '+2',
+  };
+  return `${release.versions[component]}${ways[release.imageSet]}`;
 }
 
 /** Upstream publishes two builds of each version. */

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { findRelease, release } from '../catalogue/catalogue.ts';
+import { artifactVersion } from './artifact.ts';
+import { releaseFrom } from './maker.ts';
 import { archiveImages, archiveNames } from './image-definitions.ts';
 
 const images = archiveNames.flatMap((name) => archiveImages(name, release('1.36.3')));
@@ -40,4 +42,16 @@ it.each([
   expect(
     archiveImages('images-node', findRelease(version)!).find(({ role }) => role === 'kube-proxy')?.without,
   ).toEqual(hidden);
+});
+
+it.each([
+  [undefined, '1.36.3+3', 'image-ipset'],
+  ['1.36.3+3', '1.36.3+3', 'image-ipset'],
+  ['1.36.3+2', '1.36.3+2', undefined],
+  ['1.36.3', '1.36.3', undefined],
+])('kube-proxy has ipset, unless a lock keeps earlier images: %s', (locked, version, tools) => {
+  const artifacts = locked === undefined ? [] : [{ name: 'images-node', version: locked }];
+  const made = releaseFrom('go', findRelease('1.36.3')!, { source: 'go', kubernetes: '1.36.3', artifacts });
+  expect(artifactVersion(made, 'images-node')).toBe(version);
+  expect(archiveImages('images-node', made).find(({ role }) => role === 'kube-proxy')?.tools).toBe(tools);
 });

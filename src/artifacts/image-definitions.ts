@@ -1,4 +1,4 @@
-import type { ImageRole, Release } from '../catalogue/release.ts';
+import { proxyHasIpset, type ImageRole, type Release } from '../catalogue/release.ts';
 import type { ArtifactName, BinaryName, ImageArchiveName } from './artifact.ts';
 import { readAsset } from './read-asset.ts';
 import { firstArchiveImages } from './first-image-definitions.ts';
@@ -62,9 +62,14 @@ const controlPlaneImages: readonly ImageDefinition[] = [
 const withoutConntrack = (minor: string): Pick<ImageDefinition, 'without'> =>
   minor === '1.31' ? {} : { without: ['usr/sbin/conntrack'] };
 
-const nodeImages = ({ minor }: Release): readonly ImageDefinition[] => [
+const nodeImages = (release: Release): readonly ImageDefinition[] => [
   pause,
-  { ...withWrapper('usr/sbin/iptables-wrapper'), ...ofKubernetes('kube-proxy'), ...withoutConntrack(minor) },
+  {
+    ...withWrapper('usr/sbin/iptables-wrapper'),
+    ...ofKubernetes('kube-proxy'),
+    ...withoutConntrack(release.minor),
+    ...(proxyHasIpset(release) && { tools: 'image-ipset' }),
+  },
   {
     ...withWrapper('iptables-wrapper'),
     role: 'flannel',

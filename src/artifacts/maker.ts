@@ -88,23 +88,34 @@ export interface HeldArtifacts {
 
 /**
  * The release with the images of this source. The name of an image shows what is inside. If `held` lists the images or
- * the containerd of kubewright 0.1.0 for this version of Kubernetes, the release keeps them, so that an update of
+ * the containerd of an earlier kubewright for this version of Kubernetes, the release keeps them, so that an update of
  * kubewright changes nothing in a cluster.
  */
 export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtifacts): Release {
-  const { current, first } = releasesFrom(maker, release);
+  const { current, first, second = first } = releasesFrom(maker, release);
   const telling = maker === 'go' ? 'images-node' : 'images-policy';
   if (held?.source !== maker || held.kubernetes !== release.kubernetes) return current;
-  const keeps = (wanted: ArtifactName): boolean =>
-    held.artifacts.some(({ name, version }) => name === wanted && version === artifactVersion(first, wanted));
+  const keeps = (wanted: ArtifactName, made = first): boolean =>
+    held.artifacts.some(({ name, version }) => name === wanted && version === artifactVersion(made, wanted));
   // The lock of a cluster without network policies tells nothing about the images, but has containerd.
-  const images = keeps(telling) ? first : current;
+  const images = [first, second].find((made) => keeps(telling, made)) ?? current;
   return maker === 'go' ? images : { ...images, hasDynamicContainerd: keeps('containerd') };
 }
 
-/** The release with the images that this source has today, and with those that it had in kubewright 0.1.0. */
-export function releasesFrom(maker: MakerName, release: Release): Readonly<Record<'current' | 'first', Release>> {
-  if (maker === 'go') return { current: release, first: { ...release, imageSet: 'assembled-1' } };
+/**
+ * The release with the images that this source has today, and with those that it had before, the newest first.
+ * kubewright 0.1.0 had the first ones.
+ */
+export function releasesFrom(
+  maker: MakerName,
+  release: Release,
+): Readonly<{ current: Release; second?: Release; first: Release }> {
+  if (maker === 'go')
+    return {
+      current: release,
+      second: { ...release, imageSet: 'assembled-2' },
+      first: { ...release, imageSet: 'assembled-1' },
+    };
   const published = ({ version, image }: typeof upstreamPolicy | typeof firstUpstreamPolicy): Release => ({
     ...release,
     versions: { ...release.versions, 'kube-router': version },

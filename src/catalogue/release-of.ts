@@ -58,7 +58,7 @@ export function releaseOf(
       ...(etcdBridge && { 'etcd-bridge': etcdBridge.image }),
       agnhost: text`registry.k8s.io/e2e-test-images/agnhost:${agnhost}`,
     },
-    imageSet: 'assembled-2',
+    imageSet: 'assembled-3',
     settings,
     tags,
   };

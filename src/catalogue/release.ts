@@ -63,7 +63,11 @@ export interface Minor {
  * Who made the images: their publishers, or source `go`.
  * The number counts the ways in which kubewright has assembled them.
  */
-export type ImageSet = 'published' | 'assembled-1' | 'assembled-2';
+export type ImageSet = 'published' | 'assembled-1' | 'assembled-2' | 'assembled-3';
+
+/** The mode ipvs needs that program in the image of kube-proxy. */
+export const proxyHasIpset = ({ imageSet }: Pick<Release, 'imageSet'>): boolean =>
+  imageSet !== 'assembled-1' && imageSet !== 'assembled-2';
 
 /** One Kubernetes version and everything that belongs to it. Versions have no leading `v`. */
 export interface Release extends Pick<Minor, 'minor' | 'settings' | 'goToolchain'> {

@@ -1,14 +1,17 @@
 import { parse } from 'yaml';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { TRIAL } from '../app/consents/purpose.ts';
+import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import { CONTROL_PLANE_TAINT } from '../facts/schedulable.ts';
 import { DraftBoard } from '../planners/board/draft-board.ts';
 import { sansOfNodes } from '../planners/changes/sans-of-nodes.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
-import { applyOn, loadedOf, planOn } from './deployment.ts';
+import { applyOn, loadedOf, madeFor, never, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
+import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
 import { SWITCH_DUE_ANNOTATION } from '../facts/kube-proxy-state.ts';
 import { modeRisks } from '../planners/settings/kube-proxy-risks.ts';
@@ -99,10 +102,20 @@ describe('a running cluster', () => {
     ]);
   });
 
-  it('rejects ipvs with an image that lacks ipset', async () => {
-    await expect(planOn(running(), loadedOf(fileWith({ kubeProxyMode: 'ipvs' })))).rejects.toMatchObject({
+  it('gets ipvs, unless its image lacks ipset', async () => {
+    const [world, loaded] = [running(), loadedOf(fileWith({ kubeProxyMode: 'ipvs' }))];
+    const { release, artifacts } = madeFor(loaded.cluster.wide.kubernetesVersion);
+    const old = () => ({ release: { ...release, imageSet: 'assembled-2' as const }, artifacts });
+    const context = {
+      fleet: new SimOperator(world).fleet,
+      signal: never(),
+      onProgress: () => undefined,
+      purpose: TRIAL,
+    };
+    await expect(world.clock.drive(planWithArtifacts(loaded, old, context))).rejects.toMatchObject({
       details: expect.arrayContaining([expect.stringContaining('ipset')]),
     });
+    expect(await settle(world, { kubeProxyMode: 'ipvs' })).toEqual(expect.arrayContaining([...turnOf('w-1')]));
   });
 
   it('loses kube-proxy without a drain, and gets it back', async () => {

@@ -71,7 +71,7 @@ export interface SourceContext {
   readonly onArtifact?: ((event: ArtifactEvent) => void) | undefined;
   /** It names the source, and the images that a cluster keeps. */
   readonly lock?: ArtifactLockJson | undefined;
-  /** Whether to take today's files, also if the cache has only those of kubewright 0.1.0. */
+  /** Whether to take today's files, also if the cache has only those of an earlier kubewright. */
   readonly isUpdate?: boolean | undefined;
   /** The source that was already chosen in this run. */
   readonly chosen?: ChosenMaker | undefined;

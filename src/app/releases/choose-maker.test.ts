@@ -87,7 +87,7 @@ it.each(['go', 'upstream'] as const)(
     const { first, current } = releasesFrom(maker, known);
     await fill(maker, clusterArtifacts, 'first');
     expect([await choose(false), asked]).toEqual([
-      { maker, why: 'the cache has all its files from kubewright 0.1.0' },
+      { maker, why: 'the cache has all its files from an earlier kubewright' },
       0,
     ]);
     expect(await chooseImages(maker, known, { root })).toEqual(first);

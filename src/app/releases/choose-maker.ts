@@ -54,7 +54,7 @@ export async function chooseMaker(
 
 async function cachedWords(maker: MakerName, release: Release, root: string | undefined): Promise<string> {
   const isCurrent = await isInCache(maker, releaseFrom(maker, release), root);
-  return isCurrent ? 'all its files are in the cache' : 'the cache has all its files from kubewright 0.1.0';
+  return isCurrent ? 'all its files are in the cache' : 'the cache has all its files from an earlier kubewright';
 }
 
 export interface ImagesChoice extends Pick<MakerOptions, 'root'> {
@@ -66,7 +66,7 @@ export interface ImagesChoice extends Pick<MakerOptions, 'root'> {
 
 /**
  * The release with the images to use. A lock decides.
- * Without one, a cache that has only the files of kubewright 0.1.0 decides, because the workstation may be offline.
+ * Without one, a cache with only the files of an earlier kubewright decides, because the workstation may be offline.
  */
 export async function chooseImages(
   maker: MakerName,
@@ -105,7 +105,7 @@ export async function makerInCache(release: Release, root?: string): Promise<Mak
   return undefined;
 }
 
-/** The release with the images of which the cache has all: today's, or those of kubewright 0.1.0. */
+/** The release with the images of which the cache has all: today's, or those of an earlier kubewright. */
 async function releaseInCache(maker: MakerName, release: Release, root?: string): Promise<Release | undefined> {
   for (const made of Object.values(releasesFrom(maker, release))) if (await isInCache(maker, made, root)) return made;
   return undefined;

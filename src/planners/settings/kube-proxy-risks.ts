@@ -33,5 +33,6 @@ export function modeRisks(from: KubeProxyMode, wide: ClusterWide): readonly stri
 }
 
 export const NO_IPSET =
-  'the mode ipvs needs the program ipset, which the image of kube-proxy from source go lacks. ' +
-  'Use the published images, or the mode nftables';
+  'the mode ipvs needs the program ipset, which the image of kube-proxy from source go lacked ' +
+  'before kubewright 0.4.0. Run kubewright artifacts lock --update, and make a new bundle if you use one. ' +
+  'Or use the mode nftables';

@@ -77,7 +77,6 @@ describe.each(['kubespray', 'kubeadm'] as const)('a cluster in the layout of %s'
     expect((await planOn(world, grown)).plan.steps.map(({ id }) => id)).toContain('cluster/joined-ready');
     expect(await run(applyOn, world, grown)).toEqual([]);
     if (layout === 'kubeadm' && !isWhole) return;
-    // The images of the simulation have no ipset, which the mode ipvs needs.
     const switched = await load(grown.text.replace('mode: ipvs', 'mode: nftables'));
     expect(await run(applyOn, world, switched)).toEqual([]);
     const upgraded = await load(switched.text.replace('1.36.3', '1.37.2'));
@@ -114,7 +113,7 @@ describe.each(['kubespray', 'kubeadm'] as const)('a cluster in the layout of %s'
     const { release, artifacts } = madeFor('1.36.3');
     const planning = planClusterAdoption(loaded, {
       ...contextOf(new SimOperator(before)),
-      artifacts: sourceAtHand(release, artifacts),
+      artifacts: sourceAtHand({ ...release, imageSet: 'assembled-2' }, artifacts),
     });
     await expect(before.clock.drive(planning)).rejects.toThrow('kube-proxy would not work with these images');
   });

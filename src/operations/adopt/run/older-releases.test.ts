@@ -185,9 +185,6 @@ it("keeps Kubespray's etcd 3.5 under Kubernetes 1.34, and prepares it for 3.6 in
       '--experimental-watch-progress-notify-interval=5s',
   );
   machine.write(ETCD_UNIT_VERSION, '3.5.29');
-  const proxy = world.cluster!.configMaps['kube-system/kube-proxy']!;
-  // The images of the simulation have no ipset.
-  Object.assign(proxy, { 'config.conf': proxy['config.conf']!.replace('mode: ipvs', 'mode: iptables') });
   const { loaded } = await adopt(world, draft);
   expect(memberOn(world, 'cp-1')).toBe('3.5.33');
   expect(loaded.text).not.toMatch(/enable-v2|experimental/);

@@ -17,6 +17,7 @@ import { keyOf } from '../../../adoptable/plan/found-keys.ts';
 import { planAdoption } from '../plan/plan-adoption.ts';
 import { KEY_SLOT } from '../plan/plan-beginning.ts';
 import { deployProbes } from '../../../planners/deploy/plan-deploy.ts';
+import { proxyHasIpset } from '../../../catalogue/release.ts';
 import { NO_IPSET } from '../../../planners/settings/kube-proxy-risks.ts';
 import { count } from '../../../util/count.ts';
 import { publishedFor, type ArtifactSource } from '../../../app/releases/artifact-source.ts';
@@ -88,10 +89,10 @@ async function planWith(
   const { cluster, desired } = loaded;
   const { release } = source;
   // The import replaces the image that kube-proxy has now, and its pods restart.
-  if (cluster.wide.kubeProxyMode === 'ipvs' && release.imageSet !== 'published')
+  if (cluster.wide.kubeProxyMode === 'ipvs' && !proxyHasIpset(release))
     throw new AppError('refused', 'kube-proxy would not work with these images; nothing was changed', {
       details: [NO_IPSET],
-      hint: 'run the command with another --source',
+      hint: 'get newer images, and run the command again',
     });
   const obtained = await obtain(loaded, check.found, source, context);
   const [key] = controlPlanesOf(check.found).flatMap((node) => keyOf(node) ?? []);

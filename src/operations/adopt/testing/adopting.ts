@@ -43,7 +43,6 @@ export function foreign(layout: Layout): SimWorld {
 }
 
 const { release, artifacts } = madeFor('1.36.3');
-/** Only the published image of kube-proxy works with ipvs. */
 export const publishedSource = sourceAtHand({ ...release, imageSet: 'published' }, artifacts);
 export const contextOf = ({ fleet }: SimOperator): SettleContext => ({
   fleet,
@@ -135,7 +134,7 @@ export function edited({ text }: LoadedCluster, edit: (document: Document) => un
   return load(document.toString());
 }
 
-/** The images of the simulation cannot run ipvs after the adoption. The DNS cache and the interfaces go too. */
+/** Removes ipvs, the DNS cache and their interfaces, which need `--allow adopt-untried`. */
 export function withIptables(world: SimWorld): SimWorld {
   changeShared(world, 'mode: ipvs', 'mode: iptables');
   const { 'kube-system/DaemonSet/nodelocaldns': _cache, ...others } = world.cluster?.workloads ?? {};

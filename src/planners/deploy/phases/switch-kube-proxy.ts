@@ -1,3 +1,4 @@
+import { proxyHasIpset } from '../../../catalogue/release.ts';
 import { configuredModeKey } from '../../../facts/kube-proxy-state.ts';
 import { KUBE_PROXY } from '../../../facts/shared-names.ts';
 import { after, ofNodes, unrefused } from '../../board/step-handle.ts';
@@ -26,7 +27,7 @@ export function switchKubeProxy(
   const { board, wide, release } = planning;
   const from = board.read(undefined, configuredModeKey);
   const getsImage = from !== 'ipvs' || upgrade !== undefined;
-  const lacksIpset = wide.kubeProxyMode === 'ipvs' && getsImage && release.imageSet !== 'published';
+  const lacksIpset = wide.kubeProxyMode === 'ipvs' && getsImage && !proxyHasIpset(release);
   // A broken configuration does not show whether the cluster has that mode already.
   if (lacksIpset && (upgrade !== undefined || whyUnreadable(planning, KUBE_PROXY) === undefined))
     notes.refused.push({ where: 'spec.kubeProxy.mode', why: NO_IPSET });
