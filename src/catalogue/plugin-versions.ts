@@ -27,17 +27,24 @@ export function pluginVersionIn(images: readonly string[]): PluginVersion | unde
 
 const minorPart = (version: string): string => version.replace(/^v?(\d+\.\d+).*$/, '$1');
 
+/** The newest Kubernetes that the makers of a plugin test it with, if that is older than `kubernetes`. */
+export function testedOnlyUpTo({ plugin, version }: PluginVersion, kubernetes: string): string | undefined {
+  const rows = Object.entries(NEWEST_TESTED[plugin]);
+  const [, tested] = rows.find(([minor]) => !isBefore(`${minor}.0`, minorPart(version))) ?? [];
+  return isRelease(version) && tested !== undefined && isBefore(`${tested}.0`, minorPart(kubernetes))
+    ? tested
+    : undefined;
+}
+
 /**
  * Says why a plugin is too old for a version of Kubernetes (`1.36` or `1.36.3`), and which one fits.
  * Undefined if it fits, or if it is newer than the table.
  */
 export function whyPluginTooOld({ plugin, version }: PluginVersion, kubernetes: string): string | undefined {
-  const rows = Object.entries(NEWEST_TESTED[plugin]);
+  const tested = testedOnlyUpTo({ plugin, version }, kubernetes);
+  if (tested === undefined) return undefined;
   const wanted = minorPart(kubernetes);
-  const fits = (tested: string): boolean => !isBefore(`${tested}.0`, wanted);
-  const [, tested] = rows.find(([minor]) => !isBefore(`${minor}.0`, minorPart(version))) ?? [];
-  if (!isRelease(version) || tested === undefined || fits(tested)) return undefined;
-  const [first] = rows.find(([, each]) => fits(each)) ?? [];
+  const [first] = Object.entries(NEWEST_TESTED[plugin]).find(([, each]) => !isBefore(`${each}.0`, wanted)) ?? [];
   const way = first === undefined ? `look for a newer ${plugin}` : `use ${plugin} ${first} or newer`;
   return `the makers of ${plugin} ${version} test it with no Kubernetes after ${tested}. For ${wanted}, ${way}`;
 }

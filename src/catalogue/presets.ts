@@ -11,7 +11,7 @@ export const presetCharts = {
   calico: {
     repository: 'https://docs.tigera.io/calico/charts',
     chart: 'tigera-operator',
-    version: 'v3.31.7',
+    version: 'v3.32.1',
     namespace: 'tigera-operator',
   },
   metallb: {
@@ -32,6 +32,9 @@ export const presetCharts = {
     namespace: 'local-path-storage',
   },
 } as const satisfies Readonly<Record<string, PresetChart>>;
+
+/** The version of a chart of Calico on the workstation, unless its entry names one. Released files rely on it. */
+export const LOCAL_CALICO = 'v3.31.7';
 
 /** From 3.32 on, Calico's chart no longer contains its CRDs. Undefined for earlier versions. */
 export function calicoCrdsUrl(tag: string): string | undefined {

@@ -307,6 +307,8 @@ export interface Cluster {
    * Only the workstation reads their files.
    */
   readonly addonSpecs?: readonly AddonSpec[];
+  /** The same with another version of the network plugin. Set if the file leaves that version to its preset. */
+  readonly addonSpecsWith?: (version: string) => readonly AddonSpec[];
   /** What only the workstation knows about `os.files`. */
   readonly userFiles?: {
     readonly secrets: ReadonlyMap<string, SecretSource>;

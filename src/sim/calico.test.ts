@@ -1,16 +1,19 @@
 import { expect, it } from 'vitest';
 import { withOperatorHealth } from '../addons/facts/addon-health.ts';
+import { observeAddonHealth } from '../app/inspect/observe-addons.ts';
 import { partListsOf } from '../app/look/part-lists-of.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { ClusterFacts } from '../facts/cluster-facts.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { known } from '../plan/fact.ts';
+import { toHostId } from '../plan/plan.ts';
 import { addonDown } from '../rules/verify/addon-down.ts';
 import type { VerifyInput } from '../rules/verify/verify-input.ts';
 import { loadCluster } from '../spec/load-cluster.ts';
 import { clusterText, controlPlane, loadOptions, worker } from '../spec/testing/cluster-texts.ts';
-import { applyOn, loadedOf, planOn } from './deployment.ts';
+import { applyOn, loadedOf, never, planOn } from './deployment.ts';
 import { calicoAgent, DNS_CACHE_AGENT } from './sim-agents.ts';
+import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
 
 const AGENTS = 'calico-system/DaemonSet/calico-node';
@@ -34,12 +37,15 @@ function fileOf({ version = '1.36.3', mtu = 1450, spec = 'network: { plugin: cal
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
   const installation = { apiVersion: 'operator.tigera.io/v1', kind: 'Installation', metadata: { name: 'default' } };
   const from = { at: 'preset', objects: [DEFINITION, { ...installation, spec: { calicoNetwork: { mtu } } }] } as const;
-  const addonSpecs = result.cluster.addonSpecs?.map((addon) => ({
-    ...addon,
-    type: 'manifests' as const,
-    from,
-    images: [],
-  }));
+  const addonSpecs = result.cluster.addonSpecs
+    ?.filter(({ isNetwork }) => isNetwork)
+    .map((addon) => ({
+      ...addon,
+      needs: [],
+      type: 'manifests' as const,
+      from,
+      images: [],
+    }));
   return { ...result.cluster, ...(addonSpecs !== undefined && { addonSpecs }) };
 }
 
@@ -72,6 +78,20 @@ it('the agents have their new settings before a drain, before kube-proxy goes, a
   expect(await apply(world, last)).toContainEqual(expect.objectContaining({ isOperated: true, servesServices: true }));
   expect(world.violations).toEqual([]);
   expect((await planOn(world, loadedOf(last))).plan.steps).toEqual([]);
+});
+
+it('a running cluster keeps its version, and gets no add-on that only a newer preset has', async () => {
+  const old = fileOf();
+  const world = await deployed(old);
+  const record = world.cluster!.addonRecords['calico']!;
+  world.cluster!.addonRecords = { calico: { ...record, about: { ...record.about, version: 'v3.31.7' } } };
+  const newest = [{ ...old.addonSpecs![0]!, name: 'calico-crds', isNetwork: false }, ...fileOf({ mtu: 1 }).addonSpecs!];
+  const addonSpecsWith = (version: string) => (version === 'v3.31.7' ? old.addonSpecs! : newest);
+  const cluster = { ...old, addonSpecs: newest, addonSpecsWith };
+  expect((await planOn(world, loadedOf(cluster))).plan.steps).toEqual([]);
+  const host = new SimOperator(world).fleet.get(toHostId('cp-1'))!;
+  const look = { cluster, host, records: world.cluster!.addonRecords, signal: never() };
+  expect(await world.clock.drive(observeAddonHealth(look, 1000))).toMatchObject([{ name: 'calico' }]);
 });
 
 it('an upgrade waits for the rollout that an interrupted run has started', async () => {

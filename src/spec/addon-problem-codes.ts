@@ -1,4 +1,4 @@
-import { error, form, warning } from './problem-code-entry.ts';
+import { error, form, notice, warning } from './problem-code-entry.ts';
 
 /** The part of `problemCodes` for charts, manifests and presets. */
 export const addonProblemCodes = {
@@ -22,6 +22,11 @@ export const addonProblemCodes = {
     'the needs of an add-on cannot be met',
     'kubewright installs an add-on after all that it needs',
     'name only other entries of charts and manifests, without a cycle',
+  ),
+  'plugin-untested': notice(
+    'the network plugin is not tested with this Kubernetes',
+    'its makers test each release with a few minor versions',
+    'give a new cluster the tested Kubernetes, or write a newer version of the plugin under spec.addons.charts',
   ),
   'addon-network': error(
     'the file does not have exactly one network plugin',

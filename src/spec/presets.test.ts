@@ -28,7 +28,7 @@ it("Calico without kube-proxy reaches the API through each node's proxy", () => 
     installation: { calicoNetwork: { linuxDataplane: 'BPF' } },
     kubernetesServiceEndpoint: { host: endpoint.host, port: String(endpoint.port) },
   };
-  expect(entries).toMatchObject([{ isNetwork: true, presetValues }]);
+  expect(entries).toMatchObject([{ name: 'calico-crds' }, { isNetwork: true, presetValues }]);
 });
 
 it("Calico's pools have every field that its operator would fill in", () => {
@@ -46,6 +46,7 @@ it("Calico's pools have every field that its operator would fill in", () => {
   ];
   const result = loadCluster(clusterText({ spec, nodes }), 'cluster.yaml', loadOptions);
   expect(result.ok ? result.cluster.addonSpecs : result.problems).toMatchObject([
+    { name: 'calico-crds' },
     { presetValues: { installation: { calicoNetwork: { ipPools } } } },
   ]);
 });
@@ -61,8 +62,8 @@ it.each([
   });
 });
 
-it('a newer Calico gets its own images, and its CRDs before the chart', () => {
-  const spec = 'network: { plugin: calico }\naddons: { charts: { calico: { version: v3.32.1 } } }';
+it.each(['{}', '{ chart: ./own, version: v3.32.1 }'])('Calico %s gets its images, and its CRDs first', (entry) => {
+  const spec = `network: { plugin: calico }\naddons: { charts: { calico: ${entry} } }`;
   const result = loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions);
   expect(result.ok ? result.cluster.addonSpecs : result.problems).toMatchObject([
     { name: 'calico-crds', from: { url: expect.stringContaining('/v3.32.1/manifests/operator-crds.yaml') as unknown } },
@@ -72,4 +73,18 @@ it('a newer Calico gets its own images, and its CRDs before the chart', () => {
       images: expect.arrayContaining(['quay.io/calico/node:v3.32.1']) as unknown,
     },
   ]);
+});
+
+it.each([
+  ['calico', '{}', '1.36.3', []],
+  ['calico', '{}', '1.37.2', ['Calico 3.32.1, which new clusters get, is tested only up to Kubernetes 1.36']],
+  ['calico', '{ version: v3.31.7 }', '1.36.3', ['Calico 3.31.7 is tested only up to Kubernetes 1.35']],
+  ['calico', '{ version: v3.99.0 }', '1.37.2', []],
+  ['calico', '{ chart: ./own }', '1.37.2', []],
+  ['cilium', '{}', '1.37.2', ['Cilium 1.20.0, which new clusters get, is tested only up to Kubernetes 1.36']],
+])('%s with the entry %s and Kubernetes %s has the notices %j', (plugin, entry, version, messages) => {
+  const spec = `network: { plugin: ${plugin} }\naddons: { charts: { ${plugin}: ${entry} } }`;
+  expect(loadCluster(clusterText({ version, spec }), 'cluster.yaml', loadOptions)).toMatchObject({
+    warnings: messages.map((message) => ({ message })),
+  });
 });

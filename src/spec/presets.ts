@@ -1,12 +1,15 @@
 import {
   calicoCrdsUrl,
   GATEWAY_API_URL,
+  LOCAL_CALICO,
   presetCharts,
   STORAGE_HELPER,
   type PresetChart,
 } from '../catalogue/presets.ts';
 import type { ChartSpec, ManifestsSpec, PresetKey, Values } from '../model/addon-spec.ts';
 import type { ClusterWide } from '../model/cluster.ts';
+import type { WrittenChart } from './addons-schema.ts';
+import type { Partly } from './salvage.ts';
 import type { ClusterFile } from './schema.ts';
 
 type Spec = ClusterFile['spec'];
@@ -83,8 +86,17 @@ function cilium({ nodes }: Spec, { network, endpoint, kubeProxyMode }: ClusterWi
 const calicoImages = (tag: string): readonly string[] =>
   ['cni', 'node', 'typha', 'kube-controllers', 'pod2daemon-flexvol'].map((name) => `quay.io/calico/${name}:${tag}`);
 
-const calicoTag = ({ addons }: Spec): string =>
-  (addons.charts['calico']?.version ?? presetCharts.calico.version).replace(/^v?/, 'v');
+/** The keys of a preset's entry that decide its version. */
+type Written = Partly<Pick<WrittenChart, 'chart' | 'repository' | 'version'>>;
+
+export const isLocalChart = ({ chart, repository }: Written = {}): boolean =>
+  chart !== undefined && repository === undefined && !chart.startsWith('oci://');
+
+function calicoTag({ addons }: Spec): string {
+  const written = addons.charts['calico'];
+  const version = written?.version ?? (isLocalChart(written) ? LOCAL_CALICO : presetCharts.calico.version);
+  return version.replace(/^v?/, 'v');
+}
 
 const CALICO_CRDS = 'calico-crds';
 

@@ -191,6 +191,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'ipv6-address-unused': [nodes(controlPlane(1, '¦ipv6Address: "2001:db8::1"'))],
   'kube-proxy-needed': [clusterText({ spec: 'kubeProxy: { mode: ¦none }' })],
   'calico-endpoint-local': [spec('network: { plugin: calico }\nkubeProxy: { mode: ¦none }')],
+  'plugin-untested': [clusterText({ version: '¦1.37.2', spec: 'network: { plugin: cilium }' })],
   'ipvs-deprecated': [spec('kubeProxy: { mode: ¦ipvs }')],
   'kube-proxy-config-unused': [
     kubeProxy('¦ipvs: { strictARP: true }'),

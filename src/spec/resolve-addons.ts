@@ -1,8 +1,8 @@
 import { inOrderOfNeeds, keysOfPath, type AddonSpec, type ChartSpec, type ManifestsSpec } from '../model/addon-spec.ts';
-import type { ClusterWide } from '../model/cluster.ts';
+import type { Cluster, ClusterWide } from '../model/cluster.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import { chartSchema, manifestsSchema, type WrittenChart, type WrittenManifests } from './addons-schema.ts';
-import { chartPresets, manifestsPresets, type ChartPreset, type ManifestsPreset } from './presets.ts';
+import { chartPresets, isLocalChart, manifestsPresets, type ChartPreset, type ManifestsPreset } from './presets.ts';
 import { sourceOf } from './resolve-registries.ts';
 import type { ClusterFile } from './schema.ts';
 import { plainVersion } from '../util/plain-version.ts';
@@ -26,6 +26,23 @@ export function resolveAddons(spec: Spec, wide: ClusterWide, absolute: Absolute)
   return inOrderOfNeeds(
     specs.toSorted((a, b) => Number(b.isPreset) - Number(a.isPreset) || compareStrings(a.name, b.name)),
   );
+}
+
+/** Empty unless the network plugin is a preset whose version the file leaves open. */
+export function resolveOpenVersion(spec: Spec, wide: ClusterWide, absolute: Absolute): Pick<Cluster, 'addonSpecsWith'> {
+  const {
+    addons,
+    network: { plugin },
+  } = spec;
+  if (plugin !== 'calico' && plugin !== 'cilium') return {};
+  const written = addons.charts[plugin] ?? chartSchema.parse({});
+  if (written.version !== undefined || isLocalChart(written)) return {};
+  return {
+    addonSpecsWith: (version) => {
+      const charts = { ...addons.charts, [plugin]: { ...written, version } };
+      return resolveAddons({ ...spec, addons: { ...addons, charts } }, wide, absolute);
+    },
+  };
 }
 
 const own = <T>(map: Readonly<Record<string, T>>, name: string): T | undefined =>

@@ -26,7 +26,7 @@ import { NODE_POD_RANGE_PREFIX, addressInRange } from '../model/ranges.ts';
 import { RENEWAL_DAYS } from '../model/renewal-days.ts';
 import { NodeScoped, constant, text, type NodeName } from '../model/scope.ts';
 import { compareStrings } from '../util/canonical-json.ts';
-import { resolveAddons } from './resolve-addons.ts';
+import { resolveAddons, resolveOpenVersion } from './resolve-addons.ts';
 import { kubeletArgsOf, componentArgs } from './resolve-args.ts';
 import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry } from './schema.ts';
 import { resolveDns } from './resolve-dns.ts';
@@ -77,6 +77,7 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
   return {
     wide,
     ...(addonSpecs.length > 0 && { addonSpecs }),
+    ...resolveOpenVersion(spec, wide, absolute),
     ssh,
     sshOf: new Map(spec.nodes.map((entry) => [nodeName(entry), resolveNodeSsh(ssh, entry.ssh ?? {}, absolute)])),
     logins: resolveLogins(spec.registries, absolute),

@@ -12,8 +12,9 @@ import { allowMissing } from '../../util/allow-missing.ts';
 export const addonsFolder = (bundle: string): string => join(bundle, ADDONS);
 export const addonsIndex = (bundle: string): string => join(addonsFolder(bundle), 'index.json');
 
-/** Empty for a bundle without add-ons. Throws `bundle-unfit`. */
-export async function readBundledAddons(bundle: string): Promise<readonly BundledAddonJson[]> {
+/** Empty without a bundle, and for one without add-ons. Throws `bundle-unfit`. */
+export async function readBundledAddons(bundle: string | undefined): Promise<readonly BundledAddonJson[]> {
+  if (bundle === undefined) return [];
   const text = await readFile(addonsIndex(bundle), 'utf8').catch(allowMissing);
   try {
     return text === undefined ? [] : bundledAddonsSchema.parse(JSON.parse(text)).addons;

@@ -107,7 +107,7 @@ export class AddonSupply {
 }
 
 export async function openSupply(context: SupplyContext): Promise<AddonSupply> {
-  return new AddonSupply(context, context.bundle === undefined ? [] : await readBundledAddons(context.bundle));
+  return new AddonSupply(context, await readBundledAddons(context.bundle));
 }
 
 function refuseOther(what: string, pinned: string | undefined, held: string): void {

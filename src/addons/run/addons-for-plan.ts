@@ -11,6 +11,8 @@ import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../../app
 import { addonsWithoutHooks } from '../../app/consents/addon-consents.ts';
 import type { Purpose } from '../../app/consents/purpose.ts';
 import type { Fleet } from '../../app/fleet/fleet.ts';
+import { readBundledAddons } from './addon-bundle.ts';
+import { withKeptPlugin } from './kept-plugin.ts';
 import { planAddons, type AddonPlan } from './plan-addons.ts';
 import { LocalTools } from './local-tools.ts';
 import { workstationPrograms } from './workstation-programs.ts';
@@ -35,15 +37,17 @@ export async function addonsForPlan(
   const { cluster, snapshot, restoration } = input;
   const { source, obtained, fleet, signal, onProgress, lockedAddons = [], lastVersion } = context;
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
+  const held = seen?.addonRecords ?? {};
   const kubernetes: string = cluster.wide.kubernetesVersion;
   const defaults = plannedDefaults(input);
   const parts = partsOf({ wide: cluster.wide, defaults });
   await using localTools = new LocalTools(workstationPrograms(source, obtained, context), signal, {
     isOffline: source.bundle !== undefined,
   });
+  const pins = [...lockedAddons, ...(await readBundledAddons(source.bundle))];
   const plan = await planAddons({
-    entries: cluster.addonSpecs ?? [],
-    records: seen?.addonRecords ?? {},
+    entries: withKeptPlugin(cluster, held, pins),
+    records: held,
     host: seen && fleet.get(seen.via),
     kubernetes,
     upgradesTo:
@@ -71,7 +75,7 @@ export async function addonsForPlan(
   // A backup has the add-ons already. Its nodes only need their images.
   if (seen === undefined)
     return restoration === undefined ? { ...plan, snapshot } : { ...plan, work: [], changes: [], snapshot };
-  const records = Object.entries(seen.addonRecords ?? {}).map(
+  const records = Object.entries(held).map(
     ([name, record]) =>
       [name, plan.work.some((work) => work.name === name) ? { ...record, isStale: true as const } : record] as const,
   );

@@ -16,14 +16,19 @@ import { readInputs, type AddonInputs } from './addon-inputs.ts';
 import { openSupply, type SupplyContext } from './addon-supply.ts';
 import { alwaysPulled } from './addon-about.ts';
 import { sortedNames, usedImages } from './images-of.ts';
+import { withKeptPlugin } from './kept-plugin.ts';
 import { remoteName } from './remote-source.ts';
 import { renderAll } from './render-all.ts';
 import type { Rendering } from './rendering.ts';
 
 export interface PinRequest extends SupplyContext {
-  readonly cluster: Pick<Cluster, 'addonSpecs' | 'logins'> & { readonly wide: Pick<Cluster['wide'], 'registries'> };
+  readonly cluster: Pick<Cluster, 'addonSpecs' | 'addonSpecsWith' | 'logins'> & {
+    readonly wide: Pick<Cluster['wide'], 'registries'>;
+  };
   readonly release: Pick<Release, 'kubernetes' | 'images'>;
   readonly architectures: readonly string[];
+  /** The pins of the lock, also in an update, which keeps the version of the network plugin. */
+  readonly held?: readonly LockedAddonJson[] | undefined;
 }
 
 interface Collected {
@@ -36,20 +41,19 @@ interface Collected {
 
 /** Renders every add-on for a new cluster, and finds its images. It leaves out those that every node gets anyway. */
 async function collect(request: PinRequest): Promise<readonly Collected[]> {
-  const { cluster, release, architectures, localTools, bundle, onProgress } = request;
+  const { cluster, release, architectures, localTools, bundle, locked, held = locked, onProgress } = request;
+  const entries = withKeptPlugin(cluster, {}, [...held, ...(await readBundledAddons(bundle))]);
   const supply = await openSupply(request);
   const ownImages = Object.values(release.images).map(fullImageName);
   const reached = { kubernetes: release.kubernetes, ownImages };
-  const all = await Promise.all(
-    (cluster.addonSpecs ?? []).map(async (entry) => readInputs(entry, await supply.remoteOf(entry), reached)),
-  );
+  const all = await Promise.all(entries.map(async (entry) => readInputs(entry, await supply.remoteOf(entry), reached)));
   const renderings = await renderAll(
     all.map((inputs) => ({ inputs, release: undefined, state: 'install' })),
     {
       kubernetes: release.kubernetes,
       kinds: stableKinds,
       read: undefined,
-      entries: cluster.addonSpecs ?? [],
+      entries,
       localTools,
     },
   );

@@ -9,7 +9,7 @@ async function calicoWith(values: string): Promise<unknown> {
   const spec = `network: { plugin: calico }\naddons: { charts: { calico: { values: ${values} } } }`;
   const result = loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions);
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  return (await readInputs(result.cluster.addonSpecs![0]!, undefined)).values;
+  return (await readInputs(result.cluster.addonSpecs!.at(-1)!, undefined)).values;
 }
 
 it.each([
@@ -43,7 +43,7 @@ it.each([
   const spec = `network: { plugin: cilium }\n${more}`;
   const result = loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions);
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  const { values } = await readInputs(result.cluster.addonSpecs![0]!, undefined, undefined, defaults);
+  const { values } = await readInputs(result.cluster.addonSpecs!.at(-1)!, undefined, undefined, defaults);
   const at = (path: string): unknown => valueAt(values, path.split('.'));
   expect([at('cni.chainingMode'), at('hubble.tls.auto.method')]).toEqual(expected);
   expect(at('hubble.peerService.clusterDomain')).toBe('cluster.local');

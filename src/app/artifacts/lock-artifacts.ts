@@ -106,6 +106,7 @@ async function pinsOf(
     bundle: source.bundle,
     localTools,
     locked,
+    held: held?.addons,
     isUpdate,
     onProgress,
   });

@@ -11,6 +11,7 @@ import {
   PROOF_SLOT,
   type PresetProofs,
 } from '../../addons/facts/preset-proofs.ts';
+import { withKeptPlugin } from '../../addons/run/kept-plugin.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { PresetKey } from '../../model/addon-spec.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -46,7 +47,8 @@ async function observeLive(
 /** For `status`. It takes one round trip if the cluster has add-ons. */
 export async function observeAddonHealth(look: AddonLook, timeoutMs: number): Promise<readonly AddonHealth[]> {
   const live = Object.keys(look.records).length === 0 ? undefined : await observeLive(look, timeoutMs);
-  return addonHealth(look.cluster.addonSpecs ?? [], look.records, live?.state === 'known' ? live.value : undefined);
+  const entries = withKeptPlugin(look.cluster, look.records);
+  return addonHealth(entries, look.records, live?.state === 'known' ? live.value : undefined);
 }
 
 /** For `verify`. `release` is the one that the cluster runs. Without `withPods`, the presets are not tried. */
@@ -64,7 +66,7 @@ export async function observeAddons(
     abouts.some(({ isBundled }) => isBundled),
   );
   if (live.state !== 'known') return { addons: live };
-  const health = addonHealth(cluster.addonSpecs, records, live.value);
+  const health = addonHealth(withKeptPlugin(cluster, records), records, live.value);
   const own = makerNames.flatMap((maker) =>
     Object.values(releasesFrom(maker, release)).flatMap(({ images }) => Object.values(images)),
   );

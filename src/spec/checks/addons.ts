@@ -65,9 +65,12 @@ export const checkAddons: Check = (file, { isRefused }) => {
   ];
 };
 
+const LOCAL_VERSION = 'has a version, but no repository';
+
 function sourceFindings(addon: Placed): readonly SpecFinding[] {
   const why = addon.group === 'charts' ? chartProblem(addon) : manifestsProblem(addon);
-  return why === undefined
+  // Calico's preset takes its images and CRDs from the version.
+  return why === undefined || (why === LOCAL_VERSION && addon.isPreset && addon.name === 'calico')
     ? []
     : [{ code: 'addon-source', path: addon.path, at: 'key', message: `${addon.name} ${why}` }];
 }
@@ -90,7 +93,7 @@ function chartProblem({ written: { chart, repository, version }, isPreset }: Pla
   if (repository !== undefined && !/^\w[\w.-]*$/.test(chart)) return 'has a repository, so chart must be a name in it';
   if (isOci || repository !== undefined) return version === undefined && !isPreset ? 'has no version' : undefined;
   if (chart.includes('://')) return 'has a URL as its chart, but no repository';
-  return version === undefined ? undefined : 'has a version, but no repository';
+  return version === undefined ? undefined : LOCAL_VERSION;
 }
 
 function overlapFindings({ path, written }: Placed): readonly SpecFinding[] {

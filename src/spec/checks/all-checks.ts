@@ -12,6 +12,7 @@ import { checkLabelsAndTaints } from './labels-taints.ts';
 import { checkMtu } from './mtu.ts';
 import { checkAddresses, checkControlPlanes, checkDuplicates } from './nodes.ts';
 import { checkMaxPods, checkOverlaps, checkPodRange, checkRanges } from './ranges.ts';
+import { checkPluginVersion } from './plugin-version.ts';
 import { checkPolicy } from './policy.ts';
 import { checkPools, checkRoles } from './pools.ts';
 import { checkProxy } from './proxy.ts';
@@ -76,6 +77,7 @@ export const allChecks: readonly Check[] = [
   checkDistribution,
   checkSecrets,
   checkAddons,
+  checkPluginVersion,
   checkCloudController,
   checkExtraAddresses,
   checkLoadBalancer,
