@@ -69,7 +69,12 @@ export const addonRecordsSection: ApiQuestion = {
 export function parseAddonRecords(sections: ReadonlyMap<string, string>): { readonly addonRecords?: AddonRecords } {
   const why = sections.has(SECTION) ? whyUnanswered(sections, [SECTION]) : undefined;
   if (why !== undefined) throw new Error(why);
-  const records = listedObjects<object>(sections.get(SECTION) ?? '').flatMap((map) => {
+  return addonRecordsIn(listedObjects<object>(sections.get(SECTION) ?? ''));
+}
+
+/** The records among these ConfigMaps. */
+export function addonRecordsIn(maps: readonly object[]): { readonly addonRecords?: AddonRecords } {
+  const records = maps.flatMap((map) => {
     const name = textOf(below(map, 'metadata', 'labels', ADDON_LABEL));
     const record =
       /^[a-z0-9-]+$/.test(name) && below(map, 'metadata', 'name') === addonRecordName(name) ? recordOf(map) : undefined;

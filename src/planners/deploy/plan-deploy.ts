@@ -233,7 +233,7 @@ function planningOf(
     isContent,
     restoration,
     addonWork: input.addonWork,
-    restoredSettings: input.restoration?.nodeSettings,
+    restored: input.restoration,
     ignoredChecks: input.ignoredChecks,
     ...found,
   };

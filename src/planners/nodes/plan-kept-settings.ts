@@ -42,7 +42,7 @@ export function planKeepSettings({ board }: Planning, removals: readonly Removal
  * Drafts the labels and taints that a node had before it joined again, or in a backup. The cluster file has precedence.
  */
 export function planSettingsBack(
-  { board, restoredSettings }: Planning,
+  { board, restored }: Planning,
   { node }: NodeContext,
   needs: readonly DraftNeed[],
 ): SomeStep {
@@ -54,7 +54,7 @@ export function planSettingsBack(
       ? board.read(undefined, entryKey(name))
       : undefined;
   const kept: KeptSettings | undefined =
-    text === undefined ? restoredSettings?.get(name) : (parseKept(text) ?? { labels: {}, taints: [] });
+    text === undefined ? restored?.nodeSettings?.get(name) : (parseKept(text) ?? { labels: {}, taints: [] });
   if (kept === undefined) return undefined;
   const labels = Object.fromEntries(
     Object.entries(kept.labels).filter(([key]) => !Object.hasOwn(node.labels.openFor(name), key)),

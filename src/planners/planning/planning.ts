@@ -44,8 +44,8 @@ export interface Planning {
   readonly isAdopting?: true;
   /** Set if a backup becomes the contents of the new cluster. */
   readonly restoration?: Restoration | undefined;
-  /** Labels and taints of the nodes in that backup. A run that continues a restore has them too. */
-  readonly restoredSettings?: Restoration['nodeSettings'];
+  /** The parts of that backup that a run also needs if it only continues the restore. */
+  readonly restored?: Pick<Restoration, 'nodeSettings' | 'network' | 'addons'> | undefined;
   /** Checks that `kubeadm upgrade` ignores, on one node or on all. */
   readonly ignoredChecks?: readonly Pick<FailedCheck, 'check' | 'node'>[] | undefined;
 }

@@ -8,7 +8,7 @@ import type { Planning } from './planning.ts';
 import { OPERATED_AGENTS } from '../../facts/probes/plugin-state.ts';
 
 /** A node may have to pull the images. */
-const AGENT_SECONDS = 600;
+export const AGENT_SECONDS = 600;
 
 /** The change of the entry that is the network plugin, if this plan has one. */
 export const pluginWorkOf = ({ addonWork = [] }: Planning): ApplyWork | undefined =>

@@ -1,4 +1,5 @@
 import type { BlobRef } from '../../actions/kind.ts';
+import type { AddonReadyAction } from '../../addons/actions/addon-ready.ts';
 import type { Features } from '../../model/features.ts';
 import { slotId, type Slot } from '../../plan/plan.ts';
 import type { KeptSettings } from '../../facts/kept-settings.ts';
@@ -18,6 +19,7 @@ export interface Restoration {
   /** Labels and taints that others had set, by node. Nodes of the same name get them back. */
   readonly nodeSettings?: ReadonlyMap<string, KeptSettings> | undefined;
   readonly network?: FoundNetwork | undefined;
+  readonly addons?: readonly AwaitedAddon[];
   /** Files of the CAs and service account keys, by their names in the directory for keys. */
   readonly keyFiles: readonly string[];
   /** Version of the defaults that the cluster had. */
@@ -25,6 +27,9 @@ export interface Restoration {
   /** Undefined if the machines have no cluster. */
   readonly replaces?: ReplacedCluster | undefined;
 }
+
+/** Charts and manifests of the backup whose pods must run before the restore ends. */
+export type AwaitedAddon = Omit<AddonReadyAction, 'kind'>;
 
 /** A cluster, or what is left of it, that runs on the machines of the cluster file. The backup replaces it. */
 export interface ReplacedCluster {

@@ -6,7 +6,8 @@ import type { Planned } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG, RESTORE_MARK } from '../../shell/remote-paths.ts';
 import { after, type SomeStep } from '../board/step-handle.ts';
 import { hostIdOfNode, peerURLOf, type Planning } from '../planning/planning.ts';
-import { goal, means } from '../board/step-types.ts';
+import { AGENT_SECONDS } from '../planning/plugin-waits.ts';
+import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot, type Restoration } from '../planning/restoration.ts';
 
 /** What the first control plane gets before `kubeadm init`, which then keeps these files. */
@@ -27,20 +28,37 @@ export function restoreActions(
 }
 
 /** Drafts the removal of the mark, once the whole cluster is there. Until then, the same restore can continue. */
-export function planRestored(
-  { board }: Planning,
-  contexts: readonly NodeContext[],
-  settled: readonly SomeStep[],
-): void {
-  for (const context of contexts) {
-    // If the machine cannot be reached, no step is reported as left out.
-    if (board.read(hostIdOfNode(context), fileKey(RESTORE_MARK))?.type !== 'file') continue;
+export function planRestored(planning: Planning, contexts: readonly NodeContext[], settled: readonly SomeStep[]): void {
+  const { board } = planning;
+  // If the machine cannot be reached, no step is reported as left out.
+  const marked = contexts.filter(
+    (context) => board.read(hostIdOfNode(context), fileKey(RESTORE_MARK))?.type === 'file',
+  );
+  const ready = marked.length === 0 ? undefined : planAddonsReady(planning, settled);
+  for (const context of marked) {
     board.add({
       id: `${context.node.name}/restored`,
       title: 'finish the restore',
       on: { hostId: hostIdOfNode(context) },
-      needs: after(...settled),
+      needs: after(...settled, ready),
       actions: [goal({ kind: 'absent', path: RESTORE_MARK, because: 'the backup is restored', secret: false })],
     });
   }
+}
+
+/** The backup has the objects of the add-ons, so no step installs them and waits for their pods. */
+function planAddonsReady({ board, restored }: Planning, settled: readonly SomeStep[]): SomeStep {
+  const agents = (restored?.network?.agents ?? []).map(({ workload }) => workload);
+  const actions = [
+    ...(agents.length === 0 ? [] : [means({ kind: 'plugin-ready', agents, deadlineSeconds: AGENT_SECONDS })]),
+    ...(restored?.addons ?? []).map((addon) => means({ kind: 'addon-ready', ...addon })),
+  ];
+  if (actions.length === 0) return undefined;
+  return board.addMeans({
+    id: 'cluster/addons-restored',
+    title: 'wait for the add-ons of the backup',
+    on: { anyOf: CONTROL_PLANES },
+    needs: after(...settled),
+    actions,
+  });
 }

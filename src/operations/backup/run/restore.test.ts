@@ -8,6 +8,7 @@ import { applyOn, loadedOf, planOn } from '../../../sim/deployment.ts';
 import { restoreOn } from '../testing/simulated-commands.ts';
 import { judgeWorld } from '../../../sim/judge-world.ts';
 import { cutWithin, mishaps, withMishap } from '../../../sim/mishaps.ts';
+import { calicoAgent } from '../../../sim/sim-agents.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
 import { backupOf } from '../testing/backup-of.ts';
 import { pointsOf } from '../../../sim/testing/sweep-points.ts';
@@ -123,6 +124,35 @@ describe('a backup on new machines with other addresses', async () => {
       expect(problems).toEqual([]);
     },
   );
+
+  it('ends only when the agents and the add-ons of the backup run, also in a run that continues it', async () => {
+    const network = { agents: [{ ...calicoAgent(), workload: 'kube-system/DaemonSet/kube-proxy' }], tunnels: [] };
+    const addons = [{ addon: 'coredns', namespace: 'kube-system', deadlineSeconds: 60, workloads: [] }];
+    const command = restoreOn(() => {
+      const restoring = restoringOf();
+      const judge: Restoring['judge'] = async (snapshot) => {
+        const judged = await restoring.judge(snapshot);
+        return { ...judged, restoration: { ...judged.restoration!, network, addons } };
+      };
+      return { ...restoring, judge };
+    });
+    const world = newWorld();
+    const at = records.findIndex((record) => JSON.stringify(record).includes('"cluster/ready"'));
+    const runs = [await command(newWorld(), loaded)];
+    await withMishap(world, loaded, { mishap: mishaps.killed, at, command });
+    runs.push(await command(world, loaded));
+    expect(runs.map((each) => each.planned.plan.steps.some(({ id }) => id.endsWith('/init')))).toEqual([true, false]);
+    for (const {
+      planned: { plan },
+      outcome: end,
+    } of runs) {
+      const wait = plan.steps.find(({ id }) => id === 'cluster/addons-restored');
+      expect(wait?.actions.map(({ action }) => action.kind)).toEqual(['plugin-ready', 'addon-ready']);
+      const last = plan.steps.find(({ id }) => id.endsWith('/restored'));
+      expect(last?.needs).toContainEqual({ step: wait?.id, when: 'succeeded' });
+      expect(end?.failed).toEqual([]);
+    }
+  });
 
   it('is refused where another cluster runs', async () => {
     const world = new SimWorld(after, new VirtualClock());

@@ -9,6 +9,7 @@ import { RECORD_NAMESPACE, recordName, recordOf } from '../../../../facts/node-r
 import { tunnelsOf } from '../../../../facts/found-network.ts';
 import { ciliumTunnelsOf } from '../../../../facts/probes/plugin-state.ts';
 import type { FoundAgent, FoundNetwork } from '../../../../model/network-agent.ts';
+import { addonRecordName, addonRecordsIn, type AddonRecords } from '../../../../addons/facts/addon-records.ts';
 import { agentIn } from './backup-agents.ts';
 
 const ROOT = '/registry/';
@@ -29,7 +30,7 @@ const NODE_SPEC = { taints: 5 } as const;
 const TAINT = { key: 1, value: 2, effect: 3 } as const;
 const NODE_STATUS = { addresses: 5 } as const;
 const NODE_ADDRESS = { type: 1, address: 2 } as const;
-const CONFIG_MAP = { data: 2 } as const;
+const CONFIG_MAP = { data: 2, binaryData: 3 } as const;
 const ENTRY = { key: 1, value: 2 } as const;
 
 /** Kinds that start pods besides DaemonSets, by their names in etcd. */
@@ -65,6 +66,7 @@ export interface BackupObjects {
   readonly configMaps: ForeignObjects;
   /** Absent if the snapshot has no network plugin. */
   readonly network?: FoundNetwork;
+  readonly addonRecords?: AddonRecords;
   readonly pods: readonly BackupPod[];
   readonly volumes: readonly Volume[];
   /** `namespace/name` of everything that starts pods. */
@@ -100,6 +102,7 @@ type Found =
       readonly annotations: Readonly<Record<string, string>>;
     }
   | { readonly what: 'config-map'; readonly name: string; readonly data: Readonly<Record<string, string>> }
+  | { readonly what: 'addon'; readonly map: object }
   | { readonly what: 'volume'; readonly volume: Volume | undefined }
   | { readonly what: 'pod'; readonly pod: BackupPod }
   | { readonly what: 'workload'; readonly name: string; readonly agent?: FoundAgent | undefined };
@@ -114,6 +117,8 @@ function foundAt(path: string, revision: Message): Found | undefined {
     return { what: 'volume', volume: volumeIn(name, fieldOf(objectIn(revision), OBJECT.spec)) };
   if (kind === 'pods') return { what: 'pod', pod: podIn(name, objectIn(revision)) };
   if (kind === 'minions') return nodeIn(name, objectIn(revision));
+  if (path.startsWith(`configmaps/kube-system/${addonRecordName('')}`))
+    return { what: 'addon', map: addonMapIn(name, objectIn(revision)) };
   if (path === 'namespaces/kube-system')
     return { what: 'uid', uid: textAt(objectIn(revision), OBJECT.metadata, METADATA.uid) };
   return kind === 'configmaps' && (CONFIG_MAPS.has(name) || name === CILIUM_CONFIG || name.startsWith(recordOfNode('')))
@@ -131,6 +136,18 @@ function objectIn(revision: Message): Message {
 function fieldOf(message: Message, field: number): Message {
   const bytes = message.get(field)?.[0];
   return bytes === undefined ? new Map() : messageIn(bytes);
+}
+
+/** The ConfigMap as the API would give it. */
+function addonMapIn(fullName: string, map: Message): object {
+  const binary = (map.get(CONFIG_MAP.binaryData) ?? []).map(messageIn);
+  return {
+    metadata: { name: fullName.split('/')[1], labels: mapIn(fieldOf(map, OBJECT.metadata), METADATA.labels) },
+    data: mapIn(map, CONFIG_MAP.data),
+    binaryData: Object.fromEntries(
+      binary.map((entry) => [textAt(entry, ENTRY.key), entry.get(ENTRY.value)?.[0]?.toString('base64')]),
+    ),
+  };
 }
 
 function podIn(name: string, pod: Message): BackupPod {
@@ -206,6 +223,7 @@ function objectsOf(all: readonly Found[]): BackupObjects {
     nodes: Object.fromEntries(all.flatMap((found) => (found.what === 'node' ? [[found.name, found.address]] : []))),
     nodeSettings: nodeSettingsOf(all),
     ...networkOf(all),
+    ...addonRecordsIn(all.flatMap((found) => (found.what === 'addon' ? [found.map] : []))),
     configMaps: foreignObjects(
       Object.fromEntries(
         all.flatMap((found) =>

@@ -17,6 +17,7 @@ import { unfit } from '../read-backup.ts';
 import type { LoadedCluster } from '../../../../app/files/cluster-file.ts';
 import type { PlanContext, PlannedCluster } from '../../../../app/deploy/plan-context.ts';
 import { planCluster } from '../../../../app/deploy/plan-cluster.ts';
+import { awaitedAddons } from './awaited-addons.ts';
 import { fitToFile } from './fit-to-file.ts';
 import { judgeMachines, type RunningCluster } from './judge-machines.ts';
 import type { OpenedBackup } from './open-backup.ts';
@@ -48,7 +49,8 @@ export async function planRestore(
   const { defaults } = fitToFile(loaded, backup);
   for (const line of [...lossesOf(backup), ...lostSettings(loaded, backup)]) context.onProgress(line);
   const withWorkloads = judgeRestoredWorkloads(loaded.cluster, backup.objects, context.purpose);
-  const restoration = restorationOf(backup, defaults);
+  const addons = awaitedAddons(loaded.cluster.addonSpecs ?? [], backup.objects);
+  const restoration = { ...restorationOf(backup, defaults), addons };
   const keptAs = `before-restore-${new Date().toISOString().slice(0, 19).replaceAll(':', '')}Z`;
   // kubewright may look twice.
   const said = new Set<string>();
