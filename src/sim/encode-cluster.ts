@@ -35,7 +35,9 @@ export function encodeCluster(facts: ClusterFacts): string {
     anonymous: JSON.stringify({ items: facts.isClusterInfoPrivate === true ? [] : [{ kind: 'RoleBinding' }] }),
     slices: JSON.stringify({ items: [{ endpoints: facts.apiEndpoints.map((address) => ({ addresses: [address] })) }] }),
     workloads: JSON.stringify({ items: Object.entries(facts.workloads).map(([name, value]) => workload(name, value)) }),
-    plugin: ['404 page not found', ...(facts.plugin?.complaints ?? []).map(tigeraStatus)].join('\n'),
+    plugin: ['404 page not found', ...(facts.plugin?.complaints ?? []).map(tigeraStatus), ...calicoConfig(facts)].join(
+      '\n',
+    ),
     ...addons(facts),
     'addon-records': JSON.stringify({
       items: Object.entries(facts.addonRecords ?? {}).map(([name, record]) => addonRecord(name, record)),
@@ -61,6 +63,11 @@ export function encodeCluster(facts: ClusterFacts): string {
   const failing =
     facts.etcdMembers.state === 'known' ? new Map<string, string>() : new Map([['members', facts.etcdMembers.why]]);
   return answer(sections, failing);
+}
+
+function calicoConfig({ plugin }: ClusterFacts): readonly string[] {
+  const map = { kind: 'ConfigMap', metadata: { name: 'calico-config' }, data: { cni_network_config: '{}' } };
+  return plugin?.startsPodsEarly === true ? [JSON.stringify(map)] : [];
 }
 
 function tigeraStatus(message: string): string {

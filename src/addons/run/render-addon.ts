@@ -13,6 +13,7 @@ import type { Rendering, RenderTarget } from './rendering.ts';
 import { complaintOf, type LocalTools } from './local-tools.ts';
 import { sortManifests } from './sort-objects.ts';
 import { calicoOf, inCalicoVersion } from './calico/calico-source.ts';
+import { withConfigDigest } from './calico/config-digest.ts';
 import { withDnsImage } from './release-dns.ts';
 
 /** Throws `addon-invalid`, also if there is no object: a wrong path or value must not delete everything. */
@@ -37,7 +38,7 @@ export function noObjects(addon: string): AppError {
 
 async function renderManifests(inputs: AddonInputs, target: RenderTarget, localTools: LocalTools): Promise<Rendering> {
   const { namespace, ignored } = inputs.entry;
-  const written = withDnsImage(await checkedManifests(inputs, localTools), inputs.dnsImage);
+  const written = withConfigDigest(withDnsImage(await checkedManifests(inputs, localTools), inputs.dnsImage));
   const kinds = [...kindsDefinedBy(written), ...target.kinds];
   const all = written.map((object) =>
     placed(withoutIgnored(withPlainData(withoutServerFields(object)), ignored), namespace, kinds),

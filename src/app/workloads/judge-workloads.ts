@@ -15,6 +15,7 @@ import { checkWorkloadConsents, workloadFlags } from '../consents/workload-conse
 import type { SettleContext } from '../look/observe-settled.ts';
 import { arrivalsOf } from './arrivals-of.ts';
 import { maintenanceOf } from './maintenance-of.ts';
+import { rebootEdits } from './reboot-edits.ts';
 import { workloadsJson } from './workloads-json.ts';
 import type { HostId } from '../../plan/plan.ts';
 
@@ -61,6 +62,8 @@ export async function judgeWorkloads(
     hasCrashed: showsCrash(snapshot.hosts[seen.via]),
   });
   if (nodes.length === 0) return unjudged;
+  if (nodes.some(({ drain }) => drain?.how === 'evicts'))
+    for (const edit of rebootEdits(seen, cluster.wide)) context.onProgress(`notice: ${edit}`);
   const isNeeded = nodes.some(({ drain, leaves }) => drain !== undefined || leaves !== undefined);
   const [facts] = await Promise.all([readWorkloads(host, isNeeded, context), sayUnmetConditions(plan, host, context)]);
   if (facts === undefined) return unjudged;

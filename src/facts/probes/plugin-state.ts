@@ -8,6 +8,8 @@ export interface PluginState {
   /** Why Calico's operator does not apply its settings, in its words. */
   readonly complaints?: readonly string[];
   readonly ciliumTunnels?: readonly Tunnel[];
+  /** Calico as manifests starts pods before their rules exist. */
+  readonly startsPodsEarly?: true;
   readonly felixPorts?: { readonly vxlan?: number; readonly wireguard?: number };
 }
 
@@ -18,10 +20,18 @@ export const OPERATOR_STATUSES: readonly string[] = ['calico', 'ippools'];
 /** With these reasons for `Degraded`, the operator has applied the settings. A node that is down causes them. */
 export const REASONS_OF_PODS: readonly string[] = ['PodFailure', 'ResourceScalingError'];
 
+/** The CNI configuration of Calico as manifests. */
+export const CALICO_CONFIG = { name: 'calico-config', key: 'cni_network_config' } as const;
+
+/** The text has placeholders, so it may not be JSON. */
+export const waitsForPolicies = (cniConfig: string): boolean =>
+  /"policy_setup_timeout_seconds"\s*:\s*[1-9]/.test(cniConfig);
+
 const PATHS = [
   ...OPERATOR_STATUSES.map((name) => `/apis/operator.tigera.io/v1/tigerastatuses/${name}`),
   '/apis/crd.projectcalico.org/v1/felixconfigurations/default',
   '/api/v1/namespaces/kube-system/configmaps/cilium-config',
+  `/api/v1/namespaces/kube-system/configmaps/${CALICO_CONFIG.name}`,
 ];
 
 /** One answer a line. The API answers with plain text for a group that it lacks. */
@@ -29,6 +39,7 @@ export const pluginSection: ApiQuestion = { name: 'plugin', form: 'lines', paths
 
 interface Answer {
   readonly kind?: string;
+  readonly metadata?: { readonly name?: string };
   readonly data?: Readonly<Record<string, string>>;
   readonly spec?: { readonly vxlanPort?: number; readonly wireguardListeningPort?: number };
   readonly status?: {
@@ -42,7 +53,9 @@ export function parsePluginState(sections: ReadonlyMap<string, string>): { reado
   const lines = linesOf(sections.get('plugin') ?? '').filter((line) => line.startsWith('{'));
   const answers = lines.map((line) => JSON.parse(line) as Answer);
   const complaints = answers.filter(({ kind }) => kind === 'TigeraStatus').flatMap(complaintsOf);
-  const cilium = answers.find(({ kind }) => kind === 'ConfigMap')?.data;
+  const dataOf = (name: string): Answer['data'] =>
+    answers.find(({ kind, metadata }) => kind === 'ConfigMap' && metadata?.name === name)?.data;
+  const cilium = dataOf('cilium-config');
   const felix = answers.find(({ kind }) => kind === 'FelixConfiguration')?.spec;
   const { vxlanPort: vxlan = 0, wireguardListeningPort: wireguard = 0 } = felix ?? {};
   const felixPorts = { ...(isPortNumber(vxlan) && { vxlan }), ...(isPortNumber(wireguard) && { wireguard }) };
@@ -50,8 +63,14 @@ export function parsePluginState(sections: ReadonlyMap<string, string>): { reado
     ...(complaints.length > 0 && { complaints }),
     ...(cilium !== undefined && { ciliumTunnels: ciliumTunnelsOf(cilium) }),
     ...(felix !== undefined && { felixPorts }),
+    ...calicoStateOf(dataOf(CALICO_CONFIG.name)),
   };
   return Object.keys(plugin).length === 0 ? {} : { plugin };
+}
+
+function calicoStateOf(data: Answer['data']): Pick<PluginState, 'startsPodsEarly'> {
+  const cniConfig = data?.[CALICO_CONFIG.key];
+  return cniConfig === undefined || waitsForPolicies(cniConfig) ? {} : { startsPodsEarly: true };
 }
 
 function complaintsOf(answer: Answer): readonly string[] {

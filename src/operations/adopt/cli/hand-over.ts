@@ -45,9 +45,10 @@ function wordingOf(flags: HandOverFlags): Wording<PlannedHandOver> {
     preview: () => (plan, paint) => renderPlan(plan, { paint, nothing: goal }),
     notes: ({ notes }) => notes,
     unasked: () => ({ command: 'adopt --hand-over', hint: 'add --dry-run to see the plan, or --yes to run it' }),
-    closing: (_planned, { verification }) => ({
+    closing: ({ edits }, { verification }) => ({
       goal,
-      next: [next],
+      // A hand-over rejects files that differ from the cluster.
+      next: flags.writeOnly === true ? [next] : [next, ...edits],
       ...(verification !== undefined &&
         verification.exitCode !== 0 && { report: verification.report, checkAgain: `kubewright verify${own}` }),
     }),

@@ -6,6 +6,7 @@ import { readClusterFile, type LoadedCluster } from '../../../../app/files/clust
 import type { Operation } from '../../../../app/flow/operation.ts';
 import { toJson } from '../../../../app/plans/plan-json.ts';
 import { runnableFor } from '../../../../app/plans/runnable-plan.ts';
+import { rebootEdits } from '../../../../app/workloads/reboot-edits.ts';
 import { AppError } from '../../../../errors/app-error.ts';
 import { adoptionStateOf } from '../../../../facts/adoption/adoption-state.ts';
 import type { Snapshot } from '../../../../facts/snapshot.ts';
@@ -23,6 +24,8 @@ export interface HandOverRequest extends DeployRequest {
 
 export interface PlannedHandOver extends PlannedCluster, Pick<HandOverDraft, 'notes'> {
   readonly files: HandOverFiles;
+  /** The hand-over restarts no pod, so it leaves these edits to the user. */
+  readonly edits: readonly string[];
 }
 
 /**
@@ -38,11 +41,11 @@ export function handOverOperation(
   return {
     command: 'adopt --hand-over',
     plan: async () => {
-      const { snapshot, draft } = await lookAndDraft(loaded, request);
+      const { snapshot, draft, edits } = await lookAndDraft(loaded, request);
       const files = new HandOverFiles(loaded.path, draft.files);
       await files.refuseOthers();
       const edited = await withText(loaded, draft.text, request.signal);
-      const own = { loaded: edited, files, notes: draft.notes };
+      const own = { loaded: edited, files, notes: draft.notes, edits };
       if (writeOnly) return { ...withoutSteps(edited, snapshot), ...own };
       const { planCluster } = await verbs.plan();
       const context = { ...request, takenOver: draft.names, onArtifact: artifactNarrator(request.onProgress) };
@@ -64,7 +67,7 @@ export function handOverOperation(
 async function lookAndDraft(
   loaded: LoadedCluster,
   context: PlanContext,
-): Promise<{ readonly snapshot: Snapshot; readonly draft: HandOverDraft }> {
+): Promise<{ readonly snapshot: Snapshot; readonly draft: HandOverDraft; readonly edits: readonly string[] }> {
   const { snapshot, facts } = await lookAtAll(loaded.cluster, [], context);
   const state = adoptionStateOf(facts);
   if (state !== 'finished')
@@ -80,7 +83,8 @@ async function lookAndDraft(
   const records = facts.addonRecords ?? {};
   const inventory = await findInstalled(host, records, context.signal);
   const secretsFolder = secretsFolderOf(loaded.cluster.wide.name);
-  return { snapshot, draft: draftHandOver(loaded, inventory, { records, secretsFolder }) };
+  const draft = draftHandOver(loaded, inventory, { records, secretsFolder });
+  return { snapshot, draft, edits: rebootEdits(facts, loaded.cluster.wide, draft.names) };
 }
 
 async function withText(loaded: LoadedCluster, text: string, signal: AbortSignal): Promise<LoadedCluster> {

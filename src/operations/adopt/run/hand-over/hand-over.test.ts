@@ -2,10 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { merged, readInputs, secretTree } from '../../../../addons/run/addon-inputs.ts';
+import { merged, readInputs, secretTree, type AddonInputs } from '../../../../addons/run/addon-inputs.ts';
 import { parseObjects } from '../../../../addons/run/parse-objects.ts';
+import { renderAddon } from '../../../../addons/run/render-addon.ts';
+import type { RenderTarget } from '../../../../addons/run/rendering.ts';
 import { readClusterFile } from '../../../../app/files/cluster-file.ts';
-import type { ApiObject } from '../../../../model/api-object.ts';
+import { parsePluginState } from '../../../../facts/probes/plugin-state.ts';
+import { stableKinds } from '../../../../model/api-kinds.ts';
+import { below, type ApiObject } from '../../../../model/api-object.ts';
 import { clusterText } from '../../../../spec/testing/cluster-texts.ts';
 import { draftHandOver, type HandOverDraft } from './draft-hand-over.ts';
 import type { Installed } from './find-installed.ts';
@@ -110,4 +114,36 @@ it('a second run keeps the entry, and no run takes or overwrites other files', a
   const others = ['flannel.yaml', 'more.yml'].map((name) => join(folder, 'prod/addons/flannel', name));
   for (const path of others) writeFileSync(path, 'mine');
   await expect(placed.refuseOthers()).rejects.toMatchObject({ code: 'refused', details: others });
+});
+
+it("only the printed edit of Calico's file restarts its agents, and ends the notice", async () => {
+  const config = '{\n  "plugins":[\n    {\n              "type": "calico",\n        "log_level": "info"\n    }\n  ]\n}';
+  const map = {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'calico-config' },
+    data: { cni_network_config: config },
+  };
+  const template = { metadata: { annotations: { own: 'a' } }, spec: { containers: [{ name: 'calico-node' }] } };
+  const agents = { apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name: 'calico-node' }, spec: { template } };
+  const { text, files } = await draftOf('calico', { objects: [agents, map] });
+  const { addonSpecs } = (await load(text)).cluster;
+  const applied = async (yaml: string) => {
+    const inputs = {
+      entry: addonSpecs![0]!,
+      files: new Map([['calico.yaml', Buffer.from(yaml)]]),
+    } as unknown as AddonInputs;
+    const { others } = await renderAddon(inputs, { kinds: stableKinds } as RenderTarget, undefined as never);
+    const sections = new Map([
+      ['plugin', JSON.stringify(others[0])],
+      ['plugin.exit', '0'],
+    ]);
+    return [below(others[1], 'spec', 'template'), parsePluginState(sections)];
+  };
+  const written = files[0]!.text;
+  expect(await applied(written)).toEqual([template, { plugin: { startsPodsEarly: true } }]);
+  const annotations = { own: 'a', 'kubewright.dev/cni-config': expect.any(String) as unknown };
+  expect(
+    await applied(written.replace(/( +)"type": "calico",\n/, '$&$1"policy_setup_timeout_seconds": 30,\n')),
+  ).toEqual([{ ...template, metadata: { annotations } }, {}]);
 });
