@@ -9,6 +9,9 @@ import { plainVersion } from '../../util/plain-version.ts';
 import { openNamedHosts, type NamedAccess, type NamedHost } from '../../app/fleet/open-named-hosts.ts';
 import { readCluster } from '../../app/look/observe-fleet.ts';
 import { parseRange } from '../../model/ranges.ts';
+import { sha256 } from '../../util/sha256.ts';
+
+const DIGEST_DIGITS = 6;
 
 /**
  * The text of a cluster file with the nodes that one control plane lists. All of them get its login.
@@ -68,10 +71,16 @@ export async function fileFromMachine(
   return stringify({
     apiVersion: 'kubewright.dev/v1alpha1',
     kind: 'Cluster',
-    metadata: { name: isClusterName(name) ? name : 'kubernetes' },
+    metadata: { name: isOwnName(name) ? name : `cluster-${sha256(seen.value.uid).slice(0, DIGEST_DIGITS)}` },
     spec,
   });
 }
+
+/**
+ * Clusters with one name share their journal and their secrets on the workstation.
+ * Most clusters have the default name of Kubespray or kubeadm.
+ */
+const isOwnName = (name: string): boolean => isClusterName(name) && !['cluster-local', 'kubernetes'].includes(name);
 
 function ipv4RangesOf({ networking }: FoundConfiguration): object {
   const [podCIDR = ''] = networking.podSubnet.split(',');

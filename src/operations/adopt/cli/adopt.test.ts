@@ -11,7 +11,7 @@ import type { ReportJson } from '../../../contract/report.ts';
 import { toHostId } from '../../../plan/plan.ts';
 import { SimOperator } from '../../../sim/sim-operator.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
-import { draft, foreign, layoutOf, publishedSource, withIptables } from '../testing/adopting.ts';
+import { changeShared, draft, foreign, layoutOf, publishedSource, withIptables } from '../testing/adopting.ts';
 import { placeEtcd } from '../testing/etcd-elsewhere.ts';
 import { encryptLikeKubespray } from '../testing/foreign-world.ts';
 import { verbs } from '../../../main/verbs.ts';
@@ -62,15 +62,34 @@ async function adopt(world: SimWorld, ...words: readonly string[]): Promise<CliR
 const ended = ({ exitCode, stdout, stderr }: CliRun): string =>
   `${stdout.slice(-1500)}${stderr.slice(-1500)}exit ${exitCode}`;
 
+async function nameFor(world: SimWorld): Promise<string | undefined> {
+  const machine = new SimOperator(world).fleet.get(toHostId('cp-1'));
+  const text = fileFromMachine(machine, { user: 'root', address: '10.0.0.11' }, {}, new AbortController().signal);
+  return /name: (.*)/.exec(await world.clock.drive(text))?.[1];
+}
+
+it.each([
+  ['cluster.local', /^cluster-[\da-f]{6}$/, 2],
+  ['kubernetes', /^cluster-[\da-f]{6}$/, 2],
+  ['shop.example', /^shop-example$/, 1],
+])('--host keeps only a name that somebody has chosen: %s', async (name, form, different) => {
+  const worlds = [foreign('kubeadm'), foreign('kubeadm')];
+  Object.assign(worlds[1]!.cluster!, { uid: 'another' });
+  for (const world of worlds) changeShared(world, 'clusterName: cluster.local', `clusterName: ${name}`);
+  const names = await Promise.all(worlds.map(nameFor));
+  expect(names[0]).toMatch(form);
+  expect(new Set(names).size).toBe(different);
+});
+
 it('adopts a cluster with encrypted Secrets through one host, and goes back', async () => {
   const [world, file] = [withIptables(foreign('kubespray')), join(folder, 'new.yaml')];
   encryptLikeKubespray(world);
-  // The file gets this name from Kubespray's cluster.local.
-  Object.assign(world, { name: 'cluster-local' });
+  const name = await nameFor(world);
+  Object.assign(world, { name });
   const before = layoutOf(world);
   const words = ['-f', file, '--host', 'root@10.0.0.11', '--yes', '--no-verify'];
   expect(ended(await adopt(world, ...words))).toMatch(/adopt --undo -f \S+ goes back[^]*exit 0$/);
-  expect(readFileSync(file, 'utf8')).toMatch(/name: cluster-local[^]*encrypted-secrets/);
+  expect(readFileSync(file, 'utf8')).toMatch(new RegExp(`name: ${name}[^]*encrypted-secrets`));
   expect(Object.values(world.cluster?.secrets ?? {}).filter((key) => !key.startsWith('key '))).toEqual([]);
   expect(ended(await adopt(world, '-f', file, '--check'))).toMatch(/next: kubewright adopt --finish/);
   expect(ended(await adopt(world, '-f', file, '--undo', '--yes'))).toMatch(/exit 0$/);
@@ -112,6 +131,10 @@ it('checks a cluster with etcd on other machines, moves it only with consent, fi
   });
   for (const flag of ['--yes', '--write-only'])
     expect(ended(await adopt(world, '-f', file, '--hand-over', flag))).toMatch(/stays yours: the network[^]*exit 0$/);
+  world.cluster!.plugin = { startsPodsEarly: true };
+  expect(ended(await adopt(world, '-f', file, '--hand-over', '--yes'))).toMatch(
+    /"policy_setup_timeout_seconds": 30,.*\n.*lameduck 15s[^]*exit 0$/,
+  );
 });
 
 it('says how to get a file, and asks after the findings and a summary', async () => {
