@@ -33,8 +33,8 @@ export function encodeMembersAt(world: SimWorld, machine: SimMachine, script: st
 }
 
 /** The files that the `textsShell` of this script names, also by patterns. */
-function askedPaths(machine: SimMachine, script: string): readonly string[] {
-  const words = /find -L (.*?) -maxdepth 0/.exec(script)?.[1]?.split(' ') ?? [];
+function askedPaths(machine: SimMachine, script: string, find = /find -L (.*?) -maxdepth 0/): readonly string[] {
+  const words = find.exec(script)?.[1]?.split(' ') ?? [];
   const patterns = words.map((word) => word.replaceAll(/[^\w*]/g, '\\$&').replaceAll('*', '[^/]*'));
   const asked = new RegExp(`^(${patterns.join('|')})$`);
   return machine.paths('/').filter((path) => asked.test(path));
@@ -59,12 +59,22 @@ export function encodeSurvey(world: SimWorld, machine: SimMachine, script: strin
         >)
       : {};
   const status = Buffer.from(ofCluster['status'] ?? '', 'base64').toString('utf8');
+  const isPublic = (path: string): boolean => {
+    const file = machine.file(path);
+    return file.type === 'file' && /[4-7]$/.test(file.mode);
+  };
+  const config = machine.text(CONTAINERD_CONFIG);
+  const baseSpec = /^base_runtime_spec = .*\n/m.exec(config)?.[0];
+  const ofRunc = baseSpec === undefined ? '' : `${RUNC.replace('.options', '')}${baseSpec}`;
   const sections = {
     texts: printTexts(askedPaths(machine, script).map((path) => [path, machine.text(path)] as const)),
+    public: askedPaths(machine, script, /find (\/\S+ \/\S+) -maxdepth 0/)
+      .filter(isPublic)
+      .join('\n'),
     processes: processes.map(({ args, unit }, pid) => `${pid}|1|${base64(`${args.join('\0')}\0`)}|${unit}|\n`).join(''),
     runtime: 'containerd github.com/containerd/containerd/v2 v2.3.4\n',
     defaults: `${RUNC}SystemdCgroup = false\n`,
-    settings: `${/^root = .*\n/m.exec(machine.text(CONTAINERD_CONFIG))?.[0] ?? ''}${RUNC}SystemdCgroup = true\n`,
+    settings: `${/^root = .*\n/m.exec(config)?.[0] ?? ''}${ofRunc}${RUNC}SystemdCgroup = true\n`,
     ...(seen.state === 'known' && {
       dns: '10.96.0.3\n',
       plugin: '',

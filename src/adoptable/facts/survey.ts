@@ -20,6 +20,8 @@ import { PLAIN_RESOLVER, RESOLVED_RESOLVER } from '../../facts/probes/resolver.t
  */
 export interface Survey {
   readonly texts: ReadonlyMap<string, string>;
+  /** The files for later nodes that are no links, and that everybody on the node may read. */
+  readonly publicFiles: readonly string[];
   /** With their units and their environment. */
   readonly processes: readonly ProcessFact[];
   /** As the API server of this node would see them. Unknown on workers. */
@@ -50,7 +52,12 @@ export const KUBELET_DROP_INS: readonly string[] = ['/etc', '/run', '/usr/lib'].
   (root) => `${root}/systemd/system/kubelet.service.d`,
 );
 export const KUBELET_ENVIRONMENTS: readonly string[] = ['/etc/default/kubelet', '/etc/sysconfig/kubelet'];
+/** Kubespray's defaults for all containers, such as their limit of open files. */
+export const BASE_SPEC = '/etc/containerd/cri-base.json';
+/** Packages own the other folders of drop-ins, or a boot empties them. */
+const FOR_LATER_NODES = `${BASE_SPEC} /etc/systemd/system/kubelet.service.d/*.conf`;
 const PATTERNS = [
+  BASE_SPEC,
   `${MANIFESTS_DIR}/*`,
   '/etc/containerd/certs.d/*/*.toml',
   ...KUBELET_DROP_INS.map((folder) => `${folder}/*.conf`),
@@ -105,6 +112,7 @@ function controlPlaneSections({ login, servers }: NonNullable<SurveyRequest['etc
 export function surveyScript({ paths, etcd }: SurveyRequest): string {
   const sections: readonly ScriptSection[] = [
     { name: 'texts', shell: textsShell([...PATTERNS, command(...paths)].join(' ')) },
+    { name: 'public', shell: `find ${FOR_LATER_NODES} -maxdepth 0 -type f -perm -004` },
     { name: 'processes', shell: processesShell(['etcd', 'kubelet', 'containerd'], { hasEnvironment: true }) },
     { name: 'runtime', shell: '"$runtime" --version' },
     { name: 'defaults', shell: '"$runtime" config default' },
@@ -126,6 +134,7 @@ export function parseSurvey(answer: string): Survey {
   const [dns, plugin] = [answered('dns'), answered('plugin')];
   return {
     texts: parseTexts(sections.get('texts') ?? ''),
+    publicFiles: linesOf(sections.get('public') ?? ''),
     processes: parseProcesses(sections.get('processes') ?? ''),
     members: parseEtcdMembers(sections),
     etcdVersions: [...(sections.get('status') ?? '').matchAll(/"version":"(\d+\.\d+\.\d+)"/g)].map(

@@ -14,6 +14,7 @@ export interface FoundNode {
   readonly name: string;
   readonly role: Role;
   readonly address: string;
+  readonly pool?: string | undefined;
   readonly host: HostFacts;
   readonly survey: Survey;
   /** `joins`: a control plane that had no member of etcd before the adoption. `leaves`: a worker that had one. */

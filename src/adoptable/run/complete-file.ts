@@ -51,7 +51,10 @@ export function completeFile({ path, text, cluster }: LoadedCluster, notes: Note
     .filter(({ name }) => open.some((node) => valueAt(node, ['name']) === name))
     .map(({ name, address }) => ({ node: name, path: ['address'], value: address.openFor(name) }));
   const evidence = [...addresses, ...notes.settings].flatMap((setting) => write(document, setting, notes));
-  for (const key of new Set(keysOf(document.toJS()).filter((each) => !CARRIED_OUT.test(each))))
+  // These keys now have the values of the running cluster.
+  const read = notes.settings.flatMap((setting) => (setting.node === undefined ? [`${setting.path.join('.')}.`] : []));
+  const isCarriedOut = (key: string): boolean => CARRIED_OUT.test(key) || read.some((own) => `${key}.`.startsWith(own));
+  for (const key of new Set(keysOf(document.toJS()).filter((each) => !isCarriedOut(each))))
     notes.reject('adopt-file', `${path} has ${key}`, {
       fix: 'remove it for now, and add it again after adopt --finish',
     });

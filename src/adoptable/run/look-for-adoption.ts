@@ -105,12 +105,12 @@ export async function surveyNodes(
   { fleet, signal }: SettleContext,
 ): Promise<readonly FoundNode[]> {
   const hosts = new Map(knownHosts(snapshot));
-  const surveyed = nodes.map(async ({ name, role, address }): Promise<FoundNode> => {
+  const surveyed = nodes.map(async ({ name, role, address, pool }): Promise<FoundNode> => {
     const [host, machine] = [hosts.get(toHostId(name)), fleet.get(toHostId(name))];
     if (host === undefined || machine === undefined) throw new AppError('internal', `${name} was not looked at`);
     const ask = async (request: SurveyRequest): Promise<FoundNode> => {
       const answer = await machine.read(surveyScript(request), { signal, timeoutMs: TIMEOUT_MS });
-      return { name, role, address: address.openFor(name), host, survey: parseSurvey(answer) };
+      return { name, role, pool, address: address.openFor(name), host, survey: parseSurvey(answer) };
     };
     const request = requestFor(host);
     const node = await ask(request);

@@ -8,6 +8,7 @@ import { isFields, readYaml, type Fields } from '../../../planners/documents/rea
 import { kubeletZeros } from '../../../planners/settings/kubelet-zeros.ts';
 import { runningFlag, runningFlags, withUsualPki, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import { KUBELET_UNIT_PATH } from '../kubelet-paths.ts';
+import { carryFile } from './carry-file.ts';
 import { meantFields } from './meant-fields.ts';
 import type { Notes } from './notes.ts';
 import { readCloud, isCloudFlag } from './read-cloud.ts';
@@ -62,8 +63,16 @@ export function runningKubelet(node: FoundNode): Fields {
 }
 
 /** Reads the settings of the kubelets into the cluster file. Fields that users cannot set are compared afterwards. */
-export function readKubelets({ nodes }: FoundCluster, notes: Notes): void {
+export function readKubelets(found: FoundCluster, notes: Notes): void {
+  const { nodes } = found;
   for (const node of nodes) checkKubelet(node, notes);
+  for (const path of new Set(nodes.flatMap(({ survey }) => [...survey.texts.keys()].filter(isOwnDropIn))))
+    carryFile(
+      found,
+      path,
+      nodes.filter(({ survey }) => survey.texts.has(path)),
+      notes,
+    );
   readCloud(nodes, notes);
   const running = new Map(nodes.map((node) => [node.name, runningKubelet(node)]));
   const isFree = (node: FoundNode, [field, value]: readonly [string, unknown]): boolean => {
@@ -161,17 +170,17 @@ function checkReplacedUnits({ survey }: FoundNode, reject: (seen: string, fix: s
   }
 }
 
+const isOwnDropIn = (path: string): boolean =>
+  KUBELET_DROP_INS.some((folder) => path.startsWith(`${folder}/`)) && !path.endsWith('/10-kubeadm.conf');
+
 function checkUnit({ name, survey }: FoundNode, reject: (seen: string, fix: string) => void, notes: Notes): void {
   const args = survey.processes.find((process) => process.name === 'kubelet')?.args ?? [];
   for (const [path, text] of survey.texts) {
-    const isDropIn =
-      KUBELET_DROP_INS.some((folder) => path.startsWith(`${folder}/`)) && !path.endsWith('/10-kubeadm.conf');
-    if (isDropIn && /^\s*(ExecStart\s*=|Environment.*KUBELET_)/m.test(text))
+    if (isOwnDropIn(path) && /^\s*(ExecStart\s*=|Environment.*KUBELET_)/m.test(text))
       reject(
         `${path} changes how the kubelet starts`,
         'move its settings into the configuration file of the kubelet, and remove it',
       );
-    else if (isDropIn) notes.keeps(`${path}. Nodes that join later do not get it`, name);
     const extra = KUBELET_ENVIRONMENTS.includes(path)
       ? (/^KUBELET_EXTRA_ARGS=(.*)$/m.exec(text)?.[1] ?? '').replaceAll(/["']/g, '').split(/\s+/)
       : [];

@@ -2,7 +2,9 @@ import { parse, stringify } from 'smol-toml';
 import { compareVersions, isBefore } from '../../../model/kubernetes-version.ts';
 import { isFields, type Fields } from '../../../planners/documents/read-yaml.ts';
 import { REGISTRIES_DIR } from '../../../planners/files/registries.ts';
+import { BASE_SPEC } from '../../facts/survey.ts';
 import type { FoundCluster, FoundNode } from '../found-cluster.ts';
+import { carryFile } from './carry-file.ts';
 import { USUAL_OF_CONTAINERD_1, pathInContainerd2 } from './containerd-1.ts';
 import type { Notes } from './notes.ts';
 import { spread } from './spread.ts';
@@ -38,7 +40,7 @@ const shown = (value: unknown): string =>
 
 /** Settings that kubewright's own configuration of containerd decides. */
 const OWN = new RegExp(
-  String.raw`^(version|imports|root)$|\.(pinned_images\.sandbox|restrict_oom_score_adj|` +
+  String.raw`^(version|imports)$|\.(pinned_images\.sandbox|restrict_oom_score_adj|` +
     String.raw`stats_collect_period|runtimes\.runc\.options\.SystemdCgroup)$`,
 );
 /** Kubespray writes these defaults out. */
@@ -51,9 +53,33 @@ const REJECTED = /^state$|\.registry\.(configs|auths|mirrors|headers)\.|\.(addre
  * Reads the settings of containerd and its registries into the cluster file.
  * They take effect when the first upgrade replaces containerd.
  */
-export function readRuntimes({ nodes }: FoundCluster, notes: Notes): void {
-  const byNode = new Map(nodes.map((node) => [node.name, ownSettings(node, notes)]));
+export function readRuntimes(found: FoundCluster, notes: Notes): void {
+  const { nodes } = found;
+  const own = new Map(nodes.map((node) => [node, ownSettings(node, notes)]));
+  const ofRunc = (node: FoundNode): readonly Leaf[] =>
+    (own.get(node) ?? []).filter((leaf) => isBaseSpec(leaf) && leaf[0].at(-2) === 'runc');
+  const levels = carryFile(
+    found,
+    BASE_SPEC,
+    nodes.filter((node) => ofRunc(node).length > 0),
+    notes,
+  );
+  // containerd runs no pod without that file, so its setting must not reach more nodes than the file does.
+  const isOnAll = levels.some(({ path }) => path.length === 1);
+  const byNode = new Map<string, Fields>();
+  for (const [node, leaves] of own) {
+    const inPool = levels.some((level) => level.nodes.includes(node)) ? ofRunc(node) : [];
+    const others = isOnAll ? [] : leaves.filter(isBaseSpec);
+    if (others.length > inPool.length) notes.converts(BASE_SPEC_ENDS, node.name);
+    byNode.set(node.name, entryOf(leaves.filter((leaf) => !others.includes(leaf))));
+  }
   spread(notes, byNode, { shared: ['spec', 'containerd'], own: ['containerd'], mayShare: () => true });
+  const isShared = isOnAll && new Set([...byNode.values()].map(({ config }) => config)).size === 1;
+  for (const {
+    path,
+    nodes: [member],
+  } of isShared ? [] : levels)
+    notes.set([...path, 'containerd', 'config'], member && entryOf(ofRunc(member))['config']);
   const [first, ...others] = nodes.map((node) => mirrorsOf(node, notes));
   if (others.some((other) => shown(other) !== shown(first)))
     notes.reject('adopt-runtime', `the registries in ${REGISTRIES_DIR} differ between nodes`, {
@@ -65,6 +91,23 @@ export function readRuntimes({ nodes }: FoundCluster, notes: Notes): void {
     "containerd, runc and the CNI plugins, until the first upgrade. It drains each node, and installs kubewright's",
   );
 }
+
+const isBaseSpec = ([path, value]: Leaf): boolean => path.at(-1) === 'base_runtime_spec' && value === BASE_SPEC;
+const BASE_SPEC_ENDS =
+  `after the first upgrade, ${BASE_SPEC} has no effect, and neither have your changes in it. ` +
+  "Containers get the limit of open files from containerd's unit";
+
+/** The key `containerd` of the cluster file. */
+function entryOf(leaves: readonly Leaf[]): Fields {
+  const root = leaves.find(isRoot)?.[1];
+  const kept = leaves.filter((leaf) => !isRoot(leaf));
+  return {
+    ...(typeof root === 'string' && { dataDir: root.replace(/\/$/, '') }),
+    ...(kept.length > 0 && { config: `${stringify(tablesOf(kept), { numbersAsFloat: true }).trim()}\n` }),
+  };
+}
+
+const isRoot = ([path]: Leaf): boolean => path.join('.') === 'root';
 
 const isEmpty = (value: unknown): boolean => ['""', '"0"', 'false', '[]'].includes(shown(value));
 
@@ -93,10 +136,10 @@ function inContainerd2(leaves: readonly Leaf[], reject: (seen: string) => unknow
   });
 }
 
-function ownSettings({ name, survey: { runtime, processes } }: FoundNode, notes: Notes): Fields {
-  const reject = (seen: string, fix?: string): Fields => (
+function ownSettings({ name, survey: { runtime, processes } }: FoundNode, notes: Notes): readonly Leaf[] {
+  const reject = (seen: string, fix?: string): readonly Leaf[] => (
     notes.reject('adopt-runtime', seen, { node: name, ...(fix !== undefined && { fix }) }),
-    {}
+    []
   );
   const process = processes.find((each) => each.name === 'containerd' && each.unit === 'containerd.service');
   const [defaults, settings] = [tablesIn(runtime.defaults), tablesIn(runtime.settings)];
@@ -115,19 +158,14 @@ function ownSettings({ name, survey: { runtime, processes } }: FoundNode, notes:
     : changedLeaves(defaults, settings);
   if (!changed.some(([path, value]) => path.slice(-3).join('.') === 'runc.options.SystemdCgroup' && value === true))
     reject('runc does not use the cgroup driver systemd');
-  const kept = changed.filter(([path, value]) => {
+  return changed.filter((leaf) => {
+    if (isRoot(leaf) || isBaseSpec(leaf)) return true;
+    const [path, value] = leaf;
     const key = path.join('.');
     const isReplaced =
       (key.endsWith('.registry.config_path') && ['', REGISTRIES_DIR].includes(String(value))) ||
       (key.endsWith('.runc.options.BinaryName') && /(^|\/)runc$/.test(String(value)));
-    const isBaseSpec = key.endsWith('.base_runtime_spec') && value === '/etc/containerd/cri-base.json';
-    if (isBaseSpec)
-      notes.converts(
-        'after the first upgrade, /etc/containerd/cri-base.json has no effect, and neither have your changes in it. ' +
-          "Containers get the limit of open files from containerd's unit",
-        name,
-      );
-    if (OWN.test(key) || USUAL.test(`${key}=${shown(value)}`) || isReplaced || isBaseSpec) return false;
+    if (OWN.test(key) || USUAL.test(`${key}=${shown(value)}`) || isReplaced) return false;
     const isRejected =
       REJECTED.test(key) || /\.(config_path|base_runtime_spec)$/.test(key) || key.includes('.server.v1.');
     if (isRejected)
@@ -139,11 +177,6 @@ function ownSettings({ name, survey: { runtime, processes } }: FoundNode, notes:
       );
     return !isRejected;
   });
-  const root = changed.find(([path]) => path.join('.') === 'root')?.[1];
-  return {
-    ...(typeof root === 'string' && { dataDir: root.replace(/\/$/, '') }),
-    ...(kept.length > 0 && { config: `${stringify(tablesOf(kept), { numbersAsFloat: true }).trim()}\n` }),
-  };
 }
 
 /** The mirrors of each registry. kubewright writes these files again. */
