@@ -8,7 +8,6 @@ import { COMPLETE_COMMAND } from './completion/completion-scripts.ts';
 import type { CliContext, Interruption } from './context.ts';
 import { toAppError } from '../app/flow/to-app-error.ts';
 import { fitted, terminalOf, withSpacedOutput, type Streams, type Terminal } from './terminal.ts';
-import { unknownCommand, usageError } from './failures/usage-error.ts';
 import type { Verbs } from '../app/verbs.ts';
 
 /** Everything that the composition root, or a test, provides. */
@@ -24,6 +23,9 @@ export interface CliSurroundings {
 
 const NAME = 'kubewright';
 
+/** Only a wrong command line needs these texts. */
+const usageWords = () => import('./failures/usage-error.ts');
+
 /** Runs one command line and returns the exit code. Never throws. */
 export async function runCli(
   given: readonly string[],
@@ -31,7 +33,7 @@ export async function runCli(
 ): Promise<number> {
   const argv = withSpacedOutput(given[0] === 'help' ? [...given.slice(1), '--help'] : given);
   const terminal = terminalOf(argv, streams);
-  const failures: AppError[] = [];
+  const failures: Promise<AppError>[] = [];
   let command: readonly string[] = [NAME];
   const process = processFor(terminal);
   const text = collectInto(failures, interruption.signal, (input) =>
@@ -52,7 +54,7 @@ export async function runCli(
     return exitCodes.ok;
   }
   await run(application, argv, { process, forCommand });
-  const [first, ...others] = failures;
+  const [first, ...others] = await Promise.all(failures);
   if (first === undefined) return endedAs(Number(process.exitCode), interruption);
   const failure = combined([first, ...others]);
   // Loaded only here, because its schemas take longer to load than everything else at the start.
@@ -75,15 +77,15 @@ function processFor({ stdout, env, paint }: Terminal): StricliProcess {
  * Texts for stricli that collect every error. The errors are shown after the command has ended, in words or as JSON.
  */
 function collectInto(
-  failures: AppError[],
+  failures: Promise<AppError>[],
   signal: AbortSignal,
   commandOf: (input?: string) => string,
 ): ApplicationText {
-  const keep = (error: AppError): string => {
+  const keep = (error: Promise<AppError>): string => {
     failures.push(error);
-    return error.message;
+    return '';
   };
-  const keepAny = (error: unknown): string => keep(toAppError(error, signal));
+  const keepAny = (error: unknown): string => keep(Promise.resolve(toAppError(error, signal)));
   return {
     ...text_en,
     briefs: {
@@ -93,8 +95,10 @@ function collectInto(
       version: 'print the version',
       argumentEscapeSequence: 'end of the flags',
     },
-    noCommandRegisteredForInput: ({ input, corrections }) => keep(unknownCommand(input, corrections, commandOf(input))),
-    exceptionWhileParsingArguments: (error) => keep(usageError(error, commandOf())),
+    noCommandRegisteredForInput: ({ input, corrections }) =>
+      keep(usageWords().then(({ unknownCommand }) => unknownCommand(input, corrections, commandOf(input)))),
+    exceptionWhileParsingArguments: (error) =>
+      keep(usageWords().then(({ usageError }) => usageError(error, commandOf()))),
     exceptionWhileLoadingCommandContext: keepAny,
     exceptionWhileLoadingCommandFunction: keepAny,
     exceptionWhileRunningCommand: keepAny,
