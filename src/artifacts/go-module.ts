@@ -43,7 +43,7 @@ function one(path: string, version: string): readonly [ModuleVersion] {
 
 /** The seven programs of Kubernetes, and agnhost and the entry point of their images from the same tag. */
 export function kubernetesModule({ kubernetes, versions }: Release): GoModule {
-  const [major = '', minor = '', patch = ''] = kubernetes.split('.');
+  const [major = '', minor = ''] = kubernetes.split('.');
   const commands = [
     'kubeadm',
     'kubelet',
@@ -56,7 +56,7 @@ export function kubernetesModule({ kubernetes, versions }: Release): GoModule {
   const packages = Object.fromEntries(commands.map((name) => [name, `k8s.io/kubernetes/cmd/${name}`]));
   return {
     requires: one('k8s.io/kubernetes', kubernetes),
-    stagingVersion: `v0.${minor}.${patch}`,
+    stagingVersion: kubernetes.replace(/^\d+/, 'v0'),
     packages: {
       ...packages,
       agnhost: 'k8s.io/kubernetes/test/images/agnhost',

@@ -1,4 +1,4 @@
-import { isRelease } from '../model/kubernetes-version.ts';
+import { isCandidate, isRelease } from '../model/kubernetes-version.ts';
 import { kubernetes135 } from './kubernetes-1.35.ts';
 import { kubernetes136 } from './kubernetes-1.36.ts';
 import { kubernetes137 } from './kubernetes-1.37.ts';
@@ -64,9 +64,10 @@ export function knownVersions(): readonly KnownVersion[] {
   return Object.keys(recorded) as KnownVersion[];
 }
 
-/** The supported minor version to which a patch release belongs. Undefined for others and for pre-releases. */
+/** The supported minor version to which a release belongs. Only the first release of each has candidates. */
 export function minorOf(version: string): Minor | undefined {
-  return isRelease(version) ? minors.find(({ minor }) => version.startsWith(`${minor}.`)) : undefined;
+  const isPublished = isRelease(version) && (!isCandidate(version) || version.includes('.0-rc.'));
+  return isPublished ? minors.find(({ minor }) => version.startsWith(`${minor}.`)) : undefined;
 }
 
 /** Whether kubewright creates clusters with this release. */

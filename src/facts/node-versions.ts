@@ -4,10 +4,12 @@ import type { ClusterFacts } from './cluster-facts.ts';
 import { clusterKey, fileKey } from './keys.ts';
 import { manifestPath, type CONTROL_PLANE_COMPONENTS } from './kubernetes-paths.ts';
 import type { View } from './snapshot.ts';
+import { RELEASE_PATTERN } from '../model/kubernetes-version.ts';
 
 /** The ConfigMap in which kubeadm keeps the configuration of the cluster. */
 const KUBEADM_CONFIG = 'kube-system/kubeadm-config';
-const VERSION_LINE = /^kubernetesVersion: *"?(v[\d.]+)"?$/m;
+const VERSION_LINE = new RegExp(`^kubernetesVersion: *"?(v${RELEASE_PATTERN})"?$`, 'm');
+const TAG = new RegExp(`:v?(${RELEASE_PATTERN})`);
 
 /** The version in kubeadm's configuration of the cluster, with its leading `v`. Empty if there is none. */
 export function configuredVersion({ configMaps }: Pick<ClusterFacts, 'configMaps'>): string {
@@ -51,7 +53,7 @@ export function imageIn(manifest: string): string {
  * The version in the tag of an image, such as `3.6.8` for `registry.k8s.io/etcd:3.6.8-0`. Empty if the tag has none.
  */
 export function imageVersion(image: string): string {
-  return /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1] ?? '';
+  return TAG.exec(image)?.[1] ?? '';
 }
 
 /** The version of etcd in the manifest of a static pod. Undefined for other programs. */

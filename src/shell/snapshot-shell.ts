@@ -83,7 +83,8 @@ kw_witness() {
   id=$(kw_number "$status" cluster_id); high=\${id%??????????}
   printf '"kubernetes":"%s","etcd":{"node":"%s","version":"%s",\
 "clusterId":"%x","revision":%s,"keys":%s,"hash":%s,"compactRevision":%s}\\n' \\
-    "$(sed -n 's/^ *image: .*kube-apiserver:v\\([0-9.]*\\).*$/\\1/p' ${API_SERVER_MANIFEST} | head -n 1)" \\
+    "$(sed -n 's/^ *image: .*kube-apiserver:v\\([0-9.]*\\(-rc[0-9.]*\\)*\\).*$/\\1/p' \
+${API_SERVER_MANIFEST} | head -n 1)" \\
     "$1" "$(printf %s "$status" \
 | sed -n 's/.*"version":"\\([0-9.]*\\)".*/\\1/p')" "$((high * 10000000000 + 1\${id#"$high"} - 10000000000))" \\
     "$revision" "$(kw_number "$keys" Count)" "$(kw_number "$hash" hash)" "$(kw_number "$hash" compact_revision)"

@@ -4,7 +4,7 @@ import { isIPv4Address } from '../model/ranges.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { secret } from './secret-schema.ts';
 import { isClusterName } from './value-forms.ts';
-import { isRelease } from '../model/kubernetes-version.ts';
+import { isCandidate, isRelease } from '../model/kubernetes-version.ts';
 
 const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString =>
   z.string().refine(isRight, { error: code });
@@ -110,7 +110,7 @@ export const chartSchema = z.strictObject({
   ...common,
 });
 
-const release = form('chart-version-invalid', isRelease);
+const release = form('chart-version-invalid', (text) => isRelease(text) && !isCandidate(text));
 
 export const manifestsSchema = z.strictObject({
   path: path.optional().describe('file, folder or kustomization on your workstation'),

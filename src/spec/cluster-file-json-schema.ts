@@ -18,7 +18,7 @@ export function clusterFileJsonSchema(minors: readonly string[]): Readonly<Recor
       if (path.join('/') === 'properties/spec')
         jsonSchema.required = (jsonSchema.required ?? []).filter((key) => key !== 'nodes');
       if (path.join('/') === VERSION)
-        jsonSchema.pattern = `^v?(${minors.map((minor) => minor.replace('.', '\\.')).join('|')})\\.(0|[1-9][0-9]*)$`;
+        jsonSchema.pattern = `^v?(${minors.join('|').replaceAll('.', '\\.')})\\.(0|[1-9][0-9]*|0-rc\\.[0-9])$`;
     },
   });
   return {

@@ -115,7 +115,7 @@ const monitoring = z.strictObject({
 
 const spec = z.strictObject({
   kubernetes: z.strictObject({
-    version: form('version-invalid', (text) => /^v?(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}$/.test(text))
+    version: form('version-invalid', (text) => /^v?((0|[1-9]\d*)\.){2}(0|[1-9]\d*|0-rc\.\d)$/.test(text))
       .overwrite(plainVersion)
       .describe('exact release, like 1.36.3 or v1.36.3. A newer one upgrades the cluster'),
   }),

@@ -1,6 +1,6 @@
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { everyRelease } from '../../catalogue/catalogue.ts';
-import { compareVersions } from '../../model/kubernetes-version.ts';
+import { isCandidate, compareVersions } from '../../model/kubernetes-version.ts';
 import { isCached } from './available-releases.ts';
 import { rememberedReleases } from './remembered-tags.ts';
 
@@ -18,7 +18,7 @@ export interface ChosenRelease {
 export async function releaseBetween(minor: string, root: string = cacheRoot()): Promise<ChosenRelease | undefined> {
   const remembered = (await rememberedReleases(root)).map(({ version }) => version);
   const versions = [...new Set([...everyRelease.map(({ kubernetes }): string => kubernetes), ...remembered])]
-    .filter((version) => version.startsWith(`${minor}.`))
+    .filter((version) => version.startsWith(`${minor}.`) && !isCandidate(version))
     .toSorted(compareVersions)
     .toReversed();
   for (const version of versions)

@@ -18,7 +18,7 @@ import {
 import type { KubeadmTags, Release } from '../../catalogue/release.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { compareVersions } from '../../model/kubernetes-version.ts';
+import { isCandidate, compareVersions } from '../../model/kubernetes-version.ts';
 import type { ChosenMaker } from './choose-maker.ts';
 import { askKubeadm, asTags, tagsInConstants } from './kubeadm-tags.ts';
 import { rememberTags, rememberedTags } from './remembered-tags.ts';
@@ -147,7 +147,8 @@ function missingRelease(version: string, { minor, maker, offered, cause }: Missi
     .filter((each) => each.startsWith(`${minor}.`))
     .toSorted(compareVersions)
     .at(-1);
-  if (newest === undefined || offered.includes(version)) return undefined;
+  // Sources do not list release candidates.
+  if (newest === undefined || offered.includes(version) || isCandidate(version)) return undefined;
   return new AppError('refused', `source ${maker} has no Kubernetes ${version}. Its newest ${minor} is ${newest}`, {
     details: [cause.message, ...(cause.details ?? [])],
     hint: 'correct the version. To see all releases, run kubewright versions',

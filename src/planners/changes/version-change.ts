@@ -1,12 +1,20 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { configuredVersionKey, imageVersion, podImageKey } from '../../facts/node-versions.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { compareVersions, isBefore, isRelease, minorsBetween, minorsOnTheWay } from '../../model/kubernetes-version.ts';
+import {
+  RELEASE_PATTERN,
+  compareVersions,
+  isBefore,
+  isRelease,
+  minorsBetween,
+  minorsOnTheWay,
+} from '../../model/kubernetes-version.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { Change, VersionChange } from './change.ts';
 
 const KUBE_PROXY = 'kube-system/DaemonSet/kube-proxy';
+const KUBE_PROXY_IMAGE = new RegExp(`kube-proxy:(v${RELEASE_PATTERN})$`);
 /** A kubelet may be this many minor versions older than the API servers (Kubernetes, "Version Skew Policy"). */
 const KUBELET_MAY_BE_BEHIND = 3;
 
@@ -30,7 +38,7 @@ const kubeletsKey = (names: readonly string[]) =>
 /** The version of kube-proxy, which an upgrade changes after the control planes. Empty if there is none of kubeadm. */
 export const kubeProxyKey = clusterKey(
   'version of kube-proxy',
-  ({ workloads }) => /kube-proxy:(v[\d.]+)$/.exec(workloads[KUBE_PROXY]?.images?.[0] ?? '')?.[1] ?? '',
+  ({ workloads }) => KUBE_PROXY_IMAGE.exec(workloads[KUBE_PROXY]?.images?.[0] ?? '')?.[1] ?? '',
   String,
 );
 

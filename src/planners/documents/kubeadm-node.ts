@@ -7,6 +7,7 @@ import { PATCHES_DIR } from './patches.ts';
 import { KUBEADM_API } from './kubeadm-shared.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
 import { CONFIG_DIR } from '../../shell/remote-paths.ts';
+import { isCandidate } from '../../model/kubernetes-version.ts';
 
 const CRI_SOCKET = `unix://${RUNTIME_SOCKET}`;
 /**
@@ -122,7 +123,11 @@ export function upgradeConfiguration(
   return {
     apiVersion: KUBEADM_API,
     kind: 'UpgradeConfiguration',
-    apply: { kubernetesVersion: `v${wide.kubernetesVersion}`, ...shared },
+    apply: {
+      kubernetesVersion: `v${wide.kubernetesVersion}`,
+      ...(isCandidate(wide.kubernetesVersion) && { allowRCUpgrades: true }),
+      ...shared,
+    },
     node: shared,
   };
 }

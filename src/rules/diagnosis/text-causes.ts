@@ -189,6 +189,6 @@ export const newVersionFailsCause = defineTextCause({
   meaning: 'a component of a control plane does not work with the new version of Kubernetes',
   remedy: `correct what its messages name, such as a flag, ${AGAIN}`,
   in: ['output'],
-  pattern: /^(etcd|kube-[a-z-]+) does not work on \S+ with (v\d+\.\d+\.\d+)/,
+  pattern: /^(etcd|kube-[a-z-]+) does not work on \S+ with (v\d+\.\d+\.\d+(?:-rc\.\d+)?)/,
   say: (node, component, version) => `${component} does not work on ${node} with ${version}`,
 });

@@ -10,6 +10,7 @@ import { canonicalIPv6, fittingIpv6Prefix, isIPv6Address } from '../../../model/
 import { USUAL_KEY_TYPE } from '../../../model/key-type.ts';
 import { readRenewal } from './read-renewal.ts';
 import { USUAL_PERIOD } from '../../../model/certificate-lifetime.ts';
+import { RELEASE_PATTERN } from '../../../model/kubernetes-version.ts';
 
 const configuration = z.looseObject({
   kubernetesVersion: z.string(),
@@ -78,7 +79,8 @@ function readVersion(found: FoundCluster, held: FoundConfiguration, notes: Notes
       (node) =>
         [
           `the API server of ${node.name}`,
-          /:(v[\d.]+)(@|$)/.exec(podOf(node, 'apiServer')?.containers[0]?.image ?? '')?.[1] ?? version,
+          new RegExp(`:(v${RELEASE_PATTERN})(@|$)`).exec(podOf(node, 'apiServer')?.containers[0]?.image ?? '')?.[1] ??
+            version,
         ] as const,
     ),
   ].filter(([, other]) => plainVersion(other) !== version);

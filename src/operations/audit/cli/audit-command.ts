@@ -12,7 +12,7 @@ const proposeRuleCodes: Propose = async function () {
 };
 
 function parseTarget(text: string): string {
-  const version = /^v?(1\.[1-9]\d?(\.(0|[1-9]\d?))?)$/.exec(text)?.[1];
+  const version = /^v?(1\.[1-9]\d?(\.(0|[1-9]\d?|0-rc\.\d))?)$/.exec(text)?.[1];
   if (version === undefined) throw new Error('expected a version of Kubernetes, such as 1.37 or 1.37.2');
   return version;
 }

@@ -3,6 +3,7 @@ import type { Complaint } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
 import { versionOfApiServer, minorsBehind, plainVersion } from './evidence/versions.ts';
+import { compareVersions } from '../../../model/kubernetes-version.ts';
 
 /** A kubelet may be this many minor versions older than the API server (Kubernetes, "Version Skew Policy"). */
 const KUBELET_MAY_BE_BEHIND = 3;
@@ -21,7 +22,7 @@ function oldestAndNewest(view: AuditView): readonly [string, string] | undefined
   const versions = view.controlPlanes.flatMap((machine) => versionOfApiServer(machine) ?? []);
   const sorted = [...versions, plainVersion(view.cluster?.version ?? '') ?? '']
     .filter((version) => version !== '')
-    .sort((a, b) => minorsBehind(b, a) || a.localeCompare(b, 'en', { numeric: true }));
+    .sort(compareVersions);
   const [oldest, newest] = [sorted[0], sorted.at(-1)];
   return oldest === undefined || newest === undefined ? undefined : [oldest, newest];
 }

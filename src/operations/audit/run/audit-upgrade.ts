@@ -20,6 +20,7 @@ import { known } from '../../../plan/fact.ts';
 import { readCluster } from '../../../app/look/observe-fleet.ts';
 import { networkAgentsOf } from '../../../facts/network-agents.ts';
 import { toHostId } from '../../../plan/plan.ts';
+import { plainVersion } from '../rules/evidence/versions.ts';
 
 const TIMEOUT_MS = 120_000;
 
@@ -34,7 +35,7 @@ export async function auditUpgrade(version: string, request: AuditRequest): Prom
   const audit = auditView(snapshot, new Date());
   const servers = apiServersOf(look);
   const asked = servers.find(({ hasAnswered }) => hasAnswered);
-  const from = /\d+\.\d+\.\d+/.exec(audit.cluster?.version ?? '')?.[0];
+  const from = plainVersion(audit.cluster?.version ?? '');
   if (asked === undefined || from === undefined)
     throw new AppError('cluster-unreachable', 'no control plane answers for the cluster, so no upgrade can be judged', {
       details: unseenOf(snapshot).map(({ why }) => why),

@@ -21,7 +21,8 @@ export const MEMBER_SHELL = [
   answerOf('status', etcdctl('-w', 'json', 'endpoint', 'status')),
   `printf 'authority %s\\n' "$(sha256sum < ${PKI}/ca.crt | cut -c1-64)"`,
   `printf 'kubernetes %s\\n' "$(sed ` +
-    `-n 's/^ *image: .*kube-apiserver:v\\([0-9.]*\\).*$/\\1/p' ${API_SERVER_MANIFEST} 2>/dev/null | head -n 1)"`,
+    `-n 's/^ *image: .*kube-apiserver:v\\([0-9.]*\\(-rc[0-9.]*\\)*\\).*$/\\1/p' ` +
+    `${API_SERVER_MANIFEST} 2>/dev/null | head -n 1)"`,
   `printf 'free %s\\n' "$(df -Pk /var/lib | awk 'NR == 2 { print $4 }')"`,
 ].join('\n');
 

@@ -1,13 +1,13 @@
 import { componentOn, type Machine } from './machine.ts';
-
-const TAG = /:v?(\d+\.\d+\.\d+)/;
+import { imageVersion } from '../../../../facts/node-versions.ts';
+import { RELEASE_PATTERN } from '../../../../model/kubernetes-version.ts';
 
 /** Version of a control plane's API server, from the tag of its image. */
 export function versionOfApiServer(machine: Machine): string | undefined {
-  return TAG.exec(componentOn(machine, 'kube-apiserver')?.manifest?.image ?? '')?.[1];
+  return imageVersion(componentOn(machine, 'kube-apiserver')?.manifest?.image ?? '') || undefined;
 }
 
-const VERSION = /(\d+)\.(\d+)\.(\d+)/;
+const VERSION = new RegExp(RELEASE_PATTERN);
 
 /** Returns `1.36.3` for `v1.36.3+build`, and undefined for a text without a version. */
 export function plainVersion(version: string): string | undefined {
@@ -21,5 +21,5 @@ export function minorsBehind(a: string, b: string): number {
 
 /** Ignores the major version, which is always 1 for Kubernetes. */
 function minorOf(version: string): number {
-  return Number(VERSION.exec(version)?.[2] ?? 0);
+  return Number(plainVersion(version)?.split('.')[1] ?? 0);
 }
