@@ -1,6 +1,6 @@
 import type { ActionByKind } from '../actions/action.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
-import { configuredVersion, withConfiguredVersion } from '../facts/node-versions.ts';
+import { imageIn, configuredVersion, withConfiguredVersion } from '../facts/node-versions.ts';
 import { parseYamlOnce, type ClusterDocument, type KubeadmDocuments } from './kubeadm-documents.ts';
 import { writeEtcdManifest, writeKubeletConfig, writeManifests } from './kubeadm-files.ts';
 import type { Phase } from './kubeadm-init.ts';
@@ -28,7 +28,7 @@ function writeSharedConfig(world: SimWorld, machine: SimMachine): void {
 export function upgradePhases(world: SimWorld, machine: SimMachine, upgrade: Upgrade): readonly Phase[] {
   const { isFirst, pods, version } = upgrade;
   const before = new Map(pods.map(({ name }) => [name, machine.text(manifestPath(name))] as const));
-  const old = pods.filter(({ name, image }) => before.get(name)?.includes(image) === false);
+  const old = pods.filter(({ name, image }) => imageIn(before.get(name) ?? '') !== image);
   return [
     { name: 'preflight', run: () => check(world, machine, upgrade) },
     ...old.flatMap(({ name }): readonly Phase[] => [

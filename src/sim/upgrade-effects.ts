@@ -6,7 +6,7 @@ import { upgradePhases, workerPhases } from './kubeadm-upgrade.ts';
 import { awaitOn, runPhases, restartControlPlane } from './run-phases.ts';
 import type { SimWorld } from './sim-world.ts';
 import { apiServerVersion } from './versions.ts';
-import { ScriptFailed, type Effect } from './work.ts';
+import { textOf, ScriptFailed, type Effect } from './work.ts';
 
 /**
  * kubeadm changes no add-on while a control plane of the cluster has another version (phases/upgrade/postupgrade.go).
@@ -26,6 +26,12 @@ export function expectNewServers({ cluster, machines }: SimWorld): void {
 /** Effects of the actions that upgrade a node. */
 export const upgradeEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'kubeadm-upgraded': async (action, work) => {
+    if (
+      action.isFirst &&
+      action.version.includes('-rc.') &&
+      !/^ {2}allowRCUpgrades: true$/m.test(textOf(action.config, work))
+    )
+      throw new ScriptFailed(`kubeadm does not upgrade to the unstable version ${action.version}`);
     const phases = upgradePhases(work.world, work.machine, action);
     const isOfPod = ({ name }: Phase): boolean => action.pods.some((pod) => name.startsWith(`${pod.name}:`));
     const [preflight, later] = [phases.slice(0, 1), phases.slice(1)];

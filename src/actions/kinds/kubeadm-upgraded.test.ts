@@ -50,6 +50,17 @@ it('changes what all nodes share only after the new static pods work, and no add
   expect([manifest('etcd'), manifest('kube-apiserver')]).toEqual(['new etcd', 'new kube-apiserver']);
 });
 
+it('keeps the manifest of a release candidate before the upgrade to its release', () => {
+  writeFileSync(root.at(MANIFESTS, 'kube-apiserver.yaml'), 'image: kube-apiserver:new-rc.0');
+  root.standIn('kubectl', `echo '"gitVersion": "v1.37.2"'`);
+  root.standIn(
+    'kubeadm',
+    `cp ${root.at('/var/lib/kubewright/upgrade/kube-apiserver.yaml')} ${root.at('kept')}; exit 1`,
+  );
+  run();
+  expect(readFileSync(root.at('kept'), 'utf8')).toBe('image: kube-apiserver:new-rc.0');
+});
+
 it('starts kubeadm only after the scheduler and the controller manager lead again', () => {
   const looks = root.at('looks');
   const leases =

@@ -128,7 +128,9 @@ export const upgradeProbe = { probe: 'file', path: UPGRADE_DIR, text: false } as
  */
 function keepShell(pods: readonly UpgradedPod[]): string {
   const keep = ({ name, image }: UpgradedPod): string =>
-    `f=${manifestPath(name)}; [ ! -s "$f" ] || grep -qwF ${quote(image)} "$f" || ` +
+    `f=${manifestPath(name)}; [ ! -s "$f" ] || ` +
+    // The image of a release candidate starts with the name of the release's image.
+    `{ grep -qwF ${quote(image)} "$f" && ! grep -qF ${quote(`${image}-rc.`)} "$f"; } || ` +
     `{ cp -p "$f" ${UPGRADE_DIR}/; sync "${UPGRADE_DIR}/\${f##*/}"; }`;
   return [`(umask 077; mkdir -p ${UPGRADE_DIR})`, ...restored(pods).map(keep), `sync ${UPGRADE_DIR} ${STATE_DIR}`].join(
     '\n',
