@@ -7,6 +7,7 @@ import type { Verdict } from '../rule.ts';
 import { corefileChecks } from './evidence/corefile-checks.ts';
 import type { PreflightInput, UpgradeInput } from './preflight-input.ts';
 import { definePreflightRule } from './preflight-rule.ts';
+import { isBefore } from '../../model/kubernetes-version.ts';
 
 /** The checks of kubeadm that would stop the upgrade. It leaves out what the run repairs before. */
 export function failedKubeadmChecks(input: PreflightInput): readonly FailedCheck[] {
@@ -17,7 +18,13 @@ export function failedKubeadmChecks(input: PreflightInput): readonly FailedCheck
     wide.dns?.provider === 'none' || upgrade.coreDns === undefined
       ? []
       : corefileChecks(cluster, upgrade.coreDns, wide.dns ?? {});
-  const all = [...ofDns, ...notReady(input, cluster), ...noPlaceForJob(cluster), ...reported(input, upgrade)];
+  const all = [
+    ...ofDns,
+    ...notReady(input, cluster),
+    ...noPlaceForJob(cluster),
+    ...oldRuntimes(cluster, upgrade),
+    ...reported(input, upgrade),
+  ];
   // Every control plane reports a rejected Job.
   return all.filter(
     (each, index) => each.check !== 'CreateJob' || all.findIndex(({ check }) => check === each.check) === index,
@@ -52,6 +59,21 @@ function noPlaceForJob({ nodes }: ClusterFacts): readonly FailedCheck[] {
       why: 'its pod tolerates only the taint of control planes, and every node has another taint or is cordoned',
     },
   ];
+}
+
+/**
+ * Kubernetes 1.38 needs the call RuntimeConfig, which containerd 1 lacks (kubernetes 135923). The installed kubeadm
+ * only warns. Only adopted nodes can have that runtime.
+ */
+function oldRuntimes({ nodes }: ClusterFacts, { to }: UpgradeInput): readonly FailedCheck[] {
+  if (isBefore(to, '1.38')) return [];
+  return Object.values(nodes)
+    .filter(({ runtimeVersion = '' }) => /^containerd:\/\/v?1\./.test(runtimeVersion))
+    .map(({ name, runtimeVersion }) => ({
+      check: 'ContainerRuntimeVersion',
+      node: name,
+      why: `${runtimeVersion} is too old for ${to}. An upgrade to a patch release installs containerd 2 first`,
+    }));
 }
 
 function reported(input: PreflightInput, { facts }: UpgradeInput): readonly FailedCheck[] {
