@@ -4,42 +4,70 @@ import { join } from 'node:path';
 import { isTag, kubeadmRepositories } from '../../catalogue/release-of.ts';
 import type { KubeadmComponent, KubeadmTags } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { runProgram } from '../../process/run-program.ts';
+import { runProgram, type ProgramResult } from '../../process/run-program.ts';
+import { KUBEADM_API } from '../../planners/documents/kubeadm-shared.ts';
 
 const DEADLINE_MS = 30_000;
 
 /** Asks kubeadm of a release for the images that it needs. `program` is its path. */
 export async function askKubeadm(program: string, kubernetes: string, signal: AbortSignal): Promise<KubeadmTags> {
-  const version = `v${kubernetes}`;
-  const stdout = await listImages(program, version, signal);
+  const { exitCode, stdout, stderr } = await kubeadmConfig(
+    program,
+    ['images', 'list'],
+    [bareCluster(kubernetes)],
+    signal,
+  );
   const tags = tagsAmong(stdout.split('\n'));
-  if (tags !== undefined) return tags;
-  throw new AppError('artifact-failed', `kubeadm ${version} names other images than this version of kubewright knows`, {
-    details: stdout.trim().split('\n'),
-    hint: 'update kubewright, or use an earlier patch release',
-  });
+  if (exitCode === 0 && tags !== undefined) return tags;
+  const hint = 'update kubewright, or use an earlier release';
+  if (exitCode !== 0)
+    throw new AppError('program-failed', `kubeadm v${kubernetes} fails with a configuration of ${KUBEADM_API}`, {
+      details: stderr.trim().split('\n'),
+      hint,
+    });
+  throw new AppError(
+    'artifact-failed',
+    `kubeadm v${kubernetes} names other images than this version of kubewright knows`,
+    {
+      details: stdout.trim().split('\n'),
+      hint,
+    },
+  );
 }
 
-async function listImages(program: string, kubernetesVersion: string, signal: AbortSignal): Promise<string> {
-  const apiVersion = 'kubeadm.k8s.io/v1beta4';
-  // By default, kubeadm validates the name and the address of the workstation like those of a node, and asks the
-  // internet for the newest release.
-  const documents = [
-    {
-      apiVersion,
-      kind: 'InitConfiguration',
-      nodeRegistration: { name: 'node' },
-      localAPIEndpoint: { advertiseAddress: '192.0.2.1' },
-    },
-    { apiVersion, kind: 'ClusterConfiguration', kubernetesVersion },
-  ];
+export const bareCluster = (kubernetes: string): object => ({
+  apiVersion: KUBEADM_API,
+  kind: 'ClusterConfiguration',
+  kubernetesVersion: `v${kubernetes}`,
+});
+
+/**
+ * By default, kubeadm validates the name and the address of the workstation like those of a node, and asks the internet
+ * for the newest release.
+ */
+const ANY_NODE = {
+  apiVersion: KUBEADM_API,
+  kind: 'InitConfiguration',
+  nodeRegistration: { name: 'node' },
+  localAPIEndpoint: { advertiseAddress: '192.0.2.1' },
+};
+
+/** Runs `kubeadm config` with these documents. One of them must name the version. Does not throw if kubeadm fails. */
+export async function kubeadmConfig(
+  program: string,
+  words: readonly string[],
+  documents: readonly object[],
+  signal: AbortSignal,
+): Promise<ProgramResult> {
   const folder = await mkdtemp(join(tmpdir(), 'kubewright-kubeadm-'));
   try {
     const config = join(folder, 'config.yaml');
-    await writeFile(config, documents.map((document) => `---\n${JSON.stringify(document)}\n`).join(''));
-    return (
-      await runProgram(program, ['config', 'images', 'list', '--config', config], { signal, deadlineMs: DEADLINE_MS })
-    ).stdout;
+    await writeFile(config, [ANY_NODE, ...documents].map((document) => `---\n${JSON.stringify(document)}\n`).join(''));
+    return await runProgram(program, ['config', ...words, '--config', config], {
+      signal,
+      deadlineMs: DEADLINE_MS,
+      expect: 'any',
+    });
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

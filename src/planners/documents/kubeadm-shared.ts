@@ -14,6 +14,13 @@ import { USUAL_PERIOD } from '../../model/certificate-lifetime.ts';
 
 export const KUBEADM_API = 'kubeadm.k8s.io/v1beta4';
 
+/** The formats in which kubewright reads and writes the configurations that kubeadm keeps in the cluster. */
+export const API_OF_KIND = {
+  ClusterConfiguration: KUBEADM_API,
+  KubeletConfiguration: 'kubelet.config.k8s.io/v1beta1',
+  KubeProxyConfiguration: 'kubeproxy.config.k8s.io/v1alpha1',
+} as const;
+
 /**
  * The configuration that kubeadm stores in `kube-system/kubeadm-config` and reads at every later join.
  * It has only shared settings, with kubeadm's defaults filled in (kubeadm v1beta4/defaults.go).
@@ -87,7 +94,7 @@ const extraArgs = (args: readonly SharedArg[]) => ({ extraArgs: args.map(({ name
  */
 export function kubeletConfiguration(wide: ClusterWide, defaults: Features): SharedDocument {
   const base = sharedDocument({
-    apiVersion: 'kubelet.config.k8s.io/v1beta1',
+    apiVersion: API_OF_KIND.KubeletConfiguration,
     kind: 'KubeletConfiguration',
     authentication: {
       anonymous: { enabled: false },
@@ -118,7 +125,7 @@ export function kubeletConfiguration(wide: ClusterWide, defaults: Features): Sha
  */
 export function kubeProxyConfiguration(wide: ClusterWide, { leaveAlone }: ConntrackDecision): SharedDocument {
   const base = sharedDocument({
-    apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
+    apiVersion: API_OF_KIND.KubeProxyConfiguration,
     kind: 'KubeProxyConfiguration',
     bindAddress: '0.0.0.0',
     clientConnection: { kubeconfig: '/var/lib/kube-proxy/kubeconfig.conf' },
