@@ -5,9 +5,13 @@ import { kubernetes137 } from './kubernetes-1.37.ts';
 import { olderMinors } from './older-minors.ts';
 import { releaseOf } from './release-of.ts';
 import type { KubeadmTags, Minor, Release } from './release.ts';
+import { withNextMinor } from './with-next-minor.ts';
 
 /** All supported minor versions, newest last. */
 export const minors: readonly Minor[] = [...olderMinors, kubernetes135, kubernetes136, kubernetes137];
+
+/** Also the next minor version. */
+export const acceptedMinors: readonly Minor[] = withNextMinor(minors);
 
 /** Those with which kubewright creates clusters. */
 export const minorsForNewClusters: readonly Minor[] = minors.filter(
@@ -64,16 +68,15 @@ export function knownVersions(): readonly KnownVersion[] {
   return Object.keys(recorded) as KnownVersion[];
 }
 
-/** The supported minor version to which a release belongs. Only the first release of each has candidates. */
+/** The accepted minor version to which a release belongs. Only the first release of each has candidates. */
 export function minorOf(version: string): Minor | undefined {
   const isPublished = isRelease(version) && (!isCandidate(version) || version.includes('.0-rc.'));
-  return isPublished ? minors.find(({ minor }) => version.startsWith(`${minor}.`)) : undefined;
+  return isPublished ? acceptedMinors.find(({ minor }) => version.startsWith(`${minor}.`)) : undefined;
 }
 
-/** Whether kubewright creates clusters with this release. */
+/** Whether kubewright creates clusters with this release, and needs no `--allow` for it. */
 export function isForNewClusters(version: string): boolean {
-  const minor = minorOf(version);
-  return minor !== undefined && minor.isOnlyForAdoption !== true;
+  return minorsForNewClusters.some((minor) => minor === minorOf(version));
 }
 
 /** Any patch release of a supported minor version, with the tags that its kubeadm names. */
@@ -88,6 +91,6 @@ export function patchRelease(version: string, tags: KubeadmTags): Release | unde
  */
 export function presumedRelease(version: string): Release | undefined {
   const minor = minorOf(version);
-  const known = everyRelease.findLast((each) => each.minor === minor?.minor);
+  const known = everyRelease.findLast((each) => each.minor === (minor?.presumedFrom ?? minor?.minor));
   return minor && known && releaseOf(minor, version, known.tags);
 }

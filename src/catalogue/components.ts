@@ -22,6 +22,9 @@ export const components = {
   'metrics-server': '0.9.0',
 } as const;
 
+/** The newest minor version of etcd that kubewright can run, and upgrade to (`needs-etcd-bridge.ts`). */
+export const newestEtcd = '3.7';
+
 export const componentImages = {
   'etcd-bridge': constant('registry.k8s.io/etcd:3.6.16-0'),
   flannel: constant('ghcr.io/flannel-io/flannel:v0.28.4'),

@@ -57,6 +57,8 @@ export interface Minor {
   readonly etcdBridge?: { readonly version: string; readonly image: ClusterScoped<string> };
   /** kubewright adopts and upgrades such clusters, but creates none. */
   readonly isOnlyForAdoption?: boolean;
+  /** Set for the next minor version, which the catalogue does not have: the minor version that stands in for it. */
+  readonly presumedFrom?: string;
 }
 
 /**

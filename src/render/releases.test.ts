@@ -41,7 +41,7 @@ it('marks the newest releases, the unsupported ones, and what each node runs', a
   expect(releaseListSchema.parse(JSON.parse(JSON.stringify(list)))).toEqual(list);
   expect(renderReleases(list, paintFor(false))).toMatchInlineSnapshot(`
     "KUBERNETES  STATE                                                        NODES OF DEMO
-    1.38.1      unsupported: needs a newer kubewright
+    1.38.1      unsupported: needs --allow next-minor=1.38
     1.37.3      newest 1.37
     1.36.8      newest 1.36                                                  cp-1
     1.36.3                                                                   cp-1, w-1

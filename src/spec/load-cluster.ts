@@ -19,13 +19,14 @@ import { readFiles, type ReadFile } from './files/read-files.ts';
 import { ambiguousValues } from './ambiguous-values.ts';
 import { replaceNamedAddresses, type AddressesOf } from './named-addresses.ts';
 import { withListenAddresses } from './listen-addresses.ts';
+import { withNextMinor } from '../catalogue/with-next-minor.ts';
 
 const SSH_FILES = ['identityFile', 'knownHostsFile'] as const;
 export type SshFile = (typeof SSH_FILES)[number];
 type SshFiles = { readonly [K in SshFile]?: string | undefined };
 
 export interface LoadOptions {
-  /** Minor versions of Kubernetes that a file may deploy, in any patch release. */
+  /** Minor versions of Kubernetes that a file may deploy, in any patch release. It may also name the next one. */
   readonly minors: readonly Minor[];
   /** Replaces `~`: the home directory of the user who runs the command. */
   readonly home: string;
@@ -64,7 +65,9 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
   const told = schemaFindings(issues, raw);
   const refused = new Set(told.map(({ path }) => formatPath(path)));
   const { minors } = options;
-  const minor = minors.find((each) => plainVersion(right.spec?.kubernetes?.version ?? '').startsWith(`${each.minor}.`));
+  const minor = withNextMinor(minors).find((each) =>
+    plainVersion(right.spec?.kubernetes?.version ?? '').startsWith(`${each.minor}.`),
+  );
   const settings = minor?.settings ?? mergedSettings(minors.map((each) => each.settings));
   const context = {
     minors,

@@ -3,7 +3,7 @@
 export interface AllowWord {
   readonly code: string;
   /** The kind of name after the code. Without a name in brackets, the word counts for all nodes. */
-  readonly takes: '[=NODE]' | '=NODE' | '=CLUSTER' | '=ADDON' | '=ADDRESS';
+  readonly takes: '[=NODE]' | '=NODE' | '=CLUSTER' | '=ADDON' | '=ADDRESS' | '=VERSION';
   /** What the user permits, imperative. */
   readonly meaning: string;
 }
@@ -47,6 +47,7 @@ export const applyAllows: AllowList = {
     { code: 'rebuild', takes: '=NODE', meaning: 'rebuild the broken part of a node' },
     { code: 'admin-binding', takes: '=CLUSTER', meaning: 'restore the rights of admin.conf' },
     { code: 'unstarted-member', takes: '=ADDRESS', meaning: 'remove an etcd member that never finished its join' },
+    { code: 'next-minor', takes: '=VERSION', meaning: 'install a minor version that kubewright does not know yet' },
     {
       code: 'dependents',
       takes: '[=NODE]',

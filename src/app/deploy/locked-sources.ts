@@ -9,6 +9,7 @@ import { sourceForVersion, sourceToCheck } from '../releases/source-for-version.
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import type { Sources } from './plan-stage.ts';
 import { knownRelease } from '../releases/settle-release.ts';
+import { refuseUnfitRelease } from './refuse-unfit-release.ts';
 
 export interface LockedSources extends Sources {
   readonly lockedAddons: ArtifactLockJson['addons'];
@@ -42,6 +43,8 @@ export async function lockedSources(
   context.onProgress(`artifacts: ${source.words}`);
   return {
     last: locked(source),
+    // The lock would miss the artifacts that are not asked. The plan has compared them all.
+    refuseUnfit: (seen, changes) => refuseUnfitRelease({ minor: loaded.minor, seen, changes }, source, context),
     lockedAddons: file?.lock?.addons,
     between: {
       choose: (minor) => releaseBetween(minor),

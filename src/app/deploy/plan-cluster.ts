@@ -37,6 +37,8 @@ import { preflight, type Passed } from './preflight.ts';
 import { oldPluginNotice } from './old-plugin-notice.ts';
 import { quote } from '../../shell/quote.ts';
 import { diagnoseForPlan, LeftDamage, planRepairStage } from './repair-stage.ts';
+import { checkNextMinorConsent } from '../consents/next-minor-consent.ts';
+import { refuseUnknownEtcd } from '../refusals/refuse-unknown-etcd.ts';
 
 /**
  * Looks at every machine and plans the changes to reach the state in the cluster file. Changes nothing. Errors that do
@@ -65,6 +67,7 @@ async function refuseEarly(loaded: LoadedCluster, presumed: ArtifactSource, cont
   if (context.restoring !== undefined) return;
   const look = await firstLook(loaded, presumed, context);
   refuseOlderRelease(loaded, look.input);
+  checkNextMinorConsent(loaded.minor, look.input, { ...context, onProgress: () => undefined });
   // Preflight judges a running cluster for the next version on its way.
   if (look.input.snapshot.cluster.state === 'known') return;
   await judgeMachines(loaded, presumed, look, { ...context, purpose: TRIAL, onProgress: () => undefined });
@@ -140,12 +143,18 @@ async function planPastRepairs(
   context: AfterRepairs,
 ): Promise<PlannedCluster> {
   const trial: PlanContext = { ...context, purpose: TRIAL, onProgress: () => undefined };
+  refuseUnknownEtcd(sources.last.release);
+  const flags = checkNextMinorConsent(loaded.minor, look.input, context);
   const stage = await planStage(loaded, look.input.snapshot, {
     ...context,
     ...sources,
     plan: (at, source, isTrial) => planVersion(at, source, isTrial ? trial : context),
   });
-  return stage ?? planAfterLook(loaded, sources.last, look, context);
+  const planned = stage ?? (await planAfterLook(loaded, sources.last, look, context));
+  await sources.refuseUnfit?.(look.input, planned.json.changes ?? []);
+  if (flags.length === 0) return planned;
+  const allow = [...flags.map((flag) => flag.replace('--allow ', '')), ...(planned.json.allow ?? [])];
+  return { ...planned, consentsNeeded: [...flags, ...planned.consentsNeeded], json: { ...planned.json, allow } };
 }
 
 /** Plans for exactly the version in the file. */

@@ -1,6 +1,6 @@
 import { minorOf } from '../../catalogue/catalogue.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import type { PlanJson } from '../../contract/plan.ts';
+import type { ChangeJson, PlanJson } from '../../contract/plan.ts';
 import { minorsOnTheWay } from '../../model/kubernetes-version.ts';
 import { nextStage } from '../../planners/upgrade/next-stage.ts';
 import type { ArtifactSource } from '../releases/artifact-source.ts';
@@ -10,6 +10,7 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import { loadedAt } from '../files/loaded-at.ts';
 import type { ChosenRelease } from '../releases/release-between.ts';
 import type { Purpose } from '../consents/purpose.ts';
+import type { Seen } from './given-settings.ts';
 
 /** Where an upgrade over several minor versions gets the releases between. */
 export interface Between {
@@ -22,6 +23,8 @@ export interface Sources {
   /** The source for the version in the file. */
   readonly last: ArtifactSource;
   readonly between: Between;
+  /** Asks the programs of the last version about a plan with these changes. Absent if they are no real programs. */
+  readonly refuseUnfit?: (seen: Seen, changes: readonly ChangeJson[]) => Promise<void>;
 }
 
 /** What this module reads of a plan. */

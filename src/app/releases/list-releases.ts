@@ -3,6 +3,7 @@ import type { StatusJson } from '../../contract/status.ts';
 import { isForNewClusters, minorOf, minors } from '../../catalogue/catalogue.ts';
 import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
 import { isCached, type AvailableReleases } from './available-releases.ts';
+import { nextMinorFlag } from '../consents/next-minor-consent.ts';
 
 /** Upstream maintains the newest minor versions only (Kubernetes, "Version Skew Policy"). */
 const MAINTAINED = 3;
@@ -61,11 +62,12 @@ function runningVersions(status: StatusJson | undefined): ReadonlyMap<string, re
 }
 
 /** Whether the minor version appeared after this version of kubewright. */
-const isTooNew = (version: string): boolean =>
-  minorOf(version) === undefined && compareVersions(version, `${minors.at(-1)?.minor ?? ''}.0`) > 0;
+const isTooNew = (version: string): boolean => minorsBetween(`${minors.at(-1)?.minor ?? ''}.0`, version) > 0;
 
 function whyUnsupported(version: string, newest: string): string | undefined {
-  if (minorOf(version) === undefined)
+  const minor = minorOf(version);
+  if (minor?.presumedFrom !== undefined) return `needs ${nextMinorFlag(minor)}`;
+  if (minor === undefined)
     return isTooNew(version) ? 'needs a newer kubewright' : 'kubewright does not support this minor version';
   if (!isForNewClusters(version)) return 'kubewright only adopts and upgrades it';
   return minorsBetween(version, newest) < MAINTAINED

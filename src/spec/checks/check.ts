@@ -30,6 +30,19 @@ export function ofVersion({ minor }: Pick<FileCheckContext, 'minor'>): string {
   return minor === undefined ? '' : ` of Kubernetes ${minor.minor}`;
 }
 
+/** Of the next minor version, kubewright cannot say whether it has a setting, or whether that belongs to one node. */
+export function notClassified(
+  { minor }: Pick<FileCheckContext, 'minor'>,
+  setting: string,
+): Pick<SpecFinding, 'message' | 'why' | 'fix'> | undefined {
+  if (minor?.presumedFrom === undefined) return undefined;
+  return {
+    message: `Kubernetes ${minor.presumedFrom} has no ${setting}, and kubewright does not know ${minor.minor} yet`,
+    why: 'a new setting may carry the identity of one node',
+    fix: 'correct the name, remove it, or update kubewright',
+  };
+}
+
 /** Text with other minor versions that have the missing setting. The file was probably written for one of them. */
 export function inOthers(
   { minors }: Pick<FileCheckContext, 'minors'>,

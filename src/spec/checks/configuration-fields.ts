@@ -5,7 +5,7 @@ import type { SpecFinding } from '../problem.ts';
 import { repeatedField } from '../repeated-fields.ts';
 import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
-import { inOthers, ofVersion, type Check, type FileCheckContext } from './check.ts';
+import { inOthers, notClassified, ofVersion, type Check, type FileCheckContext } from './check.ts';
 import { isMap } from './kubelet-fields.ts';
 import { placedFields, type PlacedFields } from './placed-settings.ts';
 
@@ -93,6 +93,8 @@ function unknownField(path: readonly string[], place: DocumentPath, { kind, cont
   const key = path.at(-1) ?? '';
   const under = path.length === 1 ? '' : `${path.slice(0, -1).join('.')}.`;
   const finding = { code: 'field-unknown', path: place, at: 'key' } as const;
+  const ofNext = notClassified(context, `field ${shown(under + key)} of ${kind}`);
+  if (ofNext !== undefined) return { ...finding, ...ofNext };
   const message = `${kind}${ofVersion(context)} has no field ${shown(under + key)}`;
   const elsewhere = inOthers(context, ({ fields }) => Object.hasOwn(fields[kind], under + key));
   if (elsewhere !== undefined)

@@ -10,7 +10,7 @@ import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
 import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
-import { inOthers, ofVersion, type Check, type FileCheckContext } from './check.ts';
+import { inOthers, notClassified, ofVersion, type Check, type FileCheckContext } from './check.ts';
 import { placedArgs, programOf, type PlacedArgs } from './placed-settings.ts';
 import { keyOfFlag } from '../../model/control-plane-files.ts';
 import { auditLogFolder } from '../../model/audit-log-folder.ts';
@@ -119,6 +119,8 @@ function unknownFlag(
   const known = context.settings.flags[program];
   if (known.includes(name)) return undefined;
   const finding = { code: 'flag-unknown', path, at: 'key' } as const;
+  const ofNext = notClassified(context, `flag --${name} of ${program}`);
+  if (ofNext !== undefined) return { ...finding, ...ofNext };
   const message = `${program}${ofVersion(context)} has no flag --${name}`;
   const elsewhere = inOthers(context, ({ flags }) => flags[program].includes(name));
   if (elsewhere !== undefined)

@@ -1,0 +1,37 @@
+import type { Minor } from '../../catalogue/release.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { configuredVersion } from '../../facts/node-versions.ts';
+import { isBefore } from '../../model/kubernetes-version.ts';
+import { plansInit } from '../../planners/deploy/plan-deploy.ts';
+import type { Purpose } from './purpose.ts';
+
+type Seen = Parameters<typeof plansInit>[0];
+
+const NEXT_MINOR = 'next-minor';
+
+export const nextMinorFlag = ({ minor }: Minor): string => `--allow ${NEXT_MINOR}=${minor}`;
+
+/** Whether the plan creates a cluster with a minor version that the catalogue lacks, or starts the upgrade to it. */
+export function entersNextMinor({ minor, presumedFrom }: Minor, seen: Seen): boolean {
+  if (presumedFrom === undefined || seen.restoration !== undefined) return false;
+  const { cluster } = seen.snapshot;
+  return (cluster.state === 'known' && isBefore(configuredVersion(cluster.value), minor)) || plansInit(seen);
+}
+
+/** For a plan that will run, throws `refused` with the missing flag. Otherwise returns the flag that it will need. */
+export function checkNextMinorConsent(
+  minor: Minor,
+  seen: Seen,
+  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: (line: string) => void },
+): readonly string[] {
+  if (!entersNextMinor(minor, seen)) return [];
+  const words = `this version of kubewright was not tested with Kubernetes ${minor.minor}`;
+  if (purpose.kind !== 'run') {
+    onProgress(`${words}; apply needs ${nextMinorFlag(minor)}`);
+    return [nextMinorFlag(minor)];
+  }
+  if (purpose.consents.allowed.some(({ code, node }) => code === NEXT_MINOR && node === minor.minor)) return [];
+  throw new AppError('refused', `${words}; nothing was changed`, {
+    hint: `update kubewright. To continue with this one, add ${nextMinorFlag(minor)}`,
+  });
+}
