@@ -19,7 +19,13 @@ it.each([
   });
   const expected = [{ code: 'shared-object-broken', severity: 'error', fix: expect.stringMatching(fix) }];
   expect(auditFindings(snapshot, NOW).findings).toMatchObject(expected);
-  const clear = { drains: known([]), apiUse: {}, agents: known([]), adoption: known('kept' as const) };
+  const clear = {
+    drains: known([]),
+    apiUse: {},
+    rejectedGates: known([]),
+    agents: known([]),
+    adoption: known('kept' as const),
+  };
   const { findings } = upgradeFindings({ ...clear, audit: auditView(snapshot, NOW), from: '1.36.3', to: '1.37.0' });
   expect(findings).toMatchObject(expected);
 });

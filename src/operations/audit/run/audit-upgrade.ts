@@ -16,11 +16,15 @@ import { apiServersOf, type RunningServer } from './api-servers-of.ts';
 import { type AuditRequest, lookWithoutSearch, reportOf } from './audit-cluster.ts';
 import { lookAtAdoption } from './look-at-adoption.ts';
 import { factOf } from './look-at-machine.ts';
-import { known } from '../../../plan/fact.ts';
+import { known, unknown as unknownFact } from '../../../plan/fact.ts';
 import { readCluster } from '../../../app/look/observe-fleet.ts';
 import { networkAgentsOf } from '../../../facts/network-agents.ts';
 import { toHostId } from '../../../plan/plan.ts';
 import { plainVersion } from '../rules/evidence/versions.ts';
+import { gatesOfCluster } from '../rules/upgrade/feature-gates.ts';
+import { openCachedPrograms } from '../../../app/releases/cached-programs.ts';
+import { rejectedGates } from '../../../app/releases/rejected-gates.ts';
+import { isUnanswered } from '../../../app/releases/release-programs.ts';
 
 const TIMEOUT_MS = 120_000;
 
@@ -45,14 +49,24 @@ export async function auditUpgrade(version: string, request: AuditRequest): Prom
   const to = targetOf(from, version);
   onProgress?.(`checking what stands in the way of an upgrade from ${from} to ${version}`);
   const isKept = audit.cluster?.configMaps[OWN_CONFIG_MAP] !== undefined;
-  const [facts, drains, apiUse, adoption] = await Promise.all([
+  const [facts, drains, apiUse, gates, adoption] = await Promise.all([
     readCluster(toHostId(asked.name), asked.host, signal),
     lookAtDrains(asked, signal),
     lookAtApiUse(servers, { from, to }, signal),
+    lookAtGates(audit, { from, to }, signal),
     isKept ? known('kept' as const) : lookAtAdoption(asked.host, fleet, signal),
   ]);
   const agents = facts.state === 'known' ? known(networkAgentsOf(facts.value)) : facts;
-  const { findings, unknown } = upgradeFindings({ audit, from, to, drains, apiUse, agents, adoption });
+  const { findings, unknown } = upgradeFindings({
+    audit,
+    from,
+    to,
+    drains,
+    apiUse,
+    agents,
+    rejectedGates: gates,
+    adoption,
+  });
   const report = reportOf({ findings, unknown: [...unseenOf(snapshot), ...unknown] }, snapshot);
   return { ...report, upgrade: { from, to: version } };
 }
@@ -77,6 +91,23 @@ function lookAtDrains({ host }: RunningServer, signal: AbortSignal): Promise<Upg
     }));
     return judgeMaintenance({ nodes, arrivals: [], policy: DEFAULT_DRAIN }, facts);
   });
+}
+
+/** Asks the programs of the new version, if the cache has them. A patch release removes no gate. */
+async function lookAtGates(
+  audit: UpgradeView['audit'],
+  { from, to }: Pick<UpgradeView, 'from' | 'to'>,
+  signal: AbortSignal,
+): Promise<UpgradeView['rejectedGates']> {
+  const gates = minorsBetween(from, to) === 0 ? [] : gatesOfCluster(audit);
+  if (gates.length === 0) return known([]);
+  try {
+    await using programs = await openCachedPrograms(to, signal);
+    return known(await rejectedGates(programs, gates));
+  } catch (error) {
+    if (isUnanswered(error)) return unknownFact(error.message);
+    throw error;
+  }
 }
 
 /** Each API server knows only its own clients. */

@@ -14,6 +14,7 @@ const clear: UpgradeView = {
   drains: known([]),
   apiUse: {},
   agents: known([]),
+  rejectedGates: known([]),
   adoption: known('kept'),
 };
 const withPlugin = (image: string): Partial<UpgradeView> => ({
@@ -28,6 +29,8 @@ it.each<readonly [Partial<UpgradeView>, readonly string[]]>([
   [{ adoption: known([]) }, ['notice adoption']],
   [{ adoption: known([{ code: 'a', severity: 'error', title: 'b', evidence: [], fix: '' }]) }, ['warning adoption']],
   [{ audit: auditView(ourCluster(1, 0), new Date('2200-01-01')) }, ['error certificate-expiry']],
+  [{ rejectedGates: known(['kubelet has the feature gate A=true']) }, ['error feature-gates-removed']],
+  [{ rejectedGates: unknown('no programs') }, ['no programs']],
   [{ drains: unknown('late') }, ['late']],
   [{ apiUse: { 'cp-1': unknown('late') } }, ['late']],
 ])('judges case %#', (change, expected) => {

@@ -24,6 +24,7 @@ import type { RuleResult } from '../../../../rules/finding.ts';
 import { type Rule, mergeResults } from '../../../../rules/rule.ts';
 import { bySeverity } from '../audit-rules.ts';
 import { auditedEarlyCertificate } from '../certificate-not-yet-valid.ts';
+import { featureGatesRemoved } from './feature-gates.ts';
 
 /** The rules that only `audit --upgrade` has. */
 export const upgradeRules: readonly Rule<UpgradeView>[] = [
@@ -31,6 +32,7 @@ export const upgradeRules: readonly Rule<UpgradeView>[] = [
   dataLoss,
   podLoss,
   auditedRemovedApis,
+  featureGatesRemoved,
   pluginVersion,
   podPause,
   upgradeStages,

@@ -20,6 +20,8 @@ export interface UpgradeView {
   /** By control plane. Empty for a patch release, which removes no API. */
   readonly apiUse: Readonly<Record<string, Observed<ApiUse>>>;
   readonly agents: Observed<readonly FoundAgent[]>;
+  /** The answer of the new programs, one line for each feature gate. */
+  readonly rejectedGates: Observed<readonly string[]>;
   readonly adoption: Observed<Adoptability>;
 }
 
