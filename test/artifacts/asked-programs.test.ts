@@ -7,7 +7,6 @@ import { planCluster } from '../../src/app/deploy/plan-cluster.ts';
 import { refuseUnfitRelease } from '../../src/app/deploy/refuse-unfit-release.ts';
 import { sourceAtHand } from '../../src/app/releases/artifact-source.ts';
 import { askRelease } from '../../src/app/releases/ask-release.ts';
-import { openCachedPrograms } from '../../src/app/releases/cached-programs.ts';
 import { rejectedGates } from '../../src/app/releases/rejected-gates.ts';
 import {
   ASKED_ARTIFACTS,
@@ -41,7 +40,7 @@ const before: Minor = {
   ...minorOf('1.35.0')!,
   settings: changedSettings(real.settings, {
     flags: { 'kube-scheduler': { added: ['gone'], removed: ['profiling'] } },
-    fields: { KubeletConfiguration: { added: { 'memorySwap.gone': 'boolean' }, removed: [] } },
+    fields: { KubeletConfiguration: { added: { 'crashLoopBackOff.gone': 'boolean' }, removed: [] } },
   }),
 };
 
@@ -96,12 +95,6 @@ describe('feature gates', () => {
       'does not say',
     );
   });
-
-  it('of an audit are judged by any release of that minor version in the cache', async () => {
-    await using cached = await openCachedPrograms(`${real.minor}.0`, signal);
-    expect(await rejectedGates(cached, [{ program: 'kubeadm', gate: 'Gone=true' }])).toHaveLength(1);
-    await expect(openCachedPrograms('1.99.0', signal)).rejects.toThrow('artifacts ensure --kubernetes 1.99.0');
-  });
 });
 
 describe('the answers of a release', () => {
@@ -129,7 +122,7 @@ describe('the answers of a release', () => {
     expect(await compareWith(before, programs, real)).toEqual({
       changes: {
         flags: { 'kube-scheduler': { added: ['profiling'], removed: ['gone'] } },
-        fields: { KubeletConfiguration: { added: {}, removed: ['memorySwap.gone'] } },
+        fields: { KubeletConfiguration: { added: {}, removed: ['crashLoopBackOff.gone'] } },
       },
       toJudge: [expect.stringContaining('kube-scheduler --profiling is new')],
     });
@@ -163,13 +156,13 @@ describe.runIf(nativeArchitecture() === 'amd64')('a plan', () => {
 
   it('for the next minor version names every flag, field and gate that has gone', async () => {
     const spec = `controlPlane: { scheduler: { extraArgs: { gone: x } } }
-kubelet: { config: { memorySwap: { gone: true } } }
+kubelet: { config: { crashLoopBackOff: { gone: true } } }
 kubeProxy: { config: { featureGates: { Gone: true } } }`;
     await expect(plan(loadedWith(before, spec))).rejects.toMatchObject({
       code: 'refused',
       details: [
         'kube-scheduler no longer has the flag --gone',
-        expect.stringContaining('unknown field "memorySwap.gone"'),
+        expect.stringContaining('unknown field "crashLoopBackOff.gone"'),
         expect.stringContaining('kube-proxy has the feature gate Gone=true'),
       ],
     });

@@ -55,7 +55,7 @@ it('keeps the manifest of a release candidate before the upgrade to its release'
   root.standIn('kubectl', `echo '"gitVersion": "v1.37.2"'`);
   root.standIn(
     'kubeadm',
-    `cp ${root.at('/var/lib/kubewright/upgrade/kube-apiserver.yaml')} ${root.at('kept')}; exit 1`,
+    `cp "$(find ${root.at('/')} -path '*/upgrade/kube-apiserver.yaml')" ${root.at('kept')}; exit 1`,
   );
   run();
   expect(readFileSync(root.at('kept'), 'utf8')).toBe('image: kube-apiserver:new-rc.0');
