@@ -10,7 +10,8 @@ const judgeOf = (program: SetGate['program']): AskedProgram =>
 
 /**
  * One line for each gate with which a program would not start, because it is gone or locked to the other value.
- * `--help` omits gates that are stable, so each one is tried. Throws `program-failed` if a program does not judge gates.
+ * `--help` omits gates that are stable, so each one is tried.
+ * Throws `program-failed` if a program does not judge gates.
  */
 export async function rejectedGates(programs: ReleasePrograms, gates: readonly SetGate[]): Promise<readonly string[]> {
   const answers = new Map<string, string | undefined>();
