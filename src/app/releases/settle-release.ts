@@ -18,7 +18,7 @@ import {
 import type { KubeadmTags, Release } from '../../catalogue/release.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { compareVersions } from '../../model/kubernetes-version.ts';
+import { isCandidate, compareVersions } from '../../model/kubernetes-version.ts';
 import type { ChosenMaker } from './choose-maker.ts';
 import { askKubeadm, asTags, tagsInConstants } from './kubeadm-tags.ts';
 import { rememberTags, rememberedTags } from './remembered-tags.ts';
@@ -147,7 +147,8 @@ function missingRelease(version: string, { minor, maker, offered, cause }: Missi
     .filter((each) => each.startsWith(`${minor}.`))
     .toSorted(compareVersions)
     .at(-1);
-  if (newest === undefined || offered.includes(version)) return undefined;
+  // Sources do not list release candidates.
+  if (newest === undefined || offered.includes(version) || isCandidate(version)) return undefined;
   return new AppError('refused', `source ${maker} has no Kubernetes ${version}. Its newest ${minor} is ${newest}`, {
     details: [cause.message, ...(cause.details ?? [])],
     hint: 'correct the version. To see all releases, run kubewright versions',
@@ -160,7 +161,9 @@ function requireSupported(version: string): void {
   if (minorOf(version) !== undefined) return;
   const known = minorsForNewClusters.map(({ minor }) => minor);
   throw new AppError('usage', `this version of kubewright does not support Kubernetes ${version}`, {
-    hint: `use a release of ${known.join(', ')}. To see them, run kubewright versions`,
+    hint:
+      `use a release of ${known.join(', ')}. To see them, run kubewright versions. ` +
+      'For a later one, update kubewright',
   });
 }
 
