@@ -293,6 +293,8 @@ export interface Cluster {
   readonly pinnedKeys?: PinnedKeys;
   /** By registry name. Only the workstation uses the values, never a planner. */
   readonly logins: ReadonlyMap<string, RegistryLogin>;
+  /** Set if `spec.distribution` names a mirror for the workstation. Mirrors of images are in `wide.registries`. */
+  readonly mirrors?: { readonly files: string | undefined };
   /** Set if control planes upload snapshots. Like `logins`, only for the workstation. */
   readonly uploadLogin?: UploadLogin;
   /** By the name of kube-vip's variable. Only for the workstation. */

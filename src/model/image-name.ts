@@ -20,3 +20,6 @@ export function fullImageName(text: string): string {
 /** Whether containerd asks this server for the registry anyway. */
 export const isUsualServer = (registry: string, server: unknown): boolean =>
   server === `https://${registry}` || (registry === 'docker.io' && server === 'https://registry-1.docker.io');
+
+/** The registries of all images that kubewright and its presets use, and of most others. */
+export const PUBLIC_REGISTRIES: readonly string[] = ['docker.io', 'gcr.io', 'ghcr.io', 'quay.io', 'registry.k8s.io'];

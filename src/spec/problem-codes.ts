@@ -137,7 +137,7 @@ export const problemCodes = {
   'mirror-unused': error(
     'a mirror without effect',
     'your workstation sends all programs and images, so no node uses the mirror',
-    'write mode: pull next to it, or remove it',
+    'write mode: pull next to it, or rename it to fileMirror, which your workstation uses',
   ),
   'mirror-url-invalid': form(
     'is not the URL of a mirror',

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { isMirrorUrl, isNoProxyEntry, isProxyUrl, isRegistryUser } from './url-forms.ts';
+import { PUBLIC_REGISTRIES } from '../model/image-name.ts';
 import { secret } from './secret-schema.ts';
 import { registryCaSchema } from './system-schema.ts';
 import { form } from './value-schemas.ts';
@@ -20,7 +21,7 @@ export const registry = z.strictObject({
     .array(form('mirror-url-invalid', isMirrorUrl))
     .default([])
     .describe(
-      'URLs of mirrors, which nodes try in this order before the registry itself. ' +
+      'URLs of mirrors, which nodes and your workstation try in this order before the registry itself. ' +
         'A URL with a path must be the root of the API, so it contains /v2',
     ),
   unverifiedMirrors: z
@@ -52,6 +53,19 @@ export const distribution = z.strictObject({
     .optional()
     .describe(
       'with pull: URL of a mirror for programs, with the paths of dl.k8s.io and github.com below it. ' +
-        'For images, use spec.registries',
+        'Only nodes use it. Default: fileMirror',
+    ),
+  fileMirror: form('mirror-url-invalid', isMirrorUrl)
+    .optional()
+    .describe(
+      'URL of a mirror for programs and the charts of presets, with folders such as dl.k8s.io and github.com. ' +
+        'With this key or imageMirror, your workstation never asks a publisher about what a mirror has',
+    ),
+  imageMirror: form('mirror-url-invalid', isMirrorUrl)
+    .optional()
+    .describe(
+      "URL of a mirror with the registry's name in the path of each image. " +
+        `It counts for ${PUBLIC_REGISTRIES.join(', ')} unless they have their own mirrors, ` +
+        'and for each empty entry of spec.registries',
     ),
 });

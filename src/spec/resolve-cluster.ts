@@ -30,7 +30,7 @@ import { resolveAddons } from './resolve-addons.ts';
 import { kubeletArgsOf, componentArgs } from './resolve-args.ts';
 import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry } from './schema.ts';
 import { resolveDns } from './resolve-dns.ts';
-import { resolveLogins, resolveRegistries, sourceOf } from './resolve-registries.ts';
+import { resolveLogins, resolveRegistries, sourceOf, withImageMirror } from './resolve-registries.ts';
 import { parseTaint } from './value-forms.ts';
 import { resolveMachines, resolveKubeletFilter } from './resolve-machines.ts';
 import { withDerivedSettings } from './derived-settings.ts';
@@ -80,6 +80,7 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
     ssh,
     sshOf: new Map(spec.nodes.map((entry) => [nodeName(entry), resolveNodeSsh(ssh, entry.ssh ?? {}, absolute)])),
     logins: resolveLogins(spec.registries, absolute),
+    ...resolveMirrors(spec.distribution),
     ...resolveKubeVipSecrets(spec.endpoint, absolute),
     ...(spec.backup?.upload !== undefined && { uploadLogin: resolveUploadLogin(spec.backup.upload, absolute) }),
     nodes,
@@ -141,7 +142,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     }),
     ...(spec.proxy !== undefined && { proxy: resolveProxy(spec.proxy) }),
     ...(spec.backup !== undefined && { backup: resolveBackup(spec.backup) }),
-    registries: resolveRegistries(spec.registries),
+    registries: resolveRegistries(withImageMirror(spec.registries, spec.distribution.imageMirror)),
     ...resolveMachines(spec),
     ...resolveKubeletFilter(spec),
     ...(controlPlane.clusterInfo !== undefined && { clusterInfo: controlPlane.clusterInfo }),
@@ -243,7 +244,11 @@ function resolveUploadLogin(
   };
 }
 
-function resolvePull({ mirror }: ClusterFile['spec']['distribution']): Pull {
+function resolveMirrors({ fileMirror, imageMirror }: ClusterFile['spec']['distribution']): Pick<Cluster, 'mirrors'> {
+  return (fileMirror ?? imageMirror) === undefined ? {} : { mirrors: { files: fileMirror } };
+}
+
+function resolvePull({ fileMirror, mirror = fileMirror }: ClusterFile['spec']['distribution']): Pull {
   return mirror === undefined ? {} : { mirror: clusterScoped(mirror) };
 }
 
