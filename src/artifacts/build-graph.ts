@@ -6,6 +6,7 @@ import { usualArchitecture, type Platform } from './architecture.ts';
 import { artifactVersion, type ArtifactName } from './artifact.ts';
 import { buildUnits, type BuildUnit } from './build-unit.ts';
 import { cacheRoot, entryPath } from './cache.ts';
+import type { DownloadCheck } from './upstream/offers.ts';
 
 /** How the artifacts of a release are made, and where each one is in the cache. */
 export interface BuildGraph {
@@ -16,6 +17,8 @@ export interface BuildGraph {
   readonly unitOf: (name: ArtifactName) => BuildUnit;
   readonly entryId: (name: ArtifactName) => string;
   readonly dirOf: (name: ArtifactName) => string;
+  /** For downloads that follow later in the run. They run with the checks of the units. */
+  readonly moreChecks?: readonly DownloadCheck[] | undefined;
 }
 
 const DIGEST_CHARACTERS = 12;

@@ -22,6 +22,7 @@ import type { Tool } from './requirements.ts';
 import { runProgram } from '../process/run-program.ts';
 import { readAsset } from './read-asset.ts';
 import { compilerFor } from './cross-build.ts';
+import type { DownloadCheck } from './upstream/offers.ts';
 
 /** Artifacts that are made together, in one run of a compiler. */
 export interface BuildUnit {
@@ -35,6 +36,8 @@ export interface BuildUnit {
   readonly tools: readonly Tool[];
   /** Everything that determines the content of an output, apart from its version and its inputs. */
   readonly recipe: (name: ArtifactName) => unknown;
+  /** The checks of all units run before the first one is made. */
+  readonly checks?: (wanted: readonly ArtifactName[]) => readonly DownloadCheck[];
   readonly make: (making: UnitMaking) => Promise<ReadonlyMap<ArtifactName, readonly ImageRecord[]> | void>;
 }
 

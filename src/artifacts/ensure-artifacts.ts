@@ -9,6 +9,7 @@ import type { BuildUnit } from './build-unit.ts';
 import { ensureEntries, type EntriesMaking } from './cache.ts';
 import { reporter, type ArtifactEvent, type Report } from './artifact-event.ts';
 import { requireTools } from './requirements.ts';
+import { checkDownloads } from './upstream/offers.ts';
 
 export interface EnsureArtifactsOptions {
   readonly signal: AbortSignal;
@@ -87,8 +88,12 @@ async function startAll(
   const promises = new Map<ArtifactName, Promise<Artifact>>(
     [...ready].map(([name, artifact]) => [name, Promise.resolve(artifact)]),
   );
-  for (const unit of await unitsToMake(run.graph, missing)) {
-    const wanted = unit.outputs.filter((name) => missing.has(name));
+  const units = await unitsToMake(run.graph, missing);
+  const wantedOf = ({ outputs }: BuildUnit): readonly ArtifactName[] => outputs.filter((name) => missing.has(name));
+  const checks = units.flatMap((unit) => unit.checks?.(wantedOf(unit)) ?? []);
+  if (checks.length > 0) await checkDownloads([...checks, ...(run.graph.moreChecks ?? [])], run.signal);
+  for (const unit of units) {
+    const wanted = wantedOf(unit);
     const made = makeUnit(run, {
       unit,
       wanted,

@@ -10,7 +10,7 @@ import { cacheRoot } from './cache.ts';
 import { publicSites, sitesHere, type UpstreamSites } from './upstream/sites.ts';
 import { trustHere, type Trust } from './upstream/trust.ts';
 import { publishedEtcd, publishedHelm, publishedKubectl } from './upstream/published-file.ts';
-import { fileUnit, upstreamUnits } from './upstream/upstream-units.ts';
+import { fileUnit, upstreamUnits, type UpstreamPlace } from './upstream/upstream-units.ts';
 
 /**
  * Sources that fill the cache. `go` builds from Go modules, and `upstream` downloads published files.
@@ -20,7 +20,10 @@ export type MakerName = 'go' | 'upstream';
 
 export const makerNames: readonly MakerName[] = ['go', 'upstream'];
 
-export interface MakerOptions {
+/** The settings of one cluster for source `upstream`. */
+export type UpstreamOptions = Pick<MakerOptions, 'sites' | 'trust' | 'accepted' | 'locked' | 'moreChecks'>;
+
+export interface MakerOptions extends Pick<UpstreamPlace, 'accepted' | 'locked'>, Pick<BuildGraph, 'moreChecks'> {
   /** Default: `cacheRoot()`. */
   readonly root?: string | undefined;
   /** Default: `usualArchitecture()`. */
@@ -38,15 +41,10 @@ export function makerGraph(maker: MakerName, release: Release, options: MakerOpt
   const { root = cacheRoot(), architecture = usualArchitecture(), sites = sitesHere(), trust, clock } = options;
   const platform = { os: 'linux', architecture } as const;
   if (maker === 'go') return buildGraph(release, root, buildUnits(release), platform);
-  return buildGraph(
-    release,
-    root,
-    [
-      ...upstreamUnits(release, architecture, { sites, trust: trust ?? trustHere(sites, root), root, clock }),
-      hostPackagesUnit,
-    ],
-    platform,
-  );
+  const { accepted, locked, moreChecks } = options;
+  const from = { sites, trust: trust ?? trustHere(sites, root), root, clock, accepted, locked };
+  const units = [...upstreamUnits(release, architecture, from), hostPackagesUnit];
+  return { ...buildGraph(release, root, units, platform), moreChecks };
 }
 
 /**
@@ -61,7 +59,7 @@ export function workstationGraph(
   const platform = workstationPlatform();
   if (platform?.os === 'linux') return makerGraph(maker, release, { ...options, architecture: platform.architecture });
   if (platform === undefined || maker === 'go') return undefined;
-  const { root = cacheRoot(), sites = sitesHere(), trust = trustHere(sites, root), clock } = options;
+  const { root = cacheRoot(), sites = sitesHere(), trust = trustHere(sites, root), clock, accepted } = options;
   const { etcd, helm, kubernetes } = release.versions;
   const files = [
     publishedEtcd(etcd, platform, publicSites),
@@ -71,7 +69,7 @@ export function workstationGraph(
   return buildGraph(
     release,
     root,
-    files.map((file) => fileUnit(file, { sites, trust, root, clock })),
+    files.map((file) => fileUnit(file, { sites, trust, root, clock, accepted })),
     platform,
   );
 }

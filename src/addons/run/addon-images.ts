@@ -3,11 +3,9 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { imageArchive, type Image } from '../../artifacts/oci-image.ts';
 import { bytesContent, fileContent } from '../../artifacts/tar.ts';
-import { hexOf, RegistryClient, tagOf, type RemoteImage } from '../../artifacts/upstream/registry-client.ts';
-import { sitesHere } from '../../artifacts/upstream/sites.ts';
-import { AppError } from '../../errors/app-error.ts';
-import type { Cluster } from '../../model/cluster.ts';
-import { secretOf } from '../../app/files/operator-secrets.ts';
+import type { Fetching } from '../../artifacts/upstream/fetch-file.ts';
+import { hexOf, type RegistryClient, type RemoteImage } from '../../artifacts/upstream/registry-client.ts';
+import { toldDigest, useImage } from '../../artifacts/upstream/use-image.ts';
 
 /** An image for one architecture, in its registry. */
 export interface FoundImage {
@@ -24,27 +22,15 @@ export interface ImageWish {
   readonly pinned: string | undefined;
 }
 
-/** Asks the image's registry, with the login of `spec.registries`. Throws `artifact-failed`. */
-export async function findImage(
-  { name, architecture, pinned }: ImageWish,
-  { logins }: Pick<Cluster, 'logins'>,
-  signal: AbortSignal,
-): Promise<FoundImage> {
-  const [host = ''] = name.split('/');
-  const login = logins.get(host);
-  const account = login && `${login.username}:${secretOf(login.password, `the password for ${host}`)}`;
-  const registry = new RegistryClient(name.replace('@sha256', ''), sitesHere(), { signal }, account);
-  const digest = pinned ?? name.split('@')[1];
-  const first = await registry.find(digest ?? tagOf(name), digest);
-  if (first === undefined)
-    throw new AppError(
-      'artifact-failed',
-      `the registry has no image ${name}${pinned === undefined ? '' : ` with the locked digest ${pinned}`}`,
-      {
-        hint: 'check the name of the image',
-      },
-    );
-  return { name, registry, image: await registry.image(first, architecture) };
+/** Asks the image's mirrors and its registry. Throws `artifact-failed`. */
+export async function findImage({ name, architecture, pinned }: ImageWish, fetching: Fetching): Promise<FoundImage> {
+  const tagged = name.replace('@sha256', '');
+  const told = pinned ?? name.split('@')[1] ?? (await toldDigest(name, fetching));
+  return useImage({ name: tagged, told }, fetching, async (registry, manifest) => ({
+    name,
+    registry,
+    image: await registry.image(manifest, architecture),
+  }));
 }
 
 /** Downloads the images into `folder`, and returns the path of their archive. */

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { Artifact } from '../../artifacts/artifact.ts';
+import type { UpstreamOptions } from '../../artifacts/maker.ts';
 import type { Architecture, ByArchitecture } from '../../catalogue/architectures.ts';
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import type { BundledAddonJson } from '../../contract/bundled-addons.ts';
@@ -16,6 +17,7 @@ export interface SupplyContext {
   readonly localTools: LocalTools;
   /** The folder of the bundle. With one, nothing is downloaded. */
   readonly bundle?: string | undefined;
+  readonly upstream?: UpstreamOptions | undefined;
   readonly locked: readonly LockedAddonJson[];
   readonly isUpdate?: boolean | undefined;
   readonly onProgress: (line: string) => void;
@@ -35,7 +37,7 @@ export class AddonSupply {
 
   /** Undefined if the entry needs no download. Throws `artifact-failed`, `bundle-unfit` or `lock-unfit`. */
   async remoteOf(entry: AddonSpec): Promise<Remote | undefined> {
-    const { localTools, bundle, locked, isUpdate, onProgress } = this.#context;
+    const { localTools, bundle, locked } = this.#context;
     const source = remoteName(entry);
     if (source === undefined) return undefined;
     const pinned = locked.find((addon) => addon.source === source)?.sha256;
@@ -49,7 +51,7 @@ export class AddonSupply {
       return { sha256: held, bytes: async () => readFile(await bundledFile(bundle, held, localTools.signal)) };
     }
     let fetched: Promise<Buffer> | undefined;
-    const bytes = (): Promise<Buffer> => (fetched ??= fetchRemote(entry, { localTools, pinned, isUpdate, onProgress }));
+    const bytes = (): Promise<Buffer> => (fetched ??= fetchRemote(entry, { ...this.#context, pinned }));
     return { sha256: pinned ?? sha256(await bytes()), bytes };
   }
 

@@ -62,6 +62,7 @@ export async function addonsForPlan(
     ownImages: Object.values(source.release.images).map(fullImageName),
     registries: cluster.wide.registries.map(({ name }) => name),
     bundle: source.bundle,
+    upstream: source.upstream,
     locked: lockedAddons,
     withoutHooks: addonsWithoutHooks(context.purpose),
     comparisons: join(cacheRoot(), 'addons', 'compared'),

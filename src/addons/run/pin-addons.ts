@@ -1,6 +1,8 @@
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileSha256 } from '../../artifacts/content-digest.ts';
+import type { Fetching } from '../../artifacts/upstream/fetch-file.ts';
+import { refuseDownloads, type Offer } from '../../artifacts/upstream/offers.ts';
 import type { Release } from '../../catalogue/release.ts';
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import type { BundledAddonJson } from '../../contract/bundled-addons.ts';
@@ -9,6 +11,7 @@ import { stableKinds } from '../../model/api-kinds.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { fullImageName } from '../../model/image-name.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
+import { accessTo, clusterSites, type MirroredCluster } from '../../app/releases/cluster-sites.ts';
 import { READABLE_MODE, writeWhole } from '../../app/files/write-whole.ts';
 import { addonsFolder, addonsIndex, bundledFile, readBundledAddons } from './addon-bundle.ts';
 import { findImage, writeImages, type FoundImage } from './addon-images.ts';
@@ -16,12 +19,12 @@ import { readInputs, type AddonInputs } from './addon-inputs.ts';
 import { openSupply, type SupplyContext } from './addon-supply.ts';
 import { alwaysPulled } from './addon-about.ts';
 import { sortedNames, usedImages } from './images-of.ts';
-import { remoteName } from './remote-source.ts';
+import { fetchingFrom, remoteName } from './remote-source.ts';
 import { renderAll } from './render-all.ts';
 import type { Rendering } from './rendering.ts';
 
 export interface PinRequest extends SupplyContext {
-  readonly cluster: Pick<Cluster, 'addonSpecs' | 'logins'> & { readonly wide: Pick<Cluster['wide'], 'registries'> };
+  readonly cluster: Pick<Cluster, 'addonSpecs'> & MirroredCluster;
   readonly release: Pick<Release, 'kubernetes' | 'images'>;
   readonly architectures: readonly string[];
 }
@@ -54,6 +57,8 @@ async function collect(request: PinRequest): Promise<readonly Collected[]> {
     },
   );
   const collected: Collected[] = [];
+  const offers: Offer[] = [];
+  const fetching = { ...imageFetching(request), onOffer: (offer: Offer) => void offers.push(offer) };
   for (const inputs of all) {
     const { entry, remote } = inputs;
     const rendering = renderings.get(entry.name);
@@ -69,8 +74,7 @@ async function collect(request: PinRequest): Promise<readonly Collected[]> {
           architecture,
           pinned: before?.images?.find((image) => image.name === name && image.architecture === architecture)?.digest,
         },
-        cluster,
-        localTools.signal,
+        fetching,
       );
     if (bundle === undefined && used.length > 0) onProgress(`${entry.name}: asking for ${used.join(', ')}`);
     const images = new Map(
@@ -90,7 +94,19 @@ async function collect(request: PinRequest): Promise<readonly Collected[]> {
       pin: found.length === 0 ? before : { ...before, name: entry.name, images: found },
     });
   }
+  refuseDownloads([], offers);
   return collected;
+}
+
+/** The mirror of the environment alone stands for the registries: it gets their logins, and its tags count. */
+function imageFetching({ cluster, upstream, localTools }: PinRequest): Fetching {
+  const fetching = fetchingFrom({ sites: clusterSites(cluster), ...upstream }, localTools.signal);
+  const { sites } = fetching;
+  if (sites.endpoints !== undefined || sites.isClosed === true) return fetching;
+  const endpoints = (host: string) => [
+    { api: `${sites.registry(host)}/v2`, isMirror: false, ...accessTo(host, cluster) },
+  ];
+  return { ...fetching, sites: { ...sites, endpoints } };
 }
 
 /** The digests of the charts, files and images of all add-ons. Those that the lock has already stay. */

@@ -1,8 +1,14 @@
+import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { downloadUnchecked } from '../../artifacts/upstream/download.ts';
+import type { UpstreamOptions } from '../../artifacts/maker.ts';
+import type { Fetching as UpstreamFetching } from '../../artifacts/upstream/fetch-file.ts';
+import type { DownloadCheck } from '../../artifacts/upstream/offers.ts';
 import { addressAt, publicSites, sitesHere } from '../../artifacts/upstream/sites.ts';
+import { trustHere } from '../../artifacts/upstream/trust.ts';
+import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { AddonSpec, RemoteChart } from '../../model/addon-spec.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
@@ -10,8 +16,7 @@ import { sha256 } from '../../util/sha256.ts';
 import { writeWhole } from '../../app/files/write-whole.ts';
 import { secretOf } from '../../app/files/operator-secrets.ts';
 import { complaintOf, type LocalTools } from './local-tools.ts';
-import { INPUT_LIMITS } from '../../util/input-limits.ts';
-import { readBoundedBytes } from '../../app/files/read-bounded-file.ts';
+import { downloaded, isMirrored, mirroredChart, mirroredFile, readDownload } from './mirrored-source.ts';
 import { calicoOf, calicoSourceName, downloadCalico } from './calico/calico-source.ts';
 
 /** Names a chart or a file that is downloaded, in locks and bundles. Undefined for other sources. */
@@ -27,6 +32,7 @@ export function remoteName(entry: AddonSpec): string | undefined {
 
 export interface Fetching {
   readonly localTools: LocalTools;
+  readonly upstream?: UpstreamOptions | undefined;
   /** The digest that the lock has. */
   readonly pinned: string | undefined;
   /** Whether to download it also if the cache has it. */
@@ -40,14 +46,18 @@ export interface Fetching {
  */
 export async function fetchRemote(
   entry: AddonSpec,
-  { localTools, pinned, isUpdate, onProgress }: Fetching,
+  { localTools, upstream, pinned, isUpdate, onProgress }: Fetching,
 ): Promise<Buffer> {
   const name = remoteName(entry) ?? '';
-  const path = join(cacheRoot(), 'addons', sha256(name));
+  const path = cachePath(name);
   const cached = isUpdate === true ? undefined : await readFile(path).catch(allowMissing);
   if (cached !== undefined && (pinned === undefined || sha256(cached) === pinned)) return cached;
   onProgress(`downloading ${name}`);
-  const bytes = await download(entry, localTools);
+  const fetching = { ...fetchingFrom(upstream, localTools.signal), ...(pinned !== undefined && PROVEN_LATER) };
+  const bytes =
+    entry.from.at === 'remote' && !comesFromMirror(entry, fetching)
+      ? await pullChart(entry.name, entry.from, localTools)
+      : await download(entry, fetching);
   if (pinned !== undefined && sha256(bytes) !== pinned)
     throw new AppError(
       'lock-unfit',
@@ -61,19 +71,49 @@ export async function fetchRemote(
   return bytes;
 }
 
-function download(entry: AddonSpec, localTools: LocalTools): Promise<Buffer> {
-  if (entry.from.at === 'remote') return pullChart(entry.name, entry.from, localTools);
-  const calico = calicoOf(entry);
-  const fileAt = (url: string): Promise<Buffer> => downloadFile(url, localTools);
-  return calico === undefined ? fileAt(remoteName(entry) ?? '') : downloadCalico(calico, fileAt);
+const cachePath = (name: string): string => join(cacheRoot(), 'addons', sha256(name));
+
+/** For bytes that the caller compares with a known digest. */
+const PROVEN_LATER = { onOffer: (): void => undefined };
+
+export function fetchingFrom(upstream: UpstreamOptions | undefined, signal: AbortSignal): UpstreamFetching {
+  const { sites = sitesHere(), trust = trustHere(sites), accepted } = upstream ?? {};
+  return { sites, trust, accepted, asking: { signal }, onUnproven: () => undefined };
 }
 
-async function downloadFile(url: string, localTools: LocalTools): Promise<Buffer> {
-  const path = join(await localTools.folder(), 'file');
-  await downloadUnchecked(url.startsWith(`${publicSites.github}/`) ? addressAt(sitesHere(), url) : url, path, {
-    signal: localTools.signal,
+/** Checks for the charts and files that come from mirrors, unless the cache has them. */
+export function remoteChecks(
+  entries: readonly AddonSpec[],
+  locked: readonly LockedAddonJson[],
+  upstream: UpstreamOptions,
+): readonly DownloadCheck[] {
+  return entries.map((entry) => async (signal, onOffer) => {
+    const [name, fetching] = [remoteName(entry), fetchingFrom(upstream, signal)];
+    if (name === undefined || !comesFromMirror(entry, fetching) || existsSync(cachePath(name))) return;
+    await download(entry, {
+      ...fetching,
+      ...(locked.some(({ source }) => source === name) ? PROVEN_LATER : { onOffer }),
+    });
   });
-  return readDownload(path, url);
+}
+
+function comesFromMirror({ from }: AddonSpec, { sites }: UpstreamFetching): boolean {
+  if (from.at === 'remote') return isMirrored(from.repository ?? from.chart, sites);
+  // Local files need only Calico's manifests.
+  return isMirrored(from.at === 'url' ? from.url : publicSites.github, sites);
+}
+
+/** For everything but the charts that Helm pulls. */
+function download(entry: AddonSpec, fetching: UpstreamFetching): Promise<Buffer> {
+  if (entry.from.at === 'remote') return mirroredChart(entry.from, fetching);
+  const { sites, asking } = fetching;
+  const calico = calicoOf(entry);
+  const fileAt = (url: string, isKnown = false): Promise<Buffer> => {
+    if (isMirrored(url, sites)) return mirroredFile(url, { ...fetching, ...(isKnown && PROVEN_LATER) });
+    const address = url.startsWith(`${publicSites.github}/`) ? addressAt(sites, url) : url;
+    return downloaded(url, (path) => downloadUnchecked(address, path, asking));
+  };
+  return calico === undefined ? fileAt(remoteName(entry) ?? '') : downloadCalico(calico, fileAt);
 }
 
 /** The login goes through Helm's files of settings, because other users can read the arguments of a program. */
@@ -128,11 +168,4 @@ async function pullChart(
   }
   const [file = ''] = await readdir(out);
   return readDownload(join(out, file), chart);
-}
-
-function readDownload(path: string, source: string): Buffer {
-  const bytes = readBoundedBytes(path, INPUT_LIMITS.addon);
-  if ('refused' in bytes)
-    throw new AppError('artifact-failed', `${source} is no add-on: ${bytes.refused}`, { hint: 'check its address' });
-  return bytes;
 }

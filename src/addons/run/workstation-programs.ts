@@ -7,14 +7,14 @@ import type { ProgramOf } from './local-tools.ts';
 import { readArtifact } from '../../artifacts/artifact-record.ts';
 import { findRelease, presumedRelease } from '../../catalogue/catalogue.ts';
 
-type Source = Pick<ArtifactSource, 'maker' | 'release' | 'bundle'>;
+type Source = Pick<ArtifactSource, 'maker' | 'release' | 'bundle' | 'upstream'>;
 
 /**
  * Uses the programs of the nodes if they run here. Otherwise the source makes them for the workstation.
  * For macOS, only upstream has them.
  */
 export function workstationPrograms(
-  { maker, release, bundle }: Source,
+  { maker, release, bundle, upstream }: Source,
   obtained: ObtainedArtifacts,
   { signal, onArtifact }: SourceContext,
 ): ProgramOf {
@@ -23,7 +23,8 @@ export function workstationPrograms(
     const ofNodes = native && obtained.get(native)?.get(name)?.path;
     if (ofNodes !== undefined) return ofNodes;
     const graph =
-      (bundle === undefined ? workstationGraph(maker, release) : undefined) ?? workstationGraph('upstream', release);
+      (bundle === undefined ? workstationGraph(maker, release, upstream) : undefined) ??
+      workstationGraph('upstream', release, upstream);
     const made = graph && (await ensureGraph(graph, [name], { signal, onProgress: onArtifact })).get(name);
     if (made === undefined)
       throw new AppError('program-missing', `there is no ${name} for this workstation`, {

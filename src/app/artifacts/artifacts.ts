@@ -4,7 +4,7 @@ import { cacheRoot } from '../../artifacts/cache.ts';
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
 import { listGraph, verifyGraph, type ArtifactState } from '../../artifacts/inspect-artifacts.ts';
 import { packAhead } from '../../artifacts/packed-artifacts.ts';
-import { makerGraph, type MakerName } from '../../artifacts/maker.ts';
+import { makerGraph, type MakerName, type UpstreamOptions } from '../../artifacts/maker.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import { defaultVersion, knownVersions } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
@@ -152,20 +152,25 @@ export async function settleMaker(
     source,
     held,
     isUpdate,
-  }: Pick<ArtifactChoice, 'kubernetes' | 'source'> & Omit<ImagesChoice, 'root'>,
+    upstream,
+  }: Pick<ArtifactChoice, 'kubernetes' | 'source'> &
+    Omit<ImagesChoice, 'root'> & { readonly upstream?: UpstreamOptions | undefined },
   { signal, onProgress }: ArtifactContext,
 ): Promise<SettledMaker> {
   const choose = async (release: Release): Promise<ChosenMaker> =>
-    source === undefined ? chooseMaker(release, { signal }) : { maker: source, why: 'selected with --source' };
+    source === undefined
+      ? chooseMaker(release, { signal, upstream })
+      : { maker: source, why: 'selected with --source' };
   const settled = await settleRelease(kubernetes, choose, {
     signal,
     onProgress,
     onArtifact: artifactNarrator(onProgress),
+    upstream,
   });
   const { release, chosen = await choose(release) } = settled;
   const { maker } = chosen;
   const made = await chooseImages(maker, release, { held, isUpdate });
-  onProgress(`artifacts: ${makerWords(chosen, made)}`);
+  onProgress(`artifacts: ${makerWords(chosen, made, upstream?.sites)}`);
   return { maker, graph: makerGraph(maker, made) };
 }
 

@@ -3,7 +3,7 @@ import { anyClusterArtifacts, chartArtifacts, type Artifact, type ArtifactName }
 import type { BundleIndex } from '../../artifacts/bundle-index.ts';
 import { partFolders } from '../../artifacts/bundle-parts.ts';
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
-import { deployArtifacts, makerGraph, type MakerName } from '../../artifacts/maker.ts';
+import { deployArtifacts, makerGraph, type MakerName, type UpstreamOptions } from '../../artifacts/maker.ts';
 import { writeBundle } from '../../artifacts/write-bundle.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import type { Release } from '../../catalogue/release.ts';
@@ -20,6 +20,7 @@ import { lookForLock } from '../files/lock-file.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 import { settleMaker, type ArtifactContext } from './artifacts.ts';
 import { readClusterFile, type LoadedCluster } from '../files/cluster-file.ts';
+import { clusterUpstream } from './cluster-upstream.ts';
 import { joinParts, lockedArchitectures } from './lock-differences.ts';
 import { hasCharts } from './needed-artifacts.ts';
 import { cniArtifactsOf } from '../../model/cni-programs.ts';
@@ -56,8 +57,9 @@ export async function bundleArtifacts(
   const kubernetes = loaded?.cluster.wide.kubernetesVersion ?? choice.kubernetes;
   // A bundle for a cluster file has the images that its lock names.
   const held = loaded && (await lookForLock(loaded.path))?.lock;
+  const upstream = loaded && clusterUpstream(loaded.cluster, held);
   const { maker: source, graph: usual } = await settleMaker(
-    { kubernetes, source: choice.source, held },
+    { kubernetes, source: choice.source, held, upstream },
     { signal, onProgress },
   );
   const names = [...(withPackages ? deployArtifacts : anyClusterArtifacts), ...requestedBy(loaded)];
@@ -68,7 +70,7 @@ export async function bundleArtifacts(
   );
   const parts = [...folders].map(([architecture, folder]) => ({
     folder,
-    graph: makerGraph(source, usual.release, { architecture }),
+    graph: makerGraph(source, usual.release, { ...upstream, architecture }),
   }));
   for (const { graph } of parts) await requireToolsFor(graph, names);
   const indexes: BundleIndex[] = [];
@@ -89,7 +91,7 @@ export async function bundleArtifacts(
   if (loaded !== undefined)
     await addAddons(
       loaded.cluster,
-      { directory, source, release: usual.release, architectures: [...folders.keys()], held },
+      { directory, source, release: usual.release, architectures: [...folders.keys()], held, upstream },
       { signal, onProgress },
     );
   const compressedBytes = indexes
@@ -115,16 +117,17 @@ interface AddonOrder {
   readonly release: Release;
   readonly architectures: readonly Architecture[];
   readonly held: ArtifactLockJson | undefined;
+  readonly upstream: UpstreamOptions | undefined;
 }
 
 async function addAddons(
   cluster: Cluster,
-  { directory, source, release, architectures, held }: AddonOrder,
+  { directory, source, release, architectures, held, upstream }: AddonOrder,
   { signal, onProgress }: ArtifactContext,
 ): Promise<void> {
   if (cluster.addonSpecs === undefined) return;
   await using localTools = new LocalTools(
-    workstationPrograms({ maker: source, release }, new Map(), { signal }),
+    workstationPrograms({ maker: source, release, upstream }, new Map(), { signal }),
     signal,
     {
       isOffline: true,
@@ -135,6 +138,7 @@ async function addAddons(
     release,
     architectures,
     locked: held?.addons ?? [],
+    upstream,
     localTools,
     onProgress,
   });

@@ -11,6 +11,8 @@ import type { ArtifactSource, SourceWish, ObtainedArtifacts } from '../releases/
 import { sourceForVersion } from '../releases/source-for-version.ts';
 import type { ArtifactContext } from './artifacts.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
+import type { Consent } from '../consents/consents.ts';
+import { clusterUpstream } from './cluster-upstream.ts';
 import { extendedLock, lockDifferences, lockedArchitectures, withAddonPins } from './lock-differences.ts';
 import { cniProgramsFrom, hasCharts, helmFrom } from './needed-artifacts.ts';
 import { everything } from './wanted-artifacts.ts';
@@ -23,6 +25,7 @@ export interface LockChoice {
   readonly architectures?: readonly Architecture[] | undefined;
   /** Whether to replace a lock that names other bytes. */
   readonly isUpdate: boolean;
+  readonly allowed?: readonly Consent[] | undefined;
 }
 
 export interface Locked {
@@ -37,7 +40,7 @@ export interface Locked {
  * Throws `lock-unfit` if an existing lock differs and `isUpdate` is false.
  */
 export async function lockArtifacts(
-  { file, source: wish, architectures, isUpdate }: LockChoice,
+  { file, source: wish, architectures, isUpdate, allowed }: LockChoice,
   { signal, onProgress }: ArtifactContext,
 ): Promise<Locked> {
   const loaded = await readClusterFile(file, signal);
@@ -46,11 +49,13 @@ export async function lockArtifacts(
     throw new AppError('usage', `${loaded.path} is not a regular file, so a lock file cannot be next to it`);
   refuseHiddenKeys(found);
   const version = loaded.cluster.wide.kubernetesVersion;
+  const held = isUpdate ? undefined : found.lock;
   const source = await sourceForVersion(version, wish, {
     signal,
     onProgress,
     onArtifact: artifactNarrator(onProgress),
-    lock: isUpdate ? undefined : found.lock,
+    lock: held,
+    upstream: clusterUpstream(loaded.cluster, held, allowed),
     isUpdate,
   });
   onProgress(`artifacts: ${source.words}`);
@@ -104,6 +109,7 @@ async function pinsOf(
     release: source.release,
     architectures: [...obtained.keys()],
     bundle: source.bundle,
+    upstream: source.upstream,
     localTools,
     locked,
     isUpdate,

@@ -29,6 +29,14 @@ export function lockedArchitectures(lock: ArtifactLockJson): readonly Architectu
   return partsOf(lock).flatMap(({ architecture }) => architectureNamed(architecture) ?? []);
 }
 
+export function lockedDigest(
+  lock: ArtifactLockJson,
+  { name, version, architecture }: Pick<LockedArtifactJson, 'name' | 'version'> & { readonly architecture: string },
+): string | undefined {
+  return partFor(partsOf(lock), architecture)?.artifacts.find((each) => each.name === name && each.version === version)
+    ?.sha256;
+}
+
 /** The reverse of `partsOf`. */
 export function joinParts<T>([first, ...others]: readonly Part<T>[]): Parts<T> {
   if (first === undefined) throw new Error('a lock needs an architecture');

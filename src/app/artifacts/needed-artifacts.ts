@@ -108,6 +108,12 @@ export function cniProgramsFrom(
 }
 
 /** Announces that artifacts will be built or downloaded, for people. */
-export const gettingWords = (missing: number, { cost, release }: ArtifactSource, wanted: WantedArtifacts): string =>
-  `getting ${count(missing, 'artifact')} that the cache lacks, because a plan contains digests: ${cost}. To get them ` +
-  `earlier, run kubewright artifacts ensure --kubernetes ${release.kubernetes} --arch ${[...wanted.keys()].join(',')}`;
+export function gettingWords(missing: number, source: ArtifactSource, wanted: WantedArtifacts): string {
+  const { cost, release, upstream } = source;
+  // `ensure` reads no cluster file, so it does not know the mirrors.
+  const command = upstream?.sites?.isClosed === true ? 'lock' : `ensure --kubernetes ${release.kubernetes}`;
+  return (
+    `getting ${count(missing, 'artifact')} that the cache lacks, because a plan contains digests: ${cost}. ` +
+    `To get them earlier, run kubewright artifacts ${command} --arch ${[...wanted.keys()].join(',')}`
+  );
+}

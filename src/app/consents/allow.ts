@@ -3,7 +3,7 @@
 export interface AllowWord {
   readonly code: string;
   /** The kind of name after the code. Without a name in brackets, the word counts for all nodes. */
-  readonly takes: '[=NODE]' | '=NODE' | '=CLUSTER' | '=ADDON' | '=ADDRESS';
+  readonly takes: '[=NODE]' | '=NODE' | '=CLUSTER' | '=ADDON' | '=ADDRESS' | '=NAME.SHA256';
   /** What the user permits, imperative. */
   readonly meaning: string;
 }
@@ -40,6 +40,11 @@ export const addonWords = [
   { code: 'skip-hooks', takes: '=ADDON', meaning: 'remove it without running its delete hooks' },
 ] as const satisfies readonly AllowWord[];
 
+export const lockAllows: AllowList = {
+  commands: ['artifacts lock'],
+  words: [{ code: 'digest', takes: '=NAME.SHA256', meaning: 'accept this download from a mirror' }],
+};
+
 export const applyAllows: AllowList = {
   commands: ['apply', 'node add', 'node remove', 'node replace', 'node move'],
   words: [
@@ -54,6 +59,7 @@ export const applyAllows: AllowList = {
     },
     ...workloadWords,
     ...addonWords,
+    ...lockAllows.words,
   ],
   hasPreflight: true,
   ignoresBareWords: true,

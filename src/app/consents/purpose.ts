@@ -17,3 +17,8 @@ export type Purpose =
 
 export const PREVIEW: Purpose = { kind: 'preview' };
 export const TRIAL: Purpose = { kind: 'trial' };
+
+export function allowedIn(purpose: Purpose): readonly Consent[] {
+  if (purpose.kind === 'trial') return [];
+  return purpose.kind === 'run' ? purpose.consents.allowed : (purpose.allowed ?? []);
+}

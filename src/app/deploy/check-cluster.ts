@@ -18,6 +18,7 @@ import type { Consents } from '../consents/consents.ts';
 import { codeOfRefusal, howToGoOn, judgePreflight, type PreflightContext } from './preflight.ts';
 import { PREVIEW } from '../consents/purpose.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
+import { clusterSites } from '../releases/cluster-sites.ts';
 import { HostKeyPins } from './host-key-pins.ts';
 import { kubeVipProbes } from '../../facts/adoption/kube-vip.ts';
 
@@ -87,5 +88,6 @@ function checkProbes({ cluster }: LoadedCluster): readonly ProbeRequest[] {
 
 async function chosenSource({ path, cluster }: LoadedCluster, context: CheckContext): Promise<ArtifactSource> {
   const file = await readLock(path);
-  return sourceToCheck(cluster.wide.kubernetesVersion, context.source, { ...context, lock: file?.lock });
+  const upstream = { sites: clusterSites(cluster) };
+  return sourceToCheck(cluster.wide.kubernetesVersion, context.source, { ...context, lock: file?.lock, upstream });
 }

@@ -2,6 +2,8 @@ import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { lockOf, readLock, refuseDifferences, underLock } from '../artifacts/artifact-lock.ts';
 import type { ArtifactSource, SourceWish } from '../releases/artifact-source.ts';
+import { clusterUpstream } from '../artifacts/cluster-upstream.ts';
+import { allowedIn } from '../consents/purpose.ts';
 import { extendedLock, withAddonPins } from '../artifacts/lock-differences.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { releaseBetween } from '../releases/release-between.ts';
@@ -26,8 +28,9 @@ export async function lockedSources(
   beforeAsking?: (presumed: ArtifactSource) => Promise<void>,
 ): Promise<LockedSources> {
   const file = await readLock(loaded.path);
-  const sourceOf = (version: string): Promise<ArtifactSource> =>
-    sourceForVersion(version, context.source, { ...context, lock: file?.lock });
+  const upstream = clusterUpstream(loaded.cluster, file?.lock, allowedIn(context.purpose));
+  const withLock = { ...context, lock: file?.lock, upstream };
+  const sourceOf = (version: string): Promise<ArtifactSource> => sourceForVersion(version, context.source, withLock);
   const locked = (source: ArtifactSource): ArtifactSource => {
     if (file?.lock === undefined) return source;
     const say = (differences: readonly string[]): void =>
@@ -35,7 +38,6 @@ export async function lockedSources(
     return underLock(source, file.lock, context.purpose.kind === 'run' ? refuseDifferences(file, loaded.path) : say);
   };
   const wanted = loaded.cluster.wide.kubernetesVersion;
-  const withLock = { ...context, lock: file?.lock };
   if (context.source?.source !== 'bundle' && (await knownRelease(wanted, withLock)) === undefined)
     await beforeAsking?.(await sourceToCheck(wanted, context.source, withLock));
   const source = await sourceOf(wanted);

@@ -11,7 +11,13 @@ import {
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
 import { recipeOf, type BuildGraph } from '../../artifacts/build-graph.ts';
-import { deployArtifacts, makerGraph, releaseFrom, type MakerName } from '../../artifacts/maker.ts';
+import {
+  deployArtifacts,
+  makerGraph,
+  releaseFrom,
+  type MakerName,
+  type UpstreamOptions,
+} from '../../artifacts/maker.ts';
 import { packAhead } from '../../artifacts/packed-artifacts.ts';
 import type { ArtifactEvent } from '../../artifacts/artifact-event.ts';
 import { partFor, readParts } from '../../artifacts/bundle-parts.ts';
@@ -53,6 +59,8 @@ export interface ArtifactSource {
   readonly publishedAt?: (mirror: string | undefined) => PublishedFor;
   /** The folder, if it is a bundle. */
   readonly bundle?: string;
+  /** For further downloads. Default: the settings of this workstation. */
+  readonly upstream?: UpstreamOptions | undefined;
   /** The source that built the artifacts. */
   readonly maker: MakerName;
   /** It has artifacts for these. The first one counts if no node tells its own. */
@@ -75,6 +83,7 @@ export interface SourceContext {
   readonly isUpdate?: boolean | undefined;
   /** The source that was already chosen in this run. */
   readonly chosen?: ChosenMaker | undefined;
+  readonly upstream?: UpstreamOptions | undefined;
 }
 
 /** Nodes install missing packages from their configured mirror. */
@@ -102,7 +111,7 @@ export async function chooseSource(
 export async function makerFor(
   release: Release,
   wish: MakerName | undefined,
-  context: Pick<SourceContext, 'signal' | 'lock'>,
+  context: Pick<SourceContext, 'signal' | 'lock' | 'upstream'>,
 ): Promise<ChosenMaker> {
   if (wish !== undefined) return { maker: wish, why: 'selected with --source' };
   return lockedMaker(context.lock?.source) ?? (await chooseMaker(release, context));
@@ -118,11 +127,12 @@ const COST: Readonly<Record<MakerName, string>> = {
 };
 
 /** The cache. Missing artifacts are built or downloaded. */
-function cacheSource(release: Release, chosen: ChosenMaker, { signal, onArtifact }: SourceContext): ArtifactSource {
+function cacheSource(release: Release, chosen: ChosenMaker, context: SourceContext): ArtifactSource {
+  const { signal, onArtifact, upstream } = context;
   const { maker } = chosen;
   const graphs = new Map<Architecture, BuildGraph>();
   const graphFor = (architecture: Architecture): BuildGraph => {
-    const graph = graphs.get(architecture) ?? makerGraph(maker, release, { architecture });
+    const graph = graphs.get(architecture) ?? makerGraph(maker, release, { ...upstream, architecture });
     graphs.set(architecture, graph);
     return graph;
   };
@@ -139,7 +149,8 @@ function cacheSource(release: Release, chosen: ChosenMaker, { signal, onArtifact
     return artifacts;
   };
   return {
-    words: makerWords(chosen, release),
+    words: makerWords(chosen, release, upstream?.sites),
+    upstream,
     release,
     names: anyClusterArtifacts,
     packages: fromMirror,

@@ -9,9 +9,10 @@ import {
   type HeldArtifacts,
   type MakerName,
   type MakerOptions,
+  type UpstreamOptions,
 } from '../../artifacts/maker.ts';
 import { upstreamProblem } from '../../artifacts/upstream/reachability.ts';
-import { mirrorHere, sitesHere } from '../../artifacts/upstream/sites.ts';
+import { mirrorHere, sitesHere, type UpstreamSites } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
 import { restingOnTls } from '../../artifacts/upstream/resting-on-tls.ts';
 import { architectures } from '../../catalogue/architectures.ts';
@@ -27,6 +28,7 @@ export interface ChosenMaker {
 
 export interface MakerChoice extends Pick<MakerOptions, 'root'> {
   readonly signal: AbortSignal;
+  readonly upstream?: UpstreamOptions | undefined;
   /** Why upstream's servers cannot be used from here, or undefined if they answer. */
   readonly askUpstream?: (release: Release, signal: AbortSignal) => Promise<string | undefined>;
 }
@@ -38,10 +40,11 @@ export interface MakerChoice extends Pick<MakerOptions, 'root'> {
  */
 export async function chooseMaker(
   release: Release,
-  { signal, root, askUpstream = upstreamProblem }: MakerChoice,
+  { signal, root, upstream, askUpstream = upstreamProblem }: MakerChoice,
 ): Promise<ChosenMaker> {
   const cached = await makerInCache(release, root);
   if (cached !== undefined) return { maker: cached, why: await cachedWords(cached, release, root) };
+  if (upstream?.sites?.isClosed === true) return { maker: 'upstream', why: 'spec.distribution names mirrors' };
   const problem = await askUpstream(release, signal);
   if (problem === undefined) return { maker: 'upstream', why: 'its servers are reachable' };
   const mirror = mirrorHere();
@@ -86,10 +89,10 @@ const OLD_POLICY =
  * Describes the source, the reason for it, and downloads that have neither a known digest nor a signature.
  * `release` is the release as that source has it.
  */
-export function makerWords({ maker, why }: ChosenMaker, release: Release): string {
+export function makerWords({ maker, why }: ChosenMaker, release: Release, sites?: UpstreamSites): string {
   if (maker === 'go') return `source go: ${why}`;
   const mirror = mirrorHere();
-  const resting = restingOnTls(release, usualArchitecture(), trustHere(sitesHere()));
+  const resting = restingOnTls(release, usualArchitecture(), trustHere(sitesHere()), sites);
   const from = mirror === undefined ? '' : `; from ${mirror}`;
   const proof = 'kubewright checks digests and signatures';
   return (

@@ -3,7 +3,7 @@ import { cacheRoot } from '../../artifacts/cache.ts';
 import type { ArtifactEvent } from '../../artifacts/artifact-event.ts';
 import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
 import { kubeadmConstants } from '../../artifacts/kubeadm-constants.ts';
-import { makerGraph, releaseFrom, type MakerName, type MakerOptions } from '../../artifacts/maker.ts';
+import { makerGraph, releaseFrom, type MakerName, type UpstreamOptions } from '../../artifacts/maker.ts';
 import { publishedReleases } from '../../artifacts/published-releases.ts';
 import { isFailure } from '../../artifacts/upstream/ask-publisher.ts';
 import { sitesHere } from '../../artifacts/upstream/sites.ts';
@@ -32,7 +32,7 @@ export interface ReleaseContext {
   /** Default: `cacheRoot()`. */
   readonly root?: string | undefined;
   /** Default: the servers of this workstation's settings. */
-  readonly upstream?: Pick<MakerOptions, 'sites' | 'trust'>;
+  readonly upstream?: UpstreamOptions | undefined;
 }
 
 /**
@@ -120,6 +120,7 @@ async function obtainConstants(
   return kubeadmConstants(kubernetes, {
     sites,
     trust,
+    accepted: upstream.accepted,
     asking: { signal, onRetry: onProgress },
     onUnproven: () => undefined,
   });

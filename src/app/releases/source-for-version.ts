@@ -15,8 +15,8 @@ export async function sourceForVersion(
   wish: SourceWish | undefined,
   context: ReleaseContext & Pick<SourceContext, 'isUpdate'>,
 ): Promise<ArtifactSource> {
-  const { lock, signal, onArtifact, isUpdate } = context;
-  const sourceContext = { signal, onArtifact, lock, isUpdate };
+  const { lock, signal, onArtifact, isUpdate, upstream } = context;
+  const sourceContext = { signal, onArtifact, lock, isUpdate, upstream };
   if (wish?.source === 'bundle')
     return chooseSource(
       (await knownRelease(version, context)) ?? (await releaseInBundle(version, wish.directory)),

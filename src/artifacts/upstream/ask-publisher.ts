@@ -24,7 +24,7 @@ export function isFailure(cause: unknown): cause is AppError {
   return cause instanceof AppError && cause.code === 'artifact-failed';
 }
 
-export function onlyMirror(name: string, cause: AppError): AppError {
+function onlyMirror(name: string, cause: AppError): AppError {
   return new AppError(
     'artifact-failed',
     `kubewright cannot verify ${name} from the mirror: ` +

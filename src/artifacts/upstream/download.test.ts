@@ -144,7 +144,11 @@ describe('a registry', () => {
   it('gives a new token when the old one expires between layers', async () => {
     const blob = { mediaType: '', digest: `sha256:${sha256(BYTES)}`, size: BYTES.length };
     upstream.files.set(`/docker.io/v2/some/image/blobs/${blob.digest}`, BYTES);
-    const registry = new RegistryClient('docker.io/some/image:v1', upstream.sites, options);
+    const registry = new RegistryClient(
+      'docker.io/some/image:v1',
+      { api: `${upstream.url}/docker.io/v2`, isMirror: false },
+      options,
+    );
     for (const layer of [1, 2, 3, 4]) await registry.blob(blob, `${path}.${layer}`, undefined);
     expect([await readFile(`${path}.4`), upstream.faults.get('expired')]).toEqual([BYTES, 1]);
   });
@@ -153,7 +157,7 @@ describe('a registry', () => {
     const page = await serve((_request, response) => response.end('<html>'));
     const registry = new RegistryClient(
       'docker.io/some/image:v1',
-      { ...upstream.sites, registry: () => `http://${page}` },
+      { api: `http://${page}/v2`, isMirror: false },
       options,
     );
     await expect(registry.tagged('v1')).rejects.toMatchObject({

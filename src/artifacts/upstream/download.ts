@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, ftruncateSync, openSync, writeFileSync } from 'node:fs';
 import { rm, stat } from 'node:fs/promises';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
@@ -39,6 +40,24 @@ export function fetchText(url: string, options: FetchOptions): Promise<TextAnswe
         );
     }
     return { text, status: answer.statusCode ?? 0, headers: answer.headers };
+  };
+  return transfer(url, { storedBytes: () => 0, receive }, options);
+}
+
+/** Throws `artifact-failed` unless the server has the file. Reads none of it. */
+export async function probeFile(url: string, options: FetchOptions): Promise<void> {
+  await transfer(url, { storedBytes: () => 0, receive: async () => true }, options);
+}
+
+/** The sha256 of a file on a server. Stores nothing. */
+export function sha256At(url: string, options: FetchOptions): Promise<string> {
+  const receive = async (answer: IncomingMessage, onData: () => void): Promise<string> => {
+    const hash = createHash('sha256');
+    for await (const chunk of answer as AsyncIterable<Uint8Array>) {
+      onData();
+      hash.update(chunk);
+    }
+    return hash.digest('hex');
   };
   return transfer(url, { storedBytes: () => 0, receive }, options);
 }

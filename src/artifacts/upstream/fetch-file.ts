@@ -1,21 +1,24 @@
 import { readFile, rm } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { AppError } from '../../errors/app-error.ts';
-import { askPublisher, isFailure } from './ask-publisher.ts';
+import { isFailure } from './ask-publisher.ts';
 import {
   WRONG_BYTES,
   download,
   downloadUnchecked,
   fetchText,
+  probeFile,
+  sha256At,
   type DownloadOptions,
   type TextAnswer,
 } from './download.ts';
+import { requireAccepted, type Accepting } from './offers.ts';
 import { digestIn, type PublishedFile } from './published-file.ts';
 import type { Signature, Signer } from './signature.ts';
-import { addressAt, type UpstreamSites } from './sites.ts';
+import { addressAt, askingAt, type UpstreamSites } from './sites.ts';
 import { judge, type Trust } from './trust.ts';
 
-export interface Fetching {
+export interface Fetching extends Accepting {
   readonly sites: UpstreamSites;
   readonly trust: Trust;
   readonly asking: DownloadOptions;
@@ -33,21 +36,55 @@ export const urlWithoutScheme = ({ url }: Pick<PublishedFile, 'url'>): string =>
  * - a digest from the user or the catalogue
  * - the publisher's signature
  * - a digest that the publisher sends over TLS
+ * - the mirror's digest, if the user has accepted it
  * Throws `artifact-failed` if the file is wrong.
  */
 export async function fetchFile(file: PublishedFile, path: string, fetching: Fetching): Promise<void> {
-  const { sites, trust, asking } = fetching;
-  const url = addressAt(sites, file.url);
-  const known = trust.digests.get(urlWithoutScheme(file)) ?? file.sha256;
-  if (known !== undefined) return download(url, { path, sha256: known }, asking);
-  const signed = file.signedBy && (await signatureOf(file, fetching));
-  if (file.signedBy !== undefined && signed !== undefined)
-    return fetchSigned({ ...signed, file, signer: file.signedBy }, path, fetching);
-  const sha256 = await askPublisher(urlWithoutScheme(file), sites, (publisher) =>
-    digestFrom(addressAt(publisher, file.sumsUrl), file, asking),
-  );
-  if (file.signedBy !== undefined) fetching.onUnproven(urlWithoutScheme(file));
-  return download(url, { path, sha256 }, asking);
+  const { sites, asking } = fetching;
+  const proof = await proofOf(file, fetching);
+  if (typeof proof !== 'string') return fetchSigned(proof, path, fetching);
+  return download(addressAt(sites, file.url), { path, sha256: proof }, askingAt(sites, asking));
+}
+
+/** Throws `artifact-failed` if the file or a proof for it is missing. */
+export async function checkFile(file: PublishedFile, fetching: Fetching): Promise<void> {
+  const { sites, asking } = fetching;
+  await probeFile(addressAt(sites, file.url), askingAt(sites, asking));
+  await proofOf(file, fetching);
+}
+
+const asValue = (cause: unknown): AppError | Promise<never> => (isFailure(cause) ? cause : Promise.reject(cause));
+
+/** A sha256 or a signature. Signatures need no trusted source, so they may come from a mirror. */
+async function proofOf(file: PublishedFile, fetching: Fetching): Promise<string | SignedFile> {
+  const { sites, trust } = fetching;
+  const name = urlWithoutScheme(file);
+  const known = trust.digests.get(name) ?? file.sha256;
+  if (known !== undefined) return known;
+  if (sites.mirrorOf === undefined) return publishersProof(file, sites, fetching);
+  const asking = askingAt(sites, fetching.asking);
+  const signed = await signatureAt(file, sites, asking).catch(asValue);
+  if (signed !== undefined && !isFailure(signed)) return signed;
+  const told = sites.isClosed ? undefined : await publishersProof(file, sites.mirrorOf, fetching).catch(asValue);
+  if (told !== undefined && !isFailure(told)) return told;
+  // Mirrors that were filled by hand have no lists of digests.
+  const listed = await digestFrom(addressAt(sites, file.sumsUrl), file, asking).catch(asValue);
+  const sha256 = isFailure(listed) ? await sha256At(addressAt(sites, file.url), asking) : listed;
+  requireAccepted({ name, sha256 }, fetching, told);
+  return sha256;
+}
+
+/** Kubernetes signs its files in a separate step after it has published them, so a signature may be missing. */
+async function publishersProof(
+  file: PublishedFile,
+  publisher: UpstreamSites,
+  { asking, onUnproven }: Fetching,
+): Promise<string | SignedFile> {
+  const signed = await signatureAt(file, publisher, asking);
+  if (signed !== undefined) return signed;
+  const sha256 = await digestFrom(addressAt(publisher, file.sumsUrl), file, asking);
+  if (file.signedBy !== undefined) onUnproven(urlWithoutScheme(file));
+  return sha256;
 }
 
 /** The digest of a file in its publisher's list. Throws `artifact-failed` if the list lacks it. */
@@ -66,9 +103,7 @@ export async function digestFrom(
   );
 }
 
-type FileSignature = Pick<Signature, 'signature' | 'certificate'>;
-
-interface SignedFile extends FileSignature {
+interface SignedFile extends Pick<Signature, 'signature' | 'certificate'> {
   readonly file: PublishedFile;
   readonly signer: Signer;
 }
@@ -79,7 +114,7 @@ async function fetchSigned(
   { sites, trust, asking }: Fetching,
 ): Promise<void> {
   const url = addressAt(sites, file.url);
-  await downloadUnchecked(url, path, asking);
+  await downloadUnchecked(url, path, askingAt(sites, asking));
   const content = await readFile(path);
   const problem = await judge({ content, signature, certificate }, signer, trust);
   const fault = problem === undefined ? otherVersion(content, file.version) : `is not signed by ${signer.identity}`;
@@ -96,24 +131,18 @@ async function fetchSigned(
   });
 }
 
-/**
- * Signatures need no trusted source. If a mirror lacks them, they come from the publisher. Undefined only if the
- * publisher itself has none: Kubernetes signs its files in a separate step after it has published them.
- */
-async function signatureOf(file: PublishedFile, { sites, asking }: Fetching): Promise<FileSignature | undefined> {
-  const signatureAt = async (at: UpstreamSites): Promise<FileSignature | undefined> => {
-    const nextTo = (ending: string): Promise<TextAnswer> =>
-      fetchText(`${addressAt(at, file.url)}${ending}`, { ...asking, expect: [NOT_FOUND] });
-    const [signature, certificate] = [await nextTo('.sig'), await nextTo('.cert')];
-    return signature.status === NOT_FOUND || certificate.status === NOT_FOUND
-      ? undefined
-      : { signature: signature.text, certificate: certificate.text };
-  };
-  if (sites.mirrorOf === undefined) return signatureAt(sites);
-  const mirrored = await signatureAt(sites).catch((cause: unknown) => {
-    if (!isFailure(cause)) throw cause;
-  });
-  return mirrored ?? askPublisher(urlWithoutScheme(file), sites, signatureAt);
+async function signatureAt(
+  file: PublishedFile,
+  sites: UpstreamSites,
+  asking: DownloadOptions,
+): Promise<SignedFile | undefined> {
+  if (file.signedBy === undefined) return undefined;
+  const nextTo = (ending: string): Promise<TextAnswer> =>
+    fetchText(`${addressAt(sites, file.url)}${ending}`, { ...asking, expect: [NOT_FOUND] });
+  const [signature, certificate] = [await nextTo('.sig'), await nextTo('.cert')];
+  return signature.status === NOT_FOUND || certificate.status === NOT_FOUND
+    ? undefined
+    : { file, signer: file.signedBy, signature: signature.text, certificate: certificate.text };
 }
 
 /**

@@ -1,14 +1,16 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
+import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { presumedRelease } from '../../catalogue/catalogue.ts';
+import { imageDigests } from '../../catalogue/image-digests.ts';
 import { publishedDigest } from '../../catalogue/published-digests.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { hostArchitecture } from '../architecture.ts';
 import type { ArtifactName } from '../artifact.ts';
 import { ensureGraph } from '../ensure-artifacts.ts';
-import { makerGraph, releaseFrom } from '../maker.ts';
+import { makerGraph, releaseFrom, type UpstreamOptions } from '../maker.ts';
 import type { ArtifactEvent } from '../artifact-event.ts';
 import { digestsOf, publish } from '../testing/published-release.ts';
 import { signImage } from '../testing/sign-image.ts';
@@ -41,17 +43,24 @@ afterEach(async () => {
   await rm(root, { recursive: true });
 });
 
-interface Way {
+interface Way extends Pick<UpstreamOptions, 'accepted' | 'locked'> {
+  readonly isClosed?: boolean;
   readonly isMirrored?: boolean;
   readonly digests?: ReadonlyMap<string, string>;
 }
 
 const events: ArtifactEvent[] = [];
-function obtain(version: string, name: ArtifactName, { isMirrored = true, digests = new Map() }: Way = {}) {
+function obtain(version: string, name: ArtifactName, way: Way = {}) {
+  const { isMirrored = true, isClosed = false, digests = new Map(), ...more } = way;
   events.length = 0;
-  const sites = isMirrored ? { ...mirror.sites, mirrorOf: publisher.sites } : mirror.sites;
+  const sites = isMirrored ? { ...mirror.sites, mirrorOf: publisher.sites, isClosed } : mirror.sites;
   const trust = { digests, shippedRoot: async () => signer.root, currentRoot: async () => undefined };
-  const graph = makerGraph('upstream', releaseFrom('upstream', presumedRelease(version)!), { root, sites, trust });
+  const graph = makerGraph('upstream', releaseFrom('upstream', presumedRelease(version)!), {
+    root,
+    sites,
+    trust,
+    ...more,
+  });
   return ensureGraph(graph, [name], {
     signal: new AbortController().signal,
     onProgress: (event) => events.push(event),
@@ -173,13 +182,41 @@ describe('a program that nobody signs', () => {
   it('is taken from a mirror only with the digest that its publisher has', async () => {
     await expect(obtain(NEWER, 'etcdctl')).rejects.toMatchObject({
       ...failure('kubewright cannot verify github.com/etcd-io/etcd/'),
-      hint: expect.stringMatching(/SHA256 {2}github\.com.*KUBEWRIGHT_UPSTREAM_DIGESTS/) as string,
+      hint: expect.stringMatching(/--allow digest=etcd-\S+\.\w{64}.*KUBEWRIGHT_UPSTREAM_DIGESTS/) as string,
     });
     const sums = pathEnding(mirror, 'v3.7.0/SHA256SUMS');
     publisher.files.set(sums, Buffer.from(`${sha256('the real one')}  ${archive.slice(1)}\n`));
     await expect(obtain(NEWER, 'etcdctl')).rejects.toMatchObject(failure(`instead of ${sha256('the real one')}`));
     publisher.files.set(sums, mirror.files.get(sums) ?? Buffer.of());
     expect((await obtain(NEWER, 'etcdctl')).size).toBe(1);
+  });
+
+  it('is taken from a closed mirror only if the user accepts it, or if the lock has its program', async () => {
+    const [path, isClosed] = [pathEnding(mirror, archive), true];
+    publish(releaseFrom('upstream', presumedRelease(NEWER)!), publisher);
+    mirror.files.delete(pathEnding(mirror, 'v3.7.0/SHA256SUMS'));
+    const digest = sha256(mirror.files.get(path)!);
+    const name = archive.slice(1).replaceAll('.', '-');
+    const others = [`${name}.${sha256('other')}`, `other.${digest}`];
+    await expect(obtain(NEWER, 'etcdctl', { isClosed, accepted: others })).rejects.toMatchObject({
+      details: [`${digest}  ${path.slice(1)}`],
+    });
+    await expect(obtain(NEWER, 'etcdctl', { isClosed, locked: () => sha256('other') })).rejects.toMatchObject(
+      failure('but the lock has'),
+    );
+    const made = (await obtain(NEWER, 'etcdctl', { isClosed, accepted: [`${name}.${digest}`] })).get('etcdctl')?.sha256;
+    await rm(join(root, 'entries'), { recursive: true });
+    expect((await obtain(NEWER, 'etcdctl', { isClosed, locked: () => made })).size).toBe(1);
+    expect(publisher.served).toEqual([]);
+  });
+
+  it('is not taken through a link in its archive', async () => {
+    const folder = archive.slice(1).replace('.tar.gz', '');
+    await Promise.all([writeFile(join(root, 'etcdctl'), 'mine'), symlink(root, join(root, folder))]);
+    mirror.files.set(pathEnding(mirror, archive), execFileSync('tar', ['-czf', '-', folder], { cwd: root }));
+    mirror.files.delete(pathEnding(mirror, 'v3.7.0/SHA256SUMS'));
+    await expect(obtain(NEWER, 'etcdctl', { locked: () => sha256('mine') })).rejects.toMatchObject(failure('holds no'));
+    expect(await readFile(join(root, 'etcdctl'), 'utf8')).toBe('mine');
   });
 });
 
@@ -212,12 +249,24 @@ describe('images', () => {
     expect((await obtain('1.36.3', 'images-control-plane')).size).toBe(1);
   });
 
-  it('that nobody signs pass from such a mirror only with a digest of the user', async () => {
+  it('that nobody signs pass from such a mirror only with the digest of the catalogue or the user', async () => {
     await sign();
     await expect(obtain('1.36.3', 'images-node')).rejects.toMatchObject(
-      failure('kubewright cannot verify ghcr.io/flannel-io/'),
+      failure(`instead of ${imageDigests[known.images.flannel]}`),
     );
     expect((await obtain('1.36.3', 'images-node', { digests: digestsOf(mirror) })).size).toBe(1);
+  });
+
+  it('with a signature need neither acceptance nor the publisher at a closed mirror', async () => {
+    publish(known, publisher);
+    await sign();
+    expect((await obtain('1.36.3', 'images-control-plane', { isClosed: true })).size).toBe(1);
+    expect(publisher.served).toEqual([]);
+  });
+
+  it('that nobody signs are all in the catalogue', () => {
+    const unsigned = Object.values(known.images).filter((name) => !name.startsWith('registry.k8s.io/'));
+    expect(Object.keys(imageDigests)).toEqual(expect.arrayContaining(unsigned));
   });
 
   it('without a signature pass from their publisher, and are named', async () => {

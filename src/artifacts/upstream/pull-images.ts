@@ -4,9 +4,9 @@ import { pipeline } from 'node:stream/promises';
 import type { ImageRecord } from '../artifact.ts';
 import { imageArchive, type Image } from '../oci-image.ts';
 import { bytesContent, fileContent } from '../tar.ts';
-import { RegistryClient, hexOf, tagOf, type RemoteBlob } from './registry-client.ts';
+import { hexOf, type RegistryClient, type RemoteBlob, type RemoteManifest } from './registry-client.ts';
 import type { Fetching } from './fetch-file.ts';
-import { toldByPublisher, vouchForImage } from './vouch-for-image.ts';
+import { toldDigest, useImage } from './use-image.ts';
 
 export interface ImagePull extends Fetching {
   readonly names: readonly string[];
@@ -29,18 +29,12 @@ export async function pullImages({
   onImage,
   ...fetching
 }: ImagePull): Promise<readonly ImageRecord[]> {
-  const { sites, asking, onUnproven } = fetching;
+  const { asking } = fetching;
   const fetched = new Map<string, string>();
   const images: Image[] = [];
   // Asks for all images at the same time. If the publishers are unreachable, this waits only once.
-  const told = new Map(
-    await Promise.all(names.map(async (name) => [name, await toldByPublisher(name, fetching)] as const)),
-  );
-  for (const name of names) {
-    const registry = new RegistryClient(name, sites, asking);
-    const tagged = await registry.tagged(tagOf(name));
-    if (!(await vouchForImage({ name, digest: tagged.digest, registry, told: told.get(name) }, fetching)))
-      onUnproven(name);
+  const told = new Map(await Promise.all(names.map(async (name) => [name, await toldDigest(name, fetching)] as const)));
+  const pull = async (name: string, registry: RegistryClient, tagged: RemoteManifest): Promise<Image> => {
     const { text, digest, mediaType, blobs } = await registry.image(tagged, architecture);
     const missing = blobs.filter((blob) => !fetched.has(blob.digest));
     for (const [index, blob] of missing.entries()) {
@@ -55,8 +49,10 @@ export async function pullImages({
       content: await fileContent(fetched.get(blob.digest) ?? ''),
     }));
     const manifest = { digest, content: bytesContent(Buffer.from(text)) };
-    images.push({ name, manifest, mediaType, blobs: [manifest, ...(await Promise.all(contents))] });
-  }
+    return { name, manifest, mediaType, blobs: [manifest, ...(await Promise.all(contents))] };
+  };
+  for (const name of names)
+    images.push(await useImage({ name, told: told.get(name) }, fetching, (...found) => pull(name, ...found)));
   await pipeline(imageArchive(images).read(), createWriteStream(output), { signal: asking.signal });
   return images.map(({ name, manifest }) => ({ name, digest: manifest.digest }));
 }

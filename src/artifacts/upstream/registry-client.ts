@@ -1,8 +1,9 @@
 import { AppError } from '../../errors/app-error.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { download, fetchText, type DownloadOptions } from './download.ts';
+import { LOGIN_HINT } from './http/failures.ts';
 import type { FetchOptions } from './http/transfer.ts';
-import type { UpstreamSites } from './sites.ts';
+import { basicLogin, type Endpoint } from './sites.ts';
 
 /** A part of an image, by digest (`sha256:...`). */
 export interface RemoteBlob {
@@ -47,18 +48,16 @@ interface Manifest {
  */
 export class RegistryClient {
   readonly #base: string;
-  readonly #repository: string;
+  readonly #query: string;
   readonly #asking: FetchOptions;
   readonly #login: string | undefined;
   #authorization: string | undefined;
 
-  /** `login` is `USER:PASSWORD`. */
-  constructor(imageName: string, sites: UpstreamSites, asking: FetchOptions, login?: string) {
-    this.#login = login && `Basic ${Buffer.from(login).toString('base64')}`;
-    const [host = '', ...path] = repositoryOf(imageName).split('/');
-    this.#repository = path.join('/');
-    this.#base = `${sites.registry(host)}/v2/${this.#repository}`;
-    this.#asking = asking;
+  constructor(imageName: string, { api, namespace, login, ca, isUnverified }: Endpoint, asking: FetchOptions) {
+    this.#login = login && basicLogin(login);
+    this.#base = `${api}${repositoryOf(imageName).slice(imageName.indexOf('/'))}`;
+    this.#query = namespace === undefined ? '' : `?ns=${namespace}`;
+    this.#asking = { ...asking, ca, isUnverified };
   }
 
   /** The current manifest of a tag. It is not verified yet. */
@@ -66,7 +65,7 @@ export class RegistryClient {
     const found = await this.find(tag);
     if (found !== undefined) return found;
     throw new AppError('artifact-failed', `${this.#base} has no ${tag}`, {
-      hint: 'select another source with --source',
+      hint: 'check the name of the image. If this server is a mirror, copy the image there',
     });
   }
 
@@ -86,19 +85,20 @@ export class RegistryClient {
 
   /** Downloads a small part of an image. */
   async text(digest: string): Promise<string> {
-    const { text } = await fetchText(`${this.#base}/blobs/${digest}`, this.#options());
+    const { text } = await fetchText(`${this.#base}/blobs/${digest}${this.#query}`, this.#options());
     if (sha256(text) === hexOf(digest)) return text;
     throw new AppError('artifact-failed', `${this.#base}/blobs/${digest} has another digest`, { retry: 'safe' });
   }
 
   /** Downloads a part of an image. */
   async blob({ digest }: RemoteBlob, path: string, onBytes: DownloadOptions['onBytes']): Promise<void> {
-    await download(`${this.#base}/blobs/${digest}`, { path, sha256: hexOf(digest) }, { ...this.#options(), onBytes });
+    const url = `${this.#base}/blobs/${digest}${this.#query}`;
+    await download(url, { path, sha256: hexOf(digest) }, { ...this.#options(), onBytes });
   }
 
   /** Undefined if the registry has nothing with this reference. */
   async find(reference: string, wanted?: string): Promise<RemoteManifest | undefined> {
-    const url = `${this.#base}/manifests/${reference}`;
+    const url = `${this.#base}/manifests/${reference}${this.#query}`;
     const accept = { accept: [...LISTS, ...MANIFESTS].join(', ') };
     const { text, status, headers } = await fetchText(url, {
       ...this.#options(),
@@ -130,12 +130,13 @@ export class RegistryClient {
     );
     const realm = fields['realm'];
     if (realm === undefined || !/^https?:/.test(realm) || !URL.canParse(realm) || !/^bearer /i.test(challenge))
-      throw new AppError(
-        'artifact-failed',
-        `${this.#base} needs a login (${challenge || 'of unknown type'}), which kubewright does not support here`,
-      );
+      throw new AppError('artifact-failed', `${this.#base} needs a login (${challenge || 'of unknown type'})`, {
+        hint: LOGIN_HINT,
+      });
     const url = new URL(realm);
-    url.searchParams.set('scope', `repository:${this.#repository}:pull`);
+    // A mirror's path is part of the repository. Some reject a scope without it (containerd issue 9648).
+    const repository = this.#base.slice(this.#base.indexOf('/v2/') + '/v2/'.length);
+    url.searchParams.set('scope', fields['scope'] ?? `repository:${repository}:pull`);
     if (fields['service'] !== undefined) url.searchParams.set('service', fields['service']);
     // A password must not leave TLS.
     const isSafe = url.protocol === 'https:' || this.#base.startsWith('http:');

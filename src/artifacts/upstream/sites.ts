@@ -1,4 +1,16 @@
 import { AppError } from '../../errors/app-error.ts';
+import type { FetchOptions } from './http/transfer.ts';
+
+/** A server that has the images of a registry. */
+export interface Endpoint extends Pick<FetchOptions, 'ca' | 'isUnverified'> {
+  /** The root of its API, with `/v2`. */
+  readonly api: string;
+  readonly isMirror: boolean;
+  /** The registry that it mirrors. containerd tells that to mirrors, and some need it. */
+  readonly namespace?: string;
+  /** `USER:PASSWORD`. */
+  readonly login?: string | undefined;
+}
 
 /** Where upstream projects publish, without a trailing slash. A mirror has the same paths. */
 export interface UpstreamSites {
@@ -10,6 +22,36 @@ export interface UpstreamSites {
   readonly keys: string;
   /** For a mirror, the publishers' own sites. If they answer, digests come from them. */
   readonly mirrorOf?: UpstreamSites;
+  /** The cluster file says that the publishers are unreachable. So they are never asked about what a mirror sends. */
+  readonly isClosed?: boolean;
+  /** For the mirror of files. */
+  readonly access?: Pick<Endpoint, 'ca' | 'login'>;
+  /** The servers for a registry, in the order of the attempts. Default: only `registry`. */
+  readonly endpoints?: (registry: string) => readonly Endpoint[];
+}
+
+const registryOf = (imageName: string): string => imageName.slice(0, imageName.indexOf('/'));
+
+export function endpointsOf(
+  { endpoints, registry, mirrorOf, access }: UpstreamSites,
+  image: string,
+): readonly Endpoint[] {
+  const host = registryOf(image);
+  return endpoints?.(host) ?? [{ api: `${registry(host)}/v2`, isMirror: mirrorOf !== undefined, ...access }];
+}
+
+/** The publisher's registry, if it is to be asked for the digest of a mirror's image. */
+export function publisherEndpoint(sites: UpstreamSites, image: string): Endpoint | undefined {
+  const endpoints = endpointsOf(sites, image);
+  if (sites.isClosed === true || !endpoints.some(({ isMirror }) => isMirror)) return undefined;
+  return endpoints.find(({ isMirror }) => !isMirror) ?? endpointsOf(sites.mirrorOf ?? publicSites, image)[0];
+}
+
+export const basicLogin = (login: string): string => `Basic ${Buffer.from(login).toString('base64')}`;
+
+/** The options for files at these sites. */
+export function askingAt<T extends FetchOptions>({ access: { ca, login } = {} }: UpstreamSites, asking: T): T {
+  return { ...asking, ca, ...(login !== undefined && { headers: { authorization: basicLogin(login) } }) };
 }
 
 /** A mirror of the published files. Its first folders are named after upstream's hosts. */

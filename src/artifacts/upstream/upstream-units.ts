@@ -1,4 +1,4 @@
-import { chmod, mkdir, rename } from 'node:fs/promises';
+import { chmod, mkdir, realpath, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Release } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -9,6 +9,7 @@ import { sha256 } from '../../util/sha256.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import {
   artifactFileName,
+  artifactVersion,
   isBinaryName,
   moreCniArtifacts,
   type ArtifactName,
@@ -16,29 +17,79 @@ import {
   type ImageRecord,
 } from '../artifact.ts';
 import type { BuildUnit, UnitMaking } from '../build-unit.ts';
+import { fileSha256 } from '../content-digest.ts';
 import { archiveNames, imageNamesIn } from '../image-definitions.ts';
-import { fetchFile, type Fetching } from './fetch-file.ts';
+import { checkFile, fetchFile, type Fetching } from './fetch-file.ts';
+import type { Accepting, DownloadCheck, Offer } from './offers.ts';
 import { publishedFiles, publishedHelm, type PublishedFile } from './published-file.ts';
 import { pullImages, type ImagePull } from './pull-images.ts';
 import { publicSites } from './sites.ts';
 import { withDownloads } from './unfinished-downloads.ts';
+import { toldDigest, useImage } from './use-image.ts';
 
 const PROGRAM_MODE = 0o755;
 
 /** Where published files come from, and how they are verified. */
-export interface UpstreamPlace extends Pick<Fetching, 'sites' | 'trust'> {
+export interface UpstreamPlace extends Pick<Fetching, 'sites' | 'trust'>, Accepting {
   /** The cache. */
   readonly root: string;
   readonly clock?: PollClock | undefined;
+  /** The sha256 of an artifact in the cluster's lock. */
+  readonly locked?: ((artifact: LockedArtifact) => string | undefined) | undefined;
+}
+
+export interface LockedArtifact {
+  readonly name: ArtifactName;
+  readonly version: string;
+  readonly architecture: Architecture;
 }
 
 /** The units of a release that are downloaded from upstream, in the order in which machines need them. */
 export function upstreamUnits(release: Release, architecture: Architecture, from: UpstreamPlace): readonly BuildUnit[] {
-  const files = publishedFiles(release, architecture, publicSites).map((file) =>
-    fileUnit(withMorePrograms(file), from),
-  );
-  const archives = archiveNames.map((name) => imagesUnit(name, release, from));
-  return [...files, ...archives, fileUnit(publishedHelm(release.versions.helm, { os: 'linux', architecture }), from)];
+  const files = publishedFiles(release, architecture, publicSites).map(withMorePrograms);
+  const helm = publishedHelm(release.versions.helm, { os: 'linux', architecture });
+  const unitsAt = [
+    ...files.map((file) => (at: UpstreamPlace) => fileUnit(file, at)),
+    ...archiveNames.map((name) => (at: UpstreamPlace) => imagesUnit(name, release, architecture, at)),
+    (at: UpstreamPlace) => fileUnit(helm, at),
+  ];
+  const lockedOf = (name: ArtifactName): string | undefined =>
+    from.locked?.({ name, version: artifactVersion(release, name), architecture });
+  return unitsAt.map((unitAt) => provenByLock(unitAt, from, lockedOf));
+}
+
+/**
+ * The lock has the digests of a unit's outputs. So a download without another proof needs no new acceptance,
+ * if it gives exactly these outputs. They are compared before they enter the cache.
+ */
+function provenByLock(
+  unitAt: (at: UpstreamPlace) => BuildUnit,
+  from: UpstreamPlace,
+  lockedOf: (name: ArtifactName) => string | undefined,
+): BuildUnit {
+  const unitFor = (wanted: readonly ArtifactName[], offers: Offer[] = []): BuildUnit =>
+    unitAt(wanted.every(lockedOf) ? { ...from, onOffer: (offer) => void offers.push(offer) } : from);
+  return {
+    ...unitAt(from),
+    checks: (wanted) => unitFor(wanted).checks?.(wanted) ?? [],
+    make: async (making) => {
+      const offers: Offer[] = [];
+      const made = await unitFor([...making.outputs.keys()], offers).make(making);
+      for (const [name, path] of offers.length > 0 ? making.outputs : []) {
+        const found = await fileSha256(path, making.signal);
+        if (found === lockedOf(name)) continue;
+        throw new AppError(
+          'artifact-failed',
+          `${name} from the mirror has sha256 ${found}, but the lock has ${lockedOf(name)}; kubewright deleted it`,
+          {
+            details: offers.map((offer) => `${offer.sha256}  ${offer.name}`),
+            hint: 'find out why the mirror has changed. To accept other files, run kubewright artifacts lock --update',
+          },
+        );
+      }
+      return made;
+    },
+  };
 }
 
 /** Nodes that download their programs get these from the workstation, like Helm. */
@@ -62,6 +113,7 @@ export function fileUnit(file: PublishedFile, from: UpstreamPlace): BuildUnit {
       url: file.url,
       member: isBinaryName(name) ? file.programs[name] : undefined,
     }),
+    checks: () => checksAt(from, [(fetching) => checkFile(file, fetching)]),
     make: (making) =>
       withDownloads(from.root, `${group}-${making.architecture}`, (directory) =>
         makePrograms(file, join(directory, sha256(file.url)), from, making),
@@ -69,10 +121,24 @@ export function fileUnit(file: PublishedFile, from: UpstreamPlace): BuildUnit {
   };
 }
 
-function fetchingFor({ sites, trust, clock }: UpstreamPlace, { signal, onProgress }: UnitMaking): Fetching {
+/** Only closed sites get a check. The publishers count requests, and Docker Hub allows few. */
+function checksAt(from: UpstreamPlace, asks: readonly ((fetching: Fetching) => Promise<unknown>)[]): DownloadCheck[] {
+  const checkOf =
+    (ask: (typeof asks)[number]): DownloadCheck =>
+    (signal, onOffer) =>
+      ask(fetchingFor({ onOffer, ...from }, { signal, onProgress: () => undefined }));
+  return from.sites.isClosed === true ? asks.map(checkOf) : [];
+}
+
+function fetchingFor(
+  { sites, trust, clock, accepted, onOffer }: UpstreamPlace,
+  { signal, onProgress }: Pick<UnitMaking, 'signal' | 'onProgress'>,
+): Fetching {
   return {
     sites,
     trust,
+    accepted,
+    onOffer,
     asking: { signal, clock, onRetry: (words) => onProgress('waiting', words) },
     onUnproven: (name) =>
       onProgress(
@@ -100,24 +166,36 @@ async function makePrograms(file: PublishedFile, path: string, from: UpstreamPla
   for (const [name, output] of outputs) {
     const member = isBinaryName(name) ? file.programs[name] : undefined;
     if (member === undefined) throw new Error(`${file.url} has no ${name}`);
-    await rename(file.isArchive ? join(unpacked, member) : path, output).catch((cause: unknown) => {
-      throw new AppError('artifact-failed', `${file.url} holds no ${member}`, { cause });
-    });
+    // Only the lock may prove the archive, and that comes later. A link in it could lead to any file of the user.
+    const inside = join(await realpath(unpacked), member);
+    if (file.isArchive && (await realpath(inside).catch(() => undefined)) !== inside)
+      throw new AppError('artifact-failed', `${file.url} holds no ${member}`);
+    await rename(file.isArchive ? inside : path, output);
     await chmod(output, PROGRAM_MODE);
   }
 }
 
-function imagesUnit(name: ImageArchiveName, release: Release, from: UpstreamPlace): BuildUnit {
+function imagesUnit(
+  name: ImageArchiveName,
+  release: Release,
+  architecture: Architecture,
+  from: UpstreamPlace,
+): BuildUnit {
   const images = imageNamesIn(name, release);
+  const checkOf = (image: string) => async (fetching: Fetching) =>
+    useImage({ name: image, told: await toldDigest(image, fetching) }, fetching, (registry, manifest) =>
+      registry.image(manifest, architecture),
+    );
   return {
     group: `upstream-${name}`,
     outputs: [name],
     inputs: [],
     tools: [],
     recipe: () => ({ source: 'upstream', images }),
+    checks: () => checksAt(from, images.map(checkOf)),
     make: (making) =>
       withDownloads(from.root, `upstream-${name}-${making.architecture}`, async (parts) => {
-        const { architecture, outputs, onProgress } = making;
+        const { outputs, onProgress } = making;
         const onImage: ImagePull['onImage'] = (...progress) => onProgress('downloading', progressWords(...progress));
         const records = new Map<ArtifactName, readonly ImageRecord[]>();
         for (const [archive, output] of outputs)

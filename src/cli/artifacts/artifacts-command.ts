@@ -4,6 +4,8 @@ import { buildCommand } from '../help/build-command.ts';
 import type { CliContext } from '../context.ts';
 import { describeCommand } from '../help/describe.ts';
 import { commonAliases, commonFlags, fileAliases, fileFlag, sourceFlag } from '../flags/flags.ts';
+import { allowFlag } from '../flags/consent-flags.ts';
+import { lockAllows } from '../../app/consents/allow.ts';
 import { archFlag } from './arch-flag.ts';
 import type { LockFlags } from './lock.ts';
 import { proposeArtifactNames, proposeKubernetesVersions } from '../completion/proposals.ts';
@@ -149,6 +151,7 @@ const lock = buildCommand<LockFlags, []>({
         withNegated: false,
         brief: 'replace the digests in the file with the current ones',
       },
+      ...allowFlag(lockAllows),
       ...commonFlags,
     },
     aliases: fileAliases,

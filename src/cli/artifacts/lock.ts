@@ -1,4 +1,5 @@
 import type { Locked } from '../../app/artifacts/lock-artifacts.ts';
+import type { Consent } from '../../app/consents/consents.ts';
 import { harmlessValue } from '../../render/harmless.ts';
 import { count } from '../../util/count.ts';
 import type { CliContext } from '../context.ts';
@@ -8,13 +9,14 @@ import type { ArchFlag } from './arch-flag.ts';
 
 export interface LockFlags extends CommonFlags, FileFlag, SourceFlag, ArchFlag {
   readonly update?: boolean;
+  readonly allow?: readonly Consent[];
 }
 
-export async function lock(this: CliContext, { file, source, arch, update = false }: LockFlags): Promise<void> {
+export async function lock(this: CliContext, { file, source, arch, allow, update = false }: LockFlags): Promise<void> {
   const { lockArtifacts } = await this.verbs.lock();
   const onProgress = (line: string): void => say(this.terminal, line);
   const locked = await lockArtifacts(
-    { file, source, architectures: arch, isUpdate: update },
+    { file, source, architectures: arch, isUpdate: update, allowed: allow },
     { signal: this.interruption.signal, onProgress },
   );
   answer(this.terminal, locked.lock, () => renderLocked(harmlessValue(locked)));

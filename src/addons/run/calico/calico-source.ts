@@ -35,13 +35,13 @@ export function calicoVersionIn(objects: readonly ApiObject[]): string | undefin
 /** Upstream's manifests of both versions in one file, which the lock pins. Throws `artifact-failed`. */
 export async function downloadCalico(
   calico: CalicoVersions,
-  download: (url: string) => Promise<Buffer>,
+  download: (url: string, isKnown: boolean) => Promise<Buffer>,
 ): Promise<Buffer> {
   const checked = async (version: string, file: CalicoManifest): Promise<string> => {
     const url = calicoManifestUrl(version, file);
-    const bytes = await download(url);
-    const [text, digest] = [bytes.toString('utf8'), sha256(bytes)];
     const known = file === 'calico-typha.yaml' ? CALICO_MANIFEST_DIGESTS[version] : undefined;
+    const bytes = await download(url, known !== undefined);
+    const [text, digest] = [bytes.toString('utf8'), sha256(bytes)];
     if (known === undefined ? text.includes(`:v${version}`) : known === digest) return text;
     const why = known === undefined ? 'names no image of that version' : `has the sha256 ${digest}, and not ${known}`;
     throw new AppError('artifact-failed', `${url} ${why}`, { hint: 'check your mirror and your proxy' });

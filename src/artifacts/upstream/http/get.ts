@@ -1,8 +1,18 @@
+import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
+import type { ConnectionOptions, SecureContext } from 'node:tls';
 import { AppError } from '../../../errors/app-error.ts';
 import { proxyFor } from './proxy-for.ts';
 
-export interface Get {
+/** As in containerd, these also count for redirects. */
+export interface TlsOptions {
+  /** Certificates of a further CA, in PEM format. */
+  readonly ca?: string | undefined;
+  /** Accepts every certificate. */
+  readonly isUnverified?: boolean | undefined;
+}
+
+export interface Get extends TlsOptions {
   readonly headers: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
   readonly env: NodeJS.ProcessEnv;
@@ -44,14 +54,31 @@ function redirected(from: URL, location: string): URL {
   throw new AppError('artifact-failed', `${from.origin}${from.pathname} redirects to an address that is not https`);
 }
 
-async function send(url: URL, { headers, signal, env, onServer, onConnected }: Get): Promise<IncomingMessage> {
+/** By private CA. Each one parses all public CAs again, which is too slow for every connection. */
+const contexts = new Map<string, SecureContext>();
+
+/** Node's option `ca` replaces all other CAs. Like Node, this ignores a file of extra CAs that cannot be read. */
+async function tlsOf({ ca, isUnverified, env }: Get): Promise<ConnectionOptions> {
+  if (isUnverified === true) return { rejectUnauthorized: false };
+  if (ca === undefined) return {};
+  const { createSecureContext, rootCertificates } = await import('node:tls');
+  const extra = await readFile(env['NODE_EXTRA_CA_CERTS'] ?? '', 'utf8').catch(() => []);
+  const secureContext = contexts.get(ca) ?? createSecureContext({ ca: [rootCertificates, extra, ca].flat() });
+  contexts.set(ca, secureContext);
+  // Node keeps open connections apart by `ca`.
+  return { ca, secureContext };
+}
+
+async function send(url: URL, request: Get): Promise<IncomingMessage> {
+  const { headers, signal, env, onServer, onConnected } = request;
+  const tls = await tlsOf(request);
   const proxy = proxyFor(url, env);
   onServer(proxy === undefined ? url.host : `${url.host} through the proxy ${proxy.host}`);
   const client = url.protocol === 'https:' ? await import('node:https') : await import('node:http');
   const agent = proxy && (await import('./proxy-agent.ts')).agentFor(url, proxy, { ...CONNECTING, signal });
   return new Promise((resolve, reject) => {
     client
-      .get(url, { ...CONNECTING, headers: { 'user-agent': 'kubewright', ...headers }, signal, agent }, resolve)
+      .get(url, { ...CONNECTING, ...tls, headers: { 'user-agent': 'kubewright', ...headers }, signal, agent }, resolve)
       .on('socket', (socket) => (socket.connecting ? socket.once('connect', onConnected) : onConnected()))
       .on('error', reject);
   });

@@ -3,14 +3,16 @@ import { AppError } from '../../../errors/app-error.ts';
 import { StallWatch } from '../../../hosts/stall-watch.ts';
 import { pause, type PollClock } from '../../../util/poll.ts';
 import { UNREACHED, errorFailure, statusFailure, type Failure } from './failures.ts';
-import { get } from './get.ts';
+import { get, type TlsOptions } from './get.ts';
 
-export interface FetchOptions {
+export interface FetchOptions extends TlsOptions {
   readonly signal: AbortSignal;
   readonly headers?: Readonly<Record<string, string>>;
   /** Status codes other than 200 that the caller handles. */
   readonly expect?: readonly number[];
   readonly login?: Login;
+  /** Another server can be asked, so only a download that has started gets further attempts. */
+  readonly hasAlternative?: boolean;
   /** Receives the reason before each pause. */
   readonly onRetry?: ((words: string) => void) | undefined;
   /** The proxy settings. Default: `process.env`. */
@@ -68,7 +70,8 @@ export async function transfer<T>(url: string, receiver: Receiver<T>, options: F
     if ('value' in outcome) return outcome.value;
     failures = receiver.storedBytes() > mostBytes ? 1 : failures + 1;
     mostBytes = Math.max(mostBytes, receiver.storedBytes());
-    const pauseMs = pauseAfter(outcome, failures, contact);
+    const givesWay = options.hasAlternative === true && mostBytes === 0;
+    const pauseMs = givesWay ? undefined : pauseAfter(outcome, failures, contact);
     if (pauseMs === undefined) throw failed(url, outcome, attempts, contact);
     options.onRetry?.(`${url} ${outcome.words}; next attempt in ${pauseMs / SECOND_MS} s`);
     await pause(pauseMs, {
@@ -85,7 +88,7 @@ async function attempt<T>(
   options: FetchOptions,
   contact: Contact,
 ): Promise<{ readonly value: T } | Failure> {
-  const { headers, login, expect = [], env = process.env } = options;
+  const { headers, login, ca, isUnverified, expect = [], env = process.env } = options;
   using watch = new StallWatch(CONNECT_MS);
   const signal = AbortSignal.any([options.signal, watch.signal]);
   const goesOn = (): void => {
@@ -98,6 +101,8 @@ async function attempt<T>(
       headers: { ...headers, ...login?.headers(), ...(from > 0 && { range: `bytes=${from}-` }) },
       signal,
       env,
+      ca,
+      isUnverified,
       onServer: (words) => void (contact.server = words),
       onConnected: goesOn,
     });

@@ -1,0 +1,73 @@
+import { AppError } from '../../errors/app-error.ts';
+import { count } from '../../util/count.ts';
+import { isFailure } from './ask-publisher.ts';
+
+/** A file or image for which only a mirror has told a digest. */
+export interface Offer {
+  /** As in the user's list of digests. */
+  readonly name: string;
+  readonly sha256: string;
+}
+
+export interface Accepting {
+  /** The values of `--allow digest=NAME.SHA256`. */
+  readonly accepted?: readonly string[] | undefined;
+  /** Receives the other offers. The caller must then prove the bytes, or drop them. Default: they are errors. */
+  readonly onOffer?: ((offer: Offer) => void) | undefined;
+}
+
+/** Asks for one download, and keeps nothing of it. Throws `artifact-failed`. */
+export type DownloadCheck = (signal: AbortSignal, onOffer: Accepting['onOffer']) => Promise<unknown>;
+
+/** Throws `artifact-failed` unless the user has accepted the offer. `cause`: why the publisher did not answer. */
+export function requireAccepted(offer: Offer, { accepted = [], onOffer }: Accepting, cause?: AppError): void {
+  if (accepted.includes(wordOf(offer))) return;
+  if (onOffer !== undefined) return onOffer(offer);
+  throw new AppError(
+    'artifact-failed',
+    `kubewright cannot verify ${offer.name} from the mirror: its digest is unknown, and it has no valid signature`,
+    { details: [lineOf(offer), ...(cause === undefined ? [] : [cause.message])], hint: howToAccept([offer]), cause },
+  );
+}
+
+/** Runs all checks at the same time. Throws one `artifact-failed` with every failure and every offer. */
+export async function checkDownloads(checks: readonly DownloadCheck[], signal: AbortSignal): Promise<void> {
+  const offers: Offer[] = [];
+  const onOffer = (offer: Offer): void => void offers.push(offer);
+  const results = await Promise.allSettled(checks.map((check) => check(signal, onOffer)));
+  const failures = results.flatMap((result) => {
+    if (result.status === 'fulfilled') return [];
+    if (isFailure(result.reason)) return [result.reason];
+    throw result.reason;
+  });
+  refuseDownloads(failures, offers);
+}
+
+/** Throws one `artifact-failed` for all of these, if there are any. */
+export function refuseDownloads(failures: readonly AppError[], offered: readonly Offer[]): void {
+  const offers = [...new Map(offered.map((offer) => [lineOf(offer), offer])).values()];
+  const lines = new Set(failures.map(({ message, details }) => [message, ...details].join('; ')));
+  if (lines.size + offers.length === 0) return;
+  const parts = [
+    ...(lines.size > 0 ? [`get ${count(lines.size, 'download')}`] : []),
+    ...(offers.length > 0 ? [`verify ${count(offers.length, 'download')} from a mirror`] : []),
+  ];
+  const hints = new Set([...failures.flatMap(({ hint }) => hint ?? []), ...(offers[0] ? [howToAccept(offers)] : [])]);
+  throw new AppError('artifact-failed', `kubewright cannot ${parts.join(', and cannot ')}`, {
+    details: [...lines, ...offers.map(lineOf)],
+    hint: [...hints].join('; '),
+  });
+}
+
+const lineOf = ({ name, sha256 }: Offer): string => `${sha256}  ${name}`;
+
+/** With the last part of the name, so that a mirror cannot send one accepted download in place of another. */
+function wordOf({ name, sha256 }: Offer): string {
+  const last = name.slice(name.lastIndexOf('/') + 1).replace(/:.*/, '');
+  return `${(last.toLowerCase().match(/[a-z0-9]+/g) ?? []).join('-')}.${sha256}`;
+}
+
+const howToAccept = (offers: readonly Offer[]): string =>
+  "compare each sha256 with the publisher's. If they are equal, run apply or artifacts lock once with " +
+  `${offers.map((offer) => `--allow digest=${wordOf(offer)}`).join(' ')}, ` +
+  'or write these lines into the file of KUBEWRIGHT_UPSTREAM_DIGESTS';
