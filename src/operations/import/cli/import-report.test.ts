@@ -35,7 +35,7 @@ it.each([
   ['my_dns: a, my_dir: /a, my_csi_class: b', /my_dns, my_dir, my_csi_class .*no setting/],
   ['calico_version: 3.30.2', /calico_version .*version of its chart/],
   ['helm_enabled: true', /helm_enabled .*installs no/],
-  ['docker_image_repo: a.example, files_repo: "https://a.example"', /docker_image_repo, files_repo .*spec.registries/],
+  ['registry_host: a.example, github_url: "https://a.example"', /registry_host, github_url .*spec.registries/],
   ['ansible_become_method: su', /ansible_become_method .*with sudo/],
   ['ingress_nginx_enabled: "{{ a | bool }}", ingress_nginx_class: a', /ingress_nginx_class .*spec.addons/],
   ['nri_enabled: false', /left out: nri_enabled/],

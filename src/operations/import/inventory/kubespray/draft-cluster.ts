@@ -5,6 +5,7 @@ import { draftDns } from './draft-dns.ts';
 import { withText, type Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 import { draftFiles } from './draft-files.ts';
+import { draftMirrors } from './draft-mirrors.ts';
 import { draftRegistries } from './draft-registries.ts';
 import { draftHardening } from './draft-hardening.ts';
 
@@ -29,6 +30,7 @@ export function draftCluster(draft: Draft, first: Machine): void {
   draftHardening(draft, first);
   draftProxy(draft, first);
   if (first.hasContainerd()) draftRegistries(draft, first);
+  draftMirrors(draft, first);
   const metrics = first.take('metrics_server_enabled');
   draft.set(['spec', 'addons', 'metricsServer', 'enabled'], metrics && withText(metrics, isTrue), 'needed');
 }
