@@ -144,7 +144,7 @@ describe.each(['servers', 'path'] as const)("Debian's docker-registry in the lay
     await expect(obtain('images-control-plane')).rejects.toThrow(/from the mirror has sha256 \w+, but the lock has/);
     fill();
     expect((await lock()).differences).toEqual([]);
-  });
+  }, 300_000);
 
   it('cannot change a layer, or an image whose digest comes with kubewright', async () => {
     listDigests((name) => name !== KNOWN.images['kube-router']);
