@@ -43,6 +43,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'systems/publishers-stages': { releases: ['1.36.8'] },
   'systems/virtual-machine': { vm: true },
   'upgrade/edited-coredns': { releases: ['1.36.8'] },
+  'upgrade/next-minor': { releases: ['1.37.3'] },
   'upgrade/patch-and-minor': { releases: ['1.36.8', '1.37.3'] },
   'upgrade/troubled': { releases: ['1.37.3'] },
   'upgrade/two-minors': { releases: ['1.35.12', '1.36.8', '1.37.3'] },

@@ -97,6 +97,9 @@ Releases and sizes:
     simulated: [src/operations/adopt/run/older-releases.test.ts, test/soak/releases/older-releases.test.ts]
     note: Flags, fields and manifests are compared with the real programs.
   - what: Downloads and builds of 1.31 to 1.34
+  - what: The next minor version, with `--allow next-minor`
+    long: [upgrade/next-minor]
+    note: 1.37, which the test hides from the catalogue.
   - what: Clusters that kubewright 0.1.0 made
     long: [releases/first-release]
   - what: Up to eight nodes, or five control planes
@@ -289,6 +292,10 @@ Programs and images:
   - what: The publishers' own servers and images
     publishers: '.'
     note: '`make test-publishers` [tries them](downloads.md#test-the-publishers-servers).'
+  - what: Mirrors of files and images
+    long: [downloads/mirrors]
+    simulated: [test/protocol/mirrors.test.ts]
+    note: Debian's docker-registry in both layouts. No test uses the servers of Harbor or DaoCloud.
   - what: Bundles, without a network
     long: [downloads/offline]
   - what: Nodes that download, registries, HTTP proxy

@@ -46,7 +46,7 @@ async function ipvsConfiguration(): Promise<string> {
   );
 }
 
-// Lab containers share a kernel without IPVS, and the image from source go has no ipset.
+// Lab containers share a kernel without IPVS.
 // So one kube-proxy runs as a process on a virtual machine.
 beforeAll(async () => {
   await clearLab(LAB);
