@@ -1,13 +1,13 @@
-import { VirtualClock } from '../../src/engine/virtual-clock.ts';
+import { PREVIEW } from '../../src/app/consents/consents.ts';
 import { judgeWorkloads } from '../../src/app/workloads/judge-workloads.ts';
-import { PREVIEW } from '../../src/app/consents/purpose.ts';
+import { VirtualClock } from '../../src/engine/virtual-clock.ts';
 import { busyCluster } from '../../src/facts/workloads/testing/busy-cluster.ts';
 import { applyOn, loadedOf, planFor } from '../../src/sim/deployment.ts';
 import { growWorld } from '../../src/sim/grow-world.ts';
 import { SimOperator } from '../../src/sim/sim-operator.ts';
 import { SimWorld } from '../../src/sim/sim-world.ts';
-import { medianOf, type Spent } from './median.ts';
 import { clusterOf, remembering } from './large-cluster.ts';
+import { medianOf, type Spent } from './median.ts';
 
 const RUNS = 5;
 const [FEW, MANY] = [500, 5000];

@@ -1,68 +1,85 @@
-import type { MeansKind } from './kind.ts';
-import { absentKind } from './kinds/absent.ts';
-import { addonObjectAbsentKind, addonObjectsKind } from '../addons/actions/addon-objects.ts';
-import { addonPatchedKind } from '../addons/actions/addon-patched.ts';
+import { addonObjectAbsentKind, addonObjectsKind, addonPatchedKind } from '../addons/actions/addon-objects.ts';
 import { addonReadyKind } from '../addons/actions/addon-ready.ts';
 import { addonBegunKind, addonRecordedKind } from '../addons/actions/addon-recorded.ts';
-import { etcdHandedOverKind } from './kinds/etcd-handed-over.ts';
-import { helmReleaseKind, helmReleaseAbsentKind } from '../addons/actions/helm-release.ts';
-import { imagesReleasedKind } from './kinds/images-released.ts';
+import { helmReleaseAbsentKind, helmReleaseKind } from '../addons/actions/helm-release.ts';
+import { adoptKinds } from '../operations/adopt/kinds.ts';
+import { auditKinds } from '../operations/audit/kinds.ts';
+import { backupKinds } from '../operations/backup/kinds.ts';
+import { keysKinds } from '../operations/keys/kinds.ts';
+import { rebootKinds } from '../operations/reboot/kinds.ts';
+import type { MeansKind } from './kind.ts';
+import { absentKind } from './kinds/absent.ts';
+import { addonsUpgradedKind } from './kinds/addons-upgraded.ts';
+import { networkManagerReloadedKind, pkiLinkedKind } from './kinds/agent-needs.ts';
 import { apiServingKind } from './kinds/api-serving.ts';
 import { certificatesRenewedKind } from './kinds/certificates-renewed.ts';
+import { clusterInfoAccessKind } from './kinds/cluster-info-access.ts';
+import { componentRunningKind } from './kinds/component-running.ts';
 import { componentSettingsKind } from './kinds/component-settings.ts';
 import { configMapEntryKind } from './kinds/config-map-entry.ts';
 import { controlPlaneRetiredKind } from './kinds/control-plane-retired.ts';
-import { networkManagerReloadedKind, pkiLinkedKind } from './kinds/agent-needs.ts';
-import { pluginReadyKind } from './kinds/plugin-ready.ts';
-import { daemonPodsReadyKind } from './kinds/daemon-pods-ready.ts';
 import { controlPlaneSchedulableKind } from './kinds/control-plane-schedulable.ts';
-import { kubeProxyDueKind, kubeProxySwitchedKind } from './kinds/kube-proxy-due.ts';
-import { kubeProxyReplacedKind, kubeProxyRulesKind } from './kinds/kube-proxy-rules.ts';
-import { departedNodesKind } from './kinds/departed-nodes.ts';
-import { componentRunningKind } from './kinds/component-running.ts';
-import { settingsBackKind, settingsKeptKind } from './kinds/kept-settings.ts';
-import { nodeInitializedKind } from './kinds/node-initialized.ts';
-import { podsKeptKind, podsNotedKind } from './kinds/pods-kept.ts';
-import { dnsAddressKind } from './kinds/dns-address.ts';
-import { dnsSettingsKind } from './kinds/dns-settings.ts';
-import { connectionsForgottenKind } from './kinds/connections-forgotten.ts';
-import { endpointAbsentKind } from './kinds/endpoint-absent.ts';
-import { etcdSetAsideKind } from './kinds/etcd-set-aside.ts';
-import { encryptionKeyKind } from './kinds/encryption-key.ts';
-import { encryptionKeysKind } from './kinds/encryption-keys.ts';
-import { encryptionSecretKind } from './kinds/encryption-secret.ts';
-import { endpointAnswersKind } from './kinds/endpoint-answers.ts';
-import { etcdSavedKind } from './kinds/etcd-saved.ts';
-import { etcdRestoredKind } from './kinds/etcd-restored.ts';
+import { dnsAddressKind, dnsSettingsKind } from './kinds/dns-settings.ts';
+import { encryptionKeyKind, encryptionKeysKind, encryptionSecretKind } from './kinds/encryption-keys.ts';
+import { endpointAbsentKind, endpointAnswersKind } from './kinds/endpoint-answers.ts';
+import { etcdRestoredKind, etcdSetAsideKind } from './kinds/etcd-restored.ts';
+import { etcdAlarmAbsentKind, etcdFolderKind, etcdHandedOverKind, etcdSavedKind } from './kinds/etcd-upkeep.ts';
 import { fileKind } from './kinds/file.ts';
+import { filesRecreatedKind } from './kinds/files-recreated.ts';
+import { firewallRulesKind } from './kinds/firewall-rules.ts';
 import { givenBackKind } from './kinds/given-back.ts';
-import { imagesKind } from './kinds/images.ts';
-import { moduleKind, sysctlKind } from './kinds/kernel.ts';
-import { kubeadmInitKind, kubeadmJoinKind, kubeadmResetKind } from './kinds/kubeadm.ts';
+import { imagesKind, imagesReleasedKind } from './kinds/images.ts';
+import { settingsBackKind, settingsKeptKind } from './kinds/kept-settings.ts';
+import { moduleKind, sysctlKind, sysctlRestoredKind } from './kinds/kernel.ts';
+import {
+  connectionsForgottenKind,
+  kubeProxyDueKind,
+  kubeProxyReplacedKind,
+  kubeProxyRulesKind,
+  kubeProxySwitchedKind,
+} from './kinds/kube-proxy-rules.ts';
+import { kubeVipAbsentKind, kubeVipRunningKind } from './kinds/kube-vip.ts';
 import { kubeadmAddonKind, kubeadmManifestKind } from './kinds/kubeadm-phase.ts';
+import { kubeadmUpgradedKind } from './kinds/kubeadm-upgraded.ts';
+import { kubeadmInitKind, kubeadmJoinKind, kubeadmResetKind } from './kinds/kubeadm.ts';
 import { kubeconfigServerKind } from './kinds/kubeconfig-server.ts';
-import { kubeletAddressesKind } from './kinds/kubelet-addresses.ts';
 import { kubeletCertificateKind } from './kinds/kubelet-certificate.ts';
-import { kubeletSettingsKind } from './kinds/kubelet-settings.ts';
+import {
+  kubeletClientCertificateKind,
+  kubeletKeyKind,
+  kubeletSignatureKind,
+} from './kinds/kubelet-client-certificate.ts';
+import { kubeletAddressesKind, kubeletSettingsKind } from './kinds/kubelet-settings.ts';
+import { kubeletPreparedKind, kubeletVersionKind } from './kinds/kubelet-version.ts';
 import { ledgerClosedKind } from './kinds/ledger-closed.ts';
 import { leftoversClearedKind } from './kinds/leftovers-cleared.ts';
+import { dataFolderKind, modeKind, selinuxKind, swapOffKind } from './kinds/machine-state.ts';
 import { memberAbsentKind, nodeAbsentKind } from './kinds/membership.ts';
-import { modeKind } from './kinds/mode.ts';
 import { networkClearedKind } from './kinds/network-cleared.ts';
 import { nodeDrainedKind } from './kinds/node-drained.ts';
 import { nodeOutOfServiceKind } from './kinds/node-out-of-service.ts';
-import { nodeSetAsideKind } from './kinds/node-set-aside.ts';
-import { nodeReportingKind } from './kinds/node-reporting.ts';
-import { nodeReturnedKind } from './kinds/node-returned.ts';
 import { controlPlaneMarkedKind, nodeRegisteredKind } from './kinds/node-registered.ts';
+import { nodeSetAsideKind } from './kinds/node-set-aside.ts';
 import { nodeSettingsKind } from './kinds/node-settings.ts';
+import { nodeStartedKind } from './kinds/node-started.ts';
 import { nodeStoppedKind } from './kinds/node-stopped.ts';
-import { objectsKind } from './kinds/objects.ts';
-import { objectsAbsentKind } from './kinds/objects-absent.ts';
+import { daemonPodsReadyKind, nodeInitializedKind, nodeReportingKind, nodeReturnedKind } from './kinds/node-waits.ts';
+import { adminBindingKind, objectRepairedKind, podsReplacedKind } from './kinds/object-repaired.ts';
+import { objectsAbsentKind, objectsKind } from './kinds/objects.ts';
 import { packagesKind } from './kinds/packages.ts';
+import { peerCertificateKind } from './kinds/peer-certificate.ts';
+import { pluginReadyKind } from './kinds/plugin-ready.ts';
+import { podStartsKind, podTriedKind } from './kinds/pod-starts.ts';
+import { podsKeptKind, podsNotedKind } from './kinds/pods-kept.ts';
 import { portCertificatesKind } from './kinds/port-certificates.ts';
 import { programKind } from './kinds/program.ts';
-import { peerCertificateKind } from './kinds/peer-certificate.ts';
+import { budgetsAskedKind, memberRebuiltKind, stateSetAsideKind } from './kinds/rebuilt.ts';
+import { authorsRecordedKind, departedNodesKind } from './kinds/records.ts';
+import { runtimeRestartedKind } from './kinds/runtime-restarted.ts';
+import { secretsEncryptedKind } from './kinds/secrets-encrypted.ts';
+import { servingNamesKind } from './kinds/serving-names.ts';
+import { sharedEntryKind } from './kinds/shared-entry.ts';
+import { staticPodKind } from './kinds/static-pod.ts';
 import {
   placeSecretKind,
   readFilesKind,
@@ -70,54 +87,19 @@ import {
   tokenGenerateKind,
   tokensRevokedKind,
 } from './kinds/tokens.ts';
-import { secretsEncryptedKind } from './kinds/secrets-encrypted.ts';
-import { servingNamesKind } from './kinds/serving-names.ts';
-import { sharedEntryKind } from './kinds/shared-entry.ts';
-import { staticPodKind } from './kinds/static-pod.ts';
-import { addonsUpgradedKind } from './kinds/addons-upgraded.ts';
-import { kubeadmUpgradedKind } from './kinds/kubeadm-upgraded.ts';
-import { kubeletPreparedKind } from './kinds/kubelet-prepared.ts';
-import { kubeletVersionKind } from './kinds/kubelet-version.ts';
+import { unitAbsentKind, unitKind } from './kinds/unit.ts';
 import { upgradeProvenKind } from './kinds/upgrade-proven.ts';
-import { unitAbsentKind } from './kinds/unit-absent.ts';
-import { unitKind } from './kinds/unit.ts';
-import { userCommandKind, commandsDueKind } from './kinds/user-command.ts';
+import { commandsDueKind, userCommandKind } from './kinds/user-command.ts';
 import { fileRecordedKind, fileRestoredKind, unitsRestartedKind } from './kinds/user-files.ts';
-import { nodesReadyKind, rolledOutKind } from './kinds/wait.ts';
-import { workloadRestartedKind } from './kinds/workload-restarted.ts';
-import { firewallRulesKind } from './kinds/firewall-rules.ts';
-import { selinuxKind } from './kinds/selinux.ts';
-import { swapOffKind } from './kinds/swap-off.ts';
-import { dataFolderKind } from './kinds/data-folder.ts';
-import { runtimeRestartedKind } from './kinds/runtime-restarted.ts';
-import { sysctlRestoredKind } from './kinds/sysctl-restored.ts';
 import {
   addressFreeKind,
   addressGivenUpKind,
   addressHandedOverKind,
   addressServedKind,
 } from './kinds/virtual-address.ts';
-import { adoptKinds } from '../operations/adopt/kinds.ts';
-import { auditKinds } from '../operations/audit/kinds.ts';
-import { backupKinds } from '../operations/backup/kinds.ts';
-import { keysKinds } from '../operations/keys/kinds.ts';
-import { rebootKinds } from '../operations/reboot/kinds.ts';
-import { podStartsKind, podTriedKind } from './kinds/pod-starts.ts';
+import { nodesReadyKind, rolledOutKind } from './kinds/wait.ts';
 import { changeKeptKind, loginCheckedKind, wayBackArmedKind } from './kinds/way-back.ts';
-import { etcdAlarmAbsentKind } from './kinds/etcd-alarm-absent.ts';
-import { authorsRecordedKind } from './kinds/authors-recorded.ts';
-import {
-  kubeletClientCertificateKind,
-  kubeletKeyKind,
-  kubeletSignatureKind,
-} from './kinds/kubelet-client-certificate.ts';
-import { clusterInfoAccessKind } from './kinds/cluster-info-access.ts';
-import { etcdFolderKind } from './kinds/etcd-folder.ts';
-import { kubeVipAbsentKind, kubeVipRunningKind } from './kinds/kube-vip.ts';
-import { filesRecreatedKind } from './kinds/files-recreated.ts';
-import { nodeStartedKind } from './kinds/node-started.ts';
-import { adminBindingKind, objectRepairedKind, podsReplacedKind } from './kinds/object-repaired.ts';
-import { budgetsAskedKind, memberRebuiltKind, stateSetAsideKind } from './kinds/rebuilt.ts';
+import { workloadRestartedKind } from './kinds/workload-restarted.ts';
 
 /** All kinds of actions. The type `Action` and the tests of all kinds follow from this table. */
 export const registry = {

@@ -1,4 +1,4 @@
-import { typed, type FieldTypes } from '../model/field-type.ts';
+import { typed, type FieldTypes } from '../model/flag-type.ts';
 
 /**
  * Every field of KubeletConfiguration v1beta1 in Kubernetes 1.36.3. The kubelet does not start with any other field.

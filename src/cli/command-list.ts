@@ -1,31 +1,26 @@
-import { applyCommand } from './deploy/apply-command.ts';
-import { auditCommand } from '../operations/audit/cli/audit-command.ts';
 import { adoptCommand } from '../operations/adopt/cli/adopt-command.ts';
-import { artifactsCommands } from './artifacts/artifacts-command.ts';
-import { backupCommands } from '../operations/backup/cli/backup-command.ts';
-import { certsCommands } from '../operations/keys/cli/certs-command.ts';
-import { completionCommand } from './completion/completion-command.ts';
-import { etcdCommands } from '../operations/backup/cli/etcd-command.ts';
-import { explainCommand } from './deploy/explain-command.ts';
+import { auditCommand } from '../operations/audit/cli/audit-command.ts';
+import { backupCommands, etcdCommands } from '../operations/backup/cli/backup-command.ts';
+import { recoverCommand, restoreCommand } from '../operations/backup/cli/restore-command.ts';
 import { importCommand } from '../operations/import/cli/import-command.ts';
-import { initCommand } from './deploy/init-command.ts';
+import { certsCommands, rotateCommands } from '../operations/keys/cli/certs-command.ts';
+import { osCommands } from '../operations/reboot/cli/maintenance-commands.ts';
+import { artifactsCommands } from './artifacts/artifacts-command.ts';
+import { completionCommand } from './completion/completion-command.ts';
+import { applyCommand, planCommand } from './deploy/apply-command.ts';
+import { explainCommand, initCommand, schemaCommand, validateCommand } from './deploy/file-commands.ts';
+import { nodeCommands } from './deploy/node-command.ts';
+import {
+  diagnoseCommand,
+  statusCommand,
+  tunnelCommand,
+  verifyCommand,
+  versionsCommand,
+} from './inspect/inspect-commands.ts';
 import { kubeconfigCommand } from './inspect/kubeconfig-command.ts';
 import { labCommands } from './lab/lab-command.ts';
-import { nodeCommands } from './deploy/node-command.ts';
-import { planCommand } from './deploy/plan-command.ts';
-import { recoverCommand } from '../operations/backup/cli/recover-command.ts';
-import { resetCommand } from './reset/reset-command.ts';
-import { restoreCommand } from '../operations/backup/cli/restore-command.ts';
-import { rotateCommands } from '../operations/keys/cli/rotate-command.ts';
-import { schemaCommand } from './deploy/schema-command.ts';
-import { statusCommand } from './inspect/status-command.ts';
-import { diagnoseCommand } from './inspect/diagnose-command.ts';
 import { uiCommand } from './page/ui-command.ts';
-import { verifyCommand } from './inspect/verify-command.ts';
-import { versionsCommand } from './inspect/versions-command.ts';
-import { osCommands } from '../operations/reboot/cli/maintenance-commands.ts';
-import { validateCommand } from './deploy/validate-command.ts';
-import { tunnelCommand } from './inspect/tunnel-command.ts';
+import { resetCommand } from './reset/reset-command.ts';
 
 /**
  * All commands, in the groups of the help. Their descriptions and flags are loaded at once.

@@ -1,14 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { LabContext, MachineChoice } from '../app/lab/lab.ts';
-import { artifactListJson } from '../contract/artifact-list.ts';
-import { artifactPruneJson } from '../contract/artifact-prune.ts';
+import type { Verbs } from '../app/verbs.ts';
+import { artifactListJson, artifactPruneJson } from '../contract/artifact-list.ts';
 import { labListJson, type LabListJson } from '../contract/lab-list.ts';
 import { planSchema } from '../contract/plan.ts';
 import { reportJson, type ReportJson, type ReportSeverity } from '../contract/report.ts';
 import { AppError } from '../errors/app-error.ts';
 import { runOnBench } from './testing/cli-bench.ts';
 import { plannedWorld } from './testing/planned-cluster.ts';
-import type { Verbs } from '../app/verbs.ts';
 
 describe('plan', () => {
   it('shows a summary, all of the plan with --details, and gives it as it is', async () => {

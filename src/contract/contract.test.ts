@@ -2,18 +2,17 @@ import { describe, expect, expectTypeOf, it } from 'vitest';
 import { z } from 'zod';
 import type { RunEvent } from '../engine/events.ts';
 import { runPlan } from '../engine/run-plan.ts';
-import { FakeWorld, fakeStep } from '../engine/testing/fake-world.ts';
+import { fakeStep, FakeWorld } from '../engine/testing/fake-world.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { Content } from '../plan/plan.ts';
 import { sha256 } from '../util/sha256.ts';
-import { certificateListSchema } from './certificate-list.ts';
 import { artifactListJson, artifactListSchema } from './artifact-list.ts';
+import { certificateListSchema } from './certificate-list.ts';
 import { errorJson, errorSchema } from './error.ts';
 import { eventJson, eventSchema, type EventFields } from './event.ts';
 import { labListJson, labListSchema } from './lab-list.ts';
 import { planDigest, planJson, planSchema, type ContentJson, type PlanJson } from './plan.ts';
-import { auditReportJson, reportJson, reportSchema } from './report.ts';
-import { ruleSchema } from './rule.ts';
+import { auditReportJson, reportJson, reportSchema, ruleSchema } from './report.ts';
 
 const text = 'net.ipv4.ip_forward = 1\n';
 const plan: Omit<PlanJson, 'apiVersion' | 'kind' | 'digest'> = {

@@ -4,10 +4,9 @@ import { stampEvents, type RunEvent } from './events.ts';
 import { SlotStore } from './outputs.ts';
 import type { Ports } from './ports.ts';
 import { Redactor } from './redact.ts';
-import { Run } from './run.ts';
 import type { RunResult } from './run-result.ts';
+import { Run } from './run.ts';
 import { nextMoves } from './scheduler.ts';
-import { secretSlots } from './secret-slots.ts';
 import { stopSignals } from './stop.ts';
 
 export interface RunOptions<A, G> {
@@ -86,4 +85,12 @@ function reportEmpty(emit: ReturnType<typeof stampEvents>): RunResult {
   emit({ type: 'run.started', steps: 0 });
   emit({ type: 'run.finished', result: 'succeeded', stepsRun: 0, durationMs: 0 });
   return { result: 'succeeded', stepsRun: 0, failed: [], skipped: [], durationMs: 0 };
+}
+
+/** Tells which slots are secret: all except those that the plan's actions use only as public. */
+function secretSlots<A, G>(plan: Plan<A, G>, slotsOf: (action: A) => readonly Slot[]): (slot: SlotId) => boolean {
+  const used = plan.steps.flatMap((step) => step.actions.flatMap((planned) => slotsOf(planned.action)));
+  const secret = new Set(used.filter((slot) => slot.secret).map((slot) => slot.slot));
+  const open = new Set(used.map((slot) => slot.slot).filter((slot) => !secret.has(slot)));
+  return (slot) => !open.has(slot);
 }

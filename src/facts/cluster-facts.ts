@@ -1,13 +1,13 @@
-import type { AddonObjects } from './addon-objects.ts';
-import type { Fact } from '../plan/fact.ts';
-import type { EtcdAlarm, EtcdDatabase } from '../model/etcd-database.ts';
-import type { ForeignObjects } from '../model/foreign.ts';
-import type { HostId } from '../plan/plan.ts';
 import type { AddonRecords } from '../addons/facts/addon-records.ts';
-import type { NodeRecord } from './node-record.ts';
+import type { EtcdAlarm, EtcdDatabase } from '../model/etcd.ts';
+import type { ForeignObjects } from '../model/foreign.ts';
 import type { NetworkAgent } from '../model/network-agent.ts';
-import type { PluginState } from './probes/plugin-state.ts';
+import type { Fact } from '../plan/fact.ts';
+import type { HostId } from '../plan/plan.ts';
+import type { AddonObjects } from './addon-objects.ts';
 import type { Ties } from './damage/ties.ts';
+import type { NodeRecord } from './node-record.ts';
+import type { PluginState } from './probes/plugin-state.ts';
 
 /** The latest request of a kubelet for its own serving certificate, if it has not received one. */
 export interface ServingRequest {

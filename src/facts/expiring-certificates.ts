@@ -1,11 +1,11 @@
-import { RENEWAL_DAYS } from '../model/renewal-days.ts';
+import { RENEWAL_DAYS } from '../model/certificates.ts';
 import { STATE_DIR } from '../shell/remote-paths.ts';
 import type { HostFacts } from './host-facts.ts';
 import { fileKey, platformKey } from './keys.ts';
+import { KUBELET_SERVING_CERTIFICATE } from './kubelet-addresses.ts';
 import { ADMIN_CONF, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, KUBERNETES_DIR, PKI_DIR } from './kubernetes-paths.ts';
 import type { CertificateFact } from './machine/machine-facts.ts';
 import type { ProbeRequest } from './probe-request.ts';
-import { KUBELET_SERVING_CERTIFICATE } from './kubelet-addresses.ts';
 
 const DAY_MS = 86_400_000;
 

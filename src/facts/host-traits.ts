@@ -1,7 +1,7 @@
 import { known, type FactKey } from '../plan/fact.ts';
+import { keepLast } from '../util/keep-results.ts';
 import type { HostFacts, PlatformFacts } from './host-facts.ts';
 import type { View } from './snapshot.ts';
-import { keepLast } from '../util/keep-last.ts';
 
 /** The properties of a host that decide its settings. They do not change between two looks. */
 export interface HostTraits {

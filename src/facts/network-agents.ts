@@ -7,3 +7,19 @@ export function networkAgentsOf({ workloads }: Pick<ClusterFacts, 'workloads'>):
     .flatMap(([workload, { agent, desired }]) => (agent === undefined || desired === 0 ? [] : [{ ...agent, workload }]))
     .sort((a, b) => a.workload.localeCompare(b.workload));
 }
+
+type Seen = Pick<ClusterFacts, 'workloads' | 'nodes' | 'plugin'>;
+
+/** Agents that fail on a node that is Ready. Their file in /etc/cni/net.d stays, so the node does not show it. */
+export function agentProblems(cluster: Seen, isMeant: (agent: FoundAgent) => boolean): readonly string[] {
+  const nodesDown = Object.values(cluster.nodes).filter(({ isReady }) => !isReady).length;
+  return networkAgentsOf(cluster)
+    .filter(isMeant)
+    .flatMap(({ workload }) => {
+      const { ready = 0, desired = 0 } = cluster.workloads[workload] ?? {};
+      return ready + nodesDown < desired ? [`${workload} has ${ready} of ${desired} pods ready`] : [];
+    });
+}
+
+export const operatorProblems = ({ plugin }: Seen): readonly string[] =>
+  (plugin?.complaints ?? []).map((words) => `Calico's operator applies no settings: ${words}`);

@@ -1,4 +1,4 @@
-import type { HostLayout } from '../shell/host-layout.ts';
+import type { HostLayout } from '../shell/remote-paths.ts';
 import { attachedProgram } from './programs/attached.ts';
 import { downloadProgram } from './programs/download.ts';
 import { fetchProgram } from './programs/fetch.ts';

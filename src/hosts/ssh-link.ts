@@ -1,23 +1,24 @@
 import { existsSync } from 'node:fs';
-import pLimit, { type LimitFunction } from 'p-limit';
+import { Duplex } from 'node:stream';
+import pLimit from 'p-limit';
+import type { LimitFunction } from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
 import type { Connection, ConnectionPool } from './connection-pool.ts';
-import type { HostTarget } from './host.ts';
 import { HostKeys } from './host-keys.ts';
+import type { HostTarget } from './host.ts';
 import { IdleSessions } from './idle-sessions.ts';
 import type { Patience } from './patience.ts';
 import { routeArguments, type Route } from './route.ts';
 import type { Routes } from './routes.ts';
-import { closeArguments, connectWithin, sessionArguments, forwardArguments } from './ssh-arguments.ts';
+import { closeArguments, connectWithin, forwardArguments, sessionArguments } from './ssh-arguments.ts';
 import { SshCall } from './ssh-call.ts';
+import { lastLines } from './ssh-failure.ts';
 import { SshLogin } from './ssh-login.ts';
-import { endSsh, spawnSsh, sshEnd } from './ssh-process.ts';
+import { endSsh, spawnSsh, sshEnd, type SshProcess } from './ssh-process.ts';
 import { SshSession } from './ssh-session.ts';
-import { needsSudo, notToldStranger, remoteCommand, type SudoVerdict } from './sudo.ts';
 import type { SudoTrials } from './sudo-trials.ts';
+import { needsSudo, notToldStranger, remoteCommand, type SudoVerdict } from './sudo.ts';
 import { TrafficMeter } from './traffic-meter.ts';
-import { forwardedStream } from './forwarded-stream.ts';
-import type { Duplex } from 'node:stream';
 
 /** The default of sshd's `MaxSessions` is 10. */
 const MAX_SESSIONS = 8;
@@ -292,4 +293,34 @@ async function unlessInterrupted<T>(work: Promise<T>, target: HostTarget, signal
     settled.abort();
     work.catch(() => undefined);
   }
+}
+
+/** The streams of `ssh -W` as one. Destroying it ends ssh. */
+function forwardedStream(child: SshProcess, { name }: HostTarget, port: number): Duplex {
+  const stream = new Duplex({
+    read: () => void child.stdout.resume(),
+    // The end of ssh explains a failed write.
+    write: (chunk: Buffer, _encoding, done) => void child.stdin.write(chunk, () => done()),
+    final: (done) => void child.stdin.end(() => done()),
+    destroy: (error, done) => {
+      endSsh(child);
+      // The master has its own copies of the streams.
+      child.stdin.destroy();
+      child.stdout.destroy();
+      done(error);
+    },
+  });
+  child.stdin.on('error', () => undefined);
+  child.stdout.on('data', (chunk: Buffer) => {
+    if (!stream.push(chunk)) child.stdout.pause();
+  });
+  const failure = (stderr: string): AppError =>
+    new AppError('host-unreachable', `${name} did not forward a connection to its port ${port}`, {
+      details: lastLines(stderr),
+    });
+  sshEnd(child).then(
+    ({ exitCode, stderr }) => (exitCode === 0 ? stream.push(null) : stream.destroy(failure(stderr))),
+    (error: Error) => stream.destroy(error),
+  );
+  return stream;
 }

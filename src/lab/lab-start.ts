@@ -1,13 +1,14 @@
 import pLimit from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
+import { runProgram } from '../process/run-program.ts';
 import { setFrozen } from './cgroups.ts';
-import { awaitCloudInit } from './cloud/await-cloud-init.ts';
 import { isCloudSystem } from './cloud/cloud-images.ts';
 import { withLabLock, type LabRun } from './lab-lock.ts';
+import { consoleTail, machineProcesses, observeMachine, type LabMachine } from './lab-machine.ts';
 import { bridgeName, cgroupName, linkName, type MachineRef } from './lab-names.ts';
 import { requireLabHost } from './lab-requirements.ts';
+import { sshArguments } from './lab-ssh.ts';
 import { requireLabState, rootfsOf, systemOf, type LabMachineState, type LabState } from './lab-state.ts';
-import { consoleTail, machineProcesses, observeMachine, type LabMachine } from './lab-machine.ts';
 import { startMachine } from './machine-start.ts';
 import { attachLink, ensureBridge } from './network.ts';
 import { requireRootfs } from './rootfs.ts';
@@ -77,5 +78,30 @@ async function answersOrFails(ref: MachineRef, address: string): Promise<boolean
   throw new AppError('lab-failed', `machine ${ref.name} of lab ${ref.lab} stopped during its start`, {
     details: await consoleTail(ref),
     retry: 'safe',
+  });
+}
+
+const TIMEOUT_MS = 600_000;
+const SSH_FAILED = 255;
+/** `cloud-init status` ends with 2 after mere warnings. */
+const FINISHED: ReadonlySet<number> = new Set([0, 2]);
+
+/** Waits for the end of cloud-init. sshd may answer before the machine has its keys. Throws `lab-failed`. */
+async function awaitCloudInit(machine: MachineRef, address: string, signal: AbortSignal): Promise<void> {
+  const args = ['-o', 'BatchMode=yes', ...sshArguments({ ...machine, address }, ['cloud-init status --wait'])];
+  const hasFinished = async (): Promise<boolean> => {
+    const { exitCode } = await runProgram('ssh', args, { signal, expect: 'any', deadlineMs: TIMEOUT_MS });
+    if (exitCode === SSH_FAILED) return false;
+    if (FINISHED.has(exitCode)) return true;
+    throw new AppError('lab-failed', `cloud-init failed on machine ${machine.name} of lab ${machine.lab}`, {
+      hint: `see why with: kubewright lab ssh ${machine.lab}/${machine.name} -- cloud-init status --long`,
+      details: await consoleTail(machine),
+    });
+  };
+  await waitUntil(hasFinished, {
+    what: `cloud-init to finish on ${machine.name}`,
+    deadlineMs: TIMEOUT_MS,
+    signal,
+    details: () => consoleTail(machine),
   });
 }

@@ -1,9 +1,11 @@
 import { parseSource } from '../app/artifacts/source-words.ts';
+import { applyAllows } from '../app/consents/allow.ts';
 import { parseConsent } from '../app/consents/consent-words.ts';
+import { PREVIEW } from '../app/consents/consents.ts';
 import { deployOperation, type DeployRequest } from '../app/deploy/deploy-operation.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
+import { acceptingOf } from '../app/fleet/accepting.ts';
 import { estimated } from '../app/flow/estimated.ts';
-import { PREVIEW } from '../app/consents/purpose.ts';
 import { runOperation, type OperationEnd, type Requester } from '../app/flow/run-operation.ts';
 import type { Verbs } from '../app/verbs.ts';
 import { eventJson } from '../contract/event.ts';
@@ -13,8 +15,6 @@ import { exitCodes } from '../errors/codes.ts';
 import type { ApplyOptions, ApplyResult, Cluster, Plan, PlanOptions, PlanResult } from './api.ts';
 import { call, unlessStopped, type Call } from './call.ts';
 import { openCluster, type OpenCluster } from './clusters.ts';
-import { applyAllows } from '../app/consents/allow.ts';
-import { acceptingOf } from '../app/fleet/accepting.ts';
 
 export function plan(verbs: Verbs, cluster: Cluster, options: PlanOptions = {}): Promise<PlanResult> {
   return call(options, async (running) => {

@@ -1,5 +1,5 @@
-import type { FieldTypes } from './field-type.ts';
 import type { ClassifiedComponent, ConfigurationKind } from './flag-table.ts';
+import type { FieldTypes } from './flag-type.ts';
 
 /**
  * Settings that the programs of a release accept: flags, sorted and named as in `--help`, and fields of configurations.

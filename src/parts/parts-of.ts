@@ -5,13 +5,12 @@ import { kubeProxy, kubeProxyFor } from './addons/kube-proxy/kube-proxy.ts';
 import { localProxy } from './endpoint/local-proxy.ts';
 import { stackedEtcd } from './etcd/stacked-etcd.ts';
 import { controlPlane, kubelet } from './kubernetes.ts';
-import { cilium, calico, addonPlugin, metalLb } from './network/chart-plugins.ts';
-import { flannel } from './network/flannel/flannel.ts';
-import { usersPlugin } from './network/users-plugin.ts';
-import type { BuiltInAddon, AppliedPart, Choices, NetworkPlugin, Part } from './part.ts';
-import { containerd } from './runtime/containerd.ts';
 import { monitoringOf } from './monitoring.ts';
-import { foundParts } from './network/found-parts.ts';
+import { addonPlugin, calico, cilium, metalLb } from './network/chart-plugins.ts';
+import { flannel } from './network/flannel/flannel.ts';
+import { foundParts, usersPlugin } from './network/found-parts.ts';
+import type { AppliedPart, BuiltInAddon, Choices, NetworkPlugin, Part } from './part.ts';
+import { containerd } from './runtime/containerd.ts';
 
 /** What one cluster is made of. */
 export interface Parts {

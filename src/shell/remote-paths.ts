@@ -70,3 +70,29 @@ export const UPGRADE_UNPROVEN = `${STATE_DIR}/upgrade-unproven`;
 export const WAY_BACK_DIR = `${STATE_DIR}/way-back`;
 export const WAY_BACK_UNIT = '/etc/systemd/system/kubewright-way-back.service';
 export const WAY_BACK_LINK = '/etc/systemd/system/multi-user.target.wants/kubewright-way-back.service';
+
+export const KUBELET_DROP_IN = '/etc/systemd/system/kubelet.service.d/10-kubeadm.conf';
+
+/**
+ * Shell that sets `$kw_kubelet_data` to the folder in which this node's kubelet keeps its pods.
+ * Certificates and settings are always in /var/lib/kubelet.
+ */
+export const KUBELET_DATA_SHELL =
+  `kw_kubelet_data=$(sed -n 's/^ExecStart=.* --root-dir=\\([^ ]*\\).*/\\1/p' ${KUBELET_DROP_IN} 2>/dev/null) || :; ` +
+  '[ -n "$kw_kubelet_data" ] || kw_kubelet_data=/var/lib/kubelet';
+
+/** Paths on a host. Tests use their own root. */
+export interface HostLayout {
+  /** Emptied by a restart: runs, their inputs, locks of `flock`. */
+  readonly runDir: string;
+  /** Kept over restarts: lock, blobs, ledger. */
+  readonly stateDir: string;
+  /** `PATH` of every script; a shell started by sshd may lack the `sbin` directories. */
+  readonly path: string;
+}
+
+export const hostLayout: HostLayout = {
+  runDir: '/run/kubewright',
+  stateDir: STATE_DIR,
+  path: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+};

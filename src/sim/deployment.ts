@@ -1,20 +1,24 @@
 import { setMaxListeners } from 'node:events';
-import { applyCluster, type ApplyOutcome } from '../app/run/apply-cluster.ts';
-import type { LoadedCluster } from '../app/files/cluster-file.ts';
-import type { Fleet } from '../app/fleet/fleet.ts';
+import { PREVIEW, TRIAL } from '../app/consents/consents.ts';
+import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import type { Restoring } from '../app/deploy/restoring.ts';
-import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
-import { planClusterReset } from '../app/reset/plan-cluster-reset.ts';
+import type { LoadedCluster } from '../app/files/cluster-file.ts';
+import type { Fleet } from '../app/fleet/fleet.ts';
+import type { RunWatcher } from '../app/flow/run-and-verify.ts';
+import { runOperation } from '../app/flow/run-operation.ts';
 import type { RunnablePlan } from '../app/plans/runnable-plan.ts';
+import { planClusterReset } from '../app/reset/plan-cluster-reset.ts';
+import { applyCluster, type ApplyOutcome } from '../app/run/apply-cluster.ts';
 import {
   anyClusterArtifacts,
-  moreCniArtifacts,
   artifactVersion,
+  moreCniArtifacts,
   type Artifact,
   type ImageArchiveName,
 } from '../artifacts/artifact.ts';
 import { archiveNames, imageNamesIn } from '../artifacts/image-definitions.ts';
+import { NO_PACKING } from '../artifacts/packed-artifacts.ts';
 import { minorOf } from '../catalogue/catalogue.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { RunEvent } from '../engine/events.ts';
@@ -26,10 +30,6 @@ import { sha256 } from '../util/sha256.ts';
 import { SimOperator } from './sim-operator.ts';
 import type { SimWorld } from './sim-world.ts';
 import { releaseNamed } from './versions.ts';
-import { NO_PACKING } from '../artifacts/packed-artifacts.ts';
-import { PREVIEW, TRIAL } from '../app/consents/purpose.ts';
-import type { RunWatcher } from '../app/flow/run-and-verify.ts';
-import { runOperation } from '../app/flow/run-operation.ts';
 
 /** Invented artifacts of a release. Only their names are sent. */
 export function artifactsOf(release: Release): ReadonlyMap<Artifact['name'], Artifact> {

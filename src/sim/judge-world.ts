@@ -1,26 +1,25 @@
-import { observeFleet } from '../app/look/observe-fleet.ts';
 import { TOKEN_DESCRIPTION } from '../actions/kinds/tokens.ts';
+import { observeFleet } from '../app/look/observe-fleet.ts';
 import { partListsOf } from '../app/look/part-lists-of.ts';
-import { DEPARTED_NODES } from '../facts/departed-nodes.ts';
-import { KUBELET_ADDRESSES } from '../facts/kubelet-addresses.ts';
-import { BOOTSTRAP_KUBELET_CONF, SUPER_ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
 import { controlPlaneIds } from '../facts/decisions/control-plane-authorities.ts';
+import { DEPARTED_NODES } from '../facts/departed-nodes.ts';
+import { KEPT_SETTINGS } from '../facts/kept-settings.ts';
+import { KUBELET_ADDRESSES } from '../facts/kubelet-addresses.ts';
+import { BOOTSTRAP_KUBELET_CONF, manifestPath, SUPER_ADMIN_CONF } from '../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
-import { unknown } from '../plan/fact.ts';
 import { roles, type Cluster } from '../model/cluster.ts';
-import { apiEndpoints } from '../rules/verify/api-endpoints.ts';
-import { etcdHealth } from '../rules/verify/etcd-health.ts';
+import { KUBELET_FILTER } from '../model/kubelet-filter.ts';
+import { unknown } from '../plan/fact.ts';
+import { kubeletCertificate } from '../rules/verify/certificates.ts';
+import { sharedConfig } from '../rules/verify/control-planes.ts';
+import { apiEndpoints } from '../rules/verify/endpoint.ts';
+import { etcdHealth } from '../rules/verify/etcd.ts';
 import { expectedOf, type ExpectedCluster, type ExpectedNode } from '../rules/verify/expected-cluster.ts';
-import { kubeletCertificate } from '../rules/verify/kubelet-certificate.ts';
-import { nodeReady } from '../rules/verify/node-ready.ts';
-import { nodeSet } from '../rules/verify/node-set.ts';
-import { sharedConfig } from '../rules/verify/shared-config.ts';
+import { nodeReady, nodeSet } from '../rules/verify/nodes.ts';
 import { identityRules, verifyProbes } from '../rules/verify/verify-rules.ts';
 import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
 import { SimOperator } from './sim-operator.ts';
 import type { SimWorld } from './sim-world.ts';
-import { KEPT_SETTINGS } from '../facts/kept-settings.ts';
-import { KUBELET_FILTER } from '../model/kubelet-filter.ts';
 
 /** Files that contain other nodes by design: the proxy's upstreams, and the members that etcd joins. */
 const OF_ALL_MEMBERS: ReadonlySet<string> = new Set([

@@ -1,20 +1,20 @@
-import { parse } from 'yaml';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { TRIAL } from '../app/consents/purpose.ts';
+import { parse } from 'yaml';
+import { TRIAL } from '../app/consents/consents.ts';
 import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
+import { SWITCH_DUE_ANNOTATION } from '../facts/kube-proxy-state.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import { CONTROL_PLANE_TAINT } from '../facts/schedulable.ts';
 import { DraftBoard } from '../planners/board/draft-board.ts';
 import { sansOfNodes } from '../planners/changes/sans-of-nodes.ts';
+import { modeRisks } from '../planners/settings/kube-proxy-risks.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, madeFor, never, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
-import { SWITCH_DUE_ANNOTATION } from '../facts/kube-proxy-state.ts';
-import { modeRisks } from '../planners/settings/kube-proxy-risks.ts';
 
 const DAEMON_SET = 'kube-system/DaemonSet/kube-proxy';
 const small: ClusterEntry = {

@@ -8,6 +8,7 @@ import {
 } from '../facts/kubernetes-paths.ts';
 import { ETCD_PEER_CERTIFICATE } from '../facts/peer-certificate.ts';
 import { SA_KEY, SA_PUBLIC_KEYS } from '../operations/keys/facts/sa-keys.ts';
+import { OF_PODS } from '../rules/preflight/addresses.ts';
 import { ENCRYPTION_CONFIG } from '../shell/remote-paths.ts';
 import { sha256 } from '../util/sha256.ts';
 import { parseYamlOnce, type ClusterDocument, type KubeadmDocuments } from './kubeadm-documents.ts';
@@ -22,7 +23,6 @@ import { markControlPlane, ownApi, refuseRemains, type Phase } from './kubeadm-i
 import type { SimCluster } from './sim-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
-import { OF_PODS } from '../rules/preflight/range-over-route.ts';
 
 /** The phases of `kubeadm join` (kubeadm 1.36, cmd/join.go). */
 export function joinPhases(world: SimWorld, machine: SimMachine, { own }: KubeadmDocuments): readonly Phase[] {

@@ -1,18 +1,19 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Fleet } from '../app/fleet/fleet.ts';
+import { PREVIEW } from '../app/consents/consents.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
-import { planClusterReset } from '../app/reset/plan-cluster-reset.ts';
-import { reportedIn } from '../model/reported.ts';
-import { inputFor } from '../planners/testing/deploy-input.ts';
-import { withCluster, withHost } from '../planners/testing/running.ts';
-import { planDeploy } from '../planners/deploy/plan-deploy.ts';
+import type { Fleet } from '../app/fleet/fleet.ts';
 import { clusterStatus } from '../app/inspect/status.ts';
+import { planClusterReset } from '../app/reset/plan-cluster-reset.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { DRAINED_ANNOTATION, type NodeFact } from '../facts/cluster-facts.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
+import { reportedIn } from '../model/reported.ts';
 import { toHostId } from '../plan/plan.ts';
+import { planDeploy } from '../planners/deploy/plan-deploy.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { inputFor } from '../planners/testing/deploy-input.ts';
+import { withCluster, withHost } from '../planners/testing/running.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
@@ -20,7 +21,6 @@ import { settleWorld } from './sim-controllers.ts';
 import { SimMachine } from './sim-machine.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
-import { PREVIEW } from '../app/consents/purpose.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 

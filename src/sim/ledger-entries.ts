@@ -1,8 +1,7 @@
 import type { Action, ActionByKind, ActionKind } from '../actions/action.ts';
+import { sysctlsUnder } from '../model/kernel-settings.ts';
 import { sysctlPath } from '../model/node-system.ts';
-import { sysctlsUnder } from '../model/sysctl-patterns.ts';
-import { KUBELET_DROP_IN } from '../shell/data-folders.ts';
-import { INIT_MARK, JOIN_MARK, STORE_DIR } from '../shell/remote-paths.ts';
+import { INIT_MARK, JOIN_MARK, KUBELET_DROP_IN, STORE_DIR } from '../shell/remote-paths.ts';
 import { sha256 } from '../util/sha256.ts';
 import { keysTextOf } from './key-effects.ts';
 import { encryptionTextOf } from './pki-texts.ts';

@@ -5,7 +5,7 @@ import { OWN_MODULES, OWN_SYSCTLS } from '../facts/machine/system-files.ts';
 import { USER_FILE_LIST } from '../facts/machine/user-file-list.ts';
 import { waitsFor } from '../plan/waits-for.ts';
 import { CONTAINERD_UNIT, withoutImports } from '../planners/files/runtime.ts';
-import { KUBELET_DROP_IN } from '../shell/data-folders.ts';
+import { KUBELET_DROP_IN } from '../shell/remote-paths.ts';
 import { controlPlane } from '../spec/testing/cluster-texts.ts';
 import { sha256 } from '../util/sha256.ts';
 import { applyOn, planOn, resetOn } from './deployment.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { PREVIEW, type Purpose } from '../app/consents/purpose.ts';
 import { parseConsent } from '../app/consents/consent-words.ts';
+import { PREVIEW, type Purpose } from '../app/consents/consents.ts';
 import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';

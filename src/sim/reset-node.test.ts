@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
+import { PREVIEW } from '../app/consents/consents.ts';
+import { planClusterReset, type ResetContext } from '../app/reset/plan-cluster-reset.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { toHostId } from '../plan/plan.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
-import { planClusterReset, type ResetContext } from '../app/reset/plan-cluster-reset.ts';
 import { contentsOf } from './contents.ts';
 import { applyOn, loadedOf, resetMachinesOn } from './deployment.ts';
 import { NO_LINES } from './ledger-on-disk.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
-import { PREVIEW } from '../app/consents/purpose.ts';
 
 const loaded = loadedOf(clusterOf(plainEntry));
 

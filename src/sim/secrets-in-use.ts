@@ -1,7 +1,7 @@
-import { PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
+import { manifestPath, PKI_DIR } from '../facts/kubernetes-paths.ts';
 import { ENCRYPTION_FLAG, encryptionKeysIn, PLAIN_TEXT, type EncryptionKey } from '../model/encryption-config.ts';
 import { ENCRYPTION_CONFIG } from '../shell/remote-paths.ts';
-import { keepRecent } from '../util/keep-recent.ts';
+import { keepRecent } from '../util/keep-results.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 

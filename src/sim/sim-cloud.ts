@@ -1,6 +1,6 @@
 import type { NodeFact } from '../facts/cluster-facts.ts';
-import { PROVIDED_ADDRESSES, UNINITIALIZED_TAINT, isUninitialized } from '../model/cloud-provider.ts';
-import { KUBELET_DROP_IN } from '../shell/data-folders.ts';
+import { isUninitialized, PROVIDED_ADDRESSES, UNINITIALIZED_TAINT } from '../model/cloud-provider.ts';
+import { KUBELET_DROP_IN } from '../shell/remote-paths.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 

@@ -1,8 +1,8 @@
-import type { AddonObjects } from '../facts/addon-objects.ts';
 import type { AddonRecords } from '../addons/facts/addon-records.ts';
-import { DNS_SERVICE } from '../facts/kubeadm-addons.ts';
-import type { EtcdAlarm, EtcdDatabase } from '../model/etcd-database.ts';
+import type { AddonObjects } from '../facts/addon-objects.ts';
 import type { BootstrapTokenFact, ClusterFacts, NodeFact, WorkloadFact } from '../facts/cluster-facts.ts';
+import { DNS_SERVICE } from '../facts/kubeadm-addons.ts';
+import type { EtcdAlarm, EtcdDatabase } from '../model/etcd.ts';
 
 /** An etcd member in the member list. */
 export interface SimMember {

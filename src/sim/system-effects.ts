@@ -1,7 +1,7 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
 import { DROP_INS_DIR, OWN_DROP_IN } from '../facts/machine/runtime-config.ts';
+import { coversSysctl, sysctlsUnder } from '../model/kernel-settings.ts';
 import { sysctlPath } from '../model/node-system.ts';
-import { sysctlsUnder, coversSysctl } from '../model/sysctl-patterns.ts';
 import { CONTAINERD_UNIT } from '../planners/files/runtime.ts';
 import { noteChange, noteDirectory } from './sim-ledger.ts';
 import type { SimMachine } from './sim-machine.ts';

@@ -1,9 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { parseConsent } from '../app/consents/consent-words.ts';
+import { PREVIEW } from '../app/consents/consents.ts';
 import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
-import { planNodeCordons } from '../operations/reboot/run/plan-maintenance.ts';
-import { PREVIEW } from '../app/consents/purpose.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { DRAINED_ANNOTATION } from '../facts/cluster-facts.ts';
 import {
@@ -15,8 +14,9 @@ import {
   requesting,
 } from '../facts/workloads/testing/api-objects.ts';
 import type { ClusterWide } from '../model/cluster.ts';
-import { NodeScoped } from '../model/scope.ts';
 import { DEFAULT_DRAIN } from '../model/rollout.ts';
+import { NodeScoped } from '../model/scope.ts';
+import { planNodeCordons } from '../operations/reboot/run/plan-maintenance.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { paintFor } from '../render/paint.ts';
 import { renderPlanMarkdown } from '../render/plan-markdown.ts';

@@ -1,25 +1,27 @@
+import { isMap, isScalar, isSeq, type Scalar } from 'yaml';
 import type { Minor } from '../catalogue/release.ts';
+import { withNextMinor } from '../catalogue/with-next-minor.ts';
 import { secretsOfAddon } from '../model/addon-spec.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { mergedSettings } from '../model/known-settings.ts';
+import { LISTEN_SETTINGS } from '../model/listen-on.ts';
 import type { SecretSource } from '../model/secret-source.ts';
 import { plainVersion } from '../util/plain-version.ts';
 import { allChecks } from './checks/all-checks.ts';
-import { withUserFiles } from './files/user-files.ts';
 import { formatPath, type DocumentPath } from './document-path.ts';
+import { readFiles, type ReadFile } from './files/read-files.ts';
+import { withUserFiles } from './files/user-files.ts';
+import { plainValue } from './kubernetes-yaml/plain-value.ts';
+import { readWithListedNodes, type ReadNodes } from './listed-nodes.ts';
+import { replaceNamedAddresses, type AddressesOf } from './named-addresses.ts';
 import { withPools } from './pools.ts';
 import { isError, sortProblems, toProblem, type Problem, type SpecFinding } from './problem.ts';
-import { readWithListedNodes, type ReadNodes } from './listed-nodes.ts';
 import { absolutePath, resolveCluster } from './resolve-cluster.ts';
-import { salvage } from './salvage.ts';
+import { salvage, type Partly, type PartlyClusterFile } from './salvage.ts';
 import { issuesOf, schemaFindings } from './schema-findings.ts';
-import { clusterFileSchema, type ClusterFile } from './schema.ts';
+import { clusterFileSchema, type ClusterFile, type NodeEntry } from './schema.ts';
+import { shown } from './shown-value.ts';
 import { holderOf, isWritten, locate, sourceAt, type LocatedDocument } from './yaml-document.ts';
-import { readFiles, type ReadFile } from './files/read-files.ts';
-import { ambiguousValues } from './ambiguous-values.ts';
-import { replaceNamedAddresses, type AddressesOf } from './named-addresses.ts';
-import { withListenAddresses } from './listen-addresses.ts';
-import { withNextMinor } from '../catalogue/with-next-minor.ts';
 
 const SSH_FILES = ['identityFile', 'knownHostsFile'] as const;
 export type SshFile = (typeof SSH_FILES)[number];
@@ -200,4 +202,75 @@ function unreadableFiles(
 function withPlace(finding: SpecFinding, located: LocatedDocument): Problem {
   const path = finding.otherPath !== undefined && !isWritten(located, finding.path) ? finding.otherPath : finding.path;
   return toProblem({ ...finding, path }, holderOf(located, path).file, locate(located, path, finding.at));
+}
+
+/** Below these keys, no schema knows the type that a value must have. */
+const UNTYPED =
+  /^spec\/(addons\/charts\/[^/]+\/values|((pools|nodes)\/[^/]+\/)?containerd\/runtimes\/[^/]+\/options)\//;
+
+/** Warns of values such as `no` and `0644`, which mean something else in a file for Helm than in the cluster file. */
+function ambiguousValues(node: unknown, path: DocumentPath = []): readonly SpecFinding[] {
+  if (isSeq(node)) return node.items.flatMap((item, index) => ambiguousValues(item, [...path, index]));
+  if (isMap(node))
+    return node.items.flatMap(({ key, value }) =>
+      isScalar(key) ? ambiguousValues(value, [...path, String(key.value)]) : [],
+    );
+  if (!isScalar(node) || node.type !== 'PLAIN' || !UNTYPED.test(path.join('/'))) return [];
+  return [...judgePlain(node, path), ...judgeVersion(node, path)];
+}
+
+/** `tag: 1.10` would install the image 1.1. */
+function judgeVersion({ source = '', value }: Scalar, path: DocumentPath): readonly SpecFinding[] {
+  const isVersion = /(tag|version)$/i.test(String(path.at(-1)));
+  const losesZeros = typeof value === 'number' && /^\d+\.\d*0$/.test(source);
+  if (!isVersion || !losesZeros) return [];
+  return [
+    {
+      code: 'value-ambiguous',
+      path,
+      message: `${source} becomes the number ${shown(value)}`,
+      why: 'a number loses its trailing zeros, and may then name another version',
+      fix: `write ${shown(source)}`,
+    },
+  ];
+}
+
+function judgePlain({ source = '', value }: Scalar, path: DocumentPath): readonly SpecFinding[] {
+  const other = plainValue(source);
+  if (other === value || typeof other === 'string') return [];
+  const here = `the ${typeof value === 'string' ? 'text' : 'number'} ${shown(value)}`;
+  return [
+    {
+      code: 'value-ambiguous',
+      path,
+      message: `${source} is ${here} in the cluster file, but ${shown(other)} in files of Helm and Kubernetes`,
+      fix: `write ${shown(other)} if you mean that, or ${shown(value)} to keep the value`,
+    },
+  ];
+}
+
+const COMPONENTS = ['apiServer', 'controllerManager', 'scheduler'] as const;
+
+/** The file with each `listenOn` as a setting of every node. A node's own setting takes precedence. */
+function withListenAddresses<F extends PartlyClusterFile>(file: F): F {
+  const { spec } = file;
+  if (spec?.nodes === undefined) return file;
+  return { ...file, spec: { ...spec, nodes: spec.nodes.map((node) => node && listening(node, spec)) } };
+}
+
+function listening(node: Partly<NodeEntry>, spec: NonNullable<PartlyClusterFile['spec']>): Partly<NodeEntry> {
+  const { address, role, kubelet } = node;
+  if (address === undefined) return node;
+  const bound = COMPONENTS.filter(
+    (key) => role === 'control-plane' && spec.controlPlane?.[key]?.listenOn !== undefined,
+  );
+  const flags = bound.map(
+    (key) => [key, { extraArgs: { [LISTEN_SETTINGS[key]]: address, ...node[key]?.extraArgs } }] as const,
+  );
+  const config = { [LISTEN_SETTINGS.kubelet]: address, ...kubelet?.config };
+  return {
+    ...node,
+    ...Object.fromEntries(flags),
+    ...(spec.kubelet?.listenOn !== undefined && { kubelet: { ...kubelet, config } }),
+  };
 }

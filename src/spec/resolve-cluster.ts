@@ -1,51 +1,48 @@
 import { dirname, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { LIFETIME_DAYS, RENEWAL_DAYS, USUAL_KEY_TYPE, validityPeriod } from '../model/certificates.ts';
 import { clusterScoped } from '../model/cluster-scoped.ts';
 import type {
   Cluster,
   ClusterNode,
   ClusterWide,
+  ComponentArg,
   ControlPlanePeer,
   NodeSshAccess,
   OutboundProxy,
   Pull,
   Role,
+  SharedSetting,
+  SharedSettings,
   SnapshotSchedule,
   SshAccess,
   Taint,
   UploadLogin,
-  ComponentArg,
-  SharedSetting,
-  SharedSettings,
 } from '../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, eachComponent } from '../model/control-plane-components.ts';
+import { auditLogFolder } from '../model/control-plane-files.ts';
 import { DNS_INDEX } from '../model/dns.ts';
 import { sharedArgs } from '../model/flag-table.ts';
 import { canonicalIPv6, NODE_IPV6_PREFIX } from '../model/ipv6.ts';
 import { membership } from '../model/membership.ts';
-import { NODE_POD_RANGE_PREFIX, addressInRange } from '../model/ranges.ts';
-import { RENEWAL_DAYS } from '../model/renewal-days.ts';
-import { NodeScoped, constant, text, type NodeName } from '../model/scope.ts';
-import { compareStrings } from '../util/canonical-json.ts';
-import { resolveAddons, resolveOpenVersion } from './resolve-addons.ts';
-import { kubeletArgsOf, componentArgs } from './resolve-args.ts';
-import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry } from './schema.ts';
-import { resolveDns } from './resolve-dns.ts';
-import { resolveLogins, resolveRegistries, sourceOf, withImageMirror } from './resolve-registries.ts';
-import { parseTaint } from './value-forms.ts';
-import { resolveMachines, resolveKubeletFilter } from './resolve-machines.ts';
-import { withDerivedSettings } from './derived-settings.ts';
-import { endpointNames, resolveEndpoint } from './resolve-endpoint.ts';
-import { auditLogFolder } from '../model/audit-log-folder.ts';
-import { ownKubeletConfig, systemResolver } from './resolve-system.ts';
 import type { NodeSystem } from '../model/node-system.ts';
-import type { LocatedDocument } from './yaml-document.ts';
-import { isDeepStrictEqual } from 'node:util';
-import { DEFAULT_DRAIN, type MaxUnavailable, type RolloutGroup, type RolloutCondition } from '../model/rollout.ts';
-import { withoutRepeatedFields } from './repeated-fields.ts';
-import { resolveKubeVip, resolveKubeVipSecrets } from './resolve-kube-vip.ts';
+import { addressInRange, NODE_POD_RANGE_PREFIX } from '../model/ranges.ts';
+import { DEFAULT_DRAIN, type MaxUnavailable, type RolloutCondition, type RolloutGroup } from '../model/rollout.ts';
+import { constant, NodeScoped, text, type NodeName } from '../model/scope.ts';
+import { compareStrings } from '../util/canonical-json.ts';
+import { withDerivedSettings } from './derived-settings.ts';
 import { envTexts } from './kube-vip-schema.ts';
-import { USUAL_KEY_TYPE } from '../model/key-type.ts';
-import { LIFETIME_DAYS, validityPeriod } from '../model/certificate-lifetime.ts';
+import { withoutRepeatedFields } from './repeated-fields.ts';
+import { resolveAddons, resolveOpenVersion } from './resolve-addons.ts';
+import { componentArgs, kubeletArgsOf } from './resolve-args.ts';
+import { resolveDns } from './resolve-dns.ts';
+import { endpointNames, resolveEndpoint } from './resolve-endpoint.ts';
+import { resolveKubeVip, resolveKubeVipSecrets } from './resolve-kube-vip.ts';
+import { resolveLogins, resolveRegistries, sourceOf, withImageMirror } from './resolve-registries.ts';
+import { ownKubeletConfig, resolveKubeletFilter, resolveMachines, systemResolver } from './resolve-system.ts';
+import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry } from './schema.ts';
+import { parseTaint } from './value-forms.ts';
+import type { LocatedDocument } from './yaml-document.ts';
 
 const ENDPOINT_PORT = 7443;
 

@@ -1,9 +1,16 @@
+import { clusterScoped } from '../model/cluster-scoped.ts';
+import type { ClusterWide } from '../model/cluster.ts';
+import { ALL_NODES } from '../model/kubelet-filter.ts';
+import type { FirewallSettings, MachineSettings } from '../model/machines.ts';
+import { membership } from '../model/membership.ts';
 import { DATA_DIRS, PLAIN_SYSTEM, sysctlValue, type NodeSystem } from '../model/node-system.ts';
+import { isWithinRange } from '../model/ranges.ts';
+import type { ClusterScoped } from '../model/scope.ts';
 import { canonicalJson, compareStrings } from '../util/canonical-json.ts';
 import { mergeTrees, type Tree } from '../util/merge-trees.ts';
 import { containerdDropIn } from './containerd-toml.ts';
-import type { ClusterFile, NodeEntry, PoolEntry } from './schema.ts';
 import { withoutRepeatedFields } from './repeated-fields.ts';
+import type { ClusterFile, NodeEntry, PoolEntry } from './schema.ts';
 
 type Spec = ClusterFile['spec'];
 type Level = Pick<NodeEntry, 'os' | 'containerd'> & {
@@ -59,4 +66,43 @@ const sortedSet = (names: readonly string[]): readonly string[] => [...new Set(n
 /** The node's own fields of KubeletConfiguration, over those of its pool. */
 export function ownKubeletConfig(spec: Spec, node: NodeEntry): Tree {
   return withoutRepeatedFields(mergeTrees(poolOf(spec, node)?.kubelet?.config ?? {}, node.kubelet?.config ?? {}));
+}
+
+/** Empty if the file permits no change, so that such a cluster keeps its digest. */
+export function resolveMachines(spec: ClusterFile['spec']): Pick<ClusterWide, 'machines'> {
+  const { swap, selinux, kernelModules, reservedCgroups, firewall } = spec.machines;
+  const machines: MachineSettings = {
+    ...(swap !== 'keep' && { swap }),
+    ...(selinux !== 'keep' && { selinux }),
+    ...(kernelModules !== 'keep' && { kernelModules }),
+    ...(reservedCgroups !== 'keep' && { reservedCgroups }),
+    ...(firewall !== 'keep' && { firewall: resolveFirewall(spec) }),
+  };
+  return Object.keys(machines).length === 0 ? {} : { machines };
+}
+
+function resolveFirewall({ machines: { nodeNetworks, apiClients }, nodes }: ClusterFile['spec']): FirewallSettings {
+  const outside = nodes
+    .flatMap(({ address, ipv6Address }) => [address, ...(ipv6Address === undefined ? [] : [ipv6Address])])
+    .filter((address) => !nodeNetworks.some((network) => isWithinRange(address, network)));
+  return {
+    nodeNetworks: sorted(nodeNetworks),
+    otherNodes: membership(outside, String),
+    apiClients: sorted(apiClients),
+  };
+}
+
+/** Empty without `spec.kubelet.allowedAddresses`. */
+export function resolveKubeletFilter({ kubelet, nodes }: ClusterFile['spec']): Pick<ClusterWide, 'kubeletFilter'> {
+  const allowed = kubelet.allowedAddresses;
+  if (allowed === undefined) return {};
+  const addresses = nodes
+    .filter(({ role }) => role === 'control-plane' || allowed.includes(ALL_NODES))
+    .flatMap(({ address, ipv6Address }) => [address, ...(ipv6Address === undefined ? [] : [ipv6Address])]);
+  const ranges = sorted(allowed.filter((entry) => entry !== ALL_NODES));
+  return { kubeletFilter: { ranges, nodes: membership(addresses, String) } };
+}
+
+function sorted(ranges: readonly string[]): readonly ClusterScoped<string>[] {
+  return [...new Set(ranges)].sort(compareStrings).map((range) => clusterScoped(range));
 }

@@ -1,4 +1,5 @@
-import { Parser, type CST, type Lexer } from 'yaml';
+import { CST, Parser, type Lexer } from 'yaml';
+import { LibyamlLexer } from './libyaml-lexer.ts';
 
 /** Maximum depth of maps and lists. A cluster file has six levels, and a kubelet setting in it has a few more. */
 export const DEEPEST = 64;
@@ -19,4 +20,12 @@ export function tokensOf(text: string, onNewLine: (offset: number) => void, lexe
     if (parser.stack.length > DEEPEST) return { tooDeepAt: parser.offset };
   }
   return { tokens: [...tokens, ...parser.end()] };
+}
+
+/** The lines of a YAML text without their comments. A `#` in quotes or in a block of text starts none. */
+export function withoutYamlComments(text: string): string {
+  const kept: string[] = [];
+  for (const lexeme of new LibyamlLexer().lex(text))
+    if (!lexeme.startsWith('#') || kept.at(-1) === CST.SCALAR) kept.push(lexeme);
+  return kept.join('');
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { keepLast } from './keep-last.ts';
+import { keepLast } from './keep-results.ts';
 
 it('shares a result only while all arguments are the same', () => {
   const listOf = keepLast((...words: string[]) => words);

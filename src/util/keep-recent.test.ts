@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { keepRecent } from './keep-recent.ts';
+import { keepRecent } from './keep-results.ts';
 
 it('works again only for the key that was used longest ago', () => {
   const recent = keepRecent<string>(2);

@@ -2,7 +2,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { compareWith } from '../../scripts/catalogue/minor-entry.ts';
-import { PREVIEW } from '../../src/app/consents/purpose.ts';
+import { PREVIEW } from '../../src/app/consents/consents.ts';
 import { planCluster } from '../../src/app/deploy/plan-cluster.ts';
 import { refuseUnfitRelease } from '../../src/app/deploy/refuse-unfit-release.ts';
 import { sourceAtHand } from '../../src/app/releases/artifact-source.ts';

@@ -8,9 +8,9 @@ import type { BinaryName } from '../../src/artifacts/artifact.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { listArtifacts } from '../../src/artifacts/inspect-artifacts.ts';
 import { defaultVersion, releases } from '../../src/catalogue/catalogue.ts';
-import type { FieldTypes } from '../../src/model/field-type.ts';
 import { flagsOfHelp } from '../../src/model/flag-help.ts';
 import { unclassified, type ClassifiedComponent } from '../../src/model/flag-table.ts';
+import type { FieldTypes } from '../../src/model/flag-type.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { compareStrings } from '../../src/util/canonical-json.ts';
 

@@ -3,10 +3,10 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { Host, HostTarget, HostRunEvent, RunRequest } from '../../src/hosts/host.ts';
+import type { Host, HostRunEvent, HostTarget, RunRequest } from '../../src/hosts/host.ts';
 import { openSshHosts, type OpenSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import { hostLayout, type HostLayout } from '../../src/shell/host-layout.ts';
 import { markerFunctions } from '../../src/shell/markers.ts';
+import { hostLayout, type HostLayout } from '../../src/shell/remote-paths.ts';
 import { startSshTestServer, type SshTestServer } from './ssh-test-server.ts';
 
 /**

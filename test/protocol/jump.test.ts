@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { HostTarget } from '../../src/hosts/host.ts';
 import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import { hostLayout } from '../../src/shell/host-layout.ts';
+import { hostLayout } from '../../src/shell/remote-paths.ts';
 import { containing, makeKey, startHostBench, type HostBench } from './host-bench.ts';
 import { startSshTestServer, type SshTestServer } from './ssh-test-server.ts';
-import type { HostTarget } from '../../src/hosts/host.ts';
 
 let bench: HostBench;
 let bastion: SshTestServer;

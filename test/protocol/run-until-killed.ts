@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { HostTarget } from '../../src/hosts/host.ts';
 import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import type { HostLayout } from '../../src/shell/host-layout.ts';
+import type { HostLayout } from '../../src/shell/remote-paths.ts';
 
 interface Request {
   readonly target: HostTarget;

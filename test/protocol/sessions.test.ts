@@ -2,10 +2,10 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { LOADER, encodeFrame } from '../../src/hosts/frame.ts';
+import { encodeFrame, LOADER } from '../../src/hosts/frame.ts';
 import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
 import { KEY_LENGTH, serveProgram } from '../../src/hosts/programs/serve.ts';
-import { hostLayout } from '../../src/shell/host-layout.ts';
+import { hostLayout } from '../../src/shell/remote-paths.ts';
 import { sha256 } from '../../src/util/sha256.ts';
 import { collect, linesOf, program, request, startHostBench, type HostBench } from './host-bench.ts';
 

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { PREVIEW } from '../../src/app/consents/purpose.ts';
+import { PREVIEW } from '../../src/app/consents/consents.ts';
 import type { Fleet } from '../../src/app/fleet/fleet.ts';
 import { observeSettled } from '../../src/app/look/observe-settled.ts';
 import { observeStatus } from '../../src/app/look/observe-status.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { Host } from '../../src/hosts/host.ts';
 import { openSshHosts, type OpenSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import { hostLayout } from '../../src/shell/host-layout.ts';
+import { hostLayout } from '../../src/shell/remote-paths.ts';
 import {
   collect,
   containing,

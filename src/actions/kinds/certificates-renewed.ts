@@ -1,17 +1,17 @@
 import {
   expiryProbes,
   firstExpiryKey,
+  RENEWAL_MARK,
   renewalMarkKey,
   withRenewedCertificates,
-  RENEWAL_MARK,
 } from '../../facts/expiring-certificates.ts';
 import { quote } from '../../shell/quote.ts';
 import { restartOf } from '../disruption.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
-import { healthShell, type ComponentHealth } from './component-health.ts';
-import { COMPONENT_READY_SECONDS, IS_CURRENT, RESTART, writeCertificates } from './renewal-shell.ts';
+import { healthShell, type ComponentHealth } from './component-running.ts';
 import type { CertificateTerms } from './issue-shell.ts';
+import { COMPONENT_READY_SECONDS, IS_CURRENT, RESTART, writeCertificates } from './renewal-shell.ts';
 
 /** The certificates of a control plane are new, and its components use them. */
 export interface CertificatesRenewedAction {

@@ -1,7 +1,8 @@
 import { processKey } from '../../facts/keys.ts';
-import { manifestPath, type CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
+import { manifestPath, PKI_DIR, type CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
 import type { ProcessFact } from '../../facts/machine/machine-facts.ts';
-import { quote } from '../../shell/quote.ts';
+import { command, quote, type Word } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
@@ -61,3 +62,40 @@ has_flags || {
       ],
     })),
 };
+
+/** Where a component of a control plane reports that it is ready. */
+export interface ComponentHealth<Server extends Word = string> {
+  readonly server: Server;
+  readonly path: string;
+}
+
+/** The health check needs no login, but kubectl without credentials asks for a password. */
+const CLIENT = [
+  '--client-certificate',
+  `${PKI_DIR}/apiserver-kubelet-client.crt`,
+  '--client-key',
+  `${PKI_DIR}/apiserver-kubelet-client.key`,
+];
+
+/** Shell that prints the component's answer. */
+export function askComponent({ server, path }: ComponentHealth<Word>): string {
+  const words = [
+    'kubectl',
+    '--kubeconfig',
+    '/dev/null',
+    ...CLIENT,
+    '--insecure-skip-tls-verify',
+    timeFlag('--request-timeout', 5),
+    '--server',
+    server,
+    'get',
+    '--raw',
+    path,
+  ];
+  return `command ${command(...words)}`;
+}
+
+/** Shell that succeeds if the component is ready. */
+export function healthShell(health: ComponentHealth<Word>): string {
+  return `${askComponent(health)} > /dev/null 2>&1`;
+}

@@ -6,11 +6,11 @@ import { sha256 } from '../../util/sha256.ts';
 import { restartOf } from '../disruption.ts';
 import { inputWords, type Kind } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
-import { healthShell, type ComponentHealth } from './component-health.ts';
-import { PUT_BACK_SHELL } from './put-back.ts';
-import { podLabelShell } from './mirror-pods-shell.ts';
-import { wakePodShell } from './wake-pod-shell.ts';
+import { healthShell, type ComponentHealth } from './component-running.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
+import { podLabelShell } from './mirror-pods-shell.ts';
+import { PUT_BACK_SHELL } from './put-back.ts';
+import { wakePodShell } from './wake-pod-shell.ts';
 
 /**
  * A control plane component that is healthy with the command of this manifest.

@@ -1,21 +1,22 @@
 import {
   COREDNS_OBJECT,
-  DNS_FIELDS_ANNOTATION,
   coreDnsStateOf,
   differsIn,
+  DNS_FIELDS_ANNOTATION,
   type Resources,
 } from '../../facts/coredns-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import type { DnsPlacement } from '../../model/dns.ts';
 import { foreign } from '../../model/foreign.ts';
-import type { TextRef } from '../../plan/plan.ts';
+import type { Content, TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote, type Word } from '../../shell/quote.ts';
 import { limit, timeFlag } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { DRIFTED_EXIT, inputWords, type Kind } from '../kind.ts';
+import { DRIFTED_EXIT, inputsOf, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
+import { createMissingCoreDns } from './coredns-shell.ts';
 
 /**
  * CoreDNS runs with the settings of `spec.dns`. It reads a changed Corefile by itself, but ignores a broken one until
@@ -202,4 +203,43 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
         }),
       };
     }),
+};
+
+/**
+ * The service of CoreDNS has this address. kubeadm always gives it the tenth of the service range, and the address of a
+ * service cannot change.
+ */
+export interface DnsAddressAction {
+  readonly kind: 'dns-address';
+  readonly address: string;
+  /** kubeadm's configuration for its phase `addon coredns`. */
+  readonly config: Content;
+}
+
+const SERVICE = ['-n', 'kube-system', 'service/kube-dns', '--ignore-not-found'] as const;
+
+const dnsAddressKey = clusterKey(
+  'address of the DNS service',
+  ({ dnsAddress }) => dnsAddress,
+  (address) => address ?? 'not known',
+);
+
+export const dnsAddressKind: Kind<DnsAddressAction> = {
+  words: ({ address }) => `create the service kube-dns again, with the address ${address}`,
+  details: () => ({ command: `${kubectl('delete', ...SERVICE)}; ${kubectl('create', '-f', 'kube-dns.yaml')}` }),
+  probes: () => [],
+  progress: ({ address }, reading) => {
+    const fact = reading.read(dnsAddressKey);
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value === address ? 'done' : 'absent';
+  },
+  script: ({ address, config }) => ({
+    shell: `now=$(${kubectl('get', ...SERVICE, '-o', 'jsonpath={.spec.clusterIP}')})
+if [ "$now" != ${quote(address)} ]; then
+${kubectl('delete', ...SERVICE)}
+${createMissingCoreDns(config, address)}
+fi`,
+    inputs: inputsOf(config),
+  }),
+  predict: ({ address }, view) => withCluster(view, () => ({ dnsAddress: address })),
 };

@@ -1,8 +1,8 @@
 import { encryptionFactsKey } from '../../facts/keys.ts';
-import { PLAIN_TEXT, encryptionConfig } from '../../model/encryption-config.ts';
+import { encryptionConfig, PLAIN_TEXT } from '../../model/encryption-config.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
-import { DRIFTED_EXIT, inputName, type Kind } from '../kind.ts';
+import { DRIFTED_EXIT, inputName, type Kind, type MeansKind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
 /**
@@ -29,7 +29,7 @@ const MARK = 'MARK';
 const SECRET = '^ *"secret": "\\([A-Za-z0-9+/]\\{43\\}=\\)"$';
 
 /** Shell that prints the secret of this key without a newline. It keeps the secret out of variables and arguments. */
-export function printSecret(path: string, name: string): string {
+function printSecret(path: string, name: string): string {
   return (
     `sed -n ${quote(`/"name": "${name}"/{n;s/${SECRET.replaceAll('/]', '\\/]')}/\\1/p;}`)} ` +
     `${quote(path)} | tr -d '\\n'`
@@ -81,4 +81,56 @@ export const encryptionKeysKind: Kind<EncryptionKeysAction> = {
   }),
   predict: ({ keys }, view) =>
     withHost(view, () => ({ encryption: { keys, digest: 'known after the step', loaded: '' } })),
+};
+
+/**
+ * The configuration that API servers use to encrypt Secrets, with a key generated on this host.
+ * It must exist before the first API server starts.
+ */
+export interface EncryptionKeyAction {
+  readonly kind: 'encryption-key';
+  readonly path: string;
+}
+
+const [BEFORE = '', BETWEEN = '', AFTER = ''] = encryptionConfig([{ name: 'MARK', secret: 'MARK' }]).split('MARK');
+const print = (text: string): string => command('printf', '%s', text);
+
+/** Keeps the key out of variables and arguments. */
+const MAKE = `
+{
+  ${print(`${BEFORE}key-`)}; head -c 4 /dev/urandom | od -An -tx1 | tr -d ' \\n'
+  ${print(BETWEEN)}; head -c 32 /dev/urandom | base64 | tr -d '\\n'
+  ${print(AFTER)}
+}`.trim();
+
+export const encryptionKeyKind: MeansKind<EncryptionKeyAction> = {
+  words: () => 'make the key that encrypts Secrets',
+  details: () => ({}),
+  probes: () => [],
+  script: ({ path }) => ({
+    shell: `(umask 077; ${MAKE} > "$KW_IN/new")\n${command('kw_put_secret', path, '600', 'root:root')}`,
+    inputs: [],
+  }),
+};
+
+/** A key for Secrets that other control planes get. It is new, or this host already has it. */
+export interface EncryptionSecretAction {
+  readonly kind: 'encryption-secret';
+  readonly key: string;
+  readonly slot: Slot<'text'>;
+  /** The configuration that holds the key. Without it, the host makes a new key. */
+  readonly from?: string;
+}
+
+export const encryptionSecretKind: MeansKind<EncryptionSecretAction> = {
+  words: ({ key, from }) => (from === undefined ? `make ${key}` : `read ${key}`),
+  details: () => ({}),
+  probes: () => [],
+  script: ({ key, slot, from }) => ({
+    shell:
+      `${from === undefined ? "head -c 32 /dev/urandom | base64 | tr -d '\\n'" : printSecret(from, key)} | ` +
+      `kw_slot ${inputName(slot).slice('slot-'.length)}`,
+    inputs: [],
+  }),
+  provides: ({ slot }) => [{ slot, value: 'encryption-secret' }],
 };

@@ -1,11 +1,11 @@
+import { originalLabel } from '../../facts/image-copies.ts';
 import { imageKey } from '../../facts/keys.ts';
 import { known } from '../../plan/fact.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { BLOB_DIR } from '../../shell/remote-paths.ts';
-import type { BlobRef, Kind } from '../kind.ts';
-import { withHost } from '../predict.ts';
 import { count } from '../../util/count.ts';
-import { originalLabel } from '../../facts/image-copies.ts';
+import type { BlobRef, Kind, MeansKind } from '../kind.ts';
+import { withHost } from '../predict.ts';
 import { unpackImagesShell } from './unpack-images-shell.ts';
 
 export interface ImageRef {
@@ -127,4 +127,29 @@ export const imagesKind: Kind<ImagesAction> = {
         ...Object.fromEntries(list.map(({ name, digest }) => [name, digest])),
       }),
     })),
+};
+
+/** Lets the kubelet remove images when the disk fills. Pods that use them keep them until then. */
+export interface ImagesReleasedAction {
+  readonly kind: 'images-released';
+  readonly images: readonly string[];
+}
+
+/** An empty value removes the label. */
+const unpin = (image: string): string =>
+  command('ctr', '-n', 'k8s.io', 'images', 'label', '--', image, 'io.cri-containerd.pinned=');
+
+export const imagesReleasedKind: MeansKind<ImagesReleasedAction> = {
+  words: ({ images }) => `unpin ${count(images.length, 'image')} that no add-on needs any more`,
+  details: ({ images }) => ({ command: images.map(unpin).join('\n') }),
+  probes: () => [],
+  script: ({ images }) => ({
+    shell: [
+      'all=$(ctr -n k8s.io images ls -q)',
+      ...images.map(
+        (image) => `! printf '%s\\n' "$all" | ${command('grep', '-qxF', '--', image)} || ${unpin(image)} > /dev/null`,
+      ),
+    ].join('\n'),
+    inputs: [],
+  }),
 };

@@ -1,9 +1,8 @@
 import { CA_FILES, newCaFile } from '../../facts/ca-rotation.ts';
 import { RENEWED_FILES } from '../../facts/expiring-certificates.ts';
 import { CLUSTER_CA, PKI_DIR, SUPER_ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
-import { USUAL_PERIOD } from '../../model/certificate-lifetime.ts';
+import { USUAL_KEY_TYPE, USUAL_PERIOD, type KeyType } from '../../model/certificates.ts';
 import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
-import { USUAL_KEY_TYPE, type KeyType } from '../../model/key-type.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';

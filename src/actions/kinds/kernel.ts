@@ -1,12 +1,13 @@
-import { modulesKey, sysctlKey, platformKey } from '../../facts/keys.ts';
+import { modulesKey, platformKey, sysctlKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
-import { sysctlsUnder, isSysctlPattern } from '../../model/sysctl-patterns.ts';
+import { isSysctlPattern, sysctlsUnder } from '../../model/kernel-settings.ts';
+import { sysctlPath, sysctlValue } from '../../model/node-system.ts';
 import type { Reading } from '../../plan/fact.ts';
 import { eachSetting } from '../../shell/each-setting.ts';
 import { command, quote } from '../../shell/quote.ts';
-import type { Kind, Progress } from '../kind.ts';
+import { LEDGER } from '../../shell/remote-paths.ts';
+import type { Kind, MeansKind, Progress } from '../kind.ts';
 import { withHost } from '../predict.ts';
-import { sysctlPath, sysctlValue } from '../../model/node-system.ts';
 
 /** A loaded kernel module. A file in `modules-load.d` loads it again at boot. */
 export interface ModuleAction {
@@ -89,4 +90,28 @@ printf '%s\\n' ${quote(action.value)} > ${quote(path)} || { echo ${quote(REJECTE
       const changed = sysctlsUnder(name, except, sysctls).map((each) => [each, value] as const);
       return { sysctls: { ...sysctls, ...Object.fromEntries(changed) } };
     }),
+};
+
+/** Gives a kernel setting the value that it had before kubewright changed it. Only the ledger knows that value. */
+export interface SysctlRestoredAction {
+  readonly kind: 'sysctl-restored';
+  readonly name: string;
+  /** Names and patterns that the cluster file still sets. */
+  readonly except?: readonly string[];
+}
+
+const RESTORE =
+  `was=$(grep -aF -m 1 '{"path":"'"$setting"'","what":"sysctl",' ${LEDGER} | ` +
+  `sed -n 's/.*"existed":true,"backup":"","was":"\\(.*\\)","run":.*/=\\1/p' | sed 's/\\\\\\(.\\)/\\1/g'); ` +
+  `[ -z "$was" ] || printf '%s\\n' "\${was#=}" > "$setting"`;
+
+export const sysctlRestoredKind: MeansKind<SysctlRestoredAction> = {
+  words: ({ name }) => `give ${name} its earlier value back`,
+  details: () => ({}),
+  probes: () => [],
+  // A setting exists only while its module is loaded.
+  script: ({ name, except = [] }) => ({
+    shell: eachSetting(sysctlPath(name), except.map(sysctlPath), RESTORE),
+    inputs: [],
+  }),
 };

@@ -1,9 +1,14 @@
+import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
+import { clusterKey } from '../../facts/keys.ts';
+import { isSwitchDue, SWITCH_DUE_ANNOTATION } from '../../facts/kube-proxy-state.ts';
 import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
+import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import { quote } from '../../shell/quote.ts';
+import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import type { MeansKind } from '../kind.ts';
+import type { Kind, MeansKind } from '../kind.ts';
+import { withCluster, withNode } from '../predict.ts';
 
 /** Deletes the pod of kube-proxy on one node. The next one starts with the current configuration. */
 export interface KubeProxyReplacedAction {
@@ -106,4 +111,118 @@ export const kubeProxyRulesKind: MeansKind<KubeProxyRulesAction> = {
     ].join('\n'),
     inputs: [],
   }),
+};
+
+/**
+ * Deletes the kernel's entries of connections that a service has led to the API server of a node that has left.
+ * kube-proxy deletes only those of UDP. An entry can outlive its connection by minutes, and a new connection from the
+ * same source port would follow it to the old address.
+ */
+export interface ConnectionsForgottenAction {
+  readonly kind: 'connections-forgotten';
+  readonly node: string;
+  readonly address: string;
+}
+
+const forget = (address: string): string =>
+  command(
+    'conntrack',
+    '-D',
+    '-p',
+    'tcp',
+    '--dst-nat',
+    '--reply-src',
+    address,
+    '--reply-port-src',
+    String(API_SERVER_PORT),
+  );
+
+const MOST_PASSES = 20;
+
+/**
+ * conntrack also ends with 1 if it finds no entry.
+ * If an entry expires before its turn, conntrack ends early and leaves the others (projectcalico/felix#1006).
+ */
+const forgetAll = (address: string): string => `passes=1
+until said=$(${forget(address)} 2>&1 > /dev/null); do
+  case $said in
+    *' 0 flow entries '*) break ;;
+    *"such conntrack doesn't exist"*) [ "$passes" = ${MOST_PASSES} ] || { passes=$((passes + 1)); continue; } ;;
+  esac
+  printf '%s\\n' "$said"; exit 1
+done`;
+
+export const connectionsForgottenKind: MeansKind<ConnectionsForgottenAction> = {
+  words: ({ node }) => `forget connections to the API server of ${node}`,
+  details: ({ address }) => ({ command: forget(address) }),
+  probes: () => [],
+  script: ({ address }) => ({ shell: forgetAll(address), inputs: [] }),
+};
+
+/**
+ * Every node has the mark that it must still change to this mode of kube-proxy.
+ * So the next run knows where an interrupted one has stopped.
+ */
+export interface KubeProxyDueAction {
+  readonly kind: 'kube-proxy-due';
+  readonly mode: KubeProxyMode;
+}
+
+/** A node has changed its mode, and loses the mark. */
+export interface KubeProxySwitchedAction {
+  readonly kind: 'kube-proxy-switched';
+  readonly node: string;
+}
+
+const mark = ({ mode }: KubeProxyDueAction): string =>
+  kubectl('annotate', 'nodes', '--all', '--overwrite', `${SWITCH_DUE_ANNOTATION}=${mode}`);
+const unmark = ({ node }: KubeProxySwitchedAction): string =>
+  kubectl('annotate', 'node', node, `${SWITCH_DUE_ANNOTATION}-`);
+
+const areMarked = ({ nodes }: ClusterFacts, mode: string): boolean =>
+  Object.values(nodes).every(({ annotations }) => annotations[SWITCH_DUE_ANNOTATION] === mode);
+const marked = (node: NodeFact, mode: string): NodeFact => ({
+  ...node,
+  annotations: { ...node.annotations, [SWITCH_DUE_ANNOTATION]: mode },
+});
+
+export const kubeProxyDueKind: Kind<KubeProxyDueAction> = {
+  words: ({ mode }) => `mark all nodes for the kube-proxy mode ${mode}`,
+  details: (action) => ({ command: mark(action) }),
+  probes: () => [],
+  progress: ({ mode }, reading) => {
+    const fact = reading.read(
+      clusterKey(`all nodes are marked for the kube-proxy mode ${mode}`, (cluster) => areMarked(cluster, mode), String),
+    );
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value ? 'done' : 'absent';
+  },
+  script: (action) => ({ shell: `${mark(action)} > /dev/null`, inputs: [] }),
+  predict: ({ mode }, view) =>
+    withCluster(view, ({ nodes }) => ({
+      nodes: Object.fromEntries(Object.entries(nodes).map(([name, node]) => [name, marked(node, mode)])),
+    })),
+};
+
+export const kubeProxySwitchedKind: Kind<KubeProxySwitchedAction> = {
+  words: ({ node }) => `record that ${node} has the new mode of kube-proxy`,
+  details: (action) => ({ command: unmark(action) }),
+  probes: () => [],
+  progress: ({ node }, reading) => {
+    const fact = reading.read(
+      clusterKey(
+        `${node} is marked for another kube-proxy mode`,
+        ({ nodes }) => isSwitchDue(nodes[node] ?? { annotations: {} }),
+        String,
+      ),
+    );
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value ? 'absent' : 'done';
+  },
+  script: (action) => ({ shell: unmark(action), inputs: [] }),
+  predict: ({ node }, view) =>
+    withNode(view, node, (now) => {
+      const { [SWITCH_DUE_ANNOTATION]: _mark, ...annotations } = now.annotations;
+      return { ...now, annotations };
+    }),
 };

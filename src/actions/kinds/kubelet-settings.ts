@@ -1,13 +1,18 @@
-import { fileKey } from '../../facts/keys.ts';
+import { clusterKey, fileKey } from '../../facts/keys.ts';
+import { KUBELET_ADDRESSES } from '../../facts/kubelet-addresses.ts';
 import { STARTED_LATER } from '../../facts/unit-inputs.ts';
+import { foreignObjects } from '../../model/foreign.ts';
 import type { TextRef } from '../../plan/plan.ts';
-import { KUBELET_DATA_SHELL, KUBELET_DROP_IN } from '../../shell/data-folders.ts';
+import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { KUBELET_DATA_SHELL, KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
+import { canonicalJson } from '../../util/canonical-json.ts';
+import { count } from '../../util/count.ts';
 import { inputWords, type Kind } from '../kind.ts';
-import { withHost } from '../predict.ts';
-import { PUT_BACK_SHELL } from './put-back.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
+import { withCluster, withHost } from '../predict.ts';
+import { PUT_BACK_SHELL } from './put-back.ts';
 
 /** A file in which the kubelet records what it has assigned to pods. */
 export type KubeletState = 'cpu_manager_state' | 'memory_manager_state';
@@ -115,4 +120,54 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
         }),
       };
     }),
+};
+
+/** The only nodes and addresses for which kubelets may have serving certificates. */
+export interface KubeletAddressesAction {
+  readonly kind: 'kubelet-addresses';
+  /** By node. */
+  readonly addresses: Readonly<Record<string, string>>;
+  /** The unit that reads them. */
+  readonly approver: string;
+}
+
+const { namespace, name } = KUBELET_ADDRESSES;
+const FULL_NAME = `${namespace}/${name}`;
+
+export const kubeletAddressesKind: Kind<KubeletAddressesAction> = {
+  words: ({ addresses }) =>
+    `list the addresses of ${count(Object.keys(addresses).length, 'node')} ` +
+    'for the serving certificates of their kubelets',
+  details: () => ({ command: kubectl('-n', namespace, 'replace', 'configmap', name) }),
+  probes: () => [],
+  progress: ({ addresses }, reading) => {
+    const fact = reading.read(
+      clusterKey(
+        `${FULL_NAME} lists these nodes`,
+        ({ configMaps }) => canonicalJson(configMaps[FULL_NAME] ?? {}) === canonicalJson(addresses),
+        String,
+      ),
+    );
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value ? 'done' : 'absent';
+  },
+  script: ({ addresses, approver }) => {
+    const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: addresses };
+    return {
+      shell: [
+        `${command('printf', '%s', JSON.stringify(map))} > "$KW_IN/addresses.json"`,
+        // Does not use `kubectl apply`, which would keep entries that somebody has added.
+        `write() { ${kubectl()} "$1" --validate=false -f "$KW_IN/addresses.json"; }`,
+        "said=$(write replace 2>&1) || case $said in *'(NotFound)'*) write create ;; " +
+          `*) printf '%s\\n' "$said"; exit 1 ;; esac`,
+        // The approver looks rarely at requests that stay pending, and often after a start.
+        command('systemctl', 'try-restart', approver),
+      ].join('\n'),
+      inputs: [],
+    };
+  },
+  predict: ({ addresses }, view) =>
+    withCluster(view, ({ configMaps }) => ({
+      configMaps: { ...configMaps, ...foreignObjects({ [FULL_NAME]: addresses }) },
+    })),
 };

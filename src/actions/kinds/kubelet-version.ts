@@ -1,9 +1,12 @@
+import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import { kubeletVersionKey } from '../../facts/node-versions.ts';
+import type { Content } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import type { Kind } from '../kind.ts';
-import { withNode } from '../predict.ts';
+import { inputsOf, type Kind, type MeansKind } from '../kind.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
+import { withHost, withNode } from '../predict.ts';
+import { upgradeShell, writtenAgain } from './kubeadm-upgraded.ts';
 
 /**
  * The running kubelet has this version, and its node is Ready.
@@ -63,4 +66,26 @@ export const kubeletVersionKind: Kind<KubeletVersionAction> = {
     inputs: [],
   }),
   predict: ({ node, version }, view) => withNode(view, node, (now) => ({ ...now, kubeletVersion: version })),
+};
+
+/**
+ * Lets kubeadm write the configuration for the new kubelet of a worker.
+ * The version of the kubelet shows whether this is still to be done.
+ */
+export interface KubeletPreparedAction {
+  readonly kind: 'kubelet-prepared';
+  readonly node: string;
+  /** An UpgradeConfiguration. */
+  readonly config: Content;
+}
+
+export const kubeletPreparedKind: MeansKind<KubeletPreparedAction> = {
+  words: ({ node }) => `write the configuration for the new kubelet of ${node} with kubeadm`,
+  details: ({ config }) => ({
+    command: 'kubeadm upgrade node --config kubeadm.yaml',
+    file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
+  }),
+  probes: () => [],
+  script: ({ config }) => ({ shell: upgradeShell(config), inputs: inputsOf(config) }),
+  predict: (_action, view) => withHost(view, ({ files }) => ({ files: writtenAgain([KUBELET_CONFIG], files) })),
 };

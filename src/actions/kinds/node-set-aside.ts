@@ -6,7 +6,7 @@ import { ENCRYPTION_CONFIG, JOIN_MARK, RESTORE_MARK } from '../../shell/remote-p
 import { STILL_CONTROL_PLANE } from '../../shell/still-control-plane.ts';
 import { count } from '../../util/count.ts';
 import type { MeansKind } from '../kind.ts';
-import { expectSpace } from './etcd-set-aside.ts';
+import { expectSpace } from './etcd-restored.ts';
 
 /**
  * The node has stopped for good, because a backup replaces its cluster. The data of etcd, the keys and all files of

@@ -1,12 +1,12 @@
-import { NODE_SERVICES } from '../../facts/node-services.ts';
-import { LAST_ERROR_SHELL, WORKS_SHELL } from '../../shell/component-shell.ts';
 import { HOSTS_FILE, type StaticPod } from '../../facts/kubernetes-paths.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import { HOST_NETWORK_HEADER } from '../../facts/observe/host-script.ts';
+import { LAST_ERROR_SHELL, WORKS_SHELL } from '../../shell/component-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 import { STOP } from './renewal-shell.ts';
-import { limit } from '../../shell/time-limit.ts';
-import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
-import { HOST_NETWORK_HEADER } from '../../facts/observe/host-script.ts';
 
 /**
  * Starts the parts of a node that do not work, and waits until each works.

@@ -2,11 +2,11 @@ import { ledgerKey } from '../../facts/keys.ts';
 import { holdsContainers, losesRuntime, type LedgerFacts, type LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import { CONTAINERS_SHELL, RUNTIME_SOCKET, TASKS_DIR } from '../../shell/ledger-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { asPlanned } from './as-planned.ts';
-import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 
 /**
  * Stops everything of a cluster on the host: the kubelet, all containers, and kubewright's runtime.

@@ -1,7 +1,7 @@
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
+import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
 

@@ -1,5 +1,5 @@
-import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 import { quote } from '../../shell/quote.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import type { MeansKind } from '../kind.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';

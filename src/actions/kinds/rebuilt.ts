@@ -1,11 +1,11 @@
 import { ETCD_DATA, manifestPath } from '../../facts/kubernetes-paths.ts';
-import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 import { etcdctlAt, kubectl } from '../../shell/kubectl.ts';
 import { command, quote, type Word } from '../../shell/quote.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { STILL_CONTROL_PLANE } from '../../shell/still-control-plane.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
-import { expectSpace } from './etcd-set-aside.ts';
+import { expectSpace } from './etcd-restored.ts';
 import { DAMAGED_DIR, SET_ASIDE_SHELL } from './files-recreated.ts';
 import { AWAIT_POD } from './node-started.ts';
 

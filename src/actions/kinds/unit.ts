@@ -1,14 +1,14 @@
-import { fileKey, unitKey } from '../../facts/keys.ts';
 import type { UnitFact } from '../../facts/host-facts.ts';
+import { fileKey, unitKey } from '../../facts/keys.ts';
+import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
-import { STARTED_LATER, inputsRecord } from '../../facts/unit-inputs.ts';
 import type { View } from '../../facts/snapshot.ts';
+import { inputsRecord, STARTED_LATER } from '../../facts/unit-inputs.ts';
 import type { Reading } from '../../plan/fact.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { Kind, Progress } from '../kind.ts';
-import { withHost } from '../predict.ts';
+import { withFile, withHost } from '../predict.ts';
 import { STAYS_UP_SHELL } from './stays-up-shell.ts';
-import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 
 /**
  * A systemd unit. `running`: the process was started (or reloaded) with the current input files. So no restart is lost
@@ -124,4 +124,47 @@ export const unitKind: Kind<UnitAction> = {
       const running = action.want === 'running' ? { active: 'active', ...started } : {};
       return { units: { ...units, [action.unit]: { ...now, load: 'loaded', enabled: 'enabled', ...running } } };
     }),
+};
+
+/** A unit of kubewright that the cluster file no longer asks for. It does not run, and its files are gone. */
+export interface UnitAbsentAction {
+  readonly kind: 'unit-absent';
+  readonly unit: string;
+  readonly files: readonly string[];
+}
+
+export const unitAbsentKind: Kind<UnitAbsentAction> = {
+  words: ({ unit }) => `remove ${unit}`,
+  details: ({ unit, files }) => ({
+    command: [
+      command('systemctl', 'disable', '--now', unit),
+      ...(files.length === 0 ? [] : [command('rm', '-f', ...files)]),
+    ].join('\n'),
+  }),
+  probes: ({ unit, files }) => [
+    { probe: 'unit', unit },
+    ...files.map((path) => ({ probe: 'file', path, text: false }) as const),
+  ],
+  progress: ({ unit, files }, reading) => {
+    const seen = reading.read(unitKey(unit));
+    const found = files.map((path) => reading.read(fileKey(path)));
+    if (seen.state !== 'known' || found.some(({ state }) => state !== 'known')) return 'unknown';
+    const isFileLeft = found.some((fact) => fact.state === 'known' && fact.value.type !== 'absent');
+    return isFileLeft || seen.value.active === 'active' || seen.value.enabled === 'enabled' ? 'absent' : 'done';
+  },
+  script: ({ unit, files }) => ({
+    shell: [
+      `${command('systemctl', 'disable', '-q', '--now', unit)} 2>/dev/null || :`,
+      ...files.flatMap((path) => [command('kw_ledger', path, 'removed'), command('rm', '-f', '--', path)]),
+      'systemctl daemon-reload',
+    ].join('\n'),
+    inputs: [],
+  }),
+  predict: ({ unit, files }, view) =>
+    files.reduce(
+      (seen, path) => withFile(seen, path, { type: 'absent' }),
+      withHost(view, ({ units }) => ({
+        units: { ...units, [unit]: { load: 'not-found', active: 'inactive', enabled: '', mainPid: 0 } },
+      })),
+    ),
 };

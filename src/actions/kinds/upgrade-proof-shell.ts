@@ -1,7 +1,7 @@
 import type { CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import { askComponent, healthShell, type ComponentHealth } from './component-health.ts';
+import { askComponent, healthShell, type ComponentHealth } from './component-running.ts';
 
 /** A static pod of a control plane after the upgrade. */
 export interface UpgradedPod {

@@ -2,10 +2,10 @@ import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { sysctlPath } from '../../model/node-system.ts';
 import { EARLIER_LEDGER } from '../../shell/adoption-paths.ts';
 import { glob } from '../../shell/each-setting.ts';
-import { hostLayout } from '../../shell/host-layout.ts';
 import { command, quote } from '../../shell/quote.ts';
 import {
   BACKUP_DIR,
+  hostLayout,
   KEPT_DIR,
   LEDGER,
   STATE_DIR,

@@ -1,9 +1,9 @@
-import { LOGIN_MARK, LOGIN_SECONDS } from '../../shell/login-mark.ts';
+import { LOGIN_MARK, LOGIN_SECONDS } from '../../shell/markers.ts';
 import { quote } from '../../shell/quote.ts';
 import type { MeansKind } from '../kind.ts';
 import { triedAgainShell, type Trial } from './pod-starts.ts';
 import { TRIAL_MANIFEST } from './trial-pod-shell.ts';
-import { ARMED, SETTLE, armShell, type WayBack } from './way-back-shell.ts';
+import { ARMED, armShell, SETTLE, type WayBack } from './way-back-shell.ts';
 
 /**
  * From here to the step's `ChangeKeptAction`, the node undoes the change by itself: if an action fails, if the script

@@ -1,3 +1,4 @@
+import { inputName, inputWords, type MeansKind } from '../../actions/kind.ts';
 import { isClaim, objectWords } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import type { Slot } from '../../plan/plan.ts';
@@ -5,7 +6,6 @@ import { listAppliedShell, managerOf, patientShell } from '../../shell/addon-she
 import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import { inputName, inputWords, type MeansKind } from '../../actions/kind.ts';
 
 export const addonAdvice = (addon: string): string =>
   `check the files and values of the add-on ${addon}, and what its pods need`;
@@ -156,4 +156,28 @@ export const addonObjectAbsentKind: MeansKind<AddonObjectAbsentAction> = {
     ];
     return { shell: lines.join('\n'), inputs: [] };
   },
+};
+
+/** Makes the changes that an apply cannot make: other managers for fields, and larger claims of a StatefulSet. */
+export interface AddonPatchedAction extends OfAddon {
+  readonly kind: 'addon-patched';
+  readonly objects: readonly ObjectRef[];
+  /** One merge patch in each line, which also names its object. Names of fields may be secret. */
+  readonly patches: Slot<'bytes'>;
+}
+
+const PATCH = kubectl('patch', '--type=merge', '--field-manager=helm');
+
+export const addonPatchedKind: MeansKind<AddonPatchedAction> = {
+  words: ({ addon }) => `prepare the live objects of ${addon}`,
+  details: ({ objects }) => ({ command: `${PATCH}   # ${objects.map(objectWords).join(', ')}` }),
+  probes: () => [],
+  lasts: ({ deadlineSeconds, objects }) => ({ mostSeconds: deadlineSeconds + objects.length }),
+  advice: ({ addon }) => addonAdvice(addon),
+  script: ({ namespace, deadlineSeconds, patches }) => ({
+    shell: `${patientShell(namespace, deadlineSeconds)}
+split -l 1 -a 5 ${inputWords(patches)} "$KW_IN/patch."
+for patch in "$KW_IN"/patch.*; do patiently ${PATCH} -f "$patch" --patch-file "$patch"; done`,
+    inputs: [patches],
+  }),
 };

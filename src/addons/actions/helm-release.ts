@@ -1,13 +1,12 @@
+import { inputWords, type MeansKind } from '../../actions/kind.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { HELM_SHELL, patientShell, REVISION_LABEL, SECRETS_LABEL } from '../../shell/addon-shell.ts';
-import { uninstallGuardShell, upgradeGuardShell, type Guarded } from './helm-guard-shell.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import { inputWords, type MeansKind } from '../../actions/kind.ts';
 import { addonAdvice } from './addon-objects.ts';
-import { upgradeFlags, type UpgradeSettings } from './helm-flags.ts';
+import { uninstallGuardShell, upgradeGuardShell, type Guarded } from './helm-guard-shell.ts';
 
 interface OfRelease extends Guarded {
   readonly deadlineSeconds: number;
@@ -188,3 +187,27 @@ export const helmReleaseAbsentKind: MeansKind<HelmReleaseAbsentAction> = {
     };
   },
 };
+
+export interface UpgradeSettings {
+  readonly namespace: string;
+  /** Only for hooks that run after the objects. `addon-ready` decides whether the add-on is ready. */
+  readonly waits: boolean;
+  readonly isClientSide?: true;
+  /** Only if the plan has named fields that others own. */
+  readonly forces: boolean;
+}
+
+/** Each revision is a Secret of up to 1 MiB. */
+const KEPT_REVISIONS = 5;
+
+function upgradeFlags({ namespace, waits, forces, isClientSide }: UpgradeSettings): readonly string[] {
+  return [
+    `--namespace=${namespace}`,
+    `--server-side=${isClientSide !== true}`,
+    '--skip-crds',
+    '--reset-values',
+    `--history-max=${KEPT_REVISIONS}`,
+    ...(waits ? ['--wait'] : []),
+    ...(forces && isClientSide !== true ? ['--force-conflicts'] : []),
+  ];
+}

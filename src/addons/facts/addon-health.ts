@@ -1,9 +1,9 @@
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { agentProblems, operatorProblems } from '../../facts/network-agents.ts';
 import type { AddonSpec } from '../../model/addon-spec.ts';
 import { identityOf, isWorkload, objectWords } from '../../model/api-object.ts';
 import { recordIn, type AddonRecord, type AddonRecords } from './addon-records.ts';
 import type { LiveAddons } from './live-addons.ts';
-import type { ClusterFacts } from '../../facts/cluster-facts.ts';
-import { agentProblems, operatorProblems } from '../../facts/network-problems.ts';
 
 /** The state of one chart or set of manifests. */
 export interface AddonHealth {

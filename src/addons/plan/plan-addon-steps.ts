@@ -1,7 +1,7 @@
 import type { Action } from '../../actions/action.ts';
+import { operatorProblems } from '../../facts/network-agents.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { HELM } from '../../shell/addon-shell.ts';
 import {
   after,
   byNode,
@@ -13,12 +13,12 @@ import {
   type StepsByNode,
 } from '../../planners/board/step-handle.ts';
 import { CONTROL_PLANES, goal, means } from '../../planners/board/step-types.ts';
-import { artifactsOf, hostIdOfNode, isControlPlane, type Planning } from '../../planners/planning/planning.ts';
-import { artifactRef, blobOf } from '../../planners/planning/artifact-refs.ts';
-import { addonActions, readyActions } from './addon-actions.ts';
 import { ADDON_IMAGES, type AddonWork, type ApplyWork } from '../../planners/planning/addon-work.ts';
+import { artifactRef, blobOf } from '../../planners/planning/artifact-refs.ts';
+import { artifactsOf, hostIdOfNode, isControlPlane, type Planning } from '../../planners/planning/planning.ts';
 import { awaitPlugin } from '../../planners/planning/plugin-waits.ts';
-import { operatorProblems } from '../../facts/network-problems.ts';
+import { HELM } from '../../shell/addon-shell.ts';
+import { addonActions, readyActions } from './addon-actions.ts';
 
 /** The steps of charts and manifests so far. */
 export interface AddonSteps {

@@ -1,10 +1,10 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Artifact } from '../../artifacts/artifact.ts';
-import { MAKE_AGAIN, ADDONS } from '../../artifacts/bundle-index.ts';
+import { ADDONS, MAKE_AGAIN } from '../../artifacts/bundle-index.ts';
 import { fileSha256 } from '../../artifacts/content-digest.ts';
+import { bundledAddonsSchema, type BundledAddonJson } from '../../contract/artifact-bundle.ts';
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
-import { bundledAddonsSchema, type BundledAddonJson } from '../../contract/bundled-addons.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 

@@ -1,14 +1,13 @@
 import { relative } from 'node:path';
+import { secretOf } from '../../app/files/operator-secrets.ts';
 import { dottedPath, type AddonSpec, type ChartSpec, type SecretValue, type Values } from '../../model/addon-spec.ts';
 import { isMap } from '../../model/api-object.ts';
 import { ALL_FEATURES, type Features } from '../../model/features.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { secretOf } from '../../app/files/operator-secrets.ts';
 import { invalidAddon } from './addon-error.ts';
 import { sourceFiles, valuesFiles, wholeChartFolder, type Files } from './local-files.ts';
 import { hasRoundedNumber, parseDocuments } from './parse-objects.ts';
-import { overPreset } from './preset-values.ts';
 import { releaseDnsImage, type ReleaseImages } from './release-dns.ts';
 
 /** A chart or a file that is not on the workstation. With a lock, its digest is known without its bytes. */
@@ -116,4 +115,30 @@ export function secretTree(secrets: AddonInputs['secrets']): Values {
 export function secretsFile({ secrets }: AddonInputs): { readonly text: string; readonly digest: string } {
   const text = canonicalJson(secretTree(secrets));
   return { text, digest: sha256(text).slice(0, 32) };
+}
+
+/** Maps in which each key is another method. Calico's operator rejects two of them. */
+const CHOICE = /^installation\.calicoNetwork\.nodeAddressAutodetectionV[46]$/;
+/**
+ * Values of presets that charts copy into objects, and for which they have no default. Helm would print a null there.
+ * Elsewhere Helm must get the null, to remove the chart's default too.
+ */
+const COPIED = /^(installation\.(calicoNetwork|cni)(\.|$)|service\.annotations\.)/;
+
+/** The values of a preset with those of the user on top. `null` removes one. */
+function overPreset(preset: Values, written: Values, above = ''): Values {
+  const values = new Map(Object.entries(preset));
+  for (const [key, value] of Object.entries(written)) {
+    const path = `${above}${key}`;
+    const ofPreset = values.get(key);
+    if (value === null && ofPreset !== undefined && COPIED.test(path)) values.delete(key);
+    else if (!isMap(value) || !isMap(ofPreset)) values.set(key, value);
+    else values.set(key, choiceIn(path, value) ?? overPreset(ofPreset, value, `${path}.`));
+  }
+  return Object.fromEntries(values);
+}
+
+function choiceIn(path: string, written: Values): Values | undefined {
+  const methods = Object.entries(written).filter(([, value]) => value !== null && value !== false);
+  return CHOICE.test(path) && methods.length > 0 ? Object.fromEntries(methods) : undefined;
 }

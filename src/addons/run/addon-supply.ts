@@ -2,16 +2,16 @@ import { readFile } from 'node:fs/promises';
 import type { Artifact } from '../../artifacts/artifact.ts';
 import type { UpstreamOptions } from '../../artifacts/maker.ts';
 import type { Architecture, ByArchitecture } from '../../catalogue/architectures.ts';
+import type { BundledAddonJson } from '../../contract/artifact-bundle.ts';
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
-import type { BundledAddonJson } from '../../contract/bundled-addons.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { AddonSpec } from '../../model/addon-spec.ts';
 import { ADDON_IMAGES } from '../../planners/planning/addon-work.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { bundledArchive, bundledFile, lockedForm, readBundledAddons } from './addon-bundle.ts';
 import type { Remote } from './addon-inputs.ts';
-import { fetchRemote, remoteName } from './remote-source.ts';
 import type { LocalTools } from './local-tools.ts';
+import { fetchRemote, remoteName } from './remote-source.ts';
 
 export interface SupplyContext {
   readonly localTools: LocalTools;

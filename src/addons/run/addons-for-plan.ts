@@ -1,22 +1,22 @@
 import { join } from 'node:path';
+import { addonsWithoutHooks } from '../../app/consents/addon-consents.ts';
+import type { Purpose } from '../../app/consents/consents.ts';
+import type { Fleet } from '../../app/fleet/fleet.ts';
+import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../../app/releases/artifact-source.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
+import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { fullImageName } from '../../model/image-name.ts';
-import { known } from '../../plan/fact.ts';
 import { partsOf } from '../../parts/parts-of.ts';
+import { known } from '../../plan/fact.ts';
 import { plannedDefaults, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { plainVersion } from '../../util/plain-version.ts';
-import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../../app/releases/artifact-source.ts';
-import { addonsWithoutHooks } from '../../app/consents/addon-consents.ts';
-import type { Purpose } from '../../app/consents/purpose.ts';
-import type { Fleet } from '../../app/fleet/fleet.ts';
 import { readBundledAddons } from './addon-bundle.ts';
 import { withKeptPlugin } from './kept-plugin.ts';
-import { planAddons, type AddonPlan } from './plan-addons.ts';
 import { LocalTools } from './local-tools.ts';
+import { planAddons, type AddonPlan } from './plan-addons.ts';
 import { workstationPrograms } from './workstation-programs.ts';
-import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 
 export interface AddonPlanContext extends Pick<SourceContext, 'signal' | 'onArtifact'> {
   readonly source: ArtifactSource;

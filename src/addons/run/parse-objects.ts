@@ -1,10 +1,10 @@
 import { below, CRD, isMap, itemsOf, textOf, type ApiObject } from '../../model/api-object.ts';
-import { invalidAddon } from './addon-error.ts';
 import { readJsonStream } from '../../spec/kubernetes-yaml/json-stream.ts';
 import { readKubernetesYaml } from '../../spec/kubernetes-yaml/kubernetes-yaml.ts';
-import { withoutYamlComments } from '../../spec/yaml-comments.ts';
+import { withoutYamlComments } from '../../spec/yaml-tokens.ts';
 import { decodeText } from '../../util/decode-text.ts';
 import { lineFinder } from '../../util/line-finder.ts';
+import { invalidAddon } from './addon-error.ts';
 
 interface Origin {
   readonly addon: string;

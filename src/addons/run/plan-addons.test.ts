@@ -2,21 +2,21 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { NOTHING_LIVE } from '../facts/live-addons.ts';
+import { addonsWithoutHooks, checkAddonConsents } from '../../app/consents/addon-consents.ts';
+import { checkConsents } from '../../app/consents/check-consents.ts';
+import { PREVIEW } from '../../app/consents/consents.ts';
 import type { AddonSpec } from '../../model/addon-spec.ts';
+import { ALL_FEATURES } from '../../model/features.ts';
 import { fullImageName } from '../../model/image-name.ts';
+import { backedUpFiles } from '../../operations/backup/run/backed-up-files.ts';
 import { addonSlot } from '../../planners/planning/addon-work.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
-import { addonsWithoutHooks, checkAddonConsents } from '../../app/consents/addon-consents.ts';
-import { checkConsents } from '../../app/consents/check-consents.ts';
-import { PREVIEW } from '../../app/consents/purpose.ts';
-import { backedUpFiles } from '../../operations/backup/run/backed-up-files.ts';
-import { ALL_FEATURES } from '../../model/features.ts';
+import { NOTHING_LIVE } from '../facts/live-addons.ts';
 import { deletionConsents } from './deletions.ts';
+import { LocalTools } from './local-tools.ts';
 import { parseObjects } from './parse-objects.ts';
 import { planAddons, type AddonPlan, type AddonRequest } from './plan-addons.ts';
-import { LocalTools } from './local-tools.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'kw-addons-'));
 afterAll(() => rmSync(root, { recursive: true }));

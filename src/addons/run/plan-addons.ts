@@ -1,28 +1,45 @@
+import type { AddonConsent } from '../../app/consents/addon-consents.ts';
 import type { Artifact } from '../../artifacts/artifact.ts';
 import type { Architecture, ByArchitecture } from '../../catalogue/architectures.ts';
+import { pluginVersionIn } from '../../catalogue/plugin-versions.ts';
 import type { AddonChangeJson } from '../../contract/addon-change.ts';
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
-import { NOTHING_LIVE, type LiveAddons } from '../facts/live-addons.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { AddonSpec } from '../../model/addon-spec.ts';
-import { kindsIn, stableKinds } from '../../model/api-kinds.ts';
+import { apiPathIn, kindLines, kindsIn, kindsOfLines, stableKinds } from '../../model/api-kinds.ts';
+import { below, CRD, groupOf, identityOf, itemsOf, refOf } from '../../model/api-object.ts';
 import type { Features } from '../../model/features.ts';
+import { isRelease, minorsBetween, nextMinor } from '../../model/kubernetes-version.ts';
 import type { SlotId } from '../../plan/plan.ts';
 import type { AddonWork } from '../../planners/planning/addon-work.ts';
-import type { AddonConsent } from '../../app/consents/addon-consents.ts';
-import { readInputs } from './addon-inputs.ts';
-import { openSupply, type SupplyContext } from './addon-supply.ts';
-import { afterComparison, rememberComparison } from './comparisons.ts';
+import { canonicalJson } from '../../util/canonical-json.ts';
+import { sha256 } from '../../util/sha256.ts';
+import { recordedRefs, recordIn, type AddonRecords } from '../facts/addon-records.ts';
+import { NOTHING_LIVE, type LiveAddons } from '../facts/live-addons.ts';
 import { offlineProblems, prepare, type Offline, type Prepared } from './addon-about.ts';
+import { readInputs } from './addon-inputs.ts';
+import { addonStatusOf, type AddonStatus } from './addon-status.ts';
+import { openSupply, type SupplyContext } from './addon-supply.ts';
+import { clusterReader } from './api-stand-in/future-objects.ts';
+import { calicoOf } from './calico/calico-source.ts';
+import { afterComparison, rememberComparison, wasCompared } from './comparisons.ts';
+import { fieldId, lastingDifferences } from './differences.ts';
 import { judgeAddons } from './judge-addons.ts';
 import { objectsOf } from './judge-apply.ts';
+import { containersOf, imageOf } from './pod-template.ts';
 import { readDryRuns, readLive } from './read-addons.ts';
-import { renderAll, type RenderContext, type Renderings } from './render-all.ts';
-import { clusterReader } from './api-stand-in/future-objects.ts';
-import { withChangedApis } from './changed-apis.ts';
-import { addonStatusOf, type AddonStatus } from './addon-status.ts';
+import {
+  isInvalidAddon,
+  renderAll,
+  targetOf,
+  unorderedProviders,
+  type RenderContext,
+  type Renderings,
+} from './render-all.ts';
+import { renderChart } from './render-chart.ts';
+import type { Rendering, RenderTarget } from './rendering.ts';
+import type { Trial } from './trial.ts';
 import { unmarkedController } from './unmarked-controller.ts';
 import type { Verdict } from './verdict.ts';
 import {
@@ -34,7 +51,6 @@ import {
   unservedObjects,
   type Owner,
 } from './whole-problems.ts';
-import { adoptedPluginProblems } from './adopted-plugin.ts';
 
 export interface AddonRequest extends SupplyContext, Offline {
   readonly entries: readonly AddonSpec[];
@@ -188,4 +204,112 @@ function notesOf({ work }: Verdict, { defaults }: AddonRequest, renderings: Rend
       ? ['etcd stores its secret values unencrypted. To change that, add encrypted-secrets to spec.defaults']
       : []),
   ];
+}
+
+interface Cluster extends Pick<RenderTarget, 'kinds' | 'read'> {
+  readonly dryRuns: ReadonlyMap<string, Trial>;
+}
+
+/** Reasons against a change of the network plugin of an adopted cluster. */
+async function adoptedPluginProblems(entries: readonly Prepared[], cluster: Cluster): Promise<readonly string[]> {
+  const plugin = entries.find(({ about }) => about.isNetwork);
+  if (plugin?.rendering === undefined) return [];
+  const workloads = plugin.rendering.others.filter((object) => containersOf(object).length > 0);
+  const live = workloads.flatMap((object) => cluster.dryRuns.get(identityOf(refOf(object)))?.live ?? []);
+  const [from, to] = [live, workloads].map((some) => pluginVersionIn(some.flatMap(containersOf).map(imageOf))?.version);
+  const problems = [
+    ...(plugin.record === undefined && live.length === 0 ? [ANOTHER_PLUGIN] : []),
+    ...(from === undefined || to === undefined ? [] : versionProblems(plugin, from, to)),
+    ...(await droppedKinds(plugin, cluster)),
+  ];
+  return problems.map((problem) => `${plugin.inputs.entry.name}: ${problem}`);
+}
+
+const ANOTHER_PLUGIN =
+  'none of its workloads runs, and a running cluster keeps its plugin. kubewright adopt --hand-over writes its entry';
+
+/** `from` and `to` are the tags of the agent's image. */
+function versionProblems({ about, record }: Prepared, from: string, to: string): readonly string[] {
+  const isNewVersion = record !== undefined && record.about.version !== about.version;
+  if (isNewVersion && isRelease(about.version) && minorsBetween(about.version, to) !== 0)
+    return [`its version is ${about.version}, but its values keep the agent at ${to}. Remove the tags from them`];
+  const steps = minorsBetween(from, to);
+  if (Math.abs(steps) <= 1) return [];
+  const way = steps > 0 ? `Apply a release of ${nextMinor(from)} first` : 'It can go back by one only';
+  return [`the cluster has ${from}, and ${to} is ${Math.abs(steps)} minor versions away. ${way}`];
+}
+
+/** Calico 3.32 no longer enforces AdminNetworkPolicies, and nothing would report that. */
+async function droppedKinds({ inputs, record, rendering }: Prepared, cluster: Cluster): Promise<readonly string[]> {
+  const calico = calicoOf(inputs.entry);
+  if (calico === undefined || record === undefined) return [];
+  const staying = new Set(rendering?.first.map(({ metadata }) => metadata.name));
+  const problems: string[] = [];
+  for (const { name } of recordedRefs(record).filter((ref) => ref.kind === CRD && !staying.has(ref.name))) {
+    const kind = cluster.kinds.find((each) => `${each.plural}.${groupOf(each)}` === name);
+    const path = kind && apiPathIn([kind], { apiVersion: kind.apiVersion, kind: kind.kind, name: '' });
+    const list = path === undefined ? undefined : await cluster.read?.(path.replace(/\/$/, '?limit=1'));
+    if (itemsOf(below(list, 'items')).length > 0)
+      problems.push(`Calico ${calico.version} would ignore your ${name}. Replace and delete them first`);
+  }
+  return problems;
+}
+
+interface ApiContext extends RenderContext {
+  readonly comparisons?: string;
+  readonly onProgress: (line: string) => void;
+}
+
+interface Checked {
+  readonly status: AddonStatus;
+  /** Undefined if the add-on stays as it is. */
+  readonly rendering: Rendering | undefined;
+}
+
+/**
+ * Makes an unchanged chart suspect if new or removed kinds change its objects. It compares two renderings that differ
+ * only in the kinds. The installed objects would also differ by the revision and by what `lookup` finds now.
+ */
+async function withChangedApis(status: AddonStatus, renderings: Renderings, context: ApiContext): Promise<Checked> {
+  const { inputs, record, release, state } = status;
+  const { name, isBootstrapOnly } = inputs.entry;
+  const same = { status, rendering: renderings.get(name) };
+  const recorded = record?.about.apis;
+  if (recorded === undefined || isBootstrapOnly || (state !== 'current' && state !== 'suspect')) return same;
+  const after = unorderedProviders(name, context, renderings);
+  const target = targetOf(status, context, renderings, after);
+  const apis = kindLines(target.kinds);
+  if (apis.join() === recorded.join()) return same;
+  const noted = { ...status, apiSuspicion: sha256(canonicalJson([inputs.digest, release?.revision ?? 0, apis])) };
+  if (await wasCompared(context.comparisons, noted, 'apiSuspicion')) return same;
+  context.onProgress(`rendering ${name} for the cluster's new API versions`);
+  const render = (kinds: RenderTarget['kinds']): Promise<Rendering> =>
+    renderChart(inputs, { ...target, kinds }, context.localTools);
+  try {
+    const { rendering, changed } = await compare(render, kindsOfLines(recorded, target.kinds), target.kinds);
+    if (changed.length === 0) return { ...same, status: noted };
+    const doubted = [...(status.doubted ?? []), ...changed];
+    const why = "the cluster's API versions have changed";
+    return { status: { ...noted, state: 'suspect', why, doubted }, rendering: { ...rendering, after } };
+  } catch (error) {
+    // The user has not changed this add-on, so it must not stop other work.
+    if (!isInvalidAddon(error)) throw error;
+    context.onProgress(`${error.message}; it stays as it is`);
+    return same;
+  }
+}
+
+async function compare(
+  render: (kinds: RenderTarget['kinds']) => Promise<Rendering>,
+  oldKinds: RenderTarget['kinds'],
+  newKinds: RenderTarget['kinds'],
+): Promise<{ readonly rendering: Rendering; readonly changed: readonly string[] }> {
+  const before = await render(oldKinds);
+  const rendering = await render(newKinds);
+  const fields = lastingDifferences(before, rendering);
+  if (fields.length === 0) return { rendering, changed: [] };
+  // A field with the time may have changed meanwhile. It then differs in a third rendering too.
+  const timed = new Set(lastingDifferences(before, await render(oldKinds)).map(fieldId));
+  const lasting = fields.filter((field) => !timed.has(fieldId(field)));
+  return { rendering, changed: [...new Set(lasting.map(({ object }) => identityOf(object)))] };
 }

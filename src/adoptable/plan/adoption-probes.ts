@@ -1,21 +1,21 @@
-import { ETCD_CERTIFICATE_FILES } from '../facts/etcd-certificate-files.ts';
 import { moveMarkProbe, recordProbe } from '../../facts/adoption/adoption-record.ts';
 import {
   CONTROL_PLANE_COMPONENTS,
+  ETCD_DATA,
   KUBELET_CONFIG,
   KUBELET_FLAGS,
+  manifestPath,
   PKI_DIR,
   SHARED_PKI_FILES,
-  manifestPath,
-  ETCD_DATA,
 } from '../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
-import { kubeconfigsOf } from '../../rules/verify/kubeconfig-server.ts';
+import { kubeconfigsOf } from '../../rules/verify/node-credentials.ts';
 import { ETCD_SWITCH, ETCD_UNIT } from '../../shell/adoption-paths.ts';
-import { LOCAL_BALANCERS, UNIT_ETCD_CA } from './found-cluster.ts';
+import { ETCD_CERTIFICATE_FILES } from '../facts/etcd-certificate-files.ts';
 import { CARRIED_FILES, CARRIED_SYSCTLS } from './checks/read-node-needs.ts';
-import { KUBESPRAY_KUBELET_CONFIG } from './kubelet-paths.ts';
 import { KUBESPRAYS_TIMER } from './checks/read-renewal.ts';
+import { LOCAL_BALANCERS, UNIT_ETCD_CA } from './found-cluster.ts';
+import { KUBESPRAY_KUBELET_CONFIG } from './wanted-kubelet.ts';
 
 const SERVING_CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 const PRESENT = [

@@ -1,14 +1,14 @@
-import { etcdPrograms } from '../../artifacts/artifact.ts';
 import { readArtifact } from '../../artifacts/artifact-record.ts';
+import { etcdPrograms } from '../../artifacts/artifact.ts';
 import { cacheRoot, entryPath } from '../../artifacts/cache.ts';
 import { makerGraph, makerNames, releasesFrom, workstationGraph } from '../../artifacts/maker.ts';
 import { unusedPacked } from '../../artifacts/packed-artifacts.ts';
 import { removeEntries, unusedEntries, type UnusedEntry } from '../../artifacts/prune-cache.ts';
 import { unpackedCopies } from '../../artifacts/unpack-bundled.ts';
-import { architectures } from '../../catalogue/architectures.ts';
 import { unfinishedDownloads } from '../../artifacts/upstream/unfinished-downloads.ts';
+import { architectures } from '../../catalogue/architectures.ts';
 import { everyRelease, patchRelease } from '../../catalogue/catalogue.ts';
-import { artifactPruneJson, type ArtifactPruneJson } from '../../contract/artifact-prune.ts';
+import { artifactPruneJson, type ArtifactPruneJson } from '../../contract/artifact-list.ts';
 import { rootfsInUse } from '../../lab/rootfs-in-use.ts';
 import { rememberedReleases } from '../releases/remembered-tags.ts';
 

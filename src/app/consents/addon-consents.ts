@@ -1,6 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
-import type { Purpose } from './purpose.ts';
 import type { addonWords } from './allow.ts';
+import type { Purpose } from './consents.ts';
 
 export interface AddonConsent {
   readonly code: (typeof addonWords)[number]['code'];

@@ -1,11 +1,10 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
-import { removedApisUsed } from '../../rules/preflight/removed-apis-used.ts';
+import { flagsDropped, removedApisUsed } from '../../rules/preflight/running-cluster.ts';
+import { isOfPreflight } from './allow-registry.ts';
 import { wordsOfConsent } from './consent-words.ts';
 import type { Consent, Consents } from './consents.ts';
 import { isOfMembership } from './removal-consents.ts';
-import { isOfPreflight } from './allow-registry.ts';
 
 const SHOWN = 10;
 

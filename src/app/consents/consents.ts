@@ -12,3 +12,26 @@ export interface Consents {
   /** Asks the user whether to continue despite the warnings in this report. Undefined if no one can answer. */
   readonly ask?: (report: ReportJson) => Promise<boolean>;
 }
+
+/** Why a plan is made. */
+export type Purpose =
+  /**
+   * The plan is only shown. It reports warnings, the consents that it lacks, and the nodes that are slow to answer.
+   * `allowed`: given with `--dry-run`.
+   */
+  | { readonly kind: 'preview'; readonly allowed?: readonly Consent[] }
+  /** Only errors matter. kubewright waits for slow nodes and for scripts of earlier runs, but needs no consents. */
+  | { readonly kind: 'trial' }
+  /**
+   * The plan will run. `takeOver`: ID of a run that the user wants to end.
+   * Its locks are taken as soon as they are seen, even if the run is alive.
+   */
+  | { readonly kind: 'run'; readonly consents: Consents; readonly takeOver?: string | undefined };
+
+export const PREVIEW: Purpose = { kind: 'preview' };
+export const TRIAL: Purpose = { kind: 'trial' };
+
+export function allowedIn(purpose: Purpose): readonly Consent[] {
+  if (purpose.kind === 'trial') return [];
+  return purpose.kind === 'run' ? purpose.consents.allowed : (purpose.allowed ?? []);
+}

@@ -1,6 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { UnstartedMember } from '../../planners/nodes/unstarted-members.ts';
-import type { Purpose } from './purpose.ts';
+import type { Purpose } from './consents.ts';
 
 /** As in `--allow unstarted-member=10.0.0.14`. The member has no name, so its address stands for it. */
 const UNSTARTED_MEMBER = 'unstarted-member';

@@ -3,7 +3,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { configuredVersion } from '../../facts/node-versions.ts';
 import { isBefore } from '../../model/kubernetes-version.ts';
 import { plansInit } from '../../planners/deploy/plan-deploy.ts';
-import type { Purpose } from './purpose.ts';
+import type { Purpose } from './consents.ts';
 
 type Seen = Parameters<typeof plansInit>[0];
 

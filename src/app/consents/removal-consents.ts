@@ -1,9 +1,8 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
-import type { Consent, Consents } from './consents.ts';
-import { wordsOfConsent } from './consent-words.ts';
-import type { Purpose } from './purpose.ts';
 import { membershipWords } from './allow.ts';
+import { wordsOfConsent } from './consent-words.ts';
+import type { Consent, Consents, Purpose } from './consents.ts';
 
 export const isOfMembership = ({ code }: Consent): boolean => membershipWords.some((word) => word.code === code);
 

@@ -1,26 +1,25 @@
 import { everyHostPackage } from '../../catalogue/distributions.ts';
 import type { ReportJson } from '../../contract/report.ts';
 import { errorCodes, exitCodes } from '../../errors/codes.ts';
+import { kubeVipProbes } from '../../facts/adoption/kube-vip.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { manualFlagProbes } from '../../planners/upgrade/manual-flags.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { count } from '../../util/count.ts';
 import { readLock, writeLock } from '../artifacts/artifact-lock.ts';
-import { fromMirror, publishedFor, type ArtifactSource, type SourceWish } from '../releases/artifact-source.ts';
 import { everything } from '../artifacts/wanted-artifacts.ts';
-import { sourceToCheck } from '../releases/source-for-version.ts';
 import { checkConsents } from '../consents/check-consents.ts';
+import { PREVIEW, type Consents } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { observeSettled } from '../look/observe-settled.ts';
 import { doubtLines, refuseDisputed } from '../refusals/refuse-disputed.ts';
-import type { Consents } from '../consents/consents.ts';
-import { codeOfRefusal, howToGoOn, judgePreflight, type PreflightContext } from './preflight.ts';
-import { PREVIEW } from '../consents/purpose.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
+import { fromMirror, publishedFor, type ArtifactSource, type SourceWish } from '../releases/artifact-source.ts';
 import { clusterSites } from '../releases/cluster-sites.ts';
+import { sourceToCheck } from '../releases/source-for-version.ts';
 import { HostKeyPins } from './host-key-pins.ts';
-import { kubeVipProbes } from '../../facts/adoption/kube-vip.ts';
+import { codeOfRefusal, howToGoOn, judgePreflight, type PreflightContext } from './preflight.ts';
 
 export interface Checked {
   readonly report: ReportJson;

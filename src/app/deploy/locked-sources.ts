@@ -1,16 +1,16 @@
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { lockOf, readLock, refuseDifferences, underLock } from '../artifacts/artifact-lock.ts';
-import type { ArtifactSource, SourceWish } from '../releases/artifact-source.ts';
 import { clusterUpstream } from '../artifacts/cluster-upstream.ts';
-import { allowedIn } from '../consents/purpose.ts';
 import { extendedLock, withAddonPins } from '../artifacts/lock-differences.ts';
+import { allowedIn } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
+import type { ArtifactSource, SourceWish } from '../releases/artifact-source.ts';
 import { releaseBetween } from '../releases/release-between.ts';
+import { knownRelease } from '../releases/settle-release.ts';
 import { sourceForVersion, sourceToCheck } from '../releases/source-for-version.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import type { Sources } from './plan-stage.ts';
-import { knownRelease } from '../releases/settle-release.ts';
 import { refuseUnfitRelease } from './refuse-unfit-release.ts';
 
 export interface LockedSources extends Sources {

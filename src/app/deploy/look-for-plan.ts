@@ -1,27 +1,34 @@
 import { moreCniArtifacts, optionalArtifacts } from '../../artifacts/artifact.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
-import type { SlotId } from '../../plan/plan.ts';
-import { deployProbes, planDeploy, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import { hostTraces } from '../../facts/join-state.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { parseReported } from '../../model/reported.ts';
+import { toHostId, type SlotId } from '../../plan/plan.ts';
+import { formerMachine } from '../../planners/changes/departures.ts';
+import { hostsToUndo } from '../../planners/changes/sort-changes.ts';
+import { isOnlyJoins } from '../../planners/deploy/only-joins.ts';
+import { deployProbes, planDeploy, type DeployAnswer, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import { removalProbes } from '../../planners/removal/remove-node.ts';
+import { repairProbes } from '../../planners/repair/plan-repairs.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { count } from '../../util/count.ts';
-import { publishedFor, type ArtifactSource } from '../releases/artifact-source.ts';
 import { predictedArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
 import { reinstalledOf } from '../consents/removal-consents.ts';
+import { isMajorityBroken } from '../damage/diagnose-damage.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
+import { judgeOf, operatorSecrets } from '../files/operator-secrets.ts';
+import type { Fleet, FormerMachine, Reach } from '../fleet/fleet.ts';
 import { concernedFleet } from '../look/concerned-fleet.ts';
-import { isEnough, notLookedAt } from '../look/concerned-machines.ts';
-import { withLeavingMachines } from '../look/look-at-leaving.ts';
-import type { Fleet } from '../fleet/fleet.ts';
+import { observeBooted } from '../look/observe-booted.ts';
+import { observeSettled, type SettleContext } from '../look/observe-settled.ts';
 import { observeStarted } from '../look/observe-started.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
-import { NO_RESTORE } from './restoring.ts';
-import { judgeOf, operatorSecrets } from '../files/operator-secrets.ts';
-import type { PlanContext } from './plan-context.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
-import { observeBooted } from '../look/observe-booted.ts';
-import { repairProbes } from '../../planners/repair/plan-repairs.ts';
-import { isMajorityBroken } from '../damage/diagnose-damage.ts';
+import { publishedFor, type ArtifactSource } from '../releases/artifact-source.ts';
+import type { PlanContext } from './plan-context.ts';
+import { NO_RESTORE } from './restoring.ts';
 
 /** The result of one look at the machines. */
 export interface Look {
@@ -106,4 +113,113 @@ function concernsOthers(
     looked !== fleet &&
     !isEnough(input.cluster, { looked, changed, snapshot }, () => planDeploy({ ...input, snapshot }))
   );
+}
+
+/** Nodes of the file that were not looked at. */
+function notLookedAt({ nodes }: Pick<Cluster, 'nodes'>, looked: Fleet): readonly string[] {
+  return nodes.flatMap(({ name }) => (looked.has(toHostId(name)) ? [] : [name]));
+}
+
+/** A look at a part of the fleet, because only `changed` nodes are said to change. */
+interface PartialLook {
+  readonly looked: Fleet;
+  readonly changed: ReadonlySet<string>;
+  readonly snapshot: Snapshot;
+}
+
+/**
+ * Whether the other nodes of the file need no steps, as far as the cluster shows it.
+ * They must be nodes already, and the file must have no other changes. `answer`: the plan for all nodes of the file.
+ */
+function isEnough(
+  cluster: Pick<Cluster, 'nodes'>,
+  { looked, changed, snapshot }: PartialLook,
+  answer: () => DeployAnswer,
+): boolean {
+  const seen = snapshot.cluster;
+  return (
+    seen.state === 'known' &&
+    notLookedAt(cluster, looked).every((name) => name in seen.value.nodes) &&
+    isOnlyJoins(answer(), changed)
+  );
+}
+
+/**
+ * Nodes of the cluster that are not in the file, or whose name the file gives to a bare machine.
+ * Leaves out addresses that a node of the file has.
+ */
+function leavingMachines({ nodes }: Pick<Cluster, 'nodes'>, snapshot: Snapshot): readonly FormerMachine[] {
+  const { cluster } = snapshot;
+  if (cluster.state !== 'known') return [];
+  const isBare = (name: string): boolean => {
+    const host = hostOf(snapshot, toHostId(name));
+    return hostTraces({ read: (key) => key.pick({ host, cluster }) }) === 'none';
+  };
+  const names = new Set<string>(nodes.map(({ name }) => name));
+  const taken = new Set(nodes.map(({ name, address }) => address.openFor(name)));
+  return Object.values(cluster.value.nodes).flatMap(({ name, internalIPs }) => {
+    const address = parseReported('address', internalIPs[0]);
+    if (address === undefined || taken.has(address)) return [];
+    if (names.has(name)) return isBare(name) ? [{ name: formerMachine(name), address }] : [];
+    return [{ name, address }];
+  });
+}
+
+interface Seen {
+  readonly snapshot: Snapshot;
+  /** Includes the machines of nodes that leave. */
+  readonly fleet: Fleet;
+}
+
+/** Looks again at machines of the file whose nodes leave and join again. */
+async function withMachinesToUndo(
+  cluster: Pick<Cluster, 'nodes'>,
+  snapshot: Snapshot,
+  { probes, ...context }: LeavingContext,
+): Promise<Snapshot> {
+  const again: Fleet = new Map(
+    hostsToUndo(cluster, snapshot).flatMap((hostId) => {
+      const host = context.fleet.get(hostId);
+      return host === undefined ? [] : [[hostId, host] as const];
+    }),
+  );
+  if (again.size === 0) return snapshot;
+  const { hosts } = await observeSettled([...probes, ...removalProbes], {
+    ...context,
+    fleet: again,
+    controlPlanes: [],
+  });
+  return { ...snapshot, hosts: { ...snapshot.hosts, ...hosts } };
+}
+
+interface LeavingContext extends SettleContext {
+  readonly reach?: Reach | undefined;
+  /** Questions to the machines of the file. Nodes that join again get more of them. */
+  readonly probes: readonly ProbeRequest[];
+}
+
+/** Also looks at the machines of nodes that leave, because kubewright must remove their pods, data and files. */
+async function withLeavingMachines(
+  cluster: Pick<Cluster, 'nodes'>,
+  first: Snapshot,
+  context: LeavingContext,
+): Promise<Seen> {
+  const { fleet, reach } = context;
+  const snapshot = await withMachinesToUndo(cluster, first, context);
+  const machines = leavingMachines(cluster, snapshot);
+  const inFleet = machines.flatMap(({ name }) => {
+    const host = fleet.get(toHostId(name));
+    return host === undefined ? [] : [[toHostId(name), host] as const];
+  });
+  const unreached = machines.filter(({ name }) => !fleet.has(toHostId(name)));
+  const others: Fleet = new Map([
+    ...inFleet,
+    ...(reach === undefined || unreached.length === 0 ? [] : reach(unreached)),
+  ]);
+  if (others.size === 0) return { snapshot, fleet };
+  const { hosts } = await observeSettled(
+    [...removalProbes, ...context.probes.filter(({ probe }) => probe === 'machine')],
+    { ...context, fleet: others, controlPlanes: [] },
+  );
+  return { snapshot: { ...snapshot, hosts: { ...snapshot.hosts, ...hosts } }, fleet: new Map([...fleet, ...others]) };
 }

@@ -3,9 +3,9 @@ import { VirtualClock } from '../../engine/virtual-clock.ts';
 import { never } from '../../sim/deployment.ts';
 import { SimOperator } from '../../sim/sim-operator.ts';
 import { SimWorld } from '../../sim/sim-world.ts';
-import { TRIAL } from '../consents/purpose.ts';
-import { planCluster } from './plan-cluster.ts';
+import { TRIAL } from '../consents/consents.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
+import { planCluster } from './plan-cluster.ts';
 
 it('rejects a new cluster of an old release before it gets the kubeadm of that release', async () => {
   const nodes = [{ name: 'cp-1', role: 'control-plane', address: '10.0.0.11' }];

@@ -8,13 +8,12 @@ import { digestOfCluster } from '../../model/cluster-digest.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { deployProbes } from '../../planners/deploy/plan-deploy.ts';
 import { artifactRefsOf, predictedArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
-import { sourceAtHand, type ArtifactSource } from '../releases/artifact-source.ts';
+import { PREVIEW, type Consent } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
-import { planCluster } from './plan-cluster.ts';
-import type { Consent } from '../consents/consents.ts';
+import { sourceAtHand, type ArtifactSource } from '../releases/artifact-source.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
-import { PREVIEW } from '../consents/purpose.ts';
+import { planCluster } from './plan-cluster.ts';
 
 const release = findRelease('1.36.3') as Release;
 const loaded: LoadedCluster = {

@@ -7,11 +7,11 @@ import { digestOfCluster } from '../../model/cluster-digest.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../../planners/testing/any-cluster.ts';
 import { runningSnapshot } from '../../planners/testing/running.ts';
 import { withVersion } from '../../planners/testing/with-version.ts';
-import { sourceAtHand } from '../releases/artifact-source.ts';
+import { PREVIEW } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
+import { sourceAtHand } from '../releases/artifact-source.ts';
 import type { PlannedCluster } from './plan-context.ts';
 import { planStage } from './plan-stage.ts';
-import { PREVIEW } from '../consents/purpose.ts';
 
 const [FROM, BETWEEN, TO] = ['1.35.12', '1.36.3', '1.37.2'] as const;
 const old = runningSnapshot(clusterOf({ ...plainEntry, version: FROM }));

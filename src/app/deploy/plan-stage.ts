@@ -1,15 +1,15 @@
 import { minorOf } from '../../catalogue/catalogue.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
 import type { ChangeJson, PlanJson } from '../../contract/plan.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
 import { minorsOnTheWay } from '../../model/kubernetes-version.ts';
 import { nextStage } from '../../planners/upgrade/next-stage.ts';
-import type { ArtifactSource } from '../releases/artifact-source.ts';
 import { artifactsForPlan, gettingWords } from '../artifacts/needed-artifacts.ts';
 import { wantedBy } from '../artifacts/wanted-artifacts.ts';
+import type { Purpose } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { loadedAt } from '../files/loaded-at.ts';
+import type { ArtifactSource } from '../releases/artifact-source.ts';
 import type { ChosenRelease } from '../releases/release-between.ts';
-import type { Purpose } from '../consents/purpose.ts';
 import type { Seen } from './given-settings.ts';
 
 /** Where an upgrade over several minor versions gets the releases between. */

@@ -7,13 +7,12 @@ import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { readyHost } from '../../rules/testing/preflight-bare.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
-import type { LoadedCluster } from '../files/cluster-file.ts';
 import { checkConsents } from '../consents/check-consents.ts';
-import type { Consent, Consents } from '../consents/consents.ts';
-import { preflight } from './preflight.ts';
+import { PREVIEW, type Consent, type Consents } from '../consents/consents.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
-import { PREVIEW } from '../consents/purpose.ts';
+import { preflight } from './preflight.ts';
 
 const loaded: LoadedCluster = {
   path: 'cluster.yaml',

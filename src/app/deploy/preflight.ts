@@ -1,33 +1,44 @@
 import { architectures, type Architecture } from '../../catalogue/architectures.ts';
+import { presumedRelease } from '../../catalogue/catalogue.ts';
 import { judgedReportJson, type FindingJson, type ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { ErrorCode } from '../../errors/codes.ts';
 import type { NetworkNode } from '../../facts/network/network-plan.ts';
-import { hostOfNode } from '../../facts/observed.ts';
+import { configuredVersion } from '../../facts/node-versions.ts';
+import { hostOfNode, type Observed } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
+import { CHECKS_OF_NODE } from '../../facts/upgrade/kubeadm-checks.ts';
+import { parseUpgrade } from '../../facts/upgrade/parse-upgrade.ts';
+import type { UpgradeFacts } from '../../facts/upgrade/upgrade-facts.ts';
+import { upgradeScript } from '../../facts/upgrade/upgrade-script.ts';
+import type { Host } from '../../hosts/host.ts';
+import type { Cluster, Role } from '../../model/cluster.ts';
+import { compareVersions, isRelease } from '../../model/kubernetes-version.ts';
+import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { preflightView, type PackagesWay, type PreflightInput } from '../../rules/preflight/preflight-input.ts';
-import { machineNotReached } from '../../rules/preflight/machine-not-reached.ts';
+import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import { manualFlags } from '../../planners/upgrade/manual-flags.ts';
+import { failedKubeadmChecks, kubeadmCheck } from '../../rules/preflight/kubeadm-check.ts';
+import { machineNotReached, sudoRefused } from '../../rules/preflight/login.ts';
+import {
+  preflightView,
+  type PackagesWay,
+  type PreflightInput,
+  type UpgradeInput,
+} from '../../rules/preflight/preflight-input.ts';
 import { preflightFindings } from '../../rules/preflight/preflight-rules.ts';
-import { sudoRefused } from '../../rules/preflight/sudo-refused.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import { fromMirror } from '../releases/artifact-source.ts';
+import type { Consent, Purpose } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { heldByLiveRuns } from '../look/observe-settled.ts';
-import { manualFlags } from '../../planners/upgrade/manual-flags.ts';
-import { lookAtUpgrade } from '../look/look-at-upgrade.ts';
 import { partListsOf } from '../look/part-lists-of.ts';
 import { tryNetwork } from '../look/try-network.ts';
-import type { Consent } from '../consents/consents.ts';
-import type { Purpose } from '../consents/purpose.ts';
-import { CHECKS_OF_NODE } from '../../facts/upgrade/kubeadm-checks.ts';
-import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import { unseenFact } from '../look/unseen-fact.ts';
+import { fromMirror } from '../releases/artifact-source.ts';
 import { kubeletSettingsOf } from './kubelet-settings-of.ts';
-import { failedKubeadmChecks, kubeadmCheck } from '../../rules/preflight/kubeadm-check.ts';
-import { presumedRelease } from '../../catalogue/catalogue.ts';
 
 export interface PreflightContext {
   readonly fleet: Fleet;
@@ -240,4 +251,42 @@ function flagsFor(warnings: readonly FindingJson[]): readonly string[] {
       warnings.map(({ code, node }) => `--allow ${code}${node === undefined || isOnMany(code) ? '' : `=${node}`}`),
     ),
   ];
+}
+
+/** An audit log may have to be read. */
+const TIMEOUT_MS = 60_000;
+
+interface UpgradeLook {
+  readonly fleet: Fleet;
+  readonly signal: AbortSignal;
+  readonly onProgress: (line: string) => void;
+}
+
+/**
+ * Reads what decides about an upgrade, from each node that was seen.
+ * Undefined if the file has no newer version, or if the first control plane has it already.
+ */
+async function lookAtUpgrade(
+  { wide, nodes }: Cluster,
+  snapshot: Snapshot,
+  { fleet, signal, onProgress }: UpgradeLook,
+): Promise<UpgradeInput | undefined> {
+  const from = snapshot.cluster.state === 'known' ? configuredVersion(snapshot.cluster.value) : '';
+  const to = `v${wide.kubernetesVersion}`;
+  if (!isRelease(from) || compareVersions(from, to) >= 0) return undefined;
+  onProgress(`checking whether the cluster can be upgraded from ${from.slice(1)} to ${to.slice(1)}`);
+  const minor = to.slice(1).split('.').slice(0, 2).join('.');
+  const seen = nodes.flatMap(({ name, role }) => {
+    const host = hostOfNode(snapshot, name).state === 'known' ? fleet.get(toHostId(name)) : undefined;
+    return host === undefined ? [] : [{ name, role, host }];
+  });
+  const look = async (host: Host, role: Role): Promise<Observed<UpgradeFacts>> => {
+    try {
+      return known(parseUpgrade(await host.read(upgradeScript(role, minor), { signal, timeoutMs: TIMEOUT_MS }), role));
+    } catch (error) {
+      return unseenFact(error, signal);
+    }
+  };
+  const facts = await Promise.all(seen.map(async ({ name, role, host }) => [name, await look(host, role)] as const));
+  return { from: from.slice(1), to: to.slice(1), facts: Object.fromEntries(facts) };
 }

@@ -10,23 +10,24 @@ import { diagnosisJson, type DiagnosisJson } from '../../contract/diagnosis.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { evidenceScript, parseEvidence } from '../../facts/diagnosis/evidence-script.ts';
 import { toHostId } from '../../plan/plan.ts';
+import type { ReadFile } from '../../spec/files/read-files.ts';
 import { count } from '../../util/count.ts';
 import { withVisibleCharacters } from '../../util/hidden-characters.ts';
+import { readClusterFile, secretSources, type LoadedCluster } from '../files/cluster-file.ts';
 import { lookForLock } from '../files/lock-file.ts';
-import type { LoadedCluster } from '../files/cluster-file.ts';
+import { nodeListFiles } from '../files/node-list.ts';
 import { notWritten } from '../files/not-written.ts';
+import { readableSecrets } from '../files/operator-secrets.ts';
+import { readControlPlaneFile, secretsIn } from '../files/read-control-plane-file.ts';
 import { writeWhole } from '../files/write-whole.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { toAppError } from '../flow/to-app-error.ts';
 import { listCertificates } from '../inspect/list-certificates.ts';
 import { clusterStatus } from '../inspect/status.ts';
 import { verifyCluster } from '../inspect/verify.ts';
-import type { Fleet } from '../fleet/fleet.ts';
 import { journalDirectory, lastJournal } from '../journal/run-journal.ts';
 import { chooseNodes } from './choose-nodes.ts';
-import { readableSecrets } from '../files/operator-secrets.ts';
-import { knownSecrets } from './known-secrets.ts';
 import { Scrubber } from './scrubber.ts';
-import { nodeListFiles } from '../files/node-list.ts';
 
 const NODE_TIMEOUT_MS = 60_000;
 const PRIVATE = 0o600;
@@ -164,4 +165,17 @@ async function archiveOf(folder: string, files: readonly TextFile[]): Promise<Bu
 
 function aboutWorkstation(): { readonly node: string; readonly system: string } {
   return { node: process.version, system: `${process.platform} ${release()} ${process.arch}` };
+}
+
+/** The secrets that a cluster file refers to, as far as they can be read. */
+async function knownSecrets({ cluster, path, text }: LoadedCluster, signal: AbortSignal): Promise<readonly string[]> {
+  const secrets = [...readableSecrets(secretSources(cluster))];
+  const readFile: ReadFile = (file) => {
+    const read = readControlPlaneFile(file);
+    if ('text' in read) secrets.push(...secretsIn(read.text));
+    return read;
+  };
+  // The cluster has none of its files for control planes if one is missing or wrong, so they are read again.
+  if (cluster.fileSources !== undefined) await readClusterFile(path, signal, { text, readFile });
+  return secrets;
 }

@@ -1,27 +1,28 @@
+import { lookup } from 'node:dns/promises';
 import { homedir } from 'node:os';
 import { minorOf, minors } from '../../catalogue/catalogue.ts';
 import type { Minor } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { secretsOfAddon } from '../../model/addon-spec.ts';
-import type { Cluster } from '../../model/cluster.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import type { SecretSource } from '../../model/secret-source.ts';
 import { withholdVariable } from '../../process/child-environment.ts';
 import { editNodes } from '../../spec/edit/edit-nodes.ts';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
 import { loadCluster, type LoadOptions, type LoadResult } from '../../spec/load-cluster.ts';
+import type { AddressesOf } from '../../spec/named-addresses.ts';
 import { clusterFileError, formatProblems, type Problem } from '../../spec/problem.ts';
+import { withoutYamlComments } from '../../spec/yaml-tokens.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { withConfiguredUsers } from './configured-users.ts';
 import { withPinnedKeys } from './lock-file.ts';
 import { listNotEdited, nodeListReader, withInlinedNodes } from './node-list.ts';
 import { whyMissing } from './operator-secrets.ts';
-import { whyUnreadable } from './readable-files.ts';
 import { readBoundedFile, readStandardInput } from './read-bounded-file.ts';
 import { readControlPlaneFile } from './read-control-plane-file.ts';
-import { withoutYamlComments } from '../../spec/yaml-comments.ts';
-import { loadWithNames, type NameOptions } from './node-names.ts';
+import { whyUnreadable } from './readable-files.ts';
 
 const DEFAULT_PATH = 'cluster.yaml';
 /** Far above any real cluster file. kubewright rejects a larger file before it has read all of it. */
@@ -245,4 +246,44 @@ function knownMinorOf(version: string): LoadedCluster['minor'] {
   if (minor === undefined)
     throw new AppError('internal', `version ${version} passed the checks, but is not in the catalogue`);
   return minor;
+}
+
+/** Finds the IPv4 addresses of a name. With `never`, nodes with a name get stand-ins. */
+export type LookUp = ((name: string) => Promise<readonly string[]>) | 'never';
+
+export interface NameOptions {
+  /** Default: the resolver of the workstation. */
+  readonly lookUp?: LookUp | undefined;
+  /** Whether a name without an address is an error. */
+  readonly needsAddresses?: boolean;
+  /** By node, for names without an answer. With `later`, these nodes get stand-ins and are listed as `unanswered`. */
+  readonly recorded?: ReadonlyMap<string, string> | 'later' | undefined;
+}
+
+async function askResolver(name: string): Promise<readonly string[]> {
+  const answers = await lookup(name, { family: 4, all: true }).catch(() => []);
+  return answers.map(({ address }) => address);
+}
+
+/** Like `loadCluster`. If nodes have DNS names as addresses, it looks them up and loads the file again. */
+async function loadWithNames(
+  text: string,
+  path: string,
+  { lookUp = askResolver, needsAddresses = false, recorded, ...options }: LoadOptions & NameOptions,
+): Promise<LoadResult & { readonly unanswered?: readonly string[] }> {
+  const names = new Set<string>();
+  const first = loadCluster(text, path, { ...options, addressesOf: (name) => void names.add(name) });
+  if (names.size === 0 || lookUp === 'never') return first;
+  const answers = await Promise.all([...names].map(async (name) => [name, [...new Set(await lookUp(name))]] as const));
+  const found = new Map(answers.filter(([, addresses]) => needsAddresses || addresses.length === 1));
+  const unanswered: string[] = [];
+  const addressesOf: AddressesOf = (name, node) => {
+    const addresses = found.get(name);
+    if (addresses?.length !== 0) return addresses;
+    if (recorded === 'later') return void unanswered.push(node);
+    const address = recorded?.get(node);
+    return address === undefined ? [] : [address];
+  };
+  const result = loadCluster(text, path, { ...options, addressesOf });
+  return unanswered.length === 0 ? result : { ...result, unanswered };
 }

@@ -1,14 +1,25 @@
+import { presumedRelease } from '../../catalogue/catalogue.ts';
+import { DEFAULTS_OF, flagDefaults, kubeletDefaults } from '../../catalogue/program-defaults.ts';
 import { keyJson, type KeyJson } from '../../contract/key.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { ClusterNode, ClusterWide } from '../../model/cluster.ts';
-import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
+import type { ClusterNode, ClusterWide, ComponentArg } from '../../model/cluster.ts';
+import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents, eachComponent } from '../../model/control-plane-components.ts';
+import { ALL_FEATURES } from '../../model/features.ts';
 import {
   classifyField,
   classifyFlag,
   type Classification,
-  type ConfigurationKind,
   type ClassifiedComponent,
+  type ConfigurationKind,
 } from '../../model/flag-table.ts';
+import { rangesOf } from '../../model/dual-stack.ts';
+import { DATA_DIRS } from '../../model/node-system.ts';
+import { constant } from '../../model/scope.ts';
+import { KUBEADM_DNS } from '../../planners/built-ins/plan-dns-settings.ts';
+import { flagsWithDefaults } from '../../planners/documents/default-flags.ts';
+import { kubeletConfiguration, kubeProxyConfiguration } from '../../planners/documents/kubeadm-shared.ts';
+import { kubeadmFlags } from '../../planners/settings/kubeadm-flags.ts';
+import { valueAt, type DocumentPath } from '../../spec/document-path.ts';
 import { findKey, keysBelow, shownKey, type FoundKey, type KeySchema } from '../../spec/explain/find-key.ts';
 import {
   layersOf,
@@ -19,13 +30,11 @@ import {
   type ReadFile,
 } from '../../spec/explain/key-values.ts';
 import { readWithListedNodes } from '../../spec/listed-nodes.ts';
-import { nodeListReader } from './node-list.ts';
 import { clusterFileSchema } from '../../spec/schema.ts';
 import { suggest } from '../../spec/suggest.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { readClusterFile, type LoadedCluster } from './cluster-file.ts';
-import { defaultLayers } from './default-layers.ts';
-import { impliedDefaults } from './implied-defaults.ts';
+import { nodeListReader } from './node-list.ts';
 
 export interface ExplainRequest {
   readonly key: string;
@@ -187,4 +196,71 @@ function programOf(owner: string): ClassifiedComponent | undefined {
   if (owner === 'kubelet') return owner;
   const component = controlPlaneComponents.find((each) => each === owner);
   return component && CONTROL_PLANE_PROGRAMS[component];
+}
+
+const byName = (args: readonly ComponentArg<string>[]): object => ({
+  extraArgs: Object.fromEntries(args.map(({ name, value }) => [name, value])),
+});
+
+/**
+ * Flags and fields that a cluster gets although its file does not name them, at a path of the cluster scope.
+ * They come from the same functions as the files of the nodes.
+ */
+function defaultLayers(path: DocumentPath, given: ClusterWide, node: ClusterNode | undefined): readonly Layer[] {
+  // Below a whole section, they would hide the few values of the file.
+  const isAsked = path.some(
+    (part) => part === 'config' || controlPlaneComponents.some((component) => component === part),
+  );
+  if (!isAsked) return [];
+  const wide = {
+    ...given,
+    args: eachComponent(() => []),
+    kubeletConfig: { entries: [] },
+    kubeProxyConfig: { entries: [] },
+  };
+  const own = {
+    controlPlane: eachComponent((component) => byName(flagsWithDefaults(component, wide, ALL_FEATURES))),
+    kubelet: { config: kubeletConfiguration(wide, ALL_FEATURES) },
+    kubeProxy: {
+      config:
+        wide.kubeProxyMode === 'none' ? {} : kubeProxyConfiguration(wide, { leaveAlone: constant(false), why: '' }),
+    },
+  };
+  const source = {
+    node: node?.name ?? 'NODE',
+    address: node?.address.openFor(node.name) ?? 'ADDRESS',
+    clusterName: wide.name,
+    podCIDR: rangesOf(wide.network, 'podCIDR'),
+    serviceCIDR: rangesOf(wide.network, 'serviceCIDR'),
+    dnsDomain: wide.network.dnsDomain,
+    etcdVersion: presumedRelease(wide.kubernetesVersion)?.versions.etcd,
+  };
+  const ofKubeadm = { controlPlane: eachComponent((component) => byName(kubeadmFlags(component, source))) };
+  return [
+    { tree: valueAt({ spec: own }, path), sourceOf: () => ({ from: 'default', where: 'kubewright, in new clusters' }) },
+    { tree: valueAt({ spec: ofKubeadm }, path), sourceOf: () => ({ from: 'default', where: 'kubeadm' }) },
+  ];
+}
+
+/** What applies if neither the file nor a document of kubewright or kubeadm has the key. */
+function impliedDefaults(path: DocumentPath, wide?: ClusterWide): readonly Layer[] {
+  const address = wide?.network.dnsAddress;
+  const bySource = {
+    kubewright: {
+      kubeProxy: { mode: 'iptables' },
+      kubelet: { dataDir: DATA_DIRS.kubelet },
+      containerd: { dataDir: DATA_DIRS.containerd, defaultRuntime: 'runc' },
+      ssh: { userFromConfig: false },
+    },
+    'kubewright, in new clusters with flannel': { network: { policy: 'enabled' } },
+    kubeadm: { dns: { ...KUBEADM_DNS, address, clusterDNS: address && [address] } },
+    [`Kubernetes ${DEFAULTS_OF}`]: {
+      controlPlane: eachComponent((component) => ({ extraArgs: flagDefaults[component] })),
+      kubelet: { config: kubeletDefaults },
+    },
+  };
+  return Object.entries(bySource).map(([where, spec]) => ({
+    tree: valueAt({ spec }, path),
+    sourceOf: () => ({ from: 'default', where }),
+  }));
 }

@@ -1,5 +1,6 @@
 import { homedir } from 'node:os';
 import { isAbsolute, relative, resolve } from 'node:path';
+import { stringify } from 'yaml';
 import { AppError } from '../../errors/app-error.ts';
 import { quote } from '../../shell/quote.ts';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
@@ -7,11 +8,10 @@ import { readWithListedNodes, type ReadNodes } from '../../spec/listed-nodes.ts'
 import { clusterFileError } from '../../spec/problem.ts';
 import { absolutePath } from '../../spec/resolve-cluster.ts';
 import type { LocatedDocument } from '../../spec/yaml-document.ts';
-import { withoutYamlComments } from '../../spec/yaml-comments.ts';
+import { withoutYamlComments } from '../../spec/yaml-tokens.ts';
 import { decodeText } from '../../util/decode-text.ts';
 import { INPUT_LIMITS } from '../../util/input-limits.ts';
 import { readRegularFile } from './read-bounded-file.ts';
-import { stringify } from 'yaml';
 
 /** Reads the list that this cluster file names. */
 export function nodeListReader(clusterFile: string): ReadNodes {

@@ -1,8 +1,8 @@
 import { holdsCredential } from '../../facts/machine/credentials.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
+import { withoutYamlComments } from '../../spec/yaml-tokens.ts';
 import { decodeText } from '../../util/decode-text.ts';
 import { INPUT_LIMITS } from '../../util/input-limits.ts';
-import { withoutYamlComments } from '../../spec/yaml-comments.ts';
 import { readRegularFile } from './read-bounded-file.ts';
 
 /**

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { AppError } from '../../errors/app-error.ts';
+import { withoutYamlComments } from '../../spec/yaml-tokens.ts';
 import { decodeText, encodeLike } from '../../util/decode-text.ts';
-import { notWritten } from './not-written.ts';
 import type { LoadedCluster } from './cluster-file.ts';
+import { notWritten } from './not-written.ts';
 import { READABLE_MODE, writeWhole } from './write-whole.ts';
-import { withoutYamlComments } from '../../spec/yaml-comments.ts';
 
 /**
  * Writes the edits of a cluster file, and keeps its encoding, owner and mode.

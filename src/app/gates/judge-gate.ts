@@ -1,24 +1,28 @@
 import type { GateVerdict } from '../../engine/ports.ts';
-import { unknown } from '../../plan/fact.ts';
-import { toHostId } from '../../plan/plan.ts';
-import { whyAlive } from '../../facts/decisions/node-death.ts';
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
+import { memberDifferences, type MemberList } from '../../facts/decisions/member-differences.ts';
+import { whyAlive } from '../../facts/decisions/node-death.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import { sectionsOf } from '../../facts/observe/sections.ts';
+import { parseEtcdMembers } from '../../facts/probes/etcd-members.ts';
+import { MEMBER_LIST_SCRIPT } from '../../facts/upgrade/member-list.ts';
+import { unknown, type Fact } from '../../plan/fact.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { Gate } from '../../planners/board/step-types.ts';
-import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
+import { controlPlanesOf, type ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
+import { NOT_RUNNING } from '../../rules/verify/node-identity.ts';
 import { identityFindings, identityProbes } from '../../rules/verify/verify-rules.ts';
-import type { ClusterReader } from '../look/cluster-reader.ts';
-import { readinessOf } from '../look/api-readiness.ts';
-import { encryptionVerdict } from './encryption-verdict.ts';
-import { judgeAgreement } from './judge-agreement.ts';
-import { joinableVerdict } from './joinable-verdict.ts';
-import { observeHost } from '../look/observe-fleet.ts';
+import { count } from '../../util/count.ts';
 import type { Fleet } from '../fleet/fleet.ts';
+import { readinessOf } from '../look/api-readiness.ts';
+import type { ClusterReader } from '../look/cluster-reader.ts';
+import { observeHost } from '../look/observe-fleet.ts';
+import { unseenFact } from '../look/unseen-fact.ts';
+import { encryptionVerdict } from './encryption-verdict.ts';
+import { joinableVerdict } from './joinable-verdict.ts';
+import { judgeConditions } from './judge-conditions.ts';
 import { removableVerdict, sparedVerdict } from './quorum-verdicts.ts';
 import { readyVerdict } from './ready-verdict.ts';
-import { judgeConditions } from './judge-conditions.ts';
-import { rebootedVerdict } from './rebooted-verdict.ts';
-import { count } from '../../util/count.ts';
-import { NOT_RUNNING } from '../../rules/verify/process-identity.ts';
 
 const closed = (why: string, details: readonly string[] = []): GateVerdict => ({
   open: false,
@@ -171,4 +175,77 @@ async function judgeIdentity(
   const [first = '', ...others] = evidence;
   const more = others.length === 0 ? '' : `, and ${count(others.length, 'other problem')}`;
   return closed(`${node} has not passed its checks yet: ${first}${more}`, details);
+}
+
+const AGREEMENT_TIMEOUT_MS = 15_000;
+
+/**
+ * Compares the member lists of control planes. Ignores members that do not answer,
+ * because the gate for the quorum judges these.
+ */
+async function judgeAgreement(
+  { nodes, registered }: Extract<Gate, { gate: 'etcd-agreed' }>,
+  { fleet, expected }: { readonly fleet: Fleet; readonly expected: ExpectedCluster | undefined },
+  signal: AbortSignal,
+): Promise<GateVerdict> {
+  const ask = async (node: string): Promise<readonly MemberList[]> => {
+    const members = await fleet
+      .get(toHostId(node))
+      ?.read(MEMBER_LIST_SCRIPT, { signal, timeoutMs: AGREEMENT_TIMEOUT_MS })
+      .then((answer) => parseEtcdMembers(sectionsOf(answer)))
+      .catch((error: unknown) => unseenFact(error, signal));
+    return members?.state === 'known' ? [{ node, members: members.value }] : [];
+  };
+  const lists = (await Promise.all(nodes.map(ask))).flat();
+  if (lists.length === 0)
+    return { open: false, why: `etcd does not list its members on ${nodes.join(', ')}`, details: [], mayOpen: true };
+  const [first, ...others] = memberDifferences(lists, [
+    ...controlPlanesOf({ nodes: expected?.nodes ?? [] }),
+    ...registered.map((name) => ({ name })),
+  ]);
+  if (first === undefined) return { open: true };
+  const fix =
+    'fix: compare etcdctl member list on all control planes. ' +
+    'Remove a member without a node with etcdctl member remove ID';
+  return { open: false, why: `the members of etcd disagree: ${first}`, details: [...others, fix], mayOpen: true };
+}
+
+const ASK_REBOOTED_AGAIN_MS = 2000;
+
+/**
+ * Whether a machine is back from its reboot. It must be the same machine,
+ * because its address may have gone to another one meanwhile.
+ */
+function rebootedVerdict(
+  { node, bootId, machineId, isOptional }: Extract<Gate, { gate: 'rebooted' }>,
+  host: Fact<HostFacts>,
+): GateVerdict {
+  const closed = (why: string, ...details: readonly string[]): GateVerdict => ({
+    open: false,
+    why,
+    details,
+    mayOpen: true,
+    againMs: ASK_REBOOTED_AGAIN_MS,
+  });
+  const stays = `${node} stays cordoned, and no further node has its turn. When it is back, run the command again`;
+  if (host.state !== 'known')
+    return closed(`${node} has not come back from its reboot`, host.why, `look at its console. ${stays}`);
+  const { identity, platform, reboot } = host.value;
+  if (identity.machineId !== machineId)
+    return {
+      open: false,
+      why: `the machine at the address of ${node} has another machine ID than before the reboot`,
+      details: [stays],
+      mayOpen: false,
+    };
+  if (
+    platform.bootId !== bootId ||
+    (isOptional === true && reboot?.isRebooting === false && reboot.reasons.length === 0)
+  )
+    return { open: true };
+  return closed(
+    `${node} has not begun its reboot`,
+    'systemd-inhibit --list on the node shows programs that prevent one',
+    stays,
+  );
 }

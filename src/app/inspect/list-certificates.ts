@@ -13,13 +13,13 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { patientsOf, type Patient } from '../../rules/damage/patients.ts';
-import { certificateExpiry, certificatesOn } from '../../rules/verify/certificate-expiry.ts';
+import { certificateExpiry, certificatesOn } from '../../rules/verify/certificates.ts';
 import { expectedOf, type ExpectedCluster, type ExpectedNode } from '../../rules/verify/expected-cluster.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
-import { copyProbes } from './copied-logins.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { observeFleet } from '../look/observe-fleet.ts';
 import { withAdvice } from '../look/unseen-fact.ts';
+import { copyProbes } from './copied-logins.ts';
 
 const DAY_MS = 86_400_000;
 

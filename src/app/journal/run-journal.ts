@@ -2,8 +2,8 @@ import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { RunEvent } from '../../engine/events.ts';
 import { hasFinished, suspectsIn } from '../../engine/journal.ts';
+import type { Purpose } from '../consents/consents.ts';
 import { listJournals, openJournal, readJournal, type JournalFile } from './journal-file.ts';
-import type { Purpose } from '../consents/purpose.ts';
 
 /** The journal of a run. If it cannot be written, the run continues without it, because nothing depends on it. */
 export interface RunJournal {

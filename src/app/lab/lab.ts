@@ -1,18 +1,16 @@
 import { labListJson, type LabListJson } from '../../contract/lab-list.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { labClusterFile } from '../../lab/lab-cluster-file.ts';
-import { labCut } from '../../lab/lab-cut.ts';
 import { labDown } from '../../lab/lab-down.ts';
-import { labHeal, labPartition } from '../../lab/lab-partition.ts';
 import { labList } from '../../lab/lab-list.ts';
 import type { LabRun } from '../../lab/lab-lock.ts';
-import { labRestore } from '../../lab/lab-restore.ts';
-import { labSave } from '../../lab/lab-save.ts';
+import { findMachine, type LabMachine } from '../../lab/lab-machine.ts';
+import { labHeal, labPartition } from '../../lab/lab-partition.ts';
+import { labRestore, labSave } from '../../lab/lab-save.ts';
 import { labSsh } from '../../lab/lab-ssh.ts';
 import { labStart } from '../../lab/lab-start.ts';
-import { labStop } from '../../lab/lab-stop.ts';
+import { labCut, labStop } from '../../lab/lab-stop.ts';
 import { labUp, type LabRequest } from '../../lab/lab-up.ts';
-import { findMachine, type LabMachine } from '../../lab/lab-machine.ts';
 
 export type { LabSystem } from '../../lab/lab-systems.ts';
 

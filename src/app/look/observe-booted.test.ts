@@ -4,7 +4,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { healthyInput } from '../../rules/testing/healthy-snapshot.ts';
 import { preflightNodes, withFact, withMachine, withPreflight } from '../../rules/testing/preflight-bare.ts';
-import { PREVIEW } from '../consents/purpose.ts';
+import { PREVIEW } from '../consents/consents.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { observeBooted, type BootContext } from './observe-booted.ts';
 import { unseenFact } from './unseen-fact.ts';

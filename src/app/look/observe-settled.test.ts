@@ -4,9 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import type { Host, HostRunEvent } from '../../hosts/host.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { observeSettled } from './observe-settled.ts';
+import { PREVIEW } from '../consents/consents.ts';
 import { readingHost } from '../testing/reading-host.ts';
-import { PREVIEW } from '../consents/purpose.ts';
+import { observeSettled } from './observe-settled.ts';
 
 const NOW = 1000;
 const dead = `${userInfo().username}@${hostname()} pid ${spawnSync('true').pid}`;

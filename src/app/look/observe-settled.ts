@@ -3,13 +3,13 @@ import type { LockFact } from '../../facts/host-facts.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { HostId } from '../../plan/plan.ts';
+import type { Purpose } from '../consents/consents.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { collectRuns, runningScripts, type RunningScript } from '../locks/collect-runs.ts';
 import { isOursAndDead, lockedBy } from '../locks/lock-owner.ts';
+import { takeOverLocks } from '../locks/take-over.ts';
 import { HEAD_START_MS } from './look-at-fleet.ts';
 import { observeFleet } from './observe-fleet.ts';
-import type { Fleet } from '../fleet/fleet.ts';
-import { takeOverLocks } from '../locks/take-over.ts';
-import type { Purpose } from '../consents/purpose.ts';
 
 /**
  * Maximum number of waits for scripts. An earlier run left at most one on each machine, and nothing starts new ones.

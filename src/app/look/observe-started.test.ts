@@ -4,7 +4,7 @@ import { BOOT_AGE_SCRIPT } from '../../facts/boot-age.ts';
 import { readinessScript } from '../../facts/observe/readiness-script.ts';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { PREVIEW, TRIAL } from '../consents/purpose.ts';
+import { PREVIEW, TRIAL } from '../consents/consents.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { observeStarted } from './observe-started.ts';
 

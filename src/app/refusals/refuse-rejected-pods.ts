@@ -1,14 +1,14 @@
 import { kindOf } from '../../actions/kinds.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { plainLine } from '../../facts/diagnosis/plain-line.ts';
-import { linesOf } from '../../facts/observe/sections.ts';
+import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
+import { fieldsOf, linesOf } from '../../facts/observe/sections.ts';
 import type { Host } from '../../hosts/host.ts';
+import { everyAppliedPart } from '../../parts/parts-of.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
-import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
+import { fieldLines, kubectl, OWN_API_SERVER } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import { rejectionRemedy } from './rejection-remedy.ts';
-import { parseReturningPods, returningWorkloads, templatesScript, type TriedPod } from './returning-pods.ts';
 
 const TIMEOUT_MS = 30_000;
 const NAMESPACE = 'kube-system';
@@ -84,4 +84,116 @@ async function tryPod(pod: TriedPod, ask: Ask): Promise<readonly Rejection[]> {
   // A rejection may have several lines. Warnings and kubectl's own log come before it.
   const why = lines.filter((line) => !/^(?:Warning: |[EWI]\d{4} )/.test(line)).join(' ');
   return IS_REJECTION.test(why) && !IS_ABOUT_THE_QUESTION.test(why) ? [{ ...pod, why: plainLine(why) }] : [];
+}
+
+/** A pod for a dry run. */
+export interface TriedPod {
+  /** `namespace/Kind/name`. Absent if the pod stands for any pod. */
+  readonly workload?: string;
+  readonly namespace: string;
+  readonly manifest: object;
+}
+
+/**
+ * The built-in workloads that must create pods from their present templates during this plan, as `namespace/Kind/name`.
+ * The cluster may lack some of them. Others are left out, so that a plan can repair one workload after another.
+ */
+function returningWorkloads({ steps }: Pick<DeployPlan, 'steps'>): readonly string[] {
+  const kinds = steps.flatMap(({ actions }) => actions.map(({ action }) => kindOf(action)));
+  const needed = new Set(kinds.flatMap((kind) => kind.needsPodsOf()));
+  const rewritten = new Set(kinds.flatMap((kind) => kind.rewritesPodsOf()));
+  const builtIn = new Set([
+    ...Object.values(KUBEADM_ADDONS).map(({ workload }) => workload),
+    ...everyAppliedPart().flatMap(({ workloads = [] }) => workloads.map(({ name }) => name)),
+  ]);
+  const isNeeded = (name: string): boolean =>
+    needed.has('all') || needed.has(name) || (needed.has('daemons') && name.includes('/DaemonSet/'));
+  return [...builtIn].filter((name) => isNeeded(name) && !rewritten.has(name));
+}
+
+/** No kind has both fields for the number of pods. */
+const FIELDS = [
+  '.metadata.namespace',
+  '.kind',
+  '.metadata.name',
+  '.spec.replicas}{.status.desiredNumberScheduled',
+  '.spec.template',
+];
+
+/** Shell for a control plane that lists the pod templates in the namespaces of these workloads. It never fails. */
+function templatesScript(workloads: readonly string[]): string {
+  const namespaces = new Set(workloads.map((name) => name.split('/')[0] ?? ''));
+  const lists = [...namespaces].map((namespace) => {
+    const words = ['-n', namespace, 'get', 'deployments,daemonsets', '-o', fieldLines(...FIELDS)];
+    return `${kubectl(timeFlag('--request-timeout', 10), ...words)} 2> /dev/null || :`;
+  });
+  return [OWN_API_SERVER, ...lists].join('\n');
+}
+
+/** One pod for each of these workloads that is in the answer to `templatesScript` and wants pods. */
+function parseReturningPods(answer: string, workloads: readonly string[]): readonly TriedPod[] {
+  return linesOf(answer).flatMap((line) => {
+    const [namespace = '', kind, name, wanted, text = ''] = fieldsOf(line, FIELDS.length);
+    const workload = `${namespace}/${kind}/${name}`;
+    const template = workloads.includes(workload) && wanted !== '0' ? templateIn(text) : undefined;
+    if (template?.spec === undefined) return [];
+    const { labels, annotations } = template.metadata ?? {};
+    const metadata = { generateName: `${name}-`, namespace, annotations, labels };
+    return [{ workload, namespace, manifest: { apiVersion: 'v1', kind: 'Pod', metadata, spec: template.spec } }];
+  });
+}
+
+interface TemplateJson {
+  readonly metadata?: { readonly labels?: unknown; readonly annotations?: unknown };
+  readonly spec?: unknown;
+}
+
+/** Undefined if the text is cut off. */
+function templateIn(text: string): TemplateJson | undefined {
+  try {
+    return (JSON.parse(text) as TemplateJson | null) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+const LIST_WEBHOOKS = 'kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations';
+
+/** Texts of the API server. Webhooks and policies come first, because their own messages may contain any words. */
+const REMEDIES: readonly (readonly [pattern: RegExp, remedy: (namespace: string, name: string) => string])[] = [
+  [
+    /failed calling webhook "([a-z\d.-]+)"/,
+    (_, name) => `repair the service of the webhook ${name}, or delete its configuration (${LIST_WEBHOOKS})`,
+  ],
+  [
+    /admission webhook "([a-z\d.-]+)" denied/,
+    (namespace, name) => `exempt the namespace ${namespace} from the webhook ${name} (${LIST_WEBHOOKS})`,
+  ],
+  [
+    /ValidatingAdmissionPolicy '[^']+' with binding '([a-z\d][a-z\d.-]*)'/,
+    (namespace, name) =>
+      `exempt the namespace ${namespace} from the policy (kubectl edit validatingadmissionpolicybinding ${name})`,
+  ],
+  [
+    /(?:exceeded|failed) quota: ([a-z\d][a-z\d.-]*)/,
+    (namespace, name) => `change or delete the quota (kubectl -n ${namespace} edit resourcequota ${name})`,
+  ],
+  [
+    // A default limit below the pod's request makes the pod invalid, and that message does not name the LimitRange.
+    /must be less than or equal to \S+ limit|(?:minimum|maximum) \S+ usage per|limit to request ratio per/,
+    (namespace) => `change or delete the LimitRange (kubectl -n ${namespace} edit limitranges)`,
+  ],
+  [
+    /violates PodSecurity/,
+    (namespace) => `run kubectl label namespace ${namespace} --overwrite pod-security.kubernetes.io/enforce=privileged`,
+  ],
+];
+
+/** What to do if the API server rejects a pod in this namespace with this text, as an imperative. */
+function rejectionRemedy(rejection: string, namespace: string): string {
+  for (const [pattern, remedy] of REMEDIES) {
+    const match = pattern.exec(rejection);
+    if (match !== null) return remedy(namespace, match[1] ?? '');
+  }
+  return 'fix what the API server reports';
 }

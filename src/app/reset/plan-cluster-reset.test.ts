@@ -4,11 +4,11 @@ import type { Minor } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import { toHostId } from '../../plan/plan.ts';
+import { PREVIEW } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
-import { planClusterReset, type PlannedReset } from './plan-cluster-reset.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
-import { PREVIEW } from '../consents/purpose.ts';
+import { planClusterReset, type PlannedReset } from './plan-cluster-reset.ts';
 
 const loaded: LoadedCluster = {
   path: 'cluster.yaml',

@@ -1,40 +1,41 @@
 import { randomUUID } from 'node:crypto';
-import { exitCodes } from '../../errors/codes.ts';
+import type { Action } from '../../actions/action.ts';
+import { endsWithRun } from '../../actions/compile.ts';
+import { cacheRoot } from '../../artifacts/cache.ts';
+import { packedArtifacts, type PackedArtifacts } from '../../artifacts/packed-artifacts.ts';
+import type { PlanJson } from '../../contract/plan.ts';
 import type { Clock } from '../../engine/clock.ts';
 import type { RunEvent } from '../../engine/events.ts';
 import type { Ports } from '../../engine/ports.ts';
 import { runPlan } from '../../engine/run-plan.ts';
 import type { RunResult } from '../../engine/run-result.ts';
-import type { Action } from '../../actions/action.ts';
-import { cacheRoot } from '../../artifacts/cache.ts';
-import { packedArtifacts, type PackedArtifacts } from '../../artifacts/packed-artifacts.ts';
 import { AppError } from '../../errors/app-error.ts';
+import { exitCodes } from '../../errors/codes.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import { toHostId, type HostId } from '../../plan/plan.ts';
+import { countDependants } from '../../plan/weights.ts';
 import type { Gate } from '../../planners/board/step-types.ts';
-import { ClusterReader } from '../look/cluster-reader.ts';
-import { lockFleet, type FleetLock } from '../locks/fleet-lock.ts';
-import { ownerOfThisProcess } from '../locks/lock-owner.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
 import { tellingTimeLeft } from '../estimates/time-left.ts';
-import { explainFailures } from './explain-failure.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { judgeGate } from '../gates/judge-gate.ts';
 import { openJournal } from '../journal/journal-file.ts';
-import type { Fleet } from '../fleet/fleet.ts';
-import { PARALLEL_STEPS } from '../plans/parallel-steps.ts';
-import { pollClockOf } from './poll-clock.ts';
-import { countDependants } from '../../plan/weights.ts';
-import { slotsOf } from '../plans/plan-json.ts';
 import { journalDirectory, startJournal } from '../journal/run-journal.ts';
+import { lockFleet, type FleetLock } from '../locks/fleet-lock.ts';
+import { ownerOfThisProcess } from '../locks/lock-owner.ts';
+import { ClusterReader } from '../look/cluster-reader.ts';
+import { PARALLEL_STEPS } from '../plans/parallel-steps.ts';
+import { slotsOf } from '../plans/plan-json.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
+import { FileExchange } from '../sharing/file-exchange.ts';
+import { upcomingFiles, wantedFiles } from '../sharing/wanted-files.ts';
+import { explainFailures } from './explain-failure.ts';
+import { pollClockOf } from './poll-clock.ts';
 import { runStepOn } from './run-step-on-host.ts';
 import { publishWiring } from './run-wiring.ts';
 import { StepPools } from './step-pools.ts';
-import { FileExchange } from '../sharing/file-exchange.ts';
-import { upcomingFiles, wantedFiles } from '../sharing/wanted-files.ts';
 import { withPackedImages } from './with-packed-images.ts';
-import { runChanges } from '../journal/run-changes.ts';
-import { endsWithRun } from '../../actions/compile.ts';
 
 const GATE_EVERY_MS = 250;
 
@@ -223,4 +224,32 @@ function exitCodeOf(result: RunResult, { refused }: RunnablePlan): number {
 
 export function trafficOf(fleet: Fleet): readonly HostTraffic[] {
   return [...fleet].map(([hostId, host]) => ({ host: hostId, ...host.traffic() }));
+}
+
+const SHOWN = 3;
+/** The list of runs reads only the start of each journal. */
+const MOST_CHARACTERS = 200;
+
+const VERBS = {
+  joins: ['joins', 'join'],
+  leaves: ['leaves', 'leave'],
+  rejoins: ['joins again', 'join again'],
+} as const;
+
+/** What a run changes, in a few words. It names keys, and never their values. */
+function runChanges({ changes = [], settings = [], addons = [], steps }: PlanJson): string {
+  const ofNodes = Object.entries(VERBS).flatMap(([kind, [one, several]]) => {
+    const names = changes.flatMap((each) => (each.change === kind && 'node' in each ? [each.node] : []));
+    return names.length === 0 ? [] : [`${nameRanges(names)} ${names.length === 1 ? one : several}`];
+  });
+  const named = [
+    ...ofNodes,
+    ...changes.flatMap((change) => (change.change === 'version' ? [`Kubernetes ${change.to}`] : [])),
+    ...settings.map(({ key }) => key),
+    ...addons.map(({ operation, name }) => `${operation} ${name}`),
+  ];
+  const titles = steps.filter(({ actions }) => actions.some(({ role }) => role === 'goal')).map(({ title }) => title);
+  const all = [...new Set(named.length > 0 ? named : titles)];
+  const more = all.length > SHOWN ? `; and ${all.length - SHOWN} more` : '';
+  return all.slice(0, SHOWN).join('; ').slice(0, MOST_CHARACTERS) + more;
 }

@@ -1,19 +1,21 @@
+import type { Action } from '../../actions/action.ts';
 import { compileActions } from '../../actions/compile.ts';
-import { DRIFTED_EXIT, inputName, type BlobRef } from '../../actions/kind.ts';
+import { DRIFTED_EXIT, inputName, type BlobRef, type ProvidedSlot } from '../../actions/kind.ts';
 import { kindOf } from '../../actions/kinds.ts';
+import type { PodStartsAction } from '../../actions/kinds/pod-starts.ts';
+import { UNDONE } from '../../actions/kinds/way-back.ts';
 import type { Artifact } from '../../artifacts/artifact.ts';
+import type { ActionEvent, Outputs, RunFence } from '../../engine/ports.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { ActionEvent, RunFence, Outputs } from '../../engine/ports.ts';
-import type { Host, RunRequest } from '../../hosts/host.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import type { Host, HostRunEvent, RunRequest } from '../../hosts/host.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
+import { acceptReported } from '../../model/reported.ts';
 import type { HostId } from '../../plan/plan.ts';
 import type { DeployStep } from '../../planners/board/step-types.ts';
-import { acceptSlot } from './accept-slot.ts';
-import type { FileExchange } from '../sharing/file-exchange.ts';
 import { ChannelOf } from '../../util/channel.ts';
 import { OWN_WORDS, PODS_STAY } from '../../util/own-words.ts';
-import { failedChange } from './failed-change.ts';
-import { UNDONE } from '../../actions/kinds/way-back.ts';
+import type { FileExchange } from '../sharing/file-exchange.ts';
 import { LoginCheck } from './login-check.ts';
 
 /**
@@ -230,4 +232,71 @@ function failure(
     details: tail,
     hint: `${advice}, then run the command again. It continues from there`,
   });
+}
+
+type FromHost = Extract<HostRunEvent, { readonly type: 'slot.provided' }>;
+
+/**
+ * Checks the value that a node provides for a slot, before other nodes get it.
+ * Throws `answer-rejected` if it is of another kind.
+ */
+function acceptSlot(
+  node: HostId,
+  step: DeployStep,
+  { slot: name, bytes }: FromHost,
+): Extract<ActionEvent, { readonly type: 'slot.provided' }> {
+  const { slot, value } = providedBy(step, name);
+  const text = acceptReported(value, textOf(bytes), { node, what: `a value for the slot ${slot.slot}` });
+  return { type: 'slot.provided', slot: slot.slot, bytes: Buffer.from(text) };
+}
+
+/** The host knows a slot by the name of its input file. */
+function providedBy(step: DeployStep, name: string): ProvidedSlot {
+  const found = step.actions
+    .flatMap(({ action }) => kindOf(action).provides())
+    .find(({ slot }) => inputName(slot) === `slot-${name}`);
+  if (found === undefined)
+    throw new AppError('internal', `step ${step.id} returned ${name}, which is not one of its slots`);
+  return found;
+}
+
+/** Undefined if the bytes are not UTF-8. */
+function textOf(bytes: Uint8Array): string | undefined {
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * The error of a change after which containerd, the kubelet or a new pod does not start. Undefined for other failures.
+ * The node may have its earlier state back, so a look at it would find wrong causes.
+ */
+function failedChange({ actions }: DeployStep, index: number, details: readonly string[]): AppError | undefined {
+  const [failed, ...later] = actions.slice(index).map(({ action }) => action);
+  const proof = [failed, ...later].find((action) => action?.kind === 'pod-starts');
+  if (index < 0 || failed === undefined || proof === undefined) return undefined;
+  const service = serviceOf(failed);
+  if (failed !== proof && service === undefined) return undefined;
+  const { node, keys } = proof;
+  const symptom = service === undefined ? 'no new pod starts' : `${service} does not work`;
+  const result = `${symptom} on ${node} after the change`;
+  return new AppError('step-failed', keys.length === 0 ? result : `${keys.join(', ')}: ${result}`, {
+    retry: 'safe',
+    details,
+    hint: `${adviceOf(proof)}, then run the command again`,
+    found: { code: 'change-stops-pods', node },
+  });
+}
+
+function serviceOf(action: Action): string | undefined {
+  if (action.kind === 'unit' && action.unit === NODE_SERVICES.kubelet && action.staysUp === true) return 'the kubelet';
+  return kindOf(action).details().restarts === NODE_SERVICES.containerd ? 'containerd' : undefined;
+}
+
+function adviceOf({ node, keys, isUpgrade }: PodStartsAction): string {
+  if (keys.length > 0) return `correct ${keys.join(' or ')} in the cluster file, or give the nodes what it needs`;
+  const advice = `read journalctl -u containerd -u kubelet on ${node}, fix the cause`;
+  return isUpgrade === true ? `the node keeps its new programs: ${advice}` : advice;
 }

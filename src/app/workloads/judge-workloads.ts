@@ -4,20 +4,19 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { conditionsScript, unmetConditions } from '../../facts/workloads/conditions.ts';
 import { judgeMaintenance, type NodeVerdict } from '../../facts/workloads/judge-maintenance.ts';
 import { parseWorkloads } from '../../facts/workloads/parse-workloads.ts';
-import { idOf, type WorkloadFacts } from '../../facts/workloads/workload-facts.ts';
+import { idOf, type Place, type WorkloadFacts } from '../../facts/workloads/workload-facts.ts';
 import { WORKLOADS_SCRIPT } from '../../facts/workloads/workloads-script.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
+import type { HostId } from '../../plan/plan.ts';
 import type { DeployPlan, DeployStep } from '../../planners/board/step-types.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
 import { checkWorkloadConsents, workloadFlags } from '../consents/workload-consents.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
-import { arrivalsOf } from './arrivals-of.ts';
 import { maintenanceOf } from './maintenance-of.ts';
 import { rebootEdits } from './reboot-edits.ts';
 import { workloadsJson } from './workloads-json.ts';
-import type { HostId } from '../../plan/plan.ts';
 
 const TIMEOUT_MS = 120_000;
 
@@ -158,4 +157,35 @@ function withExpectedLosses(plan: DeployPlan, verdicts: readonly NodeVerdict[]):
   return verdicts.length === 0
     ? plan
     : { ...plan, steps: plan.steps.map((step) => ({ ...step, actions: step.actions.map(withPods) })) };
+}
+
+const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
+
+/**
+ * The nodes of the file with the labels and taints that they have when the first node leaves. The room on a new node is
+ * not known, so it counts as large enough. It is taken to have the processor and the system of the others.
+ */
+function arrivalsOf({ nodes }: Cluster, present: readonly Place[]): readonly Place[] {
+  const byName = new Map(present.map((place) => [place.name, place]));
+  const common = { 'kubernetes.io/os': 'linux', 'kubernetes.io/arch': present[0]?.labels['kubernetes.io/arch'] ?? '' };
+  return nodes.map(({ name, role, labels, taints }): Place => {
+    const isControlPlane = role === 'control-plane';
+    const now = byName.get(name) ?? {
+      name,
+      labels: { ...common, 'kubernetes.io/hostname': name, ...(isControlPlane && { [CONTROL_PLANE]: '' }) },
+      // A new control plane is tainted like those that exist.
+      taints: isControlPlane
+        ? present.flatMap((place) => place.taints.filter(({ key }) => key === CONTROL_PLANE)).slice(0, 1)
+        : [],
+      isCordoned: false,
+      isMarked: false,
+      capacity: {},
+      allocatable: undefined,
+    };
+    return {
+      ...now,
+      labels: { ...now.labels, ...labels.openFor(name) },
+      taints: [...now.taints, ...taints.openFor(name)],
+    };
+  });
 }

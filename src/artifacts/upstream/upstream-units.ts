@@ -1,12 +1,14 @@
+import { createWriteStream } from 'node:fs';
 import { chmod, mkdir, realpath, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import type { Architecture } from '../../catalogue/architectures.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runProgram } from '../../process/run-program.ts';
 import { megabytes } from '../../util/megabytes.ts';
 import type { PollClock } from '../../util/poll.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { Architecture } from '../../catalogue/architectures.ts';
 import {
   artifactFileName,
   artifactVersion,
@@ -19,10 +21,12 @@ import {
 import type { BuildUnit, UnitMaking } from '../build-unit.ts';
 import { fileSha256 } from '../content-digest.ts';
 import { archiveNames, imageNamesIn } from '../image-definitions.ts';
+import { imageArchive, type Image } from '../oci-image.ts';
+import { bytesContent, fileContent } from '../tar.ts';
 import { checkFile, fetchFile, type Fetching } from './fetch-file.ts';
 import type { Accepting, DownloadCheck, Offer } from './offers.ts';
 import { publishedFiles, publishedHelm, type PublishedFile } from './published-file.ts';
-import { pullImages, type ImagePull } from './pull-images.ts';
+import { hexOf, type RegistryClient, type RemoteBlob, type RemoteManifest } from './registry-client.ts';
 import { publicSites } from './sites.ts';
 import { withDownloads } from './unfinished-downloads.ts';
 import { toldDigest, useImage } from './use-image.ts';
@@ -206,4 +210,57 @@ function imagesUnit(
         return records;
       }),
   };
+}
+
+export interface ImagePull extends Fetching {
+  readonly names: readonly string[];
+  readonly architecture: string;
+  readonly output: string;
+  /** The directory for the parts of the images. It may have parts from an earlier run. */
+  readonly parts: string;
+  /** Receives the name of an image, and the downloaded and the full size of its parts. */
+  readonly onImage: (name: string, bytes: number, totalBytes: number) => void;
+}
+
+/**
+ * Writes an archive of images as their publishers have them, and returns their records. Downloads shared parts once.
+ */
+async function pullImages({
+  names,
+  architecture,
+  output,
+  parts,
+  onImage,
+  ...fetching
+}: ImagePull): Promise<readonly ImageRecord[]> {
+  const { asking } = fetching;
+  const fetched = new Map<string, string>();
+  const images: Image[] = [];
+  // Asks for all images at the same time. If the publishers are unreachable, this waits only once.
+  const told = new Map(await Promise.all(names.map(async (name) => [name, await toldDigest(name, fetching)] as const)));
+  const pull = async (name: string, registry: RegistryClient, tagged: RemoteManifest): Promise<Image> => {
+    const { text, digest, mediaType, blobs } = await registry.image(tagged, architecture);
+    const missing = blobs.filter((blob) => !fetched.has(blob.digest));
+    for (const [index, blob] of missing.entries()) {
+      const path = join(parts, hexOf(blob.digest));
+      await registry.blob(blob, path, (bytes) =>
+        onImage(name, sizeOf(missing.slice(0, index)) + bytes, sizeOf(missing)),
+      );
+      fetched.set(blob.digest, path);
+    }
+    const contents = blobs.map(async (blob) => ({
+      digest: blob.digest,
+      content: await fileContent(fetched.get(blob.digest) ?? ''),
+    }));
+    const manifest = { digest, content: bytesContent(Buffer.from(text)) };
+    return { name, manifest, mediaType, blobs: [manifest, ...(await Promise.all(contents))] };
+  };
+  for (const name of names)
+    images.push(await useImage({ name, told: told.get(name) }, fetching, (...found) => pull(name, ...found)));
+  await pipeline(imageArchive(images).read(), createWriteStream(output), { signal: asking.signal });
+  return images.map(({ name, manifest }) => ({ name, digest: manifest.digest }));
+}
+
+function sizeOf(blobs: readonly RemoteBlob[]): number {
+  return blobs.reduce((sum, { size }) => sum + size, 0);
 }

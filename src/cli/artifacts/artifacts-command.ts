@@ -1,17 +1,17 @@
 import { buildRouteMap } from '@stricli/core';
-import { plainVersion } from '../../util/plain-version.ts';
-import { buildCommand } from '../help/build-command.ts';
-import type { CliContext } from '../context.ts';
-import { describeCommand } from '../help/describe.ts';
-import { commonAliases, commonFlags, fileAliases, fileFlag, sourceFlag } from '../flags/flags.ts';
-import { allowFlag } from '../flags/consent-flags.ts';
 import { lockAllows } from '../../app/consents/allow.ts';
-import { archFlag } from './arch-flag.ts';
-import type { LockFlags } from './lock.ts';
+import { plainVersion } from '../../util/plain-version.ts';
 import { proposeArtifactNames, proposeKubernetesVersions } from '../completion/proposals.ts';
+import type { CliContext } from '../context.ts';
+import { allowFlag } from '../flags/consent-flags.ts';
+import { parseFolder } from '../flags/flag-words.ts';
+import { commonAliases, commonFlags, fileAliases, fileFlag, sourceFlag } from '../flags/flags.ts';
+import { buildCommand } from '../help/build-command.ts';
+import { describeCommand } from '../help/describe.ts';
+import { archFlag } from './arch-flag.ts';
 import type { ArtifactFlags, PruneFlags } from './artifacts.ts';
 import type { BundleFlags } from './bundle.ts';
-import { parseFolder } from '../flags/parse-folder.ts';
+import type { LockFlags } from './lock.ts';
 
 const kubernetesFlag = {
   kubernetes: {

@@ -1,14 +1,13 @@
-import type { ArtifactListJson } from '../../contract/artifact-list.ts';
-import type { ArtifactPruneJson } from '../../contract/artifact-prune.ts';
+import type { ArtifactSurvey } from '../../app/artifacts/artifacts.ts';
+import type { ArtifactListJson, ArtifactPruneJson } from '../../contract/artifact-list.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
-import type { ArtifactSurvey } from '../../app/artifacts/artifacts.ts';
 import type { Paint } from '../../render/paint.ts';
 import { renderTable } from '../../render/table.ts';
 import { count } from '../../util/count.ts';
-import type { CommonFlags } from '../flags/flags.ts';
-import { exitWith, type CliContext } from '../context.ts';
 import { megabytes } from '../../util/megabytes.ts';
+import { exitWith, type CliContext } from '../context.ts';
+import type { CommonFlags } from '../flags/flags.ts';
 import { answer, say, show } from '../terminal.ts';
 import type { ArchFlag } from './arch-flag.ts';
 

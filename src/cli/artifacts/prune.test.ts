@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { artifactPruneJson, artifactPruneSchema } from '../../contract/artifact-prune.ts';
-import { runOnBench } from '../testing/cli-bench.ts';
 import type { Verbs } from '../../app/verbs.ts';
+import { artifactPruneJson, artifactPruneSchema } from '../../contract/artifact-list.ts';
+import { runOnBench } from '../testing/cli-bench.ts';
 
 const entry = (id: string, sizeBytes: number) => ({ id, path: `/cache/entries/${id}`, sizeBytes });
 const OLD = [entry('kubeadm-1.30.0', 70_000_000), entry('etcd-3.5.0', 30_500_000)];

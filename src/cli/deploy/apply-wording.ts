@@ -1,22 +1,21 @@
+import type { Consent } from '../../app/consents/consents.ts';
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
 import type { Verification } from '../../app/flow/operation.ts';
 import type { PlanJson } from '../../contract/plan.ts';
+import { nextOf, type NextJson } from '../../contract/report.ts';
 import type { Closing } from '../../render/closing.ts';
 import { renderFileEdit } from '../../render/file-diff.ts';
+import { renderFaults } from '../../render/findings.ts';
 import { harmlessValue } from '../../render/harmless.ts';
 import { renderPlan } from '../../render/plan.ts';
 import { renderSummary } from '../../render/summary.ts';
 import { quote } from '../../shell/quote.ts';
-import type { Consent } from '../../app/consents/consents.ts';
+import { consentWords } from '../flags/consent-flags.ts';
 import { deadWords, fileWords, sourceFlagWords, untilWords } from '../flags/flags.ts';
-import { consentWords } from '../flags/allow-words.ts';
-import { sudoWords } from '../flags/sudo-flags.ts';
+import { hostKeysWords, sudoWords } from '../flags/login-flags.ts';
 import type { Wording } from '../run/carry-out.ts';
-import { ownValuesOf, summaryViewOf, type DeployFlags } from './with-deployment.ts';
-import { hostKeysWords } from '../flags/host-keys-flag.ts';
-import { nextOf, type NextJson } from '../../contract/report.ts';
-import { renderFaults } from '../../render/findings.ts';
 import { completeCommand } from '../run/complete-commands.ts';
+import { ownValuesOf, summaryViewOf, type DeployFlags } from './with-deployment.ts';
 
 interface Flags extends DeployFlags {
   readonly plan?: string;

@@ -1,14 +1,14 @@
+import { acceptingOf } from '../../app/fleet/accepting.ts';
 import { renderReport } from '../../render/findings.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags } from '../flags/flags.ts';
+import type { BootTimeoutFlag } from '../flags/login-flags.ts';
 import { carryOut } from '../run/carry-out.ts';
 import { invocationOf, refuseTakeOver, type RunFlags } from '../run/invocation.ts';
 import { withFleet } from '../run/with-fleet.ts';
 import { answer, say } from '../terminal.ts';
 import { applyWording } from './apply-wording.ts';
 import { withDeployment, type DeployFlags, type DeployWish } from './with-deployment.ts';
-import { acceptingOf } from '../../app/fleet/accepting.ts';
-import type { BootTimeoutFlag } from '../flags/boot-timeout-flag.ts';
 
 export interface ApplyFlags extends BootTimeoutFlag, CommonFlags, DeployFlags, Omit<RunFlags, 'dryRun'> {
   readonly check?: boolean;

@@ -1,11 +1,10 @@
+import type { AskedMachines, NewClusterFile } from '../../app/files/init-cluster-file.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { quote } from '../../shell/quote.ts';
 import type { CliContext } from '../context.ts';
-import { say } from '../terminal.ts';
-import type { AskedMachines, NewClusterFile } from '../../app/files/init-cluster-file.ts';
-import type { HostKeysFlag } from '../flags/host-keys-flag.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
+import type { HostKeysFlag, SudoFlags } from '../flags/login-flags.ts';
 import { sudoPasswordFor } from '../run/sudo-password.ts';
+import { say } from '../terminal.ts';
 
 export interface InitFlags extends HostKeysFlag, SudoFlags {
   readonly name: string;

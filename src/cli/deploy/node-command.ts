@@ -1,17 +1,15 @@
 import { buildRouteMap } from '@stricli/core';
-import { buildCommand } from '../help/build-command.ts';
-import type { CliContext } from '../context.ts';
-import { describeCommand } from '../help/describe.ts';
-import { commonFlags, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
-import type { AddFlags, NodeFlags, RemoveFlags, ReplaceFlags } from './node.ts';
-import { allowFlag, yesAliases as aliases, yesFlag } from '../flags/consent-flags.ts';
-import { parsePlaced, type Placed } from '../flags/parse-placed.ts';
-import { nodeParameter } from '../flags/node-parameter.ts';
-import { sudoFlags } from '../flags/sudo-flags.ts';
-import { maintenanceRoutes } from '../../operations/reboot/cli/maintenance-commands.ts';
 import { applyAllows } from '../../app/consents/allow.ts';
-import { hostKeysFlag } from '../flags/host-keys-flag.ts';
-import { bootTimeoutFlag } from '../flags/boot-timeout-flag.ts';
+import { maintenanceRoutes } from '../../operations/reboot/cli/maintenance-commands.ts';
+import type { CliContext } from '../context.ts';
+import { allowFlag, yesAliases as aliases, yesFlag } from '../flags/consent-flags.ts';
+import { commonFlags, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
+import { bootTimeoutFlag, hostKeysFlag, sudoFlags } from '../flags/login-flags.ts';
+import { nodeParameter } from '../flags/node-parameter.ts';
+import { parsePlaced, type Placed } from '../flags/parse-placed.ts';
+import { buildCommand } from '../help/build-command.ts';
+import { describeCommand } from '../help/describe.ts';
+import type { AddFlags, NodeFlags, RemoveFlags, ReplaceFlags } from './node.ts';
 
 const applyFlags = {
   ...fileFlag,

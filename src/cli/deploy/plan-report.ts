@@ -1,10 +1,9 @@
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
 import type { PlanReport } from '../../contract/page.ts';
 import { deadWords, fileWords, sourceFlagWords, untilWords } from '../flags/flags.ts';
-import { sudoWords } from '../flags/sudo-flags.ts';
+import { hostKeysWords, sudoWords } from '../flags/login-flags.ts';
 import { refusedLines } from '../run/skipped-steps.ts';
 import { ownValuesOf, summaryViewOf, type DeployFlags } from './with-deployment.ts';
-import { hostKeysWords } from '../flags/host-keys-flag.ts';
 
 /** A plan for the page. */
 export function planReportOf(planned: PlannedCluster, flags: DeployFlags): PlanReport {

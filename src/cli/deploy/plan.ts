@@ -1,20 +1,20 @@
+import { PREVIEW } from '../../app/consents/consents.ts';
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
+import { estimated } from '../../app/flow/estimated.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import { exitCodes } from '../../errors/codes.ts';
+import { nextLine, renderFaults } from '../../render/findings.ts';
 import { renderPlanHtml } from '../../render/page-html.ts';
+import { renderPlanMarkdown } from '../../render/plan-markdown.ts';
 import { renderPlan } from '../../render/plan.ts';
 import { renderSummary } from '../../render/summary.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags } from '../flags/flags.ts';
-import { answer, say, type Words } from '../terminal.ts';
-import { estimated } from '../../app/flow/estimated.ts';
-import { PREVIEW } from '../../app/consents/purpose.ts';
 import { refusedLines, sayRefused } from '../run/skipped-steps.ts';
+import { answer, say, type Words } from '../terminal.ts';
+import { adviceOf } from './apply-wording.ts';
 import { applyWords, deployWords, planReportOf } from './plan-report.ts';
 import { ownValuesOf, summaryViewOf, withDeployment, type DeployFlags } from './with-deployment.ts';
-import { renderPlanMarkdown } from '../../render/plan-markdown.ts';
-import { nextLine, renderFaults } from '../../render/findings.ts';
-import { adviceOf } from './apply-wording.ts';
 
 export interface PlanFlags extends Omit<CommonFlags, 'output'>, DeployFlags {
   readonly output: CommonFlags['output'] | 'markdown' | 'html';

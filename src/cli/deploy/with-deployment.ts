@@ -2,15 +2,13 @@ import { deployOperation, type DeployRequest } from '../../app/deploy/deploy-ope
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
 import type { ClusterFileOptions, LoadedCluster } from '../../app/files/cluster-file.ts';
 import type { FileEdit } from '../../app/files/file-edit.ts';
+import { acceptingOf, type AcceptingFlags } from '../../app/fleet/accepting.ts';
 import type { SummaryView } from '../../render/summary.ts';
 import type { CliContext } from '../context.ts';
 import type { DeadFlag, FileFlag, SourceFlag, UntilFlag } from '../flags/flags.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
+import type { BootTimeoutFlag, HostKeysFlag, SudoFlags } from '../flags/login-flags.ts';
 import type { Job } from '../run/carry-out.ts';
 import { settleContextOf, withFleet } from '../run/with-fleet.ts';
-import type { HostKeysFlag } from '../flags/host-keys-flag.ts';
-import type { BootTimeoutFlag } from '../flags/boot-timeout-flag.ts';
-import { acceptingOf, type AcceptingFlags } from '../../app/fleet/accepting.ts';
 
 export interface DeployFlags extends DeadFlag, FileFlag, HostKeysFlag, SourceFlag, SudoFlags, UntilFlag {}
 

@@ -1,7 +1,7 @@
 import type { RunFlags } from '../run/invocation.ts';
 import { yesFlag } from './consent-flags.ts';
 import { commonFlags, fileFlag, statsFlag, takeOverFlag, type CommonFlags, type FileFlag } from './flags.ts';
-import { sudoFlags, type SudoFlags } from './sudo-flags.ts';
+import { sudoFlags, type SudoFlags } from './login-flags.ts';
 
 export interface CarryOutFlags extends CommonFlags, FileFlag, SudoFlags, Omit<RunFlags, 'allow'> {}
 

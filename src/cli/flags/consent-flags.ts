@@ -1,7 +1,7 @@
-import { parseConsent } from '../../app/consents/consent-words.ts';
-import { fileAliases } from './flags.ts';
 import { formOf, needsName, type AllowList } from '../../app/consents/allow.ts';
+import { parseConsent, wordsOfConsent } from '../../app/consents/consent-words.ts';
 import type { Consent } from '../../app/consents/consents.ts';
+import { fileAliases } from './flags.ts';
 
 /** Loaded only for a value of `--allow`, because it needs all rules of preflight. */
 const loadRegistry = () => import('../../app/consents/allow-registry.ts');
@@ -47,3 +47,11 @@ export const yesFlag = {
 
 /** For commands with a cluster file and `--yes`. */
 export const yesAliases = { ...fileAliases, y: 'yes' } as const;
+
+/**
+ * `--allow` flags for the next proposed command, each with a leading space.
+ * Leaves out the one that permits a reset, because users must give it again each time.
+ */
+export function consentWords(allow: readonly Consent[]): string {
+  return allow.flatMap((consent) => (consent.code === 'reset' ? [] : [` --allow ${wordsOfConsent(consent)}`])).join('');
+}

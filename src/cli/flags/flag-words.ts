@@ -1,4 +1,5 @@
 import type { Command } from '@stricli/core';
+import { AppError } from '../../errors/app-error.ts';
 import type { CliContext } from '../context.ts';
 
 export type CommandParameters = Command<CliContext>['parameters'];
@@ -90,4 +91,23 @@ function isOptional(flag: Flag): boolean {
 
 function defaultOf(flag: Flag): boolean | string | readonly string[] | undefined {
   return 'default' in flag ? flag.default : undefined;
+}
+
+/**
+ * Reads the directory for a bundle or a backup. Rejects `-o json`, which is probably a mistake: in all other commands,
+ * `-o` is the output format. Throws `usage`.
+ */
+export function parseFolder(input: string): string {
+  if (!['json', 'text', ''].includes(input)) return input;
+  throw new AppError(
+    'usage',
+    `-o is a folder here. For JSON, write --output json. For a folder of this name, write ./${input}`,
+  );
+}
+
+const HIGHEST_PORT = 65_535;
+
+export function parsePort(input: string): number {
+  if (/^[1-9]\d{0,4}$/.test(input) && Number(input) <= HIGHEST_PORT) return Number(input);
+  throw new AppError('usage', `write a port from 1 to ${HIGHEST_PORT}`);
 }

@@ -7,7 +7,7 @@ import { megabytes } from '../../util/megabytes.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { CliContext } from '../context.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
+import type { SudoFlags } from '../flags/login-flags.ts';
 import { withFleet } from '../run/with-fleet.ts';
 import { answer, say } from '../terminal.ts';
 

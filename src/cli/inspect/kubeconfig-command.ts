@@ -1,9 +1,9 @@
+import { parsePort } from '../flags/flag-words.ts';
+import { fileFlag } from '../flags/flags.ts';
+import { sudoFlags } from '../flags/login-flags.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
-import { fileFlag } from '../flags/flags.ts';
 import type { KubeconfigFlags } from './kubeconfig.ts';
-import { sudoFlags } from '../flags/sudo-flags.ts';
-import { parsePort } from '../flags/parse-port.ts';
 
 export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
   loader: async () => (await import('./kubeconfig.ts')).kubeconfig,

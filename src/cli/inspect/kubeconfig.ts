@@ -1,12 +1,12 @@
+import { fromWorkstation, throughTunnel, type TriedKubeconfig } from '../../app/kubeconfigs/from-workstation.ts';
 import type { AdminKubeconfig } from '../../app/kubeconfigs/kubeconfig.ts';
+import { loginOf, type LoginFlags } from '../../app/kubeconfigs/login-flags.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { CliContext } from '../context.ts';
-import { type FileFlag, fileWords } from '../flags/flags.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
-import { say } from '../terminal.ts';
+import { fileWords, type FileFlag } from '../flags/flags.ts';
+import type { SudoFlags } from '../flags/login-flags.ts';
 import { withFleet } from '../run/with-fleet.ts';
-import { loginOf, type LoginFlags } from '../../app/kubeconfigs/login-flags.ts';
-import { fromWorkstation, throughTunnel, type TriedKubeconfig } from '../../app/kubeconfigs/from-workstation.ts';
+import { say } from '../terminal.ts';
 
 export interface KubeconfigFlags extends FileFlag, SudoFlags, LoginFlags {
   readonly direct?: boolean;

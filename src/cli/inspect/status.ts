@@ -6,9 +6,9 @@ import { visibleJson } from '../../util/hidden-characters.ts';
 import { pollUntil } from '../../util/poll.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
-import { answer, show, type Terminal } from '../terminal.ts';
+import type { SudoFlags } from '../flags/login-flags.ts';
 import { withFleet } from '../run/with-fleet.ts';
+import { answer, show, type Terminal } from '../terminal.ts';
 
 export interface StatusFlags extends CommonFlags, FileFlag, SudoFlags {
   readonly watch?: boolean;

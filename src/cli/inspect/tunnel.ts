@@ -3,7 +3,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import { fileWords, type FileFlag } from '../flags/flags.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
+import type { SudoFlags } from '../flags/login-flags.ts';
 import { withFleet } from '../run/with-fleet.ts';
 import { say } from '../terminal.ts';
 

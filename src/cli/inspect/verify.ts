@@ -1,13 +1,13 @@
 import type { ReportJson, ReportSeverity } from '../../contract/report.ts';
 import { exitCodes } from '../../errors/codes.ts';
-import { renderReport, briefFindings } from '../../render/findings.ts';
+import { briefFindings, renderReport } from '../../render/findings.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import { exitCodeOfFindings } from '../failures/exit-code.ts';
-import { answer, say } from '../terminal.ts';
-import { type CommonFlags, type FileFlag, fileWords } from '../flags/flags.ts';
-import { type SudoFlags, sudoWords } from '../flags/sudo-flags.ts';
-import { withFleet } from '../run/with-fleet.ts';
+import { fileWords, type CommonFlags, type FileFlag } from '../flags/flags.ts';
+import { sudoWords, type SudoFlags } from '../flags/login-flags.ts';
 import { withCompleteCommands } from '../run/complete-commands.ts';
+import { withFleet } from '../run/with-fleet.ts';
+import { answer, say } from '../terminal.ts';
 
 export interface VerifyFlags extends CommonFlags, FileFlag, SudoFlags {
   readonly failOn: ReportSeverity;

@@ -5,9 +5,9 @@ import { exitCodes } from '../../errors/codes.ts';
 import { renderReleases } from '../../render/releases.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
-import { answer, say } from '../terminal.ts';
+import type { SudoFlags } from '../flags/login-flags.ts';
 import { withFleet } from '../run/with-fleet.ts';
+import { answer, say } from '../terminal.ts';
 
 export interface VersionsFlags extends CommonFlags, FileFlag, SudoFlags {
   readonly source?: Exclude<ReleasesQuery['source'], undefined>;

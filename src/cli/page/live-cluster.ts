@@ -5,7 +5,7 @@ import type { OpenFleet } from '../../app/fleet/open-fleet.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 import type { CliContext } from '../context.ts';
 import type { FileFlag } from '../flags/flags.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
+import type { SudoFlags } from '../flags/login-flags.ts';
 import { sudoPasswordFor } from '../run/sudo-password.ts';
 import { usersOf, type LoadedFleet } from '../run/with-fleet.ts';
 

@@ -1,6 +1,6 @@
+import { PREVIEW } from '../../app/consents/consents.ts';
 import { deployOperation } from '../../app/deploy/deploy-operation.ts';
 import { estimated } from '../../app/flow/estimated.ts';
-import { PREVIEW } from '../../app/consents/purpose.ts';
 import type { Looks } from '../../contract/page.ts';
 import { harmlessValue } from '../../render/harmless.ts';
 import { harmlessReport } from '../../render/page-html.ts';

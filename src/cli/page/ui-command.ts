@@ -1,9 +1,9 @@
+import { parsePort } from '../flags/flag-words.ts';
 import { fileFlag, sourceFlag } from '../flags/flags.ts';
-import { sudoFlags } from '../flags/sudo-flags.ts';
+import { sudoFlags } from '../flags/login-flags.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import type { UiFlags } from './ui.ts';
-import { parsePort } from '../flags/parse-port.ts';
 
 export const uiCommand = buildCommand<UiFlags, []>({
   loader: async () => (await import('./ui.ts')).ui,

@@ -3,7 +3,7 @@ import { hasDesktop, openBrowser } from '../../app/page/open-browser.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import type { FileFlag, SourceFlag } from '../flags/flags.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
+import type { SudoFlags } from '../flags/login-flags.ts';
 import { say } from '../terminal.ts';
 import { openLiveCluster } from './live-cluster.ts';
 import { looksAt } from './looks.ts';

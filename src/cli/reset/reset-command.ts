@@ -1,12 +1,12 @@
+import { resetAllows } from '../../app/consents/allow.ts';
+import { proposeNodeNames } from '../completion/proposals.ts';
+import { allowFlag } from '../flags/consent-flags.ts';
+import { commonFlags, fileAliases, fileFlag, statsFlag, takeOverFlag } from '../flags/flags.ts';
+import { sudoFlags } from '../flags/login-flags.ts';
+import { parseNamed } from '../flags/parse-placed.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
-import { commonFlags, fileAliases, fileFlag, statsFlag, takeOverFlag } from '../flags/flags.ts';
 import type { ResetFlags } from './reset.ts';
-import { parseNamed } from '../flags/parse-placed.ts';
-import { proposeNodeNames } from '../completion/proposals.ts';
-import { sudoFlags } from '../flags/sudo-flags.ts';
-import { allowFlag } from '../flags/consent-flags.ts';
-import { resetAllows } from '../../app/consents/allow.ts';
 
 export const resetCommand = buildCommand<ResetFlags, []>({
   loader: async () => (await import('./reset.ts')).reset,

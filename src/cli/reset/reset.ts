@@ -1,17 +1,17 @@
+import { confirmingFlags, expectNamed } from '../../app/consents/named-consents.ts';
+import { HostKeyPins } from '../../app/deploy/host-key-pins.ts';
+import type { FileEdit } from '../../app/files/file-edit.ts';
 import type { PlannedReset, ResetContext } from '../../app/reset/plan-cluster-reset.ts';
 import { renderPlan } from '../../render/plan.ts';
-import type { FileEdit } from '../../app/files/file-edit.ts';
 import type { CliContext } from '../context.ts';
-import { fileWords, type CommonFlags, type FileFlag } from '../flags/flags.ts';
-import { consentWords } from '../flags/allow-words.ts';
-import { sudoWords, type SudoFlags } from '../flags/sudo-flags.ts';
-import type { NamedMachine } from '../flags/parse-placed.ts';
-import { settleContextOf, withFleet, type LoadedFleet } from '../run/with-fleet.ts';
-import { confirmingFlags, expectNamed } from '../../app/consents/named-consents.ts';
 import { ownValuesOf } from '../deploy/with-deployment.ts';
+import { consentWords } from '../flags/consent-flags.ts';
+import { fileWords, type CommonFlags, type FileFlag } from '../flags/flags.ts';
+import { sudoWords, type SudoFlags } from '../flags/login-flags.ts';
+import type { NamedMachine } from '../flags/parse-placed.ts';
 import { carryOut, previewFirst } from '../run/carry-out.ts';
 import { invocationOf, isUnattended, type RunFlags } from '../run/invocation.ts';
-import { HostKeyPins } from '../../app/deploy/host-key-pins.ts';
+import { settleContextOf, withFleet, type LoadedFleet } from '../run/with-fleet.ts';
 import { say } from '../terminal.ts';
 
 export interface ResetFlags extends CommonFlags, FileFlag, SudoFlags, RunFlags {

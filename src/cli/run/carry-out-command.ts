@@ -8,11 +8,11 @@ import { renderPlan } from '../../render/plan.ts';
 import type { CliContext } from '../context.ts';
 import type { CarryOutFlags } from '../flags/carry-out-flags.ts';
 import { fileWords } from '../flags/flags.ts';
-import { sudoWords } from '../flags/sudo-flags.ts';
+import { sudoWords } from '../flags/login-flags.ts';
 import { carryOut, previewFirst, type Wording } from './carry-out.ts';
+import { completeCommand } from './complete-commands.ts';
 import { invocationOf, isUnattended } from './invocation.ts';
 import { settleContextOf, withFleet } from './with-fleet.ts';
-import { completeCommand } from './complete-commands.ts';
 
 /** A command that plans one kind of change and carries it out. */
 export interface PlannedCommand<P extends RunnablePlan = RunnablePlan>

@@ -1,8 +1,7 @@
-import type { Consent, Consents } from '../../app/consents/consents.ts';
-import type { Purpose } from '../../app/consents/purpose.ts';
+import type { Consent, Consents, Purpose } from '../../app/consents/consents.ts';
+import type { ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
-import type { ReportJson } from '../../contract/report.ts';
 import { renderReport } from '../../render/findings.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import type { TakeOverFlag } from '../flags/flags.ts';

@@ -1,7 +1,7 @@
 import { readPasswordFile } from '../../app/files/read-password-file.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { CliContext } from '../context.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
+import type { SudoFlags } from '../flags/login-flags.ts';
 
 /** The user who does not need sudo. */
 const ROOT = 'root';

@@ -1,12 +1,12 @@
+import type { Purpose } from '../../app/consents/consents.ts';
 import type { ClusterFileOptions, LoadedCluster } from '../../app/files/cluster-file.ts';
-import type { FleetAccess, OpenFleet } from '../../app/fleet/open-fleet.ts';
 import type { FileEdit } from '../../app/files/file-edit.ts';
-import type { CliContext } from '../context.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
-import { sudoPasswordFor } from './sudo-password.ts';
-import { say } from '../terminal.ts';
-import type { Purpose } from '../../app/consents/purpose.ts';
+import type { FleetAccess, OpenFleet } from '../../app/fleet/open-fleet.ts';
 import type { SettleContext } from '../../app/look/observe-settled.ts';
+import type { CliContext } from '../context.ts';
+import type { SudoFlags } from '../flags/login-flags.ts';
+import { say } from '../terminal.ts';
+import { sudoPasswordFor } from './sudo-password.ts';
 
 export interface LoadedFleet extends Pick<OpenFleet, 'tryTls'> {
   readonly loaded: LoadedCluster;

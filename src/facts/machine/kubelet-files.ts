@@ -1,11 +1,11 @@
 import { posix } from 'node:path';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
+import { keepLast } from '../../util/keep-results.ts';
 import { KUBELET_CONFIG, MANIFESTS_DIR } from '../kubernetes-paths.ts';
 import { parseManifest } from '../probes/manifests.ts';
 import { flagPairs } from './flag-pairs.ts';
 import type { KubeletConfigFact, MachineFacts, ManifestFact } from './machine-facts.ts';
 import { yamlLeaves } from './yaml-leaves.ts';
-import { keepLast } from '../../util/keep-last.ts';
 
 /**
  * A machine with the files that its kubelet reads. An audit finds them on the machine, and has them as `manifests` and

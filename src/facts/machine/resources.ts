@@ -1,7 +1,7 @@
-import { manifestPath } from '../kubernetes-paths.ts';
 import { DATA_DIRS } from '../../model/node-system.ts';
-import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
+import { manifestPath } from '../kubernetes-paths.ts';
 import { CONTAINERD_CONFIG, OWN_DROP_IN } from './runtime-config.ts';
 
 /** A file system that the node needs. */

@@ -1,5 +1,5 @@
-import { LineCounter, isAlias, isMap, isPair, isScalar, isSeq, parseDocument, type Document, type Node } from 'yaml';
-import { keepRecent } from '../../util/keep-recent.ts';
+import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, parseDocument, type Document, type Node } from 'yaml';
+import { keepRecent } from '../../util/keep-results.ts';
 
 /** One value of a YAML text. */
 export interface YamlLeaf {

@@ -1,10 +1,10 @@
 import { known, unknown } from '../../plan/fact.ts';
 import { fieldsOf, linesOf } from '../observe/sections.ts';
-import { parsePacketFilter } from './packet-filter.ts';
-import { parseLeftovers } from './parse-leftovers.ts';
-import type { PreflightFacts, LinkFact, ListenerFact, PlaceFact } from './preflight-facts.ts';
-import { parseIPv6Routes } from './ipv6-routes.ts';
 import { parseFirstBoot } from './first-boot.ts';
+import { parseIPv6Routes } from './ipv6-routes.ts';
+import type { KubeletVariable, LeftoverFacts, SettingLine, UnitFileFact } from './leftover-facts.ts';
+import { parsePacketFilter } from './packet-filter.ts';
+import type { LinkFact, ListenerFact, PlaceFact, PreflightFacts } from './preflight-facts.ts';
 
 const KIBIBYTE = 1024;
 
@@ -132,4 +132,55 @@ function parsePlace(line: string, mounts: readonly string[]): readonly PlaceFact
       mountOptions: mountOptions.split(','),
     },
   ];
+}
+
+/** Facts from the output of `LEFTOVERS`. */
+function parseLeftovers(of: Lines): LeftoverFacts {
+  const settings = of('unitset').map((line) => fieldsOf(line, 2));
+  return {
+    unitFiles: of('unitfile').map((line): UnitFileFact => {
+      const [unit = '', path = '', target = ''] = fieldsOf(line, 3);
+      return {
+        unit,
+        path,
+        target,
+        settings: settings.flatMap(([file, setting = '']) => (file === path ? [setting] : [])),
+      };
+    }),
+    kubeletVariables: of('variable').map(parseVariable),
+    managerProxies: of('environment'),
+    shadows: of('shadow'),
+    startedAtBoot: [...new Set(of('boot'))],
+    sysctlLines: of('sysctl').map(parseSetting),
+    modprobeLines: of('modprobe').map(parseSetting),
+    vxlans: of('vxlan').map((line) => {
+      const [name = '', port = ''] = fieldsOf(line, 2);
+      return { name, port: Number(port) };
+    }),
+    emptyDirectories: of('empty'),
+    obstacles: of('obstacle').map((line) => {
+      const [path = '', what = ''] = fieldsOf(line, 2);
+      return { path, what };
+    }),
+  };
+}
+
+/** `KUBELET_EXTRA_ARGS="--v=2"` from an environment file, or the same part of an `Environment=` line in a drop-in. */
+function parseVariable(line: string): KubeletVariable {
+  const [path = '', assignment = ''] = fieldsOf(line, 2);
+  const cut = assignment.indexOf('=');
+  return {
+    path,
+    name: assignment.slice(0, cut),
+    value: assignment
+      .slice(cut + 1)
+      .replaceAll(/["']/g, '')
+      .trim(),
+  };
+}
+
+/** `PATH:LINE`, as `grep -H` prints it. */
+function parseSetting(text: string): SettingLine {
+  const cut = text.indexOf(':');
+  return { path: text.slice(0, cut), line: text.slice(cut + 1).trim() };
 }

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { keepRecent } from '../../util/keep-recent.ts';
+import { keepRecent } from '../../util/keep-results.ts';
 import { plainAddress } from '../machine/addresses.ts';
 import type { CertificateFact } from '../machine/machine-facts.ts';
 import { blocksOf } from '../observe/sections.ts';

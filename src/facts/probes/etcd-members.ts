@@ -1,4 +1,4 @@
-import { ETCD_ALARMS, type EtcdAlarm, type EtcdDatabase } from '../../model/etcd-database.ts';
+import { ETCD_ALARMS, type EtcdAlarm, type EtcdDatabase } from '../../model/etcd.ts';
 import { reportedIn } from '../../model/reported.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { EtcdMemberFact } from '../cluster-facts.ts';

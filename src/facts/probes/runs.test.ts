@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import { hostLayout } from '../../shell/host-layout.ts';
+import { hostLayout } from '../../shell/remote-paths.ts';
 import { encodeRunName } from '../../shell/run-name.ts';
 import { parseRuns, runsShell } from './runs.ts';
 

@@ -1,5 +1,5 @@
-import { hostLayout, type HostLayout } from '../../shell/host-layout.ts';
 import { quote } from '../../shell/quote.ts';
+import { hostLayout, type HostLayout } from '../../shell/remote-paths.ts';
 import { decodeRunName } from '../../shell/run-name.ts';
 
 /** A detached run as a host reports it. `lost`: it does not run and has no result, so its effects must be checked. */

@@ -1,5 +1,4 @@
-import { evictionThreshold } from '../../model/eviction-threshold.ts';
-import { amountOf } from '../../model/quantity.ts';
+import { amountOf, evictionThreshold } from '../../model/quantity.ts';
 import type { Amounts } from './workload-facts.ts';
 
 type Fields = Readonly<Record<string, unknown>>;

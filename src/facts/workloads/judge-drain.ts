@@ -1,7 +1,6 @@
 import type { DrainPolicy } from '../../model/rollout.ts';
-import type { Concern } from './concern.ts';
+import type { Concern, NoPlace } from './concern.ts';
 import { allowedBy, countingBudget, judgeEviction, judgeWait } from './evictions.ts';
-import type { NoPlace } from './no-place.ts';
 import type { Placement } from './placement.ts';
 import { ignoresCordon } from './selectors.ts';
 import { hasEnded, idOf, type Budget, type Pod } from './workload-facts.ts';

@@ -1,5 +1,5 @@
 import { remembered } from '../../util/remembered.ts';
-import type { NoPlace } from './no-place.ts';
+import type { NoPlace } from './concern.ts';
 import type { Domains, PodGroup, PodGroups } from './pod-groups.ts';
 import { ignoresCordon } from './selectors.ts';
 import type { Place, Pod, Spread } from './workload-facts.ts';

@@ -1,6 +1,6 @@
 import { lacking, minus } from './amounts.ts';
+import type { NoPlace } from './concern.ts';
 import { Neighbours, type Filter } from './neighbours.ts';
-import type { NoPlace } from './no-place.ts';
 import { PodGroups } from './pod-groups.ts';
 import { isKeptOffByCordon, selectsNode, taintsAgainst, wantsNode } from './selectors.ts';
 import type { Amounts, Place, Pod } from './workload-facts.ts';

@@ -1,4 +1,4 @@
-import type { HostLayout } from '../../shell/host-layout.ts';
+import type { HostLayout } from '../../shell/remote-paths.ts';
 import { DIGEST_FUNCTION, program, runText } from './prelude.ts';
 
 /**

@@ -1,7 +1,7 @@
-import type { HostLayout } from '../../shell/host-layout.ts';
+import { WRITE_LOCK } from '../../shell/lock-shell.ts';
+import type { HostLayout } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { program } from './prelude.ts';
-import { WRITE_LOCK } from '../../shell/lock-shell.ts';
 
 const WRITE = `
 ${WRITE_LOCK}

@@ -1,8 +1,8 @@
-import type { HostLayout } from '../../shell/host-layout.ts';
+import { READ_LOCK } from '../../shell/lock-shell.ts';
 import { quote } from '../../shell/quote.ts';
+import type { HostLayout } from '../../shell/remote-paths.ts';
 import { FACTOR_VARIABLE } from '../../shell/time-limit.ts';
 import { timeoutFactor } from '../timeout-factor.ts';
-import { READ_LOCK } from '../../shell/lock-shell.ts';
 
 /**
  * Functions for all programs. `end` is the nonce of the request. The answer is between the `##kw-run` and `##kw-end`

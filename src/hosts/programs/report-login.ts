@@ -1,5 +1,5 @@
-import type { HostLayout } from '../../shell/host-layout.ts';
-import { LOGIN_MARK } from '../../shell/login-mark.ts';
+import { LOGIN_MARK } from '../../shell/markers.ts';
+import type { HostLayout } from '../../shell/remote-paths.ts';
 import { program } from './prelude.ts';
 
 /** Tells a detached script the result of a new login, unless the script has ended. Header: `end run step word`. */

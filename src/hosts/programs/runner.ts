@@ -1,6 +1,6 @@
-import type { HostLayout } from '../../shell/host-layout.ts';
-import { SCRIPT_ENVIRONMENT, prelude } from './prelude.ts';
+import type { HostLayout } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
+import { prelude, SCRIPT_ENVIRONMENT } from './prelude.ts';
 
 /** A process that the script has left behind may keep the pipe open. Its output is copied for this long. */
 const DRAIN_SECONDS = 3;

@@ -1,5 +1,5 @@
-import type { HostLayout } from '../../shell/host-layout.ts';
 import { quote } from '../../shell/quote.ts';
+import type { HostLayout } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { prelude, program } from './prelude.ts';
 

@@ -1,4 +1,4 @@
-import type { HostLayout } from '../../shell/host-layout.ts';
+import type { HostLayout } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { FOLLOW_FUNCTIONS } from './follow.ts';
 import { program } from './prelude.ts';

@@ -1,14 +1,11 @@
-import { adoptionBegunKind } from './actions/adoption-begun.ts';
 import { adoptionClosedKind } from './actions/adoption-closed.ts';
-import { adoptionStateKind } from './actions/adoption-state.ts';
+import { adoptionBegunKind, adoptionStateKind } from './actions/adoption-state.ts';
 import { balancerAbsentKind } from './actions/balancer-absent.ts';
-import { entryRestoredKind } from './actions/entry-restored.ts';
-import { entryServerKind } from './actions/entry-server.ts';
+import { entryRestoredKind, entryServerKind } from './actions/entries.ts';
 import { etcdCertificatesKind } from './actions/etcd-certificates.ts';
-import { kubeletReportingKind } from './actions/kubelet-reporting.ts';
-import { etcdJoinedKind, etcdLearnerAbsentKind } from './actions/etcd-joined.ts';
-import { etcdLeadTakenKind } from './actions/etcd-lead-taken.ts';
+import { etcdJoinedKind, etcdLeadTakenKind, etcdLearnerAbsentKind } from './actions/etcd-joined.ts';
 import { etcdPodKind, etcdUnitKind } from './actions/etcd-switched.ts';
+import { kubeletReportingKind } from './actions/kubelet-reporting.ts';
 
 export const adoptKinds = {
   'adoption-begun': adoptionBegunKind,

@@ -1,5 +1,4 @@
-import { tokensAbsentKind } from './actions/tokens-absent.ts';
-import { workloadVariablesAbsentKind } from './actions/workload-variables-absent.ts';
+import { tokensAbsentKind, workloadVariablesAbsentKind } from './actions/leftovers-absent.ts';
 
 export const auditKinds = {
   'tokens-absent': tokensAbsentKind,

@@ -1,16 +1,16 @@
-import { adminLoginKind } from './actions/admin-login.ts';
 import { apiClientsRestartedKind } from './actions/api-clients-restarted.ts';
-import { caRotationEndedKind, saKeyRotationEndedKind } from './actions/ca-rotation-ended.ts';
 import { casProvenKind } from './actions/cas-proven.ts';
-import { controlPlaneCasKind } from './actions/control-plane-cas.ts';
+import { adminLoginKind, certificatesWrittenKind } from './actions/certificates-written.ts';
+import {
+  caRotationEndedKind,
+  controlPlaneCasKind,
+  newCasKind,
+  saKeyRotationEndedKind,
+} from './actions/control-plane-cas.ts';
 import { kubeletCasKind } from './actions/kubelet-cas.ts';
-import { newCasKind } from './actions/new-cas.ts';
-import { podCasKind } from './actions/pod-cas.ts';
 import { podTokensKind, secretTokensKind, tokensReadKind } from './actions/pod-tokens.ts';
-import { controllersRestartedKind, newSaKeyKind, saKeysKind } from './actions/sa-keys.ts';
-import { saKeysProvenKind } from './actions/sa-keys-proven.ts';
-import { publishedCasKind } from './actions/published-cas.ts';
-import { certificatesWrittenKind } from './actions/certificates-written.ts';
+import { podCasKind, publishedCasKind } from './actions/published-cas.ts';
+import { controllersRestartedKind, newSaKeyKind, saKeysKind, saKeysProvenKind } from './actions/sa-keys.ts';
 
 export const keysKinds = {
   'admin-login': adminLoginKind,

@@ -1,6 +1,5 @@
-import { nodeCordonKind } from './actions/node-cordon.ts';
 import { updatesDownloadedKind, updatesInstalledKind } from './actions/os-packages.ts';
-import { kubeletBackKind, rebootKind, rebootsNotedKind } from './actions/reboot.ts';
+import { kubeletBackKind, nodeCordonKind, rebootKind, rebootsNotedKind } from './actions/reboot.ts';
 
 export const rebootKinds = {
   'kubelet-back': kubeletBackKind,

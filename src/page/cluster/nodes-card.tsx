@@ -3,14 +3,15 @@ import { useState } from 'preact/hooks';
 import type { CertificateJson } from '../../contract/certificate-list.ts';
 import type { FindingJson } from '../../contract/report.ts';
 import type { StatusNodeJson } from '../../contract/status.ts';
+import { count } from '../../util/count.ts';
+import { megabytes } from '../../util/megabytes.ts';
 import { Drawer } from '../parts/drawer.tsx';
 import { FindingList } from '../parts/finding-list.tsx';
 import { followArrows } from '../parts/keys.ts';
 import { useFilter, useFirst } from '../parts/long-lists.tsx';
-import { Card, Mark, Table } from '../parts/surfaces.tsx';
+import { Card, Mark, Meter, Table } from '../parts/surfaces.tsx';
 import { CertificateTable } from './certificates-card.tsx';
 import type { NodeHealth } from './node-health.ts';
-import { ResourcesCard } from './resources-card.tsx';
 
 /** A larger cluster also gets a map, and lists its troubled nodes first. */
 const FIRST_ROWS = 15;
@@ -179,5 +180,52 @@ function NodeDrawer({
         </Card>
       )}
     </Drawer>
+  );
+}
+
+const GIGABYTE = 1e9;
+
+const sizeWords = (bytes: number): string =>
+  bytes < GIGABYTE ? megabytes(bytes) : `${(bytes / GIGABYTE).toFixed(1)} GB`;
+
+interface Use {
+  readonly name: string;
+  readonly share?: number;
+  readonly words: string;
+}
+
+function spaceUse(name: string, sizeBytes: number, freeBytes: number): Use {
+  const usedBytes = Math.max(0, sizeBytes - freeBytes);
+  return {
+    name,
+    share: usedBytes / Math.max(1, sizeBytes),
+    words: `${sizeWords(usedBytes)} of ${sizeWords(sizeBytes)}`,
+  };
+}
+
+function ResourcesCard({ resources }: Pick<StatusNodeJson, 'resources'>): VNode | null {
+  if (resources === undefined) return null;
+  const { system, kernel, architecture, cpus, load, memoryBytes, freeMemoryBytes, pods, disks } = resources;
+  const uses: readonly Use[] = [
+    { name: 'Processor', share: load / cpus, words: `load ${load.toFixed(2)} on ${count(cpus, 'core')}` },
+    spaceUse('Memory', memoryBytes, freeMemoryBytes),
+    ...disks.map(({ mountPoint, sizeBytes, freeBytes }) => spaceUse(`Disk ${mountPoint}`, sizeBytes, freeBytes)),
+    { name: 'Pods', words: String(pods) },
+    { name: 'System', words: `${system}, kernel ${kernel}, ${architecture}` },
+  ];
+  return (
+    <Card title="Resources">
+      <Table columns={['Resource', 'In use']}>
+        {uses.map(({ name, share, words }) => (
+          <tr key={name}>
+            <th scope="row">{name}</th>
+            <td class="wraps">
+              {share !== undefined && <Meter share={share} />}
+              {words}
+            </td>
+          </tr>
+        ))}
+      </Table>
+    </Card>
   );
 }

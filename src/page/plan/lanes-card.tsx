@@ -1,16 +1,18 @@
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import type { PlanReport } from '../../contract/page.ts';
-import type { PlanStepJson } from '../../contract/plan.ts';
+import type { PlanActionJson, PlanJson, PlanStepJson } from '../../contract/plan.ts';
+import { formatDuration } from '../../render/duration.ts';
 import type { Place } from '../../render/plan-places.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
+import { Drawer } from '../parts/drawer.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { followArrows } from '../parts/keys.ts';
 import { useFilter, useFirst } from '../parts/long-lists.tsx';
-import { Card, sentence } from '../parts/surfaces.tsx';
+import { Card, Fact, Mark, Output, sentence } from '../parts/surfaces.tsx';
+import { FileDiff } from './file-diff.tsx';
 import { labelOf, movesOf, restartsOf, stagesOf, stageWords, type Lane } from './plan-lanes.ts';
-import { StepDrawer } from './step-drawer.tsx';
 
 interface Shared {
   readonly stages: ReadonlyMap<string, number>;
@@ -147,5 +149,74 @@ function StepButton({ step, stage, isFirst, shared: { members, choose } }: StepB
         </span>
       </span>
     </button>
+  );
+}
+
+interface Props {
+  readonly step: PlanStepJson;
+  readonly plan: PlanJson;
+  readonly onChoose: (id: string | undefined) => void;
+}
+
+/** Everything that `plan --details` prints about a step. */
+function StepDrawer({
+  step: { id, title, why, needs, gates = [], takesDown = [], actions },
+  plan,
+  onChoose,
+}: Props): VNode {
+  const usualMs = plan.estimate?.stepsMs[id];
+  const { shown, more } = useFirst(needs, 12);
+  return (
+    <Drawer title={sentence(title)} subtitle={id} onClose={() => onChoose(undefined)}>
+      <dl class="facts">
+        <Fact label="Why">{why}</Fact>
+        {needs.length > 0 && (
+          <Fact label="After">
+            <span class="links">
+              {shown.map(({ step, when }) => (
+                <button key={step} type="button" class="tag mono" onClick={() => onChoose(step)}>
+                  {when === 'finished' ? `${step} (even if it fails)` : step}
+                </button>
+              ))}
+            </span>
+            {more}
+          </Fact>
+        )}
+        {gates.length > 0 && (
+          <Fact label="Only if">
+            <span class="lines">{gates.join('\n')}</span>
+          </Fact>
+        )}
+        {takesDown.length > 0 && <Fact label="May stop">{takesDown.join(', ')}</Fact>}
+        {usualMs !== undefined && <Fact label="Usually">{formatDuration(usualMs)}</Fact>}
+      </dl>
+      <ol class="actions">
+        {actions.map((action, index) => (
+          <Action key={`${id} ${index}`} action={action} texts={plan.texts} />
+        ))}
+      </ol>
+    </Drawer>
+  );
+}
+
+function Action({
+  action: { title, file, command, restarts, knownAfter },
+  texts,
+}: {
+  readonly action: PlanActionJson;
+  readonly texts: PlanJson['texts'];
+}): VNode {
+  return (
+    <li>
+      <strong>{sentence(title)}</strong>
+      {restarts !== undefined && <Mark tone="warn">Restarts {restarts}</Mark>}
+      {file !== undefined && (
+        <div class="card entries">
+          <FileDiff file={file} texts={texts} isOpen />
+        </div>
+      )}
+      <Output lines={command?.split('\n').map((line) => `$ ${line}`) ?? []} />
+      {knownAfter !== undefined && <p class="muted">Known after this step: {knownAfter}</p>}
+    </li>
   );
 }

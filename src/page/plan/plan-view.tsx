@@ -1,21 +1,23 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { PlanReport } from '../../contract/page.ts';
-import type { PlanStepJson } from '../../contract/plan.ts';
+import type { DependentJson, PlanFileJson, PlanJson, PlanStepJson } from '../../contract/plan.ts';
+import type { ConcernJson, NodeWorkloadsJson } from '../../contract/workloads.ts';
 import { changeRows } from '../../render/change-rows.ts';
 import { estimateBasisWords, roughDuration } from '../../render/estimate-words.ts';
 import { groupsOf } from '../../render/findings.ts';
 import { stagesWords } from '../../render/stages-words.ts';
 import { sendsWords } from '../../render/transfer-words.ts';
+import { EFFECTS } from '../../render/workloads.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { Faults } from '../parts/faults.tsx';
-import { Card, Fact, Figure, Heading, Mark, Output, sentence } from '../parts/surfaces.tsx';
+import { useFilter, useFirst } from '../parts/long-lists.tsx';
+import { Card, Fact, Figure, Heading, Mark, Output, sentence, Table, type Tone } from '../parts/surfaces.tsx';
 import { AddonChangesCard } from './addon-changes-card.tsx';
-import { FilesCard } from './files-card.tsx';
+import { FileDiff } from './file-diff.tsx';
 import { LanesCard } from './lanes-card.tsx';
-import { lanesOf, restartsOf } from './plan-lanes.ts';
-import { PodsCard } from './pods-card.tsx';
+import { labelOf, lanesOf, restartsOf, type Lane } from './plan-lanes.ts';
 
 const DIGEST_SHOWN = 12;
 
@@ -163,4 +165,103 @@ function Changes({ report: { plan, members, next }, restarts }: OfRestarts & { r
       </dl>
     </Card>
   );
+}
+
+/** Every different diff once, for reviewers. Changed files come first and are open. */
+function FilesCard({
+  lanes,
+  texts,
+}: {
+  readonly lanes: readonly Lane[];
+  readonly texts: PlanJson['texts'];
+}): VNode | null {
+  const files = useMemo(() => distinctFiles(lanes), [lanes]);
+  const { shown, more } = useFirst(files, 12);
+  if (files.length === 0) return null;
+  return (
+    <Card title="Files" note="nodes of one lane differ only in their names and addresses">
+      <div class="entries">
+        {shown.map(({ file, nodes }, index) => (
+          <FileDiff
+            key={`${index} ${file.path}`}
+            file={file}
+            texts={texts}
+            nodes={nodes}
+            isOpen={file.before !== undefined}
+          />
+        ))}
+      </div>
+      {more}
+    </Card>
+  );
+}
+
+function distinctFiles(lanes: readonly Lane[]): readonly { readonly file: PlanFileJson; readonly nodes: string }[] {
+  const all = lanes.flatMap((lane) =>
+    lane[0].steps.flatMap(({ actions }) => actions.flatMap(({ file }) => (file === undefined ? [] : [{ file, lane }]))),
+  );
+  return groupsOf(all, ({ file }) => [file])
+    .map((group) => ({ file: group[0].file, nodes: nameRanges(group.flatMap(({ lane }) => lane.map(labelOf))) }))
+    .sort((a, b) => Number(a.file.before === undefined) - Number(b.file.before === undefined));
+}
+
+interface Row extends Pick<ConcernJson, 'object' | 'why' | 'allow'> {
+  readonly node: string;
+  readonly tone: Tone;
+  readonly effect: string;
+}
+
+/** What a plan does to pods and volumes. The worst comes first, and pods that only move come last. */
+function PodsCard({ workloads = [], dependents = [] }: Pick<PlanJson, 'workloads' | 'dependents'>): VNode | null {
+  const { field, matches } = useFilter('Filter pods', { hasKey: false });
+  const all = [...dependents.map(dependentRow), ...rowsOf(workloads)];
+  const { shown, more } = useFirst(
+    all.filter(({ node, object, effect }) => matches([node, object, effect])),
+    10,
+  );
+  return all.length === 0 ? null : (
+    <Card title="Workloads" tools={field}>
+      <Table columns={['Effect', 'Object', 'Node', 'Details']}>
+        {shown.map(({ node, tone, effect, object, why, allow }, index) => (
+          <tr key={index}>
+            <td>
+              <Mark tone={tone}>{sentence(effect)}</Mark>
+            </td>
+            <th scope="row" class="mono">
+              {object}
+            </th>
+            <td>{node}</td>
+            <td class="muted wraps">
+              {why} {allow !== undefined && <code class="tag warn">--allow {allow}</code>}
+            </td>
+          </tr>
+        ))}
+      </Table>
+      {more}
+    </Card>
+  );
+}
+
+function dependentRow(dependent: DependentJson): Row {
+  return { ...dependent, effect: 'depends on the node', tone: dependent.allow === undefined ? 'warn' : 'bad' };
+}
+
+function rowsOf(workloads: readonly NodeWorkloadsJson[]): readonly Row[] {
+  const concerns = workloads.flatMap(({ node, concerns: own }) => own.map((concern) => ({ ...concern, node })));
+  return [
+    ...Object.entries(EFFECTS).flatMap(([kind, effect]) =>
+      concerns
+        .filter((concern) => concern.effect === kind)
+        .map((concern): Row => ({ ...concern, effect, tone: concern.allow === undefined ? 'warn' : 'bad' })),
+    ),
+    ...workloads.flatMap(({ node, moves }) =>
+      moves.map(({ pod, owner }): Row => ({
+        node,
+        tone: 'info',
+        effect: 'moves',
+        object: `pod ${pod}`,
+        why: `${owner} starts it on another node`,
+      })),
+    ),
+  ];
 }

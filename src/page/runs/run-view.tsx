@@ -1,20 +1,20 @@
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
-import type { RunSummary } from '../../contract/page.ts';
+import { useEffect, useState } from 'preact/hooks';
+import type { Failure, RunPart, RunSummary } from '../../contract/page.ts';
 import { formatDuration } from '../../render/duration.ts';
 import { timeLeftWords } from '../../render/estimate-words.ts';
 import { groupsOf } from '../../render/findings.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import { useNow } from '../data/clock.ts';
+import { ask } from '../data/ask.ts';
+import { repeat, useNow } from '../data/clock.ts';
+import { Drawer } from '../parts/drawer.tsx';
 import { followArrows } from '../parts/keys.ts';
 import { useFirst } from '../parts/long-lists.tsx';
 import { FailureNote } from '../parts/look-state.tsx';
-import { Card, Heading, Meter, percent, sentence, Table, type Tone, Mark } from '../parts/surfaces.tsx';
+import { Card, Fact, Heading, Mark, Meter, Output, percent, sentence, Table, type Tone } from '../parts/surfaces.tsx';
 import { RunRecord, type StepRecord } from './run-record.ts';
-import { FailedStep, RunStepDrawer } from './run-step.tsx';
-import { lengthOf, Timeline, type Span } from './timeline.tsx';
-import { useRunRecord } from './use-run-record.ts';
+import { lengthOf, stateOf, Timeline, type Span } from './timeline.tsx';
 
 interface Result {
   readonly tone: Tone;
@@ -167,4 +167,104 @@ function Skipped({ steps }: { readonly steps: readonly StepRecord[] }): VNode | 
       {more}
     </Card>
   );
+}
+
+const TONES: Readonly<Record<ReturnType<typeof stateOf>, Tone>> = {
+  waiting: 'busy',
+  running: 'busy',
+  succeeded: 'good',
+  failed: 'bad',
+  skipped: 'quiet',
+  unfinished: 'warn',
+};
+
+/** The error of a step, with the last lines of its programs. */
+function FailedStep({ step: { title, node, failure } }: { readonly step: StepRecord }): VNode | null {
+  return failure === undefined ? null : (
+    <section class="note bad" aria-label="Failed step">
+      <header>
+        <Mark tone="bad">{`${sentence(title)} failed${node === undefined ? '' : ` on ${node}`}`}</Mark>
+        <code class="tag">{failure.code}</code>
+      </header>
+      <p>{failure.message}</p>
+      <Output lines={failure.details} />
+      <dl class="facts">
+        <Fact label="Next">
+          <strong>{failure.hint}</strong>
+        </Fact>
+      </dl>
+    </section>
+  );
+}
+
+/** Everything that the journal has about a step. */
+function RunStepDrawer({
+  step,
+  span,
+  onClose,
+}: {
+  readonly step: StepRecord;
+  readonly span: Span;
+  readonly onClose: () => void;
+}): VNode {
+  const state = stateOf(step, span);
+  return (
+    <Drawer title={sentence(step.title)} subtitle={step.id} onClose={onClose}>
+      <dl class="facts">
+        <Fact label="State">
+          <Mark tone={TONES[state]}>{`${sentence(state)}, ${formatDuration(lengthOf(step, span))}`}</Mark>
+        </Fact>
+        {step.node !== undefined && <Fact label="Node">{step.node}</Fact>}
+        <Fact label="Began">
+          at {formatDuration(step.firstMs - span.startMs)}
+          {step.after !== undefined && ', after '}
+          <code>{step.after}</code>
+        </Fact>
+        {step.why !== undefined && state !== 'failed' && <Fact label="Waited">{step.why}</Fact>}
+      </dl>
+      <FailedStep step={step} />
+      <ol class="actions">
+        {[...step.actions].map(([index, { what, startMs, endMs, output }]) => (
+          <li key={index}>
+            <p class="apart">
+              <Mark tone={endMs === undefined ? TONES[state] : 'good'}>{what}</Mark>
+              <span class="muted">{formatDuration((endMs ?? step.endMs ?? span.endMs) - startMs)}</span>
+            </p>
+            <Output lines={output} />
+          </li>
+        ))}
+      </ol>
+    </Drawer>
+  );
+}
+
+const EVERY_MS = 500;
+
+/**
+ * Reads the journal of a run, and follows it while the run is active.
+ * The record is undefined until the first part has arrived.
+ */
+function useRunRecord({ id, state }: RunSummary): { readonly record?: RunRecord; readonly failure?: Failure } {
+  const [reader] = useState(() => ({ record: new RunRecord(), next: 0 }));
+  const [seen, setSeen] = useState<ReturnType<typeof useRunRecord>>({});
+  useEffect(() => {
+    let isWanted = true;
+    const stop = repeat(async () => {
+      for (;;) {
+        const answer = await ask<RunPart>(`runs/${id}/${reader.next}`);
+        if (!isWanted) return;
+        if (!('value' in answer)) return setSeen((before) => ({ ...before, failure: answer }));
+        if (answer.value.next === reader.next) break;
+        reader.next = answer.value.next;
+        for (const event of answer.value.events) reader.record.add(event);
+        setSeen({ record: reader.record });
+      }
+      if (state !== 'running') stop();
+    }, EVERY_MS);
+    return () => {
+      isWanted = false;
+      stop();
+    };
+  }, [id, state, reader]);
+  return seen;
 }

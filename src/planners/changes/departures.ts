@@ -1,15 +1,19 @@
-import { whyAlive } from '../../facts/decisions/node-death.ts';
 import { isDrained } from '../../facts/cluster-facts.ts';
+import { isShared } from '../../facts/decisions/authority-votes.ts';
+import { whyAlive } from '../../facts/decisions/node-death.ts';
 import { departedOf, replacedAddress } from '../../facts/departed-nodes.ts';
-import { whyUnrecognised } from '../../facts/unrecognised-node.ts';
 import { hostTraces } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
-import type { Role } from '../../model/cluster.ts';
+import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE } from '../../facts/kubernetes-paths.ts';
+import type { View } from '../../facts/snapshot.ts';
+import { whyUnrecognised } from '../../facts/unrecognised-node.ts';
+import type { ClusterWide, Role } from '../../model/cluster.ts';
 import { parseReported } from '../../model/reported.ts';
+import { known, unknown, type FactKey } from '../../plan/fact.ts';
 import { toHostId, type HostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
+import { authorityOf, whyNotOurs, type OwnAuthority } from '../reset/why-not-ours.ts';
 import type { NodeChange, Unsupported } from './change.ts';
-import { whyNotNode, type OwnCluster } from './machine-of-node.ts';
 
 /**
  * How the user must name the node to allow its departure: dead nodes with `--dead`, the others with
@@ -276,4 +280,44 @@ function healthOf(board: DraftBoard, node: string): LeavingHealth {
   if (board.read(undefined, memberKey(node)) === false) return isSilent === false ? 'etcd-down' : 'dead';
   if (board.read(undefined, aliveKey(node)) === '') return 'dead';
   return isSilent === true ? 'kubelet-silent' : 'healthy';
+}
+
+/** Values that identify the cluster. */
+export interface OwnCluster {
+  readonly wide: ClusterWide;
+  /** The cluster's CA. */
+  readonly authority: OwnAuthority | undefined;
+}
+
+const subjectKey: FactKey<View, string> = {
+  key: `subject of ${KUBELET_CLIENT_CERTIFICATE}`,
+  pick: ({ host }) =>
+    host.state === 'known'
+      ? known(host.value.certificates[KUBELET_CLIENT_CERTIFICATE]?.subject ?? '')
+      : unknown('the machine could not be checked'),
+  show: String,
+};
+
+/**
+ * Returns why a machine is not this node, or why kubewright may not undo anything there. Undefined if neither is the
+ * case. A node reports its address itself, so the machine there must prove that it is this node.
+ */
+function whyNotNode(
+  board: DraftBoard,
+  { node, hostId }: { readonly node: string; readonly hostId: HostId },
+  { wide, authority }: OwnCluster,
+): string | undefined {
+  const reading = board.reading(hostId);
+  // An earlier run cleaned the machine: only the Node object is left.
+  if (hostTraces(reading) === 'none') return undefined;
+  const subject = board.read(hostId, subjectKey) ?? '';
+  if (!subject.split(/[\s,=]+/).includes(`system:node:${node}`))
+    return (
+      'the machine at its address is another node: ' +
+      `the certificate of its kubelet has the subject ${subject === '' ? 'unknown' : subject}`
+    );
+  const own = authorityOf(reading);
+  if (own !== undefined && authority !== undefined && !isShared(own, authority))
+    return `its machine has the CA of another cluster (${CLUSTER_CA})`;
+  return whyNotOurs(reading, wide);
 }

@@ -1,31 +1,30 @@
+import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
+import { configuredModeKey } from '../../facts/kube-proxy-state.ts';
+import { unreadableWords } from '../../facts/shared-names.ts';
+import { daysOfPeriod, USUAL_KEY_TYPE } from '../../model/certificates.ts';
+import { PROVIDED_ADDRESSES } from '../../model/cloud-provider.ts';
 import type { Cluster, ClusterWide, SharedSettings } from '../../model/cluster.ts';
 import { DNS_INDEX } from '../../model/dns.ts';
 import { recordOf, withAsked } from '../../model/features.ts';
+import { NODE_IPV6_PREFIX } from '../../model/ipv6.ts';
+import { rangesOf } from '../../model/dual-stack.ts';
+import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 import { addressInRange, NODE_POD_RANGE_PREFIX } from '../../model/ranges.ts';
 import { mainWorkloadOf, type Part } from '../../parts/part.ts';
 import { networkPlugins, partsOf } from '../../parts/parts-of.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
-import type { AppliedSettings } from '../documents/applied-settings.ts';
-import { settingsTree } from '../documents/shared-text.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
+import { isOwnKey } from '../built-ins/part-actions.ts';
+import type { AppliedSettings } from '../documents/applied-settings.ts';
+import { NODE_IPV6_MASK_FLAG, NODE_MASK_FLAG } from '../documents/default-flags.ts';
+import { settingsTree } from '../documents/shared-text.ts';
 import type { Change, ClusterChange } from './change.ts';
-import { cloudProviderChange } from './cloud-provider-change.ts';
 import { appliedSettings, brokenRecords, defaultsOfCluster, heldConfiguration } from './cluster-record.ts';
 import { nodeSettingChanges, sharedFlagChanges, shownSetting, type Compared } from './component-changes.ts';
 import { nodeChanges, nodesOfBeginning } from './node-changes.ts';
 import { sansOfNodes } from './sans-of-nodes.ts';
 import { versionChange } from './version-change.ts';
-import { configuredModeKey } from '../../facts/kube-proxy-state.ts';
-import { unreadableWords } from '../../facts/shared-names.ts';
-import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
-import { rangesOf } from '../../model/dual-stack.ts';
-import { NODE_MASK_FLAG, NODE_IPV6_MASK_FLAG } from '../documents/default-flags.ts';
-import { isOwnKey } from '../built-ins/part-actions.ts';
-import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
-import { NODE_IPV6_PREFIX } from '../../model/ipv6.ts';
-import { USUAL_KEY_TYPE } from '../../model/key-type.ts';
-import { daysOfPeriod } from '../../model/certificate-lifetime.ts';
 
 /** Lists every difference between the file and the cluster. Before the cluster exists, only its machines can differ. */
 export function listChanges(
@@ -237,4 +236,27 @@ function nodePrefixes(
     ['spec.network.nodePodPrefix', nodePodPrefix ?? NODE_POD_RANGE_PREFIX, ofIpv4, why],
     ['spec.network.ipv6.nodePodPrefix', ipv6?.nodePodPrefix ?? NODE_IPV6_PREFIX, ofIpv6, why],
   ];
+}
+
+const hasFlagKey = clusterKey(
+  'all kubelets have an external cloud provider',
+  ({ nodes }) =>
+    Object.values(nodes).length > 0 &&
+    Object.values(nodes).every(({ annotations }) => PROVIDED_ADDRESSES in annotations),
+  String,
+);
+
+/** A running cluster keeps `spec.cloudProvider`. It may gain the key if its kubelets have the flag from elsewhere. */
+function cloudProviderChange({ cloudProvider: wanted }: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
+  const applied = appliedSettings(board);
+  if (applied !== undefined && applied.cloudProvider === wanted) return [];
+  // A run may have died before it recorded the settings.
+  const found = applied?.cloudProvider ?? (board.read(undefined, hasFlagKey) === true ? 'external' : undefined);
+  if (found === wanted) return [];
+  const why =
+    wanted === undefined
+      ? 'the cluster has an external cloud provider, and keeps it. Write cloudProvider: external again'
+      : 'the cluster was created without a cloud provider. ' +
+        'A controller initialises a node only when it joins, so build a new cluster';
+  return [{ change: 'setting', field: 'spec.cloudProvider', wanted, found, why }];
 }

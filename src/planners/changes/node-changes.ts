@@ -1,14 +1,14 @@
-import { clusterKey } from '../../facts/keys.ts';
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import { hostTraces, isUnrecognised, joinState } from '../../facts/join-state.ts';
+import { clusterKey } from '../../facts/keys.ts';
 import { whyUnrecognised } from '../../facts/unrecognised-node.ts';
 import type { Cluster, ClusterNode, Role } from '../../model/cluster.ts';
+import { addressesOf } from '../../model/dual-stack.ts';
 import { parseReported } from '../../model/reported.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { NodeChange, Rejoins } from './change.ts';
-import { addressesOf } from '../../model/dual-stack.ts';
 import { appliedSettings } from './cluster-record.ts';
 
 interface Member {

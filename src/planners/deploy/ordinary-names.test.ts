@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { foreignObjects } from '../../model/foreign.ts';
-import { servingCertificates } from '../../rules/verify/serving-certificates.ts';
-import { sharedConfig } from '../../rules/verify/shared-config.ts';
+import { KUBELET_CONFIG } from '../../operations/audit/testing/audit-machines.ts';
 import { hostNamesIn } from '../../rules/evidence/tokens.ts';
 import {
   healthyClusterFacts,
@@ -10,12 +9,13 @@ import {
   withCluster,
   withHost,
 } from '../../rules/testing/healthy-snapshot.ts';
-import { KUBELET_CONFIG } from '../../operations/audit/testing/audit-machines.ts';
+import { sharedConfig } from '../../rules/verify/control-planes.ts';
+import { servingCertificates } from '../../rules/verify/node-credentials.ts';
 import { isNodeName } from '../../spec/value-forms.ts';
-import { planDeploy } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { sharedBytes } from '../testing/plan-bytes.ts';
+import { planDeploy } from './plan-deploy.ts';
 
 /** The documents after kubeadm has added its defaults. */
 const COMPLETED = [

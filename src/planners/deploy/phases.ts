@@ -1,29 +1,27 @@
 import type { Deployment } from './deployment.ts';
 import type { Reached } from './milestones.ts';
-import { announceMoves } from './phases/announce-moves.ts';
-import { changeSettings } from './phases/change-settings.ts';
-import { clearEtcd } from './phases/clear-etcd.ts';
-import { create } from './phases/create.ts';
-import { encryptSecrets } from './phases/encrypt-secrets.ts';
+import { clearEtcd, disarmEtcd } from './phases/clear-etcd.ts';
+import { create, prepare } from './phases/create.ts';
 import { finishNodes } from './phases/finish-nodes.ts';
-import { openFirewalls, closeFirewalls } from './phases/firewalls.ts';
-import { installBuiltIns } from './phases/install-built-ins.ts';
-import { installNetworkAddons, installAddons } from './phases/install-addons.ts';
-import { join } from './phases/join.ts';
-import { prepare } from './phases/prepare.ts';
-import { rejoin } from './phases/rejoin.ts';
-import { removeDead } from './phases/remove-dead.ts';
-import { remove } from './phases/remove.ts';
-import { serveApi } from './phases/serve-api.ts';
-import { settle } from './phases/settle.ts';
-import { switchKubeProxy } from './phases/switch-kube-proxy.ts';
-import { upgrade } from './phases/upgrade.ts';
+import { closeFirewalls, openFirewalls } from './phases/firewalls.ts';
 import { holdAddress } from './phases/hold-address.ts';
-import { disarmEtcd } from './phases/disarm-etcd.ts';
+import { installAddons, installBuiltIns, installNetworkAddons } from './phases/install-addons.ts';
+import { join } from './phases/join.ts';
+import { runKubeVip } from './phases/kube-vip.ts';
 import { recordAuthors } from './phases/record-authors.ts';
+import { announceMoves, rejoin } from './phases/rejoin.ts';
+import { remove, removeDead } from './phases/remove.ts';
 import { renewKubelets } from './phases/renew-kubelets.ts';
-import { narrowKubeletFilters, widenKubeletFilters } from './phases/kubelet-filters.ts';
-import { runKubeVip } from './phases/run-kube-vip.ts';
+import { serveApi } from './phases/serve-api.ts';
+import {
+  changeSettings,
+  encryptSecrets,
+  narrowKubeletFilters,
+  switchKubeProxy,
+  widenKubeletFilters,
+} from './phases/settings.ts';
+import { settle } from './phases/settle.ts';
+import { upgrade } from './phases/upgrade.ts';
 
 /**
  * Runs phases in order. Each gets what the earlier ones have reached, so a phase that comes too early does not compile.

@@ -1,13 +1,13 @@
-import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import { UPGRADE_PATCHES } from '../../actions/kinds/kubeadm-upgraded.ts';
 import { TOKEN_DESCRIPTION } from '../../actions/kinds/tokens.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
 import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
-import { PATCHES_DIR } from './patches.ts';
-import { KUBEADM_API } from './kubeadm-shared.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
-import { CONFIG_DIR } from '../../shell/remote-paths.ts';
 import { isCandidate } from '../../model/kubernetes-version.ts';
+import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
+import { CONFIG_DIR } from '../../shell/remote-paths.ts';
+import { KUBEADM_API } from './kubeadm-shared.ts';
+import { PATCHES_DIR } from './patches.ts';
 
 const CRI_SOCKET = `unix://${RUNTIME_SOCKET}`;
 /**

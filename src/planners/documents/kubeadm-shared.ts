@@ -1,16 +1,15 @@
+import { tagOf } from '../../catalogue/release-of.ts';
 import type { ConntrackDecision } from '../../facts/decisions/conntrack.ts';
 import { CLUSTER_CA, ETCD_DATA, MANIFESTS_DIR, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import { USUAL_KEY_TYPE, USUAL_PERIOD } from '../../model/certificates.ts';
 import type { ClusterWide, ComponentArg } from '../../model/cluster.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { Features } from '../../model/features.ts';
+import { rangesOf } from '../../model/dual-stack.ts';
 import { constant, sharedDocument, text, type ClusterScoped, type SharedDocument } from '../../model/scope.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import { flagsWithDefaults, volumesOf } from './default-flags.ts';
 import { settingsTree } from './shared-text.ts';
-import { rangesOf } from '../../model/dual-stack.ts';
-import { tagOf } from '../../catalogue/release-of.ts';
-import { USUAL_KEY_TYPE } from '../../model/key-type.ts';
-import { USUAL_PERIOD } from '../../model/certificate-lifetime.ts';
 
 export const KUBEADM_API = 'kubeadm.k8s.io/v1beta4';
 

@@ -1,5 +1,5 @@
 import { parse } from 'yaml';
-import { keepRecent } from '../../util/keep-recent.ts';
+import { keepRecent } from '../../util/keep-results.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { SharedSetting, SharedSettings } from '../../model/cluster.ts';
 import type { ClusterScoped, SharedDocument } from '../../model/scope.ts';
-import { keepRecent } from '../../util/keep-recent.ts';
+import { keepRecent } from '../../util/keep-results.ts';
 
 /** Go programs may read YAML 1.1. With `compat`, texts such as `on` and `12:30:45` stay strings for them. */
 const YAML_OPTIONS = { compat: 'yaml-1.1', lineWidth: 0, aliasDuplicateObjects: false } as const;

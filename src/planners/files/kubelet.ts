@@ -1,11 +1,10 @@
-import { KUBELET_CONFIG, KUBELET_FLAGS } from '../../facts/kubernetes-paths.ts';
 import type { DistributionFamily } from '../../catalogue/distributions.ts';
-import type { Features } from '../../model/features.ts';
-import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
-import { proxyDropIn } from './outbound-proxy.ts';
-import type { NodeFile } from '../documents/patches.ts';
+import { KUBELET_CONFIG, KUBELET_FLAGS } from '../../facts/kubernetes-paths.ts';
 import { systemOf, type ClusterWide, type NodeContext } from '../../model/cluster.ts';
-import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
+import type { Features } from '../../model/features.ts';
+import { KUBELET_DROP_IN, RECORD_INPUTS } from '../../shell/remote-paths.ts';
+import type { NodeFile } from '../documents/patches.ts';
+import { proxyDropIn } from './outbound-proxy.ts';
 
 export const KUBELET_UNIT = 'kubelet.service';
 const UNIT_PATH = `/etc/systemd/system/${KUBELET_UNIT}`;

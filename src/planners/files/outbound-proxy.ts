@@ -1,6 +1,6 @@
 import type { NodeContext } from '../../model/cluster.ts';
-import type { NodeFile } from '../documents/patches.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
+import type { NodeFile } from '../documents/patches.ts';
 
 /** Addresses that never leave the machine. */
 const LOOPBACK = ['localhost', '127.0.0.0/8'];

@@ -1,18 +1,17 @@
-import { healthShell } from '../../actions/kinds/component-health.ts';
-import { CONTROL_PLANE_PORTS, shownShell } from '../../actions/kinds/port-certificates.ts';
+import { healthShell } from '../../actions/kinds/component-running.ts';
 import { CERTIFICATE_IN, termsOf, type CertificateTerms } from '../../actions/kinds/issue-shell.ts';
+import { CONTROL_PLANE_PORTS, shownShell } from '../../actions/kinds/port-certificates.ts';
 import { COMPONENT_READY_SECONDS, STOP_OLD_CLIENTS, writeCertificates } from '../../actions/kinds/renewal-shell.ts';
 import { CA_ROTATION_MARKS } from '../../facts/ca-rotation.ts';
 import { AUTHORITIES, RENEWAL_MARK, RENEWED_FILES } from '../../facts/expiring-certificates.ts';
 import { RENEWAL_RESULT, RENEWAL_SERVICE, RENEWAL_TIMER } from '../../facts/renewal-timer.ts';
+import { RENEWAL_DAYS } from '../../model/certificates.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { RENEWAL_DAYS } from '../../model/renewal-days.ts';
 import { ADOPTION_DIR } from '../../shell/adoption-paths.ts';
-import { hostLayout } from '../../shell/host-layout.ts';
 import { READ_LOCK, WRITE_LOCK } from '../../shell/lock-shell.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { command } from '../../shell/quote.ts';
-import { INIT_MARK, JOIN_MARK, RENEW_CERTIFICATES, RESTORE_MARK } from '../../shell/remote-paths.ts';
+import { hostLayout, INIT_MARK, JOIN_MARK, RENEW_CERTIFICATES, RESTORE_MARK } from '../../shell/remote-paths.ts';
 import { UNTIL_SHELL } from '../../shell/time-limit.ts';
 import type { NodeFile } from '../documents/patches.ts';
 

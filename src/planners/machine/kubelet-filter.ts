@@ -3,7 +3,7 @@ import { fileAction } from '../../actions/kinds/file.ts';
 import { fileKey } from '../../facts/keys.ts';
 import type { ClusterWide, NodeContext } from '../../model/cluster.ts';
 import { addressesOf, rangesOf } from '../../model/dual-stack.ts';
-import { KUBELET_FILTER, isFilterEntry, unitList } from '../../model/kubelet-filter.ts';
+import { isFilterEntry, KUBELET_FILTER, unitList } from '../../model/kubelet-filter.ts';
 import type { HostId, Planned } from '../../plan/plan.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import { goal } from '../board/step-types.ts';

@@ -3,7 +3,7 @@ import { familyOf } from '../../catalogue/distributions.ts';
 import { fileKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
+import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
 import { goal, means } from '../board/step-types.ts';
 import type { NodeFile } from '../documents/patches.ts';
 import { hasOtherFlags, kubeletFiles } from '../files/kubelet.ts';

@@ -1,48 +1,54 @@
-import { familyOf, type DistributionFamily } from '../../catalogue/distributions.ts';
-import { hostPackagesOf } from '../../catalogue/host-packages.ts';
-import { leftoversKey } from '../../actions/kinds/leftovers-cleared.ts';
 import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
-import { fileKey, unitKey } from '../../facts/keys.ts';
-import { KUBELET_STATE_FILES } from '../../facts/preflight/kubelet-state.ts';
+import { leftoversKey } from '../../actions/kinds/leftovers-cleared.ts';
+import { familyOf, type DistributionFamily } from '../../catalogue/distributions.ts';
+import { hostPackagesOf } from '../../catalogue/host-packages.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
+import { fileKey, unitKey } from '../../facts/keys.ts';
+import { KUBELET_STATE_FILES } from '../../facts/machine/kubelet-data.ts';
+import { RENEWAL_TIMER } from '../../facts/renewal-timer.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
+import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
+import { goal, means } from '../board/step-types.ts';
+import { patchFiles, unwantedPatches, type NodeFile } from '../documents/patches.ts';
 import { firstKeysActions } from '../encryption/enable-encryption.ts';
-import { blobOf } from '../planning/artifact-refs.ts';
-import { hasForeignRuntime } from './foreign-runtime.ts';
-import { fileOfNode } from './file-of-node.ts';
 import { apiProxyFiles, apiProxyOf } from '../files/api-proxy.ts';
 import { apiServerFiles } from '../files/api-server.ts';
 import { KUBELET_APPROVER_INPUTS, KUBELET_APPROVER_UNIT, kubeletApproverFiles } from '../files/kubelet-approver.ts';
 import { KUBELET_UNIT, kubeletFiles } from '../files/kubelet.ts';
-import { patchFiles, unwantedPatches, type NodeFile } from '../documents/patches.ts';
-import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { proxyDropIn, proxyFile } from '../files/outbound-proxy.ts';
+import { renewalTimerFiles } from '../files/renewal-timer.ts';
+import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { SHUTDOWN_INPUTS, SHUTDOWN_UNIT, shutdownFiles } from '../files/shutdown.ts';
 import { HOSTS_FILE, kernelFiles, recorderFile, wantedModules, wantedSysctls } from '../files/system.ts';
-import { newFlags } from './kubelet-flags.ts';
-import { registryActions } from './registry-actions.ts';
-import { artifactsOf, joinStateOf, hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
-import { snapshotActions } from './snapshot-actions.ts';
+import { blobOf } from '../planning/artifact-refs.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
-import { goal, means } from '../board/step-types.ts';
-import { firewallActions } from './firewall-actions.ts';
-import { kernelActions } from './machine-actions.ts';
+import { artifactsOf, hostIdOfNode, joinStateOf, traitsOf, type Planning } from '../planning/planning.ts';
 import { filesInUse } from './control-plane-files.ts';
-import { runningRuntime, runtimeSettings } from './runtime-settings.ts';
-import { dataFolders, extraPackages, kernelSettings, etcdFolder } from './system-actions.ts';
-import { isHostsFileUnseen, hostsActions } from './hosts-actions.ts';
-import { programActions, runtimePrograms } from './program-actions.ts';
-import { agentActions } from './agent-actions.ts';
-import { userFileActions, fileConflict } from './user-files.ts';
-import { needrestartActions } from './needrestart-actions.ts';
-import { kubeletSlices, runtimeSlice } from './reserved-cgroups.ts';
-import { outdatedBy, restartedKubelet } from './read-at-start.ts';
+import { fileOfNode } from './file-of-node.ts';
+import { firewallActions } from './firewall-actions.ts';
+import { hasForeignRuntime } from './foreign-runtime.ts';
 import { exactFilter } from './kubelet-filter.ts';
-import { RENEWAL_TIMER } from '../../facts/renewal-timer.ts';
-import { renewalTimerFiles } from '../files/renewal-timer.ts';
+import { newFlags } from './kubelet-flags.ts';
+import { kernelActions } from './machine-actions.ts';
+import { programActions, runtimePrograms } from './program-actions.ts';
+import { outdatedBy, restartedKubelet } from './read-at-start.ts';
+import { registryActions } from './registry-actions.ts';
+import { kubeletSlices, runtimeSlice } from './reserved-cgroups.ts';
+import { runningRuntime, runtimeSettings } from './runtime-settings.ts';
+import { snapshotActions } from './snapshot-actions.ts';
+import {
+  agentActions,
+  dataFolders,
+  etcdFolder,
+  extraPackages,
+  hostsActions,
+  isHostsFileUnseen,
+  kernelSettings,
+  needrestartActions,
+} from './system-actions.ts';
+import { fileConflict, userFileActions } from './user-files.ts';
 
 export type ActionsOrObstacle = readonly Planned<Action>[] | string;
 

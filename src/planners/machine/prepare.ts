@@ -1,38 +1,38 @@
+import type { Action, ActionKind } from '../../actions/action.ts';
+import { TRIAL_MANIFEST } from '../../actions/kinds/trial-pod-shell.ts';
+import { addonImageActions } from '../../addons/plan/plan-addon-steps.ts';
 import { everyHostPackage } from '../../catalogue/distributions.ts';
-import type { Action } from '../../actions/action.ts';
 import { unitKey } from '../../facts/keys.ts';
+import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import { CLOUD_HOSTS_TEMPLATES } from '../../facts/preflight/cloud-hosts-templates.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { archivesOf } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { addonImageActions } from '../../addons/plan/plan-addon-steps.ts';
-import { artifactRef, blobOf } from '../planning/artifact-refs.ts';
-import { after, unrefused, type StepHandle, type DraftNeed } from '../board/step-handle.ts';
+import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
+import { sharedByKey } from '../../util/shared-by-key.ts';
+import { after, unrefused, type DraftNeed, type StepHandle } from '../board/step-handle.ts';
+import { goal } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
-import { CNI_PLUGINS, KUBERNETES_PROGRAMS } from './program-actions.ts';
+import { KUBELET_UNIT } from '../files/kubelet.ts';
 import { CONTAINERD_UNIT } from '../files/runtime.ts';
+import { artifactRef, blobOf } from '../planning/artifact-refs.ts';
+import { needsEtcdBridge } from '../planning/needs-etcd-bridge.ts';
 import {
   artifactsOf,
-  joinStateOf,
   hostIdOfNode,
   joinedControlPlanes,
+  joinStateOf,
   servingNodes,
   type Planning,
 } from '../planning/planning.ts';
-import { needsEtcdBridge } from '../planning/needs-etcd-bridge.ts';
-import { goal } from '../board/step-types.ts';
-import { actionsOrObstacle, type ActionsOrObstacle } from './prepare-actions.ts';
-import { TRIAL_MANIFEST } from '../../actions/kinds/trial-pod-shell.ts';
-import { KUBELET_UNIT } from '../files/kubelet.ts';
-import { keepingPods } from './keeping-pods.ts';
-import { concernsKubelet, concernsPods, updateTitle } from './machine-topics.ts';
-import { canariesOf, hasTrace, oneOfEachPool, provingPods } from './proving-pods.ts';
-import { checksLogin, keepingLogin, withLoginCheck } from './keeping-login.ts';
-import { isOpenOn, type Actions } from './way-back.ts';
-import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
-import { firstImages } from './first-images.ts';
 import { alwaysPulls, podImages } from './always-pulled.ts';
-import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
+import { firstImages } from './first-images.ts';
+import { checksLogin, keepingLogin, withLoginCheck } from './keeping-login.ts';
+import { keepingPods } from './keeping-pods.ts';
+import { actionsOrObstacle, type ActionsOrObstacle } from './prepare-actions.ts';
+import { CNI_PLUGINS, KUBERNETES_PROGRAMS } from './program-actions.ts';
+import { canariesOf, hasTrace, oneOfEachPool, provingPods } from './proving-pods.ts';
+import { isOpenOn, type Actions } from './way-back.ts';
 
 /** The steps that prepare one machine. */
 export interface Preparation {
@@ -234,4 +234,56 @@ export function imageActions(
       ...(wide.pull !== undefined && { isPulled: true as const }),
     });
   });
+}
+
+const RUNTIME = 'the container runtime';
+const KERNEL = 'kernel settings';
+const FILES = 'os.files';
+const KUBELET = "the kubelet's service";
+const OTHER = "kubewright's files and services";
+
+/** By the path of a file, or the name of a unit. The first match counts. */
+const TOPICS: readonly (readonly [RegExp, string])[] = [
+  [/\/files\.list$/, FILES],
+  [/\/certs\.d\/|\/registr/, 'registries'],
+  [/containerd|\/runc$|^\/opt\/cni\//, RUNTIME],
+  [/^\/etc\/(sysctl|modules-load)\.d\//, KERNEL],
+  [/^\/usr\/local\/bin\//, 'programs'],
+  [/kubelet\.service/, KUBELET],
+  [/\/patches\//, "the node's settings for kubeadm"],
+  [/snapshot|upload/, 'snapshots of etcd'],
+  [/renew-certificates|certificate-renewal/, 'the timer for certificates'],
+  [/hosts/, "the endpoint's name"],
+];
+
+const OF_KINDS: Readonly<Partial<Record<ActionKind, string>>> = {
+  module: KERNEL,
+  sysctl: KERNEL,
+  'sysctl-restored': KERNEL,
+  'runtime-restarted': RUNTIME,
+  packages: 'packages',
+  selinux: 'SELinux',
+  'swap-off': 'swap',
+};
+
+const topicOfName = sharedByKey((name) => TOPICS.find(([pattern]) => pattern.test(name))?.[1] ?? OTHER);
+
+/** The part of a machine that an action of its preparation changes. */
+function topicOf(action: Action): string {
+  const unit = action.kind === 'unit' || action.kind === 'unit-absent' ? action.unit : '';
+  const name = 'path' in action ? action.path : unit;
+  return OF_KINDS[action.kind] ?? topicOfName(name);
+}
+
+/** Whether the action can keep new pods from starting. */
+const concernsPods = (action: Action): boolean => [RUNTIME, KERNEL, FILES].includes(topicOf(action));
+
+const concernsKubelet = (action: Action): boolean => topicOf(action) === KUBELET;
+
+/** The title of the step that changes the machine of a member. */
+function updateTitle(goals: readonly Action[]): string {
+  const topics = goals.map(topicOf);
+  // The user's files, with any paths, stand between two changes of their list.
+  const own = topics.filter((_topic, index) => index <= topics.indexOf(FILES) || index > topics.lastIndexOf(FILES));
+  return `update ${[...new Set(own)].join(', ')}`;
 }

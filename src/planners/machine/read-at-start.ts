@@ -3,7 +3,7 @@ import { fileKey, unitKey } from '../../facts/keys.ts';
 import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import type { UserFile } from '../../model/node-system.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
+import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
 import { goal } from '../board/step-types.ts';
 import { KUBELET_UNIT, kubeletInputs, ownFlags } from '../files/kubelet.ts';
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';

@@ -1,16 +1,21 @@
 import type { Action } from '../../actions/action.ts';
+import { KUBESPRAYS_PKI } from '../../actions/kinds/agent-needs.ts';
 import type { DistributionFamily } from '../../catalogue/distributions.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
-import { fileKey } from '../../facts/keys.ts';
+import { fileKey, unitKey } from '../../facts/keys.ts';
+import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 import { OWN_MODULES, OWN_SYSCTLS } from '../../facts/machine/system-files.ts';
+import { CLOUD_HOSTS_TEMPLATES } from '../../facts/preflight/cloud-hosts-templates.ts';
 import { systemOf, type NodeContext } from '../../model/cluster.ts';
+import { coversSysctl, isSysctlPattern, overridesOf } from '../../model/kernel-settings.ts';
 import { systemOn } from '../../model/node-system.ts';
-import { overridesOf, isSysctlPattern, coversSysctl } from '../../model/sysctl-patterns.ts';
 import type { Planned } from '../../plan/plan.ts';
+import { CLUSTER_LINKS } from '../../shell/ledger-shell.ts';
 import { goal, means } from '../board/step-types.ts';
+import type { NodeFile } from '../documents/patches.ts';
+import { HOSTS_FILE, hostsText, withLocalhost } from '../files/system.ts';
 import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.ts';
 import { fileOfNode } from './file-of-node.ts';
-import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 
 /** `os.packages`. They may bring kernel modules, so they come first. */
 export function extraPackages(
@@ -111,4 +116,86 @@ export function etcdFolder(planning: Planning, context: NodeContext): readonly P
   const folder: string = planning.wide.etcdDataDir ?? ETCD_DATA;
   if (folder === ETCD_DATA || context.node.role === 'worker' || joinStateOf(planning, context) !== 'absent') return [];
   return [goal({ kind: 'etcd-folder', folder, hasMember: false })];
+}
+
+const NETWORK_MANAGER = 'NetworkManager.service';
+/** The interfaces of pods and the kernel's own tunnel are not among those that `reset` deletes. */
+const DEVICES = [...CLUSTER_LINKS.split(' | '), 'cali*', 'tunl0', 'lxc????????????'];
+
+/** NetworkManager would remove the routes and addresses of these interfaces. */
+const unmanagedFile = {
+  path: '/etc/NetworkManager/conf.d/kubewright.conf',
+  mode: '644',
+  text: `# Written by kubewright.
+[keyfile]
+unmanaged-devices+=${DEVICES.map((name) => `interface-name:${name}`).join(';')}
+`,
+};
+
+/** What the network plugin, the DNS cache and IPVS need on a machine before it joins. */
+export function agentActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  const { board, wide, parts } = planning;
+  if (wide.network.plugin === 'flannel' && wide.kubeProxyMode !== 'ipvs') return [];
+  board.look({ probe: 'unit', unit: NETWORK_MANAGER }, { probe: 'file', path: unmanagedFile.path, text: true });
+  const actions: Planned<Action>[] = [];
+  if (board.read(hostIdOfNode(context), unitKey(NETWORK_MANAGER))?.active === 'active')
+    actions.push(goal(fileOfNode(planning, context, unmanagedFile)), means({ kind: 'network-manager-reloaded' }));
+  const mounted = (parts.found ?? []).flatMap(({ hostPaths = [] }) => hostPaths);
+  if (mounted.some((path) => `${path}/`.startsWith(`${KUBESPRAYS_PKI}/`))) actions.push(means({ kind: 'pki-linked' }));
+  return actions;
+}
+
+/**
+ * The file is edited, not replaced. If its text was not observed (it is too long, or not text),
+ * the machine is not prepared.
+ */
+export function isHostsFileUnseen(planning: Planning, context: NodeContext): boolean {
+  const now = planning.board.read(hostIdOfNode(context), fileKey(HOSTS_FILE));
+  return now === undefined || (now.type !== 'absent' && (now.type !== 'file' || now.text === undefined));
+}
+
+export function hostsActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  const now = planning.board.read(hostIdOfNode(context), fileKey(HOSTS_FILE));
+  const text = now?.type === 'file' ? (now.text ?? '') : '';
+  return [
+    goal(
+      fileOfNode(planning, context, {
+        path: HOSTS_FILE,
+        mode: now?.type === 'file' ? now.mode : '644',
+        text: hostsText(withLocalhost(text), context.wide.endpoint),
+      }),
+    ),
+    ...CLOUD_HOSTS_TEMPLATES.flatMap((path) => templateActions(planning, context, path)),
+  ];
+}
+
+/** Adds the endpoint's line to the template from which cloud-init may write `/etc/hosts` at the next boot. */
+function templateActions(planning: Planning, context: NodeContext, path: string): readonly Planned<Action>[] {
+  const now = planning.board.read(hostIdOfNode(context), fileKey(path));
+  if (now?.type !== 'file' || now.text === undefined) return [];
+  return [
+    goal(fileOfNode(planning, context, { path, mode: now.mode, text: hostsText(now.text, context.wide.endpoint) })),
+  ];
+}
+
+const MAIN_FILE = '/etc/needrestart/needrestart.conf';
+
+const EXCEPTIONS: NodeFile = {
+  path: '/etc/needrestart/conf.d/kubewright.conf',
+  mode: '644',
+  text: `# Written by kubewright. needrestart lists these services, and does not restart them.
+$nrconf{override_rc}{qr(^(kubewright-.*|kubelet|containerd)\\.service$)} = 0;
+`,
+};
+
+/**
+ * After unattended upgrades, Ubuntu's needrestart restarts services on all nodes in the same hour.
+ * A running step is a service too, so this comes before the step waits for apt.
+ */
+export function needrestartActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  const { board, defaults } = planning;
+  board.look({ probe: 'file', path: MAIN_FILE, text: false }, { probe: 'file', path: EXCEPTIONS.path, text: true });
+  const isNeeded =
+    defaults.has('no-needrestart') && board.read(hostIdOfNode(context), fileKey(MAIN_FILE))?.type === 'file';
+  return isNeeded ? [goal(fileOfNode(planning, context, EXCEPTIONS))] : [];
 }

@@ -3,11 +3,11 @@ import type { CloudAddresses } from '../../actions/kinds/kubelet-certificate.ts'
 import { clusterKey } from '../../facts/keys.ts';
 import { addressEntry } from '../../facts/kubelet-addresses.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
-import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
-import { joinStateOf, hostIdOfNode, type Planning } from '../planning/planning.ts';
-import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
+import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
+import { CONTROL_PLANES, goal } from '../board/step-types.ts';
+import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
+import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.ts';
 
 const DEADLINE_SECONDS = 180;
 

@@ -1,3 +1,4 @@
+import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
 import { ADMIN_CONF, KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { imageIn, imageVersion } from '../../facts/node-versions.ts';
 import { hostOfNode } from '../../facts/observed.ts';
@@ -5,7 +6,6 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
 import { plainVersion } from '../../util/plain-version.ts';
-import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
 
 const COMPONENTS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 

@@ -1,21 +1,21 @@
 import type { Action } from '../../actions/action.ts';
 import { KUBELET_PHASE, originOf } from '../../facts/damage/kubeadm-files.ts';
+import {
+  HOSTS_FILE,
+  KUBELET_CLIENT_CERTIFICATE,
+  KUBELET_CONF,
+  manifestPath,
+  PKI_DIR,
+  STATIC_PODS,
+} from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { slotId, toHostId, type Planned, type Slot } from '../../plan/plan.ts';
 import type { Damage, DamageInput } from '../../rules/damage/damage.ts';
 import { isRotating, sourceOf, type Examined } from '../../rules/damage/shared-files.ts';
-import { expectedServer } from '../../rules/verify/kubeconfig-server.ts';
-import {
-  KUBELET_CLIENT_CERTIFICATE,
-  KUBELET_CONF,
-  PKI_DIR,
-  manifestPath,
-  HOSTS_FILE,
-  STATIC_PODS,
-} from '../../facts/kubernetes-paths.ts';
+import { expectedServer } from '../../rules/verify/node-credentials.ts';
 import { after, type SomeStep, type StepHandle, type StepsByNode } from '../board/step-handle.ts';
-import { CONTROL_PLANES, QUORUM_DEADLINE_MS, controlPlanesBut, goal, means } from '../board/step-types.ts';
+import { CONTROL_PLANES, controlPlanesBut, goal, means, QUORUM_DEADLINE_MS } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
 import { phaseConfiguration } from '../documents/kubeadm-node.ts';
 import { clusterConfiguration, kubeletConfiguration, restoredMember } from '../documents/kubeadm-shared.ts';

@@ -1,7 +1,7 @@
 import { CLUSTER_CA, KUBERNETES_DIR, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { API_SERVER_PORT, type ComponentArg } from '../../model/cluster.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import { KUBEADM_FLAGS_OF_35, isEtcd35 } from '../../model/etcd-35.ts';
+import { isEtcd35, KUBEADM_FLAGS_OF_35 } from '../../model/etcd.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 
 /** Values from which kubeadm makes the flags of a control plane. */

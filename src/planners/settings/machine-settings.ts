@@ -1,21 +1,21 @@
-import { TomlError, parse } from 'smol-toml';
+import { parse, TomlError } from 'smol-toml';
 import { fileKey } from '../../facts/keys.ts';
 import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
 import { OWN_MODULES, OWN_SYSCTLS } from '../../facts/machine/system-files.ts';
+import { parseFileList, USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import { controlPlaneComponents, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import { systemOn } from '../../model/node-system.ts';
-import { COMMAND_END, DERIVED_FIELDS, KUBELET_PATCH, componentPatch } from '../documents/patches.ts';
+import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
+import { COMMAND_END, componentPatch, DERIVED_FIELDS, KUBELET_PATCH } from '../documents/patches.ts';
 import { isFields, readYaml } from '../documents/read-yaml.ts';
+import { flagsOfDropIn, ownFlags } from '../files/kubelet.ts';
 import { proxyDropIn, proxyFile, proxyVariables } from '../files/outbound-proxy.ts';
-import { REGISTRY_LIST, mirrorsInList, namesInList } from '../files/registries.ts';
+import { mirrorsInList, namesInList, REGISTRY_LIST } from '../files/registries.ts';
 import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
 import { hasRegistry } from '../machine/registry-actions.ts';
 import { hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
-import { USER_FILE_LIST, parseFileList } from '../../facts/machine/user-file-list.ts';
-import { flagsOfDropIn, ownFlags } from '../files/kubelet.ts';
-import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
 
 /** Values by their keys in the cluster file. A key without `spec.` may stand in the cluster, a pool or a node. */
 export type Settings = Readonly<Record<string, unknown>>;

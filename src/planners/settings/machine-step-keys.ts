@@ -2,21 +2,21 @@ import type { Action } from '../../actions/action.ts';
 import { KUBE_VIP_MANIFEST } from '../../facts/adoption/kube-vip.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { registryCaPath } from '../../facts/machine/system-files.ts';
-import { USER_FILE_LIST, parseFileList } from '../../facts/machine/user-file-list.ts';
-import { systemOf, type NodeContext, type Registry, API_SERVER_PORT } from '../../model/cluster.ts';
+import { parseFileList, USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
+import { RENEWAL_DAYS } from '../../model/certificates.ts';
+import { API_SERVER_PORT, systemOf, type NodeContext, type Registry } from '../../model/cluster.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
 import { KUBELET_FILTER, unitList } from '../../model/kubelet-filter.ts';
 import type { UserFile } from '../../model/node-system.ts';
-import { CONFIG_DIR, UPLOAD_LOGIN, RENEW_CERTIFICATES } from '../../shell/remote-paths.ts';
+import { CONFIG_DIR, RENEW_CERTIFICATES, UPLOAD_LOGIN } from '../../shell/remote-paths.ts';
 import { ETCD_SNAPSHOTS_UNIT } from '../files/etcd-snapshots.ts';
-import { REGISTRY_LIST, casInList, hostsToml, mirrorsInList, namesInList, registryPath } from '../files/registries.ts';
+import { casInList, hostsToml, mirrorsInList, namesInList, REGISTRY_LIST, registryPath } from '../files/registries.ts';
 import { SNAPSHOT_UPLOADS_UNIT } from '../files/snapshot-uploads.ts';
+import { SWAP_OFF_UNIT } from '../machine/machine-files.ts';
+import { userFileSlot } from '../machine/user-files.ts';
 import type { IsContent } from '../planning/planning.ts';
 import { differenceOf, differences, hiddenChange, type ChangedKey } from './changed-keys.ts';
 import { below } from './machine-settings.ts';
-import { userFileSlot } from '../machine/user-files.ts';
-import { SWAP_OFF_UNIT } from '../machine/machine-files.ts';
-import { RENEWAL_DAYS } from '../../model/renewal-days.ts';
 
 /** A member before the run, and the actions that the plan has for it. */
 interface Machine extends NodeContext {

@@ -1,5 +1,8 @@
 import type { Action } from '../../actions/action.ts';
-import type { ComponentHealth } from '../../actions/kinds/component-health.ts';
+import type { ComponentHealth } from '../../actions/kinds/component-running.ts';
+import { termsOf } from '../../actions/kinds/issue-shell.ts';
+import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
+import { CONTROL_PLANE_PORTS } from '../../actions/kinds/port-certificates.ts';
 import {
   expiryProbes,
   firstExpiryKey,
@@ -12,16 +15,13 @@ import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { Planned } from '../../plan/plan.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import { goal, means } from '../board/step-types.ts';
 import type { Turns } from '../board/turns.ts';
 import { expectedMembers, judgeRestart } from '../changes/check-quorum.ts';
-import type { DraftBoard } from '../board/draft-board.ts';
 import { hostIdOfNode, joinedControlPlanes, type Planning } from '../planning/planning.ts';
-import { goal, means } from '../board/step-types.ts';
 import { healthOf, podsProof, servingProof } from './plan-components.ts';
 import { commandIn } from './static-pod-manifest.ts';
-import { CONTROL_PLANE_PORTS } from '../../actions/kinds/port-certificates.ts';
-import { termsOf } from '../../actions/kinds/issue-shell.ts';
-import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
 
 /** etcd first: the API server needs it. */
 const ORDER: readonly ControlPlaneComponent[] = ['etcd', 'apiServer', 'controllerManager', 'scheduler'];

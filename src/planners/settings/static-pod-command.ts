@@ -1,11 +1,11 @@
 import { SIGNING_CA } from '../../facts/ca-rotation.ts';
 import type { ComponentArg, NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import { BEFORE_ETCD_36, isEtcd35, isReadyForEtcd36 } from '../../model/etcd-35.ts';
+import { BEFORE_ETCD_36, isEtcd35, isReadyForEtcd36 } from '../../model/etcd.ts';
 import type { Features } from '../../model/features.ts';
+import { rangesOf } from '../../model/dual-stack.ts';
 import { flagsWithDefaults } from '../documents/default-flags.ts';
 import { kubeadmFlags, type FlagSource } from './kubeadm-flags.ts';
-import { rangesOf } from '../../model/dual-stack.ts';
 
 /** While the CAs are replaced, the controller manager signs with a CA of its own. */
 const OF_CA_ROTATION = `--cluster-signing-cert-file=${SIGNING_CA}`;

@@ -1,7 +1,7 @@
 import type { Exam, SeenComponent } from '../../facts/damage/exam.ts';
-import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { STATIC_PODS, type StaticPod } from '../../facts/kubernetes-paths.ts';
-import { wordsOf } from '../diagnosis/service-stopped-cause.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import { wordsOf } from '../diagnosis/machine-causes.ts';
 import type { Link, SeenCluster } from './damage.ts';
 import { hasNoMember, type Patient } from './patients.ts';
 

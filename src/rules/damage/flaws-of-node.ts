@@ -1,18 +1,18 @@
 import type { Flaw, Flaws } from '../../facts/damage/flaws.ts';
+import { ENCRYPTION_KEYS, kubeadmFilesOf } from '../../facts/damage/kubeadm-files.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import {
   CONTROL_PLANE_COMPONENTS,
+  HOSTS_FILE,
   KUBELET_CLIENT_CERTIFICATE,
   KUBELET_CONF,
   KUBELET_CONFIG,
   manifestPath,
-  HOSTS_FILE,
 } from '../../facts/kubernetes-paths.ts';
 import { lenientDocument } from '../../facts/lenient-document.ts';
 import { parseManifest } from '../../facts/probes/manifests.ts';
-import { kubeadmFilesOf, ENCRYPTION_KEYS } from '../../facts/damage/kubeadm-files.ts';
-import { expectedServer, kubeconfigsOf } from '../verify/kubeconfig-server.ts';
 import { endpointServer } from '../verify/expected-cluster.ts';
+import { expectedServer, kubeconfigsOf } from '../verify/node-credentials.ts';
 import type { DamageInput } from './damage.ts';
 import type { Patient } from './patients.ts';
 

@@ -1,19 +1,19 @@
 import { ELECTED } from '../../facts/damage/ties.ts';
 import { missingParts } from '../../facts/kubeadm-addons.ts';
-import { wordsOf } from '../diagnosis/service-stopped-cause.ts';
+import { wordsOf } from '../diagnosis/machine-causes.ts';
 import { quoteLines } from './broken-link.ts';
 import {
-  NO_CURE,
-  UNKNOWN_CAUSE,
   applyAdvice,
+  NO_CURE,
   seenClusterOf,
+  UNKNOWN_CAUSE,
   type Advice,
   type Damage,
   type DamageInput,
 } from './damage.ts';
 import { isFailing, objectDamages, objectWords } from './object-damage.ts';
-import type { ObjectDamage } from './wanted.ts';
 import { patientsOf } from './patients.ts';
+import type { ObjectDamage } from './wanted.ts';
 
 const ADMIN_BINDING = 'kubeadm:cluster-admins';
 const FORBIDDEN = 403;

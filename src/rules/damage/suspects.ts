@@ -1,19 +1,19 @@
 import type { ExamWish } from '../../facts/damage/exam-script.ts';
-import { divergenceOf } from '../../facts/damage/member-hashes.ts';
 import { kubeadmFilesOf } from '../../facts/damage/kubeadm-files.ts';
+import { divergenceOf } from '../../facts/damage/member-hashes.ts';
 import { ELECTED } from '../../facts/damage/ties.ts';
-import { NODE_SERVICES } from '../../facts/node-services.ts';
-import type { ProbeRequest } from '../../facts/probe-request.ts';
 import {
+  HOSTS_FILE,
   KUBELET_CLIENT_CERTIFICATE,
   KUBELET_CONFIG,
   manifestPath,
   PKI_DIR,
-  HOSTS_FILE,
   STATIC_PODS,
 } from '../../facts/kubernetes-paths.ts';
-import { stoppedServices } from '../verify/service-stopped.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { controlPlanesOf } from '../verify/expected-cluster.ts';
+import { stoppedServices } from '../verify/machines.ts';
 import { seenClusterOf, type DamageInput, type SeenCluster } from './damage.ts';
 import { examinedOf } from './find-damage.ts';
 import { isFailing, objectDamages } from './object-damage.ts';

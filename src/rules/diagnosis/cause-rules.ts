@@ -1,13 +1,13 @@
 import type { Cause, CauseRule, FailureEvidence } from './cause.ts';
-import { containerEndsCause } from './container-ends-cause.ts';
-import { diskFullCause } from './disk-full-cause.ts';
-import { kubeletFlagsCause } from './kubelet-flags-cause.ts';
-import { nodeNotReadyCause } from './node-not-ready-cause.ts';
-import { podsRejectedCause } from './pods-rejected-cause.ts';
-import { podsUnscheduledCause } from './pods-unscheduled-cause.ts';
-import { portTakenCause } from './port-taken-cause.ts';
-import { registrySilentCause } from './registry-silent-cause.ts';
-import { kubeletStoppedCause, runtimeStoppedCause } from './service-stopped-cause.ts';
+import {
+  diskFullCause,
+  kubeletFlagsCause,
+  kubeletStoppedCause,
+  nodeNotReadyCause,
+  portTakenCause,
+  runtimeStoppedCause,
+} from './machine-causes.ts';
+import { containerEndsCause, podsRejectedCause, podsUnscheduledCause, registrySilentCause } from './pod-causes.ts';
 import { etcdRolledBackCause, kubeletCauses, newVersionFailsCause, surroundingCauses } from './text-causes.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
-import { freeBytesOf, isWorthDefragmenting } from '../../model/etcd-database.ts';
+import { freeBytesOf, isWorthDefragmenting } from '../../model/etcd.ts';
 import type { Severity } from '../finding.ts';
 import type { Complaint } from '../rule.ts';
 

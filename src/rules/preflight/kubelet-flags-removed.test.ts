@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { unknown } from '../../plan/fact.ts';
 import { withMachine } from '../testing/preflight-bare.ts';
-import { kubeletFlagsRemoved } from './kubelet-flags-removed.ts';
+import { kubeletFlagsRemoved } from './kubelet.ts';
 import { preflightView } from './preflight-input.ts';
 
 it.each([

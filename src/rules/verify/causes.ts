@@ -1,29 +1,15 @@
 import type { Finding, RuleResult } from '../finding.ts';
-import { addonMissing } from './addon-missing.ts';
-import { apiEndpointOfNode } from './api-endpoint-of-node.ts';
-import { apiReadyz } from './api-readyz.ts';
-import { etcdAlarm } from './etcd-alarm.ts';
-import { etcdHealth } from './etcd-health.ts';
-import { kubeletCertificate } from './kubelet-certificate.ts';
-import { manifestIdentity } from './manifest-identity.ts';
-import { networkPolicies } from './network-policies.ts';
-import { nodeMetrics } from './node-metrics.ts';
-import { nodePressure } from './node-pressure.ts';
-import { nodeReady } from './node-ready.ts';
-import { nodeUninitialized } from './node-uninitialized.ts';
-import { podDns } from './pod-dns.ts';
-import { podNetwork } from './pod-network.ts';
-import { podService } from './pod-service.ts';
-import { podsRejected } from './pods-rejected.ts';
-import { proxyUpstreams } from './proxy-upstreams.ts';
-import { replicasSpread } from './replicas-spread.ts';
-import { serviceStopped } from './service-stopped.ts';
+import { addonMissing, apiDown, podsRejected, replicasSpread } from './addons.ts';
+import { certificateNotYetValid, kubeletCertificate } from './certificates.ts';
+import { apiReadyz } from './control-planes.ts';
+import { proxyUpstreams } from './endpoint.ts';
+import { etcdAlarm, etcdHealth } from './etcd.ts';
+import { machineBare, neededDiskFull, nodePressure, serviceStopped } from './machines.ts';
+import { apiEndpointOfNode, manifestIdentity } from './node-identity.ts';
+import { nodeMetrics, nodeReady, nodeUninitialized } from './nodes.ts';
+import { podDns, podNetwork, podNotStarted, podService } from './pods.ts';
+import { networkPolicies } from './settings.ts';
 import type { VerifyRule } from './verify-input.ts';
-import { apiDown } from './api-down.ts';
-import { machineBare } from './machine-bare.ts';
-import { certificateNotYetValid } from './certificate-not-yet-valid.ts';
-import { neededDiskFull } from './disk-full.ts';
-import { podNotStarted } from './pod-not-started.ts';
 
 /** The result of one rule. */
 interface Judged extends RuleResult {

@@ -3,7 +3,7 @@ import { parseOverview } from '../../facts/probes/cluster-overview.ts';
 import { PROVIDED_ADDRESSES } from '../../model/cloud-provider.ts';
 import { known } from '../../plan/fact.ts';
 import { withServing } from '../testing/broken-inputs.ts';
-import { kubeletCertificate } from './kubelet-certificate.ts';
+import { kubeletCertificate } from './certificates.ts';
 
 const addresses = [
   { type: 'ExternalIP', address: '10.0.0.21' },

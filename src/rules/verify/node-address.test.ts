@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { withHost } from '../testing/healthy-snapshot.ts';
-import { nodeAddress } from './node-address.ts';
+import { nodeAddress } from './node-identity.ts';
 
 it.each([
   ['10.0.0.21', 0],

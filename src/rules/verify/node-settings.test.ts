@@ -4,7 +4,7 @@ import type { FileFact } from '../../facts/host-facts.ts';
 import { CONTAINERD_PROGRAM } from '../../facts/runtime-program.ts';
 import { STORE_DIR } from '../../shell/remote-paths.ts';
 import { runningRuntime, verifying } from '../testing/system-cases.ts';
-import { nodeSettings } from './node-settings.ts';
+import { nodeSettings } from './settings.ts';
 
 const file = (text: string): FileFact => ({
   type: 'file',

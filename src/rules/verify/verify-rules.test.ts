@@ -3,18 +3,25 @@ import { NO_FEATURES } from '../../model/features.ts';
 import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
+import { accessCases } from '../testing/access-cases.ts';
 import { withFileText, withPodView, withProxy } from '../testing/broken-inputs.ts';
 import { clusterCases } from '../testing/cluster-cases.ts';
 import {
+  healthyClusterFacts,
   healthyExpected,
   healthyInput,
   healthyPodView,
   withCluster,
   withHost,
-  healthyClusterFacts,
 } from '../testing/healthy-snapshot.ts';
 import { identityCases } from '../testing/identity-cases.ts';
 import { podViewCases } from '../testing/pod-view-cases.ts';
+import { oldDefaultCases } from '../testing/rented-cases.ts';
+import { settingCases } from '../testing/setting-cases.ts';
+import { systemCases } from '../testing/system-cases.ts';
+import { proxyUpstreams } from './endpoint.ts';
+import { endpointName, superAdmin } from './node-credentials.ts';
+import { manifestIdentity } from './node-identity.ts';
 import type { VerifyInput } from './verify-input.ts';
 import {
   identityFindings,
@@ -24,14 +31,6 @@ import {
   verifyProbes,
   verifyRules,
 } from './verify-rules.ts';
-import { settingCases } from '../testing/setting-cases.ts';
-import { systemCases } from '../testing/system-cases.ts';
-import { accessCases } from '../testing/access-cases.ts';
-import { oldDefaultCases } from '../testing/rented-cases.ts';
-import { endpointName } from './endpoint-name.ts';
-import { manifestIdentity } from './manifest-identity.ts';
-import { proxyUpstreams } from './proxy-upstreams.ts';
-import { superAdmin } from './super-admin.ts';
 
 const cases = [
   ...accessCases,

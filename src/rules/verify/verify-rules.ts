@@ -1,61 +1,51 @@
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { RuleResult } from '../finding.ts';
 import { mergeResults } from '../rule.ts';
-import { addonDown } from './addon-down.ts';
-import { addonUnhealthy, presetBroken, imageNotBundled } from './addon-health.ts';
-import { addonMissing } from './addon-missing.ts';
-import { apiEndpointOfNode } from './api-endpoint-of-node.ts';
-import { apiEndpoints } from './api-endpoints.ts';
-import { apiReadyz, downServers } from './api-readyz.ts';
+import {
+  addonDown,
+  addonMissing,
+  addonUnhealthy,
+  apiDown,
+  imageNotBundled,
+  namespaceStuck,
+  podsRejected,
+  presetBroken,
+  replicasSpread,
+} from './addons.ts';
 import { withoutSymptoms } from './causes.ts';
-import { certificateExpiry } from './certificate-expiry.ts';
-import { dnsSettings } from './dns-settings.ts';
-import { endpointName } from './endpoint-name.ts';
-import { controlPlaneAuthority } from './control-plane-authority.ts';
-import { etcdAlarm } from './etcd-alarm.ts';
-import { etcdHealth } from './etcd-health.ts';
-import { etcdMemberIdentity } from './etcd-member-identity.ts';
-import { etcdSpace } from './etcd-space.ts';
-import type { IdentityRule } from './identity-rule.ts';
-import { kubeconfigServer } from './kubeconfig-server.ts';
-import { controlPlaneTainted } from './control-plane-tainted.ts';
-import { kubeProxyMode } from './kube-proxy-mode.ts';
-import { metricsNotExposed } from './metrics-not-exposed.ts';
-import { kubeletCertificate } from './kubelet-certificate.ts';
-import { kubeletLogin } from './kubelet-login.ts';
 import { lostNodes } from './lost-nodes.ts';
-import { manifestIdentity } from './manifest-identity.ts';
-import { networkPolicies } from './network-policies.ts';
-import { nodeAddress } from './node-address.ts';
-import { nodeCordoned } from './node-cordoned.ts';
-import { nodeMetrics } from './node-metrics.ts';
-import { nodePressure } from './node-pressure.ts';
-import { nodeReady } from './node-ready.ts';
-import { nodeSet } from './node-set.ts';
-import { nodeUninitialized } from './node-uninitialized.ts';
-import { podDns } from './pod-dns.ts';
-import { podNetwork } from './pod-network.ts';
-import { podService } from './pod-service.ts';
-import { podsRejected } from './pods-rejected.ts';
-import { processIdentity } from './process-identity.ts';
-import { proxyUpstreams } from './proxy-upstreams.ts';
-import { replicasSpread } from './replicas-spread.ts';
-import { serviceStopped } from './service-stopped.ts';
-import { servingCertificates } from './serving-certificates.ts';
-import { sharedConfig } from './shared-config.ts';
-import { superAdmin } from './super-admin.ts';
+import { certificateExpiry, certificateNotYetValid, kubeletCertificate, kubeletLogin } from './certificates.ts';
+import {
+  apiReadyz,
+  controlPlaneAuthority,
+  controlPlaneFiles,
+  controlPlaneTainted,
+  downServers,
+  sharedConfig,
+} from './control-planes.ts';
+import { apiEndpoints, endpointCertified, proxyUpstreams, virtualAddress } from './endpoint.ts';
+import { etcdAlarm, etcdHealth, etcdSpace } from './etcd.ts';
+import type { IdentityRule } from './identity-rule.ts';
+import { bareNodes, machineBare, neededDiskFull, nodePressure, serviceStopped } from './machines.ts';
+import { endpointName, kubeconfigServer, servingCertificates, superAdmin } from './node-credentials.ts';
+import {
+  apiEndpointOfNode,
+  etcdMemberIdentity,
+  manifestIdentity,
+  nodeAddress,
+  processIdentity,
+} from './node-identity.ts';
+import { nodeCordoned, nodeMetrics, nodeReady, nodeSet, nodeUninitialized } from './nodes.ts';
+import { podDns, podNetwork, podNotStarted, podService } from './pods.ts';
+import {
+  dnsSettings,
+  kubeProxyMode,
+  metricsNotExposed,
+  networkPolicies,
+  nodeSettings,
+  oldDefault,
+} from './settings.ts';
 import type { IdentityInput, VerifyInput, VerifyRule, VerifyTarget } from './verify-input.ts';
-import { nodeSettings } from './node-settings.ts';
-import { apiDown } from './api-down.ts';
-import { bareNodes, machineBare } from './machine-bare.ts';
-import { namespaceStuck } from './namespace-stuck.ts';
-import { controlPlaneFiles } from './control-plane-files.ts';
-import { endpointCertified } from './endpoint-certified.ts';
-import { virtualAddress } from './virtual-address.ts';
-import { oldDefault } from './old-default.ts';
-import { certificateNotYetValid } from './certificate-not-yet-valid.ts';
-import { neededDiskFull } from './disk-full.ts';
-import { podNotStarted } from './pod-not-started.ts';
 
 /** Rules for the identity proof of a node. Each judges one node. */
 export const identityRules: readonly IdentityRule[] = [

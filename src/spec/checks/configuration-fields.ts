@@ -1,5 +1,5 @@
-import type { FieldType } from '../../model/field-type.ts';
 import { classifyField, withValue } from '../../model/flag-table.ts';
+import type { FieldType } from '../../model/flag-type.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
 import { repeatedField } from '../repeated-fields.ts';

@@ -1,7 +1,10 @@
+import { RENEWAL_DAYS } from '../../model/certificates.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
+import type { ControlPlaneFileKey } from '../../model/control-plane-files.ts';
+import { canonicalIPv6 } from '../../model/ipv6.ts';
+import { isBefore } from '../../model/kubernetes-version.ts';
 import type { SpecFinding } from '../problem.ts';
 import { nodeWords, placedNodes, type Check } from './check.ts';
-import { canonicalIPv6 } from '../../model/ipv6.ts';
 
 /**
  * All control planes share these certificate names.
@@ -57,3 +60,72 @@ export const checkComponentsOnWorkers: Check = (file) =>
         message: `${nodeWords(placed)} is a worker and has settings of ${CONTROL_PLANE_PROGRAMS[component]}`,
       }));
   });
+
+/** Only a lifetime in the file is checked. Files without one have always been allowed up to 300 renewal days. */
+export const checkCertificateLifetime: Check = ({ spec }) => {
+  const { certificateLifetimeDays: days, certificateRenewalDays: renewal = RENEWAL_DAYS } = spec?.controlPlane ?? {};
+  if (days === undefined || days >= 2 * renewal) return [];
+  return [
+    {
+      code: 'lifetime-days-invalid',
+      path: ['spec', 'controlPlane', 'certificateLifetimeDays'],
+      message: `certificateLifetimeDays ${days} is less than twice certificateRenewalDays, which is ${renewal}`,
+      fix: `write at least ${2 * renewal}, or set certificateRenewalDays to ${Math.floor(days / 2)}`,
+    },
+  ];
+};
+
+/** Files must fit the other settings. Their texts are checked when they are read (`spec/files`). */
+export const checkFileKeys: Check = ({ spec }) => {
+  const files = spec?.controlPlane?.files ?? {};
+  const flags = Object.keys(spec?.controlPlane?.apiServer?.extraArgs ?? {});
+  const oidcFlag = flags.find((flag) => flag.startsWith('oidc-'));
+  const webhookFlag = flags.find((flag) => flag.startsWith('authorization-webhook-'));
+  const conflict = (key: ControlPlaneFileKey, isWrong: boolean, message: string, fix: string): readonly SpecFinding[] =>
+    files[key] !== undefined && isWrong
+      ? [{ code: 'file-conflict', path: ['spec', 'controlPlane', 'files', key], at: 'key', message, fix }]
+      : [];
+  return [
+    ...conflict(
+      'authentication',
+      oidcFlag !== undefined,
+      `the API server does not start with both this file and --${oidcFlag}`,
+      'describe the identity provider below jwt in the file, and remove the oidc flags',
+    ),
+    ...conflict(
+      'authorization',
+      webhookFlag !== undefined,
+      `the API server does not start with both this file and --${webhookFlag}`,
+      'write the settings of the webhook into the file, and remove the flag',
+    ),
+    ...conflict(
+      'oidcCA',
+      !flags.includes('oidc-issuer-url'),
+      'oidcCA is only for the flag oidc-issuer-url, which the API servers do not have',
+      'add the flag. With an AuthenticationConfiguration, write the CA there, as issuer.certificateAuthority',
+    ),
+    ...conflict(
+      'admission',
+      spec?.podSecurity === 'baseline',
+      'this file replaces the one that kubewright writes for spec.podSecurity',
+      'configure the plugin PodSecurity in your file, and remove spec.podSecurity',
+    ),
+  ];
+};
+
+const FIRST_WITH_P384 = '1.34';
+
+/** The kubeadm of this release knows the type of keys. */
+export const checkKeyType: Check = ({ spec }) => {
+  const keyType = spec?.controlPlane?.keyType;
+  if (keyType !== 'ECDSA-P384' || !isBefore(spec?.kubernetes?.version ?? '', FIRST_WITH_P384)) return [];
+  return [
+    {
+      code: 'value-not-allowed',
+      path: ['spec', 'controlPlane', 'keyType'],
+      message: `keyType ${keyType} needs Kubernetes ${FIRST_WITH_P384} or newer`,
+      why: 'an older kubeadm cannot make such keys',
+      fix: 'write ECDSA-P256, or upgrade the cluster first',
+    },
+  ];
+};

@@ -1,3 +1,6 @@
+import { typeOfFlag } from '../../catalogue/flag-types.ts';
+import { auditLogFolder, keyOfFlag } from '../../model/control-plane-files.ts';
+import { ENCRYPTION_FLAG } from '../../model/encryption-config.ts';
 import { JUDGED_KUBELET_FIELDS } from '../../model/flag-table-kubelet.ts';
 import {
   classifyFlag,
@@ -6,15 +9,13 @@ import {
   type Classification,
   type ClassifiedComponent,
 } from '../../model/flag-table.ts';
+import { FLAG_FORMS, type FlagType } from '../../model/flag-type.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
 import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
 import { inOthers, notClassified, ofVersion, type Check, type FileCheckContext } from './check.ts';
 import { placedArgs, programOf, type PlacedArgs } from './placed-settings.ts';
-import { keyOfFlag } from '../../model/control-plane-files.ts';
-import { auditLogFolder } from '../../model/audit-log-folder.ts';
-import { ENCRYPTION_FLAG } from '../../model/encryption-config.ts';
 
 const FLAG_NAME = /^[a-z][a-z0-9-]*$/;
 // oxlint-disable-next-line no-control-regex -- the pattern must match control characters
@@ -215,4 +216,29 @@ function valueFindings(
         ]
       : []),
   ];
+}
+
+/** In a static pod, the kubelet replaces `$(NAME)` before the program sees it. */
+const VARIABLE = /\$\(\w+\)/;
+
+/** A program does not start if it cannot parse a value. It gets the text as in the file, so `1e3` is not `1000`. */
+export const checkFlagValues: Check = (file, { sourceAt }) =>
+  placedArgs(file).flatMap(({ component, args, under }) =>
+    Object.entries(args).flatMap(([name, value]) => {
+      const type = typeOfFlag(programOf(component), name);
+      const paths = Array.isArray(value) ? value.map((_, index) => [...under, name, index]) : [[...under, name]];
+      const plain = paths.filter((path) => component === 'kubelet' || !VARIABLE.test(sourceAt(path) ?? ''));
+      return type === undefined ? [] : plain.flatMap((path) => judgeValue(name, type, sourceAt(path), path));
+    }),
+  );
+
+function judgeValue(
+  name: string,
+  type: FlagType,
+  text: string | undefined,
+  path: DocumentPath,
+): readonly SpecFinding[] {
+  const { words, fits } = FLAG_FORMS[type];
+  if (text === undefined || fits(text)) return [];
+  return [{ code: 'flag-value-type', path, message: `--${name} does not take ${shown(text)}`, fix: `write ${words}` }];
 }

@@ -1,6 +1,8 @@
 import { majority, tolerance } from '../../model/quorum.ts';
-import { isIPv4Address, parseRange, rangeContains } from '../../model/ranges.ts';
+import { isIPv4Address, isWithinRange, parseRange, rangeContains } from '../../model/ranges.ts';
 import type { SpecFinding } from '../problem.ts';
+import { shown } from '../shown-value.ts';
+import { suggest } from '../suggest.ts';
 import { nodeWords, placedNodes, type Check, type PlacedNode } from './check.ts';
 
 const MANY_CONTROL_PLANES = 7;
@@ -87,3 +89,82 @@ function evenFinding(count: number, path: readonly string[]): SpecFinding {
     fix: `${count - 1} or ${count + 1} control planes`,
   };
 }
+
+/** A key under a mistyped name would protect nothing. */
+export const checkJumpHostKeys: Check = ({ spec }) => {
+  const jumps = [spec, ...(spec?.nodes ?? [])].flatMap((owner) => owner?.ssh?.jump?.split(',') ?? []);
+  const names = new Set(jumps.map((hop) => hop.slice(hop.indexOf('@') + 1)));
+  const unused = Object.keys(spec?.ssh?.jumpHostKeys ?? {}).filter((name) => !names.has(name));
+  return unused.map((name) => ({
+    code: 'ssh-jump-unused',
+    path: ['spec', 'ssh', 'jumpHostKeys', name],
+    at: 'key',
+    message: `no node has the jump host ${shown(name)}`,
+  }));
+};
+
+/** ufw adds one rule at a time, and each node needs three for every other one. */
+const MOST_SINGLE_NODES = 50;
+
+export const checkNodeNetworks: Check = ({ spec }) => {
+  if (spec?.machines?.firewall !== 'open') return [];
+  const networks = spec.machines.nodeNetworks ?? [];
+  const outside = (spec.nodes ?? []).filter(
+    (node) => !networks.some((network) => isWithinRange(node?.address ?? '', network ?? '')),
+  ).length;
+  if (outside <= MOST_SINGLE_NODES) return [];
+  return [
+    {
+      code: 'node-networks-missing',
+      path: ['spec', 'machines', 'firewall'],
+      message: `every firewall would list ${outside} single nodes`,
+    },
+  ];
+};
+
+/** Every pool that a node names must exist. */
+export const checkPools: Check = (file, { isRefused }) => {
+  const known = Object.keys(file.spec?.pools ?? {});
+  return placedNodes(file).flatMap((placed): readonly SpecFinding[] => {
+    const { pool } = placed.node;
+    if (
+      pool === undefined ||
+      known.includes(pool) ||
+      isRefused(['spec', 'pools', pool]) ||
+      isRefused(['spec', 'pools'])
+    )
+      return [];
+    const meant = suggest(pool, known);
+    const fix = meant === undefined ? {} : { fix: `write ${meant}` };
+    return [
+      {
+        code: 'pool-unknown',
+        path: ['spec', 'nodes', placed.index, 'pool'],
+        message: `${nodeWords(placed)} has the pool ${pool}, which does not exist`,
+        ...fix,
+      },
+    ];
+  });
+};
+
+/** Every node needs a role, its own or that of its pool. */
+export const checkRoles: Check = (file, { isRefused }) => {
+  const pools = file.spec?.pools ?? {};
+  return placedNodes(file).flatMap((placed): readonly SpecFinding[] => {
+    const { index, node } = placed;
+    if (node.role !== undefined || isRefused(['spec', 'nodes', index, 'role'])) return [];
+    const isPoolToBlame =
+      node.pool !== undefined && (!Object.hasOwn(pools, node.pool) || isRefused(['spec', 'pools', node.pool, 'role']));
+    if (isPoolToBlame) return [];
+    const whose = node.pool === undefined ? '' : `: neither ${nodeWords(placed)} nor its pool ${node.pool} has one`;
+    return [
+      {
+        code: 'key-missing',
+        path: ['spec', 'nodes', index, 'role'],
+        at: 'key',
+        message: `spec.nodes[${index}].role is missing${whose}`,
+        fix: 'write role: control-plane or role: worker',
+      },
+    ];
+  });
+};

@@ -1,5 +1,5 @@
+import { coversSysctl } from '../../model/kernel-settings.ts';
 import { DATA_DIRS, sysctlValue } from '../../model/node-system.ts';
-import { coversSysctl } from '../../model/sysctl-patterns.ts';
 import { isTree } from '../../util/merge-trees.ts';
 import { CRI_RUNTIME, readToml, tomlAt } from '../containerd-toml.ts';
 import type { DocumentPath } from '../document-path.ts';

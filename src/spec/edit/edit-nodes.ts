@@ -1,12 +1,10 @@
-import { isAlias, isSeq, type Node, type YAMLSeq } from 'yaml';
+import { isAlias, isMap, isNode, isScalar, isSeq, type Node, type YAMLSeq } from 'yaml';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { valueAt } from '../document-path.ts';
 import { expandAliases, type AliasUse } from '../yaml-aliases.ts';
 import { parseYaml, withLineFeeds, type YamlDocument } from '../yaml-document.ts';
-import { addedItem, withoutItem } from './list-items.ts';
-import { withMovedAnchors } from './moved-anchors.ts';
+import { addedItem, flowText, withoutItem } from './list-items.ts';
 import type { NodeEdit, NodeEditResult } from './node-edit.ts';
-import { withField, withoutField } from './set-field.ts';
 
 type Entry = Readonly<Record<string, unknown>> & {
   readonly ssh?: { readonly host?: unknown; readonly hostKey?: unknown } | null;
@@ -171,4 +169,83 @@ function withValue(node: Entry | undefined, { field, value }: Extract<NodeEdit, 
   const { hostKey: _old, ...withoutKey } = node?.ssh ?? {};
   if (field === 'ssh.hostKey') return { ...node, ssh: withoutKey };
   return field === 'ssh.host' ? { ...node, ssh: { ...node?.ssh, host: value } } : { ...node, [field]: value };
+}
+
+/**
+ * Makes the rest of a text independent of the anchors in one item of a list, so that the item can change or leave. The
+ * first alias of each anchor gets the value, and the anchor too if more aliases follow.
+ * The values of the document stay the same.
+ */
+function withMovedAnchors(text: string, item: Node, uses: readonly AliasUse[]): string {
+  const [from = 0, to = 0] = item.range ?? [];
+  const byTarget = new Map<Node, AliasUse[]>();
+  for (const use of uses) {
+    const at = use.target.range?.[0] ?? -1;
+    if (at >= from && at < to) byTarget.set(use.target, [...(byTarget.get(use.target) ?? []), use]);
+  }
+  // From the end, so that the positions of the others stay right.
+  return [...byTarget].reduceRight((edited, [target, all]) => {
+    const alias = all[0]?.alias;
+    if (!alias?.range) return edited;
+    const anchor = all.length > 1 ? `&${alias.source} ` : '';
+    return edited.slice(0, alias.range[0]) + anchor + flowText(neededOf(target, all)) + edited.slice(alias.range[1]);
+  }, text);
+}
+
+/**
+ * Leaves out the keys that every user of a map sets itself, such as the name and the address of the node that leaves.
+ */
+function neededOf(target: Node, uses: readonly AliasUse[]): unknown {
+  const value: unknown = target.toJSON();
+  if (!isMap(target)) return value;
+  return Object.fromEntries(
+    Object.entries(value as object).filter(([key]) => uses.some(({ overridden }) => overridden?.has(key) !== true)),
+  );
+}
+
+/**
+ * Sets the value at a path below a node of a text. `wanted` is the whole value of that node after the change. An alias
+ * on the way is replaced by its value, and a key that a map only got by a merge is added to the map.
+ * Returns undefined if that is not possible.
+ */
+function withField(text: string, node: unknown, path: readonly string[], wanted: unknown): string | undefined {
+  if (!isNode(node) || !node.range) return undefined;
+  const [start, end] = node.range;
+  if (isAlias(node)) return text.slice(0, start) + flowText(wanted) + text.slice(end);
+  const [key, ...rest] = path;
+  if (key === undefined) {
+    const quote = /^["']/.exec(text.slice(start, end))?.[0];
+    return isScalar(node)
+      ? text.slice(0, start) +
+          (quote === undefined ? flowText(wanted) : `${quote}${String(wanted)}${quote}`) +
+          text.slice(end)
+      : undefined;
+  }
+  if (!isMap(node)) return undefined;
+  if (node.has(key)) return withField(text, node.get(key, true), rest, valueAt(wanted, [key]));
+  const first = node.items[0]?.key;
+  if (!isNode(first) || !first.range) return undefined;
+  const at = first.range[0];
+  const separator =
+    node.flow === true
+      ? ', '
+      : `${text.includes('\r\n') ? '\r\n' : '\n'}${' '.repeat(at - text.lastIndexOf('\n', at) - 1)}`;
+  return `${text.slice(0, at)}${key}: ${flowText(valueAt(wanted, [key]))}${separator}${text.slice(at)}`;
+}
+
+/** Removes a key from the map in `field` of a node. `wanted` is the whole value of that node after the change. */
+function withoutField(
+  text: string,
+  node: unknown,
+  [field, key]: readonly [string, string],
+  wanted: unknown,
+): string | undefined {
+  const map = isMap(node) ? node.get(field, true) : undefined;
+  if (!isMap(map) || !map.range) return withField(text, node, [field], wanted);
+  const endOf = (offset: number): number => text.slice(0, offset).trimEnd().length;
+  const pair = map.items.find((item) => isScalar(item.key) && item.key.value === key);
+  const [from, to] = [pair?.key, pair?.value].map((part) => (isNode(part) ? part.range : undefined));
+  if (map.flow === true || map.items.length === 1 || !from || !to)
+    return text.slice(0, map.range[0]) + flowText(valueAt(wanted, [field])) + text.slice(endOf(map.range[1]));
+  return text.slice(0, text.lastIndexOf('\n', from[0]) + 1) + text.slice(endOf(to[1])).replace(/^[^\n]*\n?/, '');
 }

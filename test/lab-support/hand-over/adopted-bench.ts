@@ -3,7 +3,7 @@ import { assert } from 'vitest';
 import { parseDocument } from 'yaml';
 import { addonRecordsSection } from '../../../src/addons/facts/addon-records.ts';
 import { writeLock } from '../../../src/app/artifacts/artifact-lock.ts';
-import type { Purpose } from '../../../src/app/consents/purpose.ts';
+import type { Purpose } from '../../../src/app/consents/consents.ts';
 import type { DeployVerbs, PlanWith } from '../../../src/app/deploy/deploy-operation.ts';
 import { planWithArtifacts, type MadeFor } from '../../../src/app/deploy/plan-cluster.ts';
 import type { PlanContext, PlannedCluster } from '../../../src/app/deploy/plan-context.ts';

@@ -1,20 +1,20 @@
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { containersOf, imageOf } from '../../../src/addons/run/pod-template.ts';
-import { PREVIEW } from '../../../src/app/consents/purpose.ts';
+import { PREVIEW } from '../../../src/app/consents/consents.ts';
 import { addressAt, sitesHere } from '../../../src/artifacts/upstream/sites.ts';
 import { release } from '../../../src/catalogue/catalogue.ts';
 import { VirtualClock } from '../../../src/engine/virtual-clock.ts';
 import { below, itemsOf } from '../../../src/model/api-object.ts';
+import { featuresOfVersion } from '../../../src/model/features.ts';
 import { backupOf } from '../../../src/operations/backup/testing/backup-of.ts';
 import { waitsFor } from '../../../src/plan/waits-for.ts';
-import { verifyWorld } from '../../../src/sim/judge-world.ts';
 import { copyWorld } from '../../../src/sim/grow-world.ts';
+import { verifyWorld } from '../../../src/sim/judge-world.ts';
 import { SimWorld } from '../../../src/sim/sim-world.ts';
 import { AdoptedBench, runWith } from '../../lab-support/hand-over/adopted-bench.ts';
 import { KUBESPRAY, renderKubespray } from '../../lab-support/hand-over/kubespray-templates.ts';
 import { canRun } from '../../lab-support/upstream-charts.ts';
-import { featuresOfVersion } from '../../../src/model/features.ts';
 
 const VERSION = 'spec.addons.manifests.calico.version';
 const CALICO = /^(calico-(config|cr|crb|node|node-sa)|kubernetes-services-endpoint)\./;

@@ -1,22 +1,22 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Action } from '../../../src/actions/action.ts';
-import { applyCluster } from '../../../src/app/run/apply-cluster.ts';
+import { PREVIEW } from '../../../src/app/consents/consents.ts';
+import { planCluster } from '../../../src/app/deploy/plan-cluster.ts';
 import { readClusterFile } from '../../../src/app/files/cluster-file.ts';
 import { openFleet } from '../../../src/app/fleet/open-fleet.ts';
-import { planCluster } from '../../../src/app/deploy/plan-cluster.ts';
+import { applyCluster } from '../../../src/app/run/apply-cluster.ts';
 import { toHostId } from '../../../src/plan/plan.ts';
 import { DraftBoard } from '../../../src/planners/board/draft-board.ts';
 import { goal } from '../../../src/planners/board/step-types.ts';
 import { leaveHalfJoined } from '../../lab-support/half-joined.ts';
 import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
-import { TEST_PACKAGE, TEST_UNIT, offerPackage } from '../../lab-support/local-packages.ts';
+import { offerPackage, TEST_PACKAGE, TEST_UNIT } from '../../lab-support/local-packages.ts';
 import { ask } from '../../lab-support/on-machine.ts';
 import { EvidenceFolder } from '../../lab-support/predictions/evidence-folder.ts';
 import { verdictsOf } from '../../lab-support/predictions/verdicts.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { CONTRACT_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
-import { PREVIEW } from '../../../src/app/consents/purpose.ts';
+import { clearLab, CONTRACT_LAB, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
 const MEMBER_STATE = 'cp-1';
 const never = new AbortController().signal;

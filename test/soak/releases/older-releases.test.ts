@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { askKubeadm } from '../../../src/app/releases/kubeadm-tags.ts';
@@ -8,16 +8,16 @@ import { etcdVersionIn } from '../../../src/facts/node-versions.ts';
 import { contextOf } from '../../../src/model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../../src/model/control-plane-components.ts';
 import { ALL_FEATURES } from '../../../src/model/features.ts';
-import type { FieldTypes } from '../../../src/model/field-type.ts';
 import { flagsOfHelp } from '../../../src/model/flag-help.ts';
 import { unclassified } from '../../../src/model/flag-table.ts';
+import type { FieldTypes } from '../../../src/model/flag-type.ts';
 import { mergedSettings } from '../../../src/model/known-settings.ts';
 import { isBefore } from '../../../src/model/kubernetes-version.ts';
 import {
-  PIN_MARK,
-  TOKEN_MARK,
   joinConfiguration,
   phaseConfiguration,
+  PIN_MARK,
+  TOKEN_MARK,
   upgradeConfiguration,
 } from '../../../src/planners/documents/kubeadm-node.ts';
 import { clusterConfiguration, restoredMember } from '../../../src/planners/documents/kubeadm-shared.ts';

@@ -1,9 +1,8 @@
-import { uniqueKinds } from '../../../model/api-kinds.ts';
-import type { ApiObject } from '../../../model/api-object.ts';
-import type { ReleaseName } from '../../facts/live-addons.ts';
+import { uniqueKinds, type ApiKind } from '../../../model/api-kinds.ts';
+import { groupOf, type ApiObject } from '../../../model/api-object.ts';
+import { DISCOVERY, type ReleaseName } from '../../facts/live-addons.ts';
 import { isSecret } from '../object-fields.ts';
 import type { RenderTarget } from '../rendering.ts';
-import { groupsReply, pluralOf, resourcesReply, versionReply } from './discovery.ts';
 import { futureObjects, type Lookup } from './future-objects.ts';
 import type { Replier, Reply } from './serve-reads.ts';
 
@@ -57,4 +56,55 @@ export function helmReplier(release: ReleaseName, target: RenderTarget, filter: 
     if (path === '/api' || path === '/apis') return groupsReply(path, kinds);
     return query.includes('labelSelector=') ? historyReply(release, target.revision) : replyInGroup(path);
   };
+}
+
+const verbs = ['get', 'list'];
+
+/** For a kind that the cluster does not serve yet, any name will do that no other kind has. */
+const pluralOf = ({ kind, plural }: ApiKind): string => plural ?? `future-${kind.toLowerCase()}s`;
+
+function versionOf(apiVersion: string, kinds: readonly ApiKind[]): object {
+  const [group, version] = [groupOf({ apiVersion }), apiVersion.split('/').at(-1)];
+  const resources = kinds
+    .filter((each) => each.apiVersion === apiVersion)
+    .map((each) => ({
+      resource: pluralOf(each),
+      singularResource: each.kind.toLowerCase(),
+      responseKind: { group, version, kind: each.kind },
+      scope: each.isNamespaced ? 'Namespaced' : 'Cluster',
+      verbs,
+      subresources: (each.subkinds ?? []).map((kind) => ({
+        subresource: kind.toLowerCase(),
+        responseKind: { group, version, kind },
+        verbs,
+      })),
+    }));
+  return { version, resources, freshness: 'Current' };
+}
+
+/** The answer for `/api` or `/apis`. Helm makes `.Capabilities.APIVersions` from both. */
+function groupsReply(root: string, all: readonly ApiKind[]): Reply {
+  const kinds = all.filter((kind) => (groupOf(kind) === '') === (root === '/api'));
+  const items = [...new Set(kinds.map(groupOf))].map((name) => {
+    const own = kinds.filter((kind) => groupOf(kind) === name);
+    const versions = [...new Set(own.map(({ apiVersion }) => apiVersion))];
+    return { metadata: { name }, versions: versions.map((version) => versionOf(version, own)) };
+  });
+  return { mediaType: DISCOVERY, body: { apiVersion: 'apidiscovery.k8s.io/v2', kind: 'APIGroupDiscoveryList', items } };
+}
+
+/** The answer for a path such as `/apis/apps/v1`, with the kinds of that version. */
+function resourcesReply(groupVersion: string, kinds: readonly ApiKind[]): Reply {
+  const resources = kinds.map((each) => ({
+    name: pluralOf(each),
+    kind: each.kind,
+    namespaced: each.isNamespaced,
+    verbs,
+  }));
+  return { body: { apiVersion: 'v1', kind: 'APIResourceList', groupVersion, resources } };
+}
+
+function versionReply(kubernetes: string): Reply {
+  const [major, minor] = kubernetes.split('.');
+  return { body: { major, minor, gitVersion: `v${kubernetes}` } };
 }

@@ -1,5 +1,6 @@
 import type { ControlPlaneComponent } from '../../../model/control-plane-components.ts';
-import { KUBEADM_FLAGS_OF_35, isEtcd35 } from '../../../model/etcd-35.ts';
+import { isEtcd35, KUBEADM_FLAGS_OF_35 } from '../../../model/etcd.ts';
+import { canonicalRanges } from '../../../model/dual-stack.ts';
 import {
   controlPlanesOf,
   etcdVersionsOf,
@@ -10,7 +11,6 @@ import {
   type FoundNode,
 } from '../found-cluster.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
-import { canonicalRanges } from '../../../model/dual-stack.ts';
 
 interface Place {
   readonly component: ControlPlaneComponent;

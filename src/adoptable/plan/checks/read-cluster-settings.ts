@@ -1,16 +1,15 @@
 import { z } from 'zod';
 import { PKI_DIR } from '../../../facts/kubernetes-paths.ts';
-import { NODE_POD_RANGE_PREFIX, addressInRange, isIPv4Address, parseRange } from '../../../model/ranges.ts';
-import { plainVersion } from '../../../util/plain-version.ts';
+import { USUAL_KEY_TYPE, USUAL_PERIOD } from '../../../model/certificates.ts';
+import { canonicalIPv6, fittingIpv6Prefix, isIPv6Address } from '../../../model/ipv6.ts';
+import { canonicalRanges } from '../../../model/dual-stack.ts';
+import { RELEASE_PATTERN } from '../../../model/kubernetes-version.ts';
+import { addressInRange, isIPv4Address, NODE_POD_RANGE_PREFIX, parseRange } from '../../../model/ranges.ts';
 import { readYaml } from '../../../planners/documents/read-yaml.ts';
+import { plainVersion } from '../../../util/plain-version.ts';
 import { controlPlanesOf, podOf, runningFlag, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
-import { canonicalRanges } from '../../../model/dual-stack.ts';
-import { canonicalIPv6, fittingIpv6Prefix, isIPv6Address } from '../../../model/ipv6.ts';
-import { USUAL_KEY_TYPE } from '../../../model/key-type.ts';
 import { readRenewal } from './read-renewal.ts';
-import { USUAL_PERIOD } from '../../../model/certificate-lifetime.ts';
-import { RELEASE_PATTERN } from '../../../model/kubernetes-version.ts';
 
 const configuration = z.looseObject({
   kubernetesVersion: z.string(),

@@ -1,13 +1,13 @@
+import { KUBELET_CONFIG } from '../../../facts/kubernetes-paths.ts';
 import type { Feature } from '../../../model/features.ts';
 import { canonicalIPv6 } from '../../../model/ipv6.ts';
 import { ALL_NODES, unitList } from '../../../model/kubelet-filter.ts';
 import { controlPlanesOf, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import { encryptsSecrets } from '../found-keys.ts';
-import { KUBELET_UNIT_PATH, KUBESPRAY_KUBELET_CONFIG } from '../kubelet-paths.ts';
+import { KUBELET_UNIT_PATH, KUBESPRAY_KUBELET_CONFIG } from '../wanted-kubelet.ts';
 import type { Notes } from './notes.ts';
 import { configurationOf } from './read-cluster-settings.ts';
 import { REPLACED_UNIT_FILES, runningKubelet } from './read-kubelets.ts';
-import { KUBELET_CONFIG } from '../../../facts/kubernetes-paths.ts';
 import { hasRenewalTimer } from './read-renewal.ts';
 
 /** Reads the protections that no single flag or field shows, so that later operations keep them. */

@@ -1,11 +1,11 @@
 import { KUBEADM_ADDONS } from '../../../facts/kubeadm-addons.ts';
 import { classifyField } from '../../../model/flag-table.ts';
+import { canonicalRanges } from '../../../model/dual-stack.ts';
 import { isFields, readYaml, type Fields } from '../../../planners/documents/read-yaml.ts';
 import { kubeProxyZeros } from '../../../planners/settings/kube-proxy-zeros.ts';
 import type { FoundCluster } from '../found-cluster.ts';
 import { meantFields } from './meant-fields.ts';
 import type { Notes } from './notes.ts';
-import { canonicalRanges } from '../../../model/dual-stack.ts';
 
 /** Kubespray writes kube-proxy's own defaults out (kube-proxy, apis/config/v1alpha1/defaults.go). */
 const USUAL: Fields = {

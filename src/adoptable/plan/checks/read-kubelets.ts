@@ -1,20 +1,19 @@
-import { KUBELET_DROP_INS, KUBELET_ENVIRONMENTS } from '../../facts/survey.ts';
 import { BOOTSTRAP_KUBELET_CONF, KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
 import { kubeletConfigPath } from '../../../facts/machine/kubelet-files.ts';
-import { classifyField, withValue } from '../../../model/flag-table.ts';
-import { KERNEL_DEFAULTS } from '../../../model/kernel-defaults.ts';
-import { KUBELET_DROP_IN } from '../../../shell/data-folders.ts';
+import { classifyField, classifyFlag, withValue } from '../../../model/flag-table.ts';
+import { KERNEL_DEFAULTS } from '../../../model/kernel-settings.ts';
+import { LISTEN_SETTINGS } from '../../../model/listen-on.ts';
+import { sliceOf } from '../../../model/machines.ts';
 import { isFields, readYaml, type Fields } from '../../../planners/documents/read-yaml.ts';
 import { kubeletZeros } from '../../../planners/settings/kubelet-zeros.ts';
+import { KUBELET_DROP_IN } from '../../../shell/remote-paths.ts';
+import { KUBELET_DROP_INS, KUBELET_ENVIRONMENTS } from '../../facts/survey.ts';
 import { runningFlag, runningFlags, withUsualPki, type FoundCluster, type FoundNode } from '../found-cluster.ts';
-import { KUBELET_UNIT_PATH } from '../kubelet-paths.ts';
+import { KUBELET_UNIT_PATH } from '../wanted-kubelet.ts';
 import { carryFile } from './carry-file.ts';
 import { meantFields } from './meant-fields.ts';
 import type { Notes } from './notes.ts';
-import { readCloud, isCloudFlag } from './read-cloud.ts';
 import { spread, spreadValue } from './spread.ts';
-import { sliceOf } from '../../../model/machines.ts';
-import { LISTEN_SETTINGS } from '../../../model/listen-on.ts';
 
 const CONTAINERD = /^(unix:\/\/)?(\/var)?\/run\/containerd\/containerd\.sock$/;
 /** Fields that users cannot set, with the values that a kubelet has anyway. */
@@ -236,4 +235,39 @@ function checkFlags(node: FoundNode, notes: Notes): void {
         fix: 'use the field of its configuration file instead, or remove the flag',
       });
   }
+}
+
+/** Flags that kubelets in clouds usually have. They go into `kubelet.extraArgs`. */
+const KEPT = /^(provider-id|image-credential-provider-(config|bin-dir))$/;
+
+/** Whether `readCloud` gives this flag of a kubelet its place in the cluster file. */
+function isCloudFlag(flag: string, value: string): boolean {
+  return KEPT.test(flag) || (flag === 'cloud-provider' && (value === 'external' || value === ''));
+}
+
+/** Reads `spec.cloudProvider` into the cluster file. Further addresses stay out, because a node can claim any. */
+function readCloud(nodes: readonly FoundNode[], notes: Notes): void {
+  const flagsOf = (node: FoundNode): Fields =>
+    Object.fromEntries(runningFlags(node, 'kubelet').filter(([flag]) => KEPT.test(flag)));
+  spread(notes, new Map(nodes.map((node) => [node.name, flagsOf(node)])), {
+    shared: ['spec', 'kubelet', 'extraArgs'],
+    own: ['kubelet', 'extraArgs'],
+    mayShare: (flag) => classifyFlag('kubelet', flag).scope === 'cluster',
+  });
+  for (const node of nodes)
+    if ('image-credential-provider-config' in flagsOf(node))
+      notes.keeps('the credential provider for images. Machines that join later must have its files too', node.name);
+  const outside = nodes.filter((node) => runningFlag(node, 'kubelet', 'cloud-provider') !== 'external');
+  notes.set(['spec', 'cloudProvider'], outside.length === 0 ? 'external' : undefined);
+  if (outside.length === 0)
+    notes.keeps(
+      'the cloud controller. ' +
+        'For signed kubelet certificates, list the addresses that it adds as extraAddresses of each node',
+    );
+  else if (outside.length < nodes.length)
+    for (const { name } of outside)
+      notes.reject('adopt-setting', 'the kubelet runs without --cloud-provider=external, which others have', {
+        node: name,
+        fix: 'give all kubelets this flag, or none',
+      });
 }

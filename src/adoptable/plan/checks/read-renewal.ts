@@ -1,5 +1,4 @@
-import { LIFETIME_DAYS, daysOfPeriod, validityPeriod } from '../../../model/certificate-lifetime.ts';
-import { RENEWAL_DAYS } from '../../../model/renewal-days.ts';
+import { daysOfPeriod, LIFETIME_DAYS, RENEWAL_DAYS, validityPeriod } from '../../../model/certificates.ts';
 import { controlPlanesOf, type FoundCluster } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 

@@ -1,19 +1,23 @@
+import { inputWords, type Kind } from '../../../actions/kind.ts';
+import { withCluster, withFile } from '../../../actions/predict.ts';
 import {
+  adoptionStateKey,
   CONVERTED_ENTRIES,
+  keptKey,
   OWN_CONFIG_MAP,
   STATE_ENTRY,
-  adoptionStateKey,
-  keptKey,
   type AdoptionState,
 } from '../../../facts/adoption/adoption-state.ts';
 import type { ClusterFacts } from '../../../facts/cluster-facts.ts';
-import { foreign } from '../../../model/foreign.ts';
-import { kubectl } from '../../../shell/kubectl.ts';
-import { quote } from '../../../shell/quote.ts';
-import type { Kind } from '../../../actions/kind.ts';
-import { withCluster } from '../../../actions/predict.ts';
-import { configMapWords, printEntry } from './config-map-shell.ts';
+import { fileKey } from '../../../facts/keys.ts';
 import { KUBELET_ADDRESSES } from '../../../facts/kubelet-addresses.ts';
+import { foreign } from '../../../model/foreign.ts';
+import type { TextRef } from '../../../plan/plan.ts';
+import { ADOPTION_DIR, ADOPTION_RECORD } from '../../../shell/adoption-paths.ts';
+import { kubectl } from '../../../shell/kubectl.ts';
+import { command, quote } from '../../../shell/quote.ts';
+import { LEDGER } from '../../../shell/remote-paths.ts';
+import { configMapWords, printEntry } from './config-map-shell.ts';
 
 /**
  * The state of an adoption, in kubewright's ConfigMap. `begun` creates it, with copies of the shared settings.
@@ -85,4 +89,48 @@ export const adoptionStateKind: Kind<AdoptionStateAction> = {
   },
   script: (action) => ({ shell: action.state === 'begun' ? BEGIN : commandOf(action), inputs: [] }),
   predict: ({ state }, view) => withCluster(view, ({ configMaps }) => ({ configMaps: mapsAfter(state, configMaps) })),
+};
+
+/** A node that has recorded its layout, so that its adoption can be undone. */
+export interface AdoptionBegunAction {
+  readonly kind: 'adoption-begun';
+  readonly record: TextRef;
+  /** Manifests of static pods, of which the node keeps copies. */
+  readonly manifests: readonly string[];
+}
+
+/**
+ * It becomes the real directory with one rename.
+ * After a power cut, it may have the earlier ledger already, so it is never emptied.
+ */
+const DRAFT = `${ADOPTION_DIR}.new`;
+
+export const adoptionBegunKind: Kind<AdoptionBegunAction> = {
+  words: () => `record the old layout in ${ADOPTION_DIR}`,
+  details: ({ record }) => ({ file: { path: ADOPTION_RECORD, mode: '600', owner: 'root:root', content: [record] } }),
+  probes: () => [{ probe: 'file', path: ADOPTION_RECORD, text: true }],
+  progress: (_action, reading) => {
+    const fact = reading.read(fileKey(ADOPTION_RECORD));
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value.type === 'absent' ? 'absent' : 'done';
+  },
+  script: ({ record, manifests }) => ({
+    shell: [
+      `[ ! -e ${ADOPTION_RECORD} ] || exit 0`,
+      `umask 077; mkdir -p ${DRAFT}`,
+      ...manifests.map((path) => command('cp', '-p', '--', path, `${DRAFT}/`)),
+      `cat ${inputWords([record])} > ${DRAFT}/record.json`,
+      `[ ! -e ${LEDGER} ] || mv -f ${LEDGER} ${DRAFT}/ledger.jsonl`,
+      `sync ${DRAFT}/*; mv -T ${DRAFT} ${ADOPTION_DIR}`,
+    ].join('\n'),
+    inputs: [record],
+  }),
+  predict: ({ record }, view) =>
+    withFile(view, ADOPTION_RECORD, {
+      type: 'file',
+      sha256: record.text,
+      sizeBytes: 0,
+      mode: '600',
+      owner: 'root:root',
+    }),
 };

@@ -1,3 +1,5 @@
+import { DRIFTED_EXIT, inputsOf, type Kind, type MeansKind } from '../../../actions/kind.ts';
+import { withCluster, withFile } from '../../../actions/predict.ts';
 import type { EtcdMemberFact } from '../../../facts/cluster-facts.ts';
 import { clusterKey, fileKey } from '../../../facts/keys.ts';
 import { ETCD_DATA, MANIFESTS_DIR } from '../../../facts/kubernetes-paths.ts';
@@ -5,11 +7,10 @@ import type { View } from '../../../facts/snapshot.ts';
 import { known, type Reading } from '../../../plan/fact.ts';
 import type { Content } from '../../../plan/plan.ts';
 import { ADOPTION_DIR, ETCD_MOVE_MARK } from '../../../shell/adoption-paths.ts';
+import { takeLeadShell } from '../../../shell/etcd-shell.ts';
 import { etcdctlAt } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { limit } from '../../../shell/time-limit.ts';
-import { DRIFTED_EXIT, inputsOf, type Kind } from '../../../actions/kind.ts';
-import { withCluster, withFile } from '../../../actions/predict.ts';
 import { ETCD_DRAFT, ETCD_MANIFEST, ETCD_POD_SHELL, etcdManifestShell } from './etcd-pod-shell.ts';
 
 // A learner has no vote, so nothing is lost if it goes. An interrupted one therefore never continues: its data may be
@@ -191,4 +192,23 @@ export const etcdLearnerAbsentKind: Kind<EtcdLearnerAbsentAction> = {
       peerURL,
       [],
     ),
+};
+
+/**
+ * A member on a machine that runs no scripts does not lead etcd.
+ * Otherwise all writes would wait for an election when it is removed.
+ */
+export interface EtcdLeadTakenAction {
+  readonly kind: 'etcd-lead-taken';
+  /** The ID of that member, in hexadecimal. */
+  readonly member: string;
+  /** Its client URL. */
+  readonly server: string;
+}
+
+export const etcdLeadTakenKind: MeansKind<EtcdLeadTakenAction> = {
+  words: ({ server }) => `take over the leadership of etcd, if ${server} has it`,
+  details: () => ({ command: 'etcdctl move-leader ID' }),
+  probes: () => [],
+  script: ({ member, server }) => ({ shell: takeLeadShell(member, server), inputs: [] }),
 };

@@ -1,14 +1,14 @@
+import { inputsOf, type Kind } from '../../../actions/kind.ts';
+import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-running.ts';
+import { FREE_ETCD_SHELL } from '../../../actions/kinds/etcd-start-shell.ts';
+import { withFile, withHost } from '../../../actions/predict.ts';
 import { fileKey, unitKey } from '../../../facts/keys.ts';
 import type { View } from '../../../facts/snapshot.ts';
 import type { Content } from '../../../plan/plan.ts';
 import { ETCD_UNIT } from '../../../shell/adoption-paths.ts';
 import { etcdctl } from '../../../shell/kubectl.ts';
 import { quote } from '../../../shell/quote.ts';
-import { inputsOf, type Kind } from '../../../actions/kind.ts';
-import { withFile, withHost } from '../../../actions/predict.ts';
-import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-health.ts';
 import { ETCD_DRAFT, ETCD_MANIFEST, ETCD_POD_SHELL, etcdManifestShell } from './etcd-pod-shell.ts';
-import { FREE_ETCD_SHELL } from '../../../actions/kinds/etcd-start-shell.ts';
 
 // The unit and the static pod run the same member, with the same data and ports. A condition of the unit lets it start
 // only without the manifest. So that one file decides, and exactly one of the two starts after a power cut.

@@ -1,8 +1,8 @@
-import { consentWords } from '../../../cli/flags/allow-words.ts';
-import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
-import { fileWords, sourceFlagWords, type SourceFlag } from '../../../cli/flags/flags.ts';
-import { sudoWords } from '../../../cli/flags/sudo-flags.ts';
 import type { CliContext } from '../../../cli/context.ts';
+import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
+import { consentWords } from '../../../cli/flags/consent-flags.ts';
+import { fileWords, sourceFlagWords, type SourceFlag } from '../../../cli/flags/flags.ts';
+import { sudoWords } from '../../../cli/flags/login-flags.ts';
 import { carryOut, type Wording } from '../../../cli/run/carry-out.ts';
 import { invocationOf, type RunFlags } from '../../../cli/run/invocation.ts';
 import { settleContextOf, withFleet } from '../../../cli/run/with-fleet.ts';

@@ -1,39 +1,55 @@
-import { CLUSTER_INFO, PROXY_KUBECONFIG } from '../../../facts/adoption/adoption-state.ts';
-import { KUBEADM_ADDONS } from '../../../facts/kubeadm-addons.ts';
-import { contextOf, type Cluster } from '../../../model/cluster.ts';
-import { NO_FEATURES, withAsked } from '../../../model/features.ts';
-import { text } from '../../../model/scope.ts';
-import { partsOf } from '../../../parts/parts-of.ts';
-import { appliedSettingsAction } from '../../../planners/built-ins/plan-built-ins.ts';
-import { DraftBoard, type RefusedStep } from '../../../planners/board/draft-board.ts';
-import { CONTROL_PLANES, goal, type DeployPlan } from '../../../planners/board/step-types.ts';
-import { Turns } from '../../../planners/board/turns.ts';
-import type { DeployInput } from '../../../planners/deploy/plan-deploy.ts';
-import { servingNodes, type Planning } from '../../../planners/planning/planning.ts';
-import { readAuthority } from '../../../planners/deploy/read-authority.ts';
-import { planNodeSettings } from '../../../planners/nodes/plan-node-settings.ts';
-import { planTidy } from '../../../planners/nodes/plan-tidy.ts';
-import { restartDigest } from '../../../planners/settings/restart-workload.ts';
-import { planEncryption } from '../../../planners/encryption/enable-encryption.ts';
-import { planKubeProxySettings } from '../../../planners/settings/plan-kube-proxy.ts';
-import { documentChange } from '../../../planners/settings/plan-shared-document.ts';
-import { kubeletZeros } from '../../../planners/settings/kubelet-zeros.ts';
-import { clusterConfiguration, kubeletConfiguration } from '../../../planners/documents/kubeadm-shared.ts';
-import { planSchedulable } from '../../../planners/nodes/plan-schedulable.ts';
-import { KUBEADM, KUBELET } from '../../../facts/shared-names.ts';
-import type { Adoption } from './adoption.ts';
+import type { Action } from '../../../actions/action.ts';
 import { etcdImageFor } from '../../../adoptable/plan/etcd-image.ts';
 import { membersOf } from '../../../adoptable/plan/etcd-move.ts';
 import { controlPlanesOf, etcdVersionsOf, type FoundCluster } from '../../../adoptable/plan/found-cluster.ts';
 import { keyOf } from '../../../adoptable/plan/found-keys.ts';
-import { inGroups } from './in-groups.ts';
-import { machineGoals, planBeginning } from './plan-beginning.ts';
-import { planControlPlanes } from './plan-control-planes.ts';
-import { planBalancer, planEndpoint } from './plan-endpoint.ts';
-import { planNewMembers, planOldMembers } from './plan-etcd-move.ts';
-import { planKubelet } from './plan-kubelet.ts';
+import { isOfKubelet, KUBELET_UNIT_PATH, wantedKubelet } from '../../../adoptable/plan/wanted-kubelet.ts';
+import { CLUSTER_INFO, PROXY_KUBECONFIG } from '../../../facts/adoption/adoption-state.ts';
+import { fileKey } from '../../../facts/keys.ts';
+import { KUBEADM_ADDONS } from '../../../facts/kubeadm-addons.ts';
+import { KUBELET_CONF, KUBELET_CONFIG, KUBELET_FLAGS } from '../../../facts/kubernetes-paths.ts';
+import { KUBEADM, KUBELET } from '../../../facts/shared-names.ts';
+import { contextOf, type Cluster } from '../../../model/cluster.ts';
+import { NO_FEATURES, withAsked } from '../../../model/features.ts';
+import { addressesOf } from '../../../model/dual-stack.ts';
+import { text } from '../../../model/scope.ts';
+import { partsOf } from '../../../parts/parts-of.ts';
+import type { Planned } from '../../../plan/plan.ts';
+import { DraftBoard, type RefusedStep } from '../../../planners/board/draft-board.ts';
+import { CONTROL_PLANES, goal, means, type DeployPlan } from '../../../planners/board/step-types.ts';
+import { Turns } from '../../../planners/board/turns.ts';
+import { appliedSettingsAction } from '../../../planners/built-ins/plan-built-ins.ts';
+import type { DeployInput } from '../../../planners/deploy/plan-deploy.ts';
+import { readAuthority } from '../../../planners/deploy/read-authority.ts';
+import { clusterConfiguration, kubeletConfiguration } from '../../../planners/documents/kubeadm-shared.ts';
+import { nodeText } from '../../../planners/documents/shared-text.ts';
+import { planEncryption } from '../../../planners/encryption/enable-encryption.ts';
+import { KUBELET_UNIT, kubeletInputs } from '../../../planners/files/kubelet.ts';
+import { fileOfNode } from '../../../planners/machine/file-of-node.ts';
 import { planAddresses } from '../../../planners/nodes/kubelet-certificates.ts';
 import { planKubeVip } from '../../../planners/nodes/plan-kube-vip.ts';
+import { planNodeSettings } from '../../../planners/nodes/plan-node-settings.ts';
+import { planSchedulable } from '../../../planners/nodes/plan-schedulable.ts';
+import { planTidy } from '../../../planners/nodes/plan-tidy.ts';
+import {
+  apiServerOf,
+  hostIdOfNode,
+  isControlPlane,
+  servingNodes,
+  type Planning,
+} from '../../../planners/planning/planning.ts';
+import { kubeletZeros } from '../../../planners/settings/kubelet-zeros.ts';
+import { planKubeProxySettings } from '../../../planners/settings/plan-kube-proxy.ts';
+import { documentChange } from '../../../planners/settings/plan-shared-document.ts';
+import { restartDigest } from '../../../planners/settings/restart-workload.ts';
+import { RUNTIME_SOCKET } from '../../../shell/ledger-shell.ts';
+import { endpointServer, type AdoptedNode, type Adoption } from './adoption.ts';
+import { inGroups } from './in-groups.ts';
+import { kubeletFlagsText, restartingKubelet } from './older-kubelets.ts';
+import { machineGoals, planBeginning } from './plan-beginning.ts';
+import { planControlPlanes, serverGoals } from './plan-control-planes.ts';
+import { planBalancer, planEndpoint } from './plan-endpoint.ts';
+import { planNewMembers, planOldMembers } from './plan-etcd-move.ts';
 
 export interface AdoptionInput extends Pick<
   DeployInput,
@@ -189,4 +205,51 @@ function planShared({ planning, nodes, controlPlanes }: Adoption, cluster: Clust
       planEncryption(planning, { cluster, controlPlanes: contexts, joining: [], before: turns.last() }),
     ),
   );
+}
+
+/**
+ * Drafts kubewright's unit and kubeadm's files for one kubelet, and one restart. Containers keep running. After a power
+ * cut, the kubelet starts with what is there. So the settings come first,
+ * then the drop-in that names them, and the unit last.
+ */
+function planKubelet(adoption: Adoption, node: AdoptedNode, turns: Turns, goals: readonly Planned<Action>[]): void {
+  const { planning } = adoption;
+  const { board } = planning;
+  const { context, found } = node;
+  const hostId = hostIdOfNode(context);
+  const write = (path: string, text: string) => {
+    const now = board.read(hostId, fileKey(path));
+    return goal(fileOfNode(planning, context, { path, text, mode: now?.type === 'file' ? now.mode : '644' }));
+  };
+  const own = goals.filter((each) => isOfKubelet(each) && each.action.kind !== 'unit');
+  const isUnitFile = ({ action }: (typeof own)[number]): number =>
+    Number('path' in action && action.path === KUBELET_UNIT_PATH);
+  turns.add({
+    id: `${found.name}/kubelet`,
+    on: { hostId },
+    ...restartingKubelet(context, "run the kubelet with kubewright's unit", [
+      // From here on, the ledger has the unit, so that `--undo` restarts it.
+      means({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }),
+      write(
+        KUBELET_CONFIG,
+        nodeText({ ...wantedKubelet(planning, context), containerRuntimeEndpoint: `unix://${RUNTIME_SOCKET}` }),
+      ),
+      write(KUBELET_FLAGS, kubeletFlagsText(context, addressesOf(context.node).join(','))),
+      // No fact shows with which kubeconfig a kubelet has started. One that runs with the new unit has the new one.
+      ...serverGoals(
+        board,
+        context,
+        KUBELET_CONF,
+        isControlPlane(context) ? apiServerOf(context) : endpointServer(context),
+      ),
+      ...own.toSorted((a, b) => isUnitFile(a) - isUnitFile(b)),
+      goal({
+        kind: 'unit',
+        unit: KUBELET_UNIT,
+        want: 'running',
+        inputs: kubeletInputs(planning.wide),
+        onChange: 'restart',
+      }),
+    ]),
+  });
 }

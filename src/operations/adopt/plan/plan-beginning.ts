@@ -1,31 +1,40 @@
 import type { Action } from '../../../actions/action.ts';
-import { adoptionStateKey } from '../../../facts/adoption/adoption-state.ts';
+import { etcdAuthorityOf, keyHoldersOf, serversOf } from '../../../adoptable/plan/etcd-move.ts';
+import { balancersOf, etcdFolderOf, getsEtcdPod, hasEtcdUnit } from '../../../adoptable/plan/found-cluster.ts';
+import { isOfKubelet } from '../../../adoptable/plan/wanted-kubelet.ts';
 import {
   ADOPTED_REMARK,
   EARLIER_ENDPOINT_REMARK,
   type AdoptionRecord,
 } from '../../../facts/adoption/adoption-record.ts';
+import { adoptionStateKey } from '../../../facts/adoption/adoption-state.ts';
 import { encryptionFactsKey } from '../../../facts/keys.ts';
-import { manifestPath } from '../../../facts/kubernetes-paths.ts';
+import { ETCD_DATA, manifestPath } from '../../../facts/kubernetes-paths.ts';
+import { systemOf } from '../../../model/cluster.ts';
 import { PLAIN_TEXT } from '../../../model/encryption-config.ts';
-import { slotId, type Planned, type Slot } from '../../../plan/plan.ts';
-import { kubeconfigsOf } from '../../../rules/verify/kubeconfig-server.ts';
-import { ENCRYPTION_CONFIG } from '../../../shell/remote-paths.ts';
+import { slotId, toHostId, type Planned, type Slot } from '../../../plan/plan.ts';
 import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
 import { CONTROL_PLANES, goal, means } from '../../../planners/board/step-types.ts';
-import { artifactsOf, hostIdOfNode, isControlPlane, type Planning } from '../../../planners/planning/planning.ts';
-import { HOSTS_FILE, endpointsIn, hostsText, withLocalhost } from '../../../planners/files/system.ts';
+import { phaseConfiguration } from '../../../planners/documents/kubeadm-node.ts';
+import { clusterConfiguration } from '../../../planners/documents/kubeadm-shared.ts';
+import { nodeText } from '../../../planners/documents/shared-text.ts';
+import { endpointsIn, HOSTS_FILE, hostsText, withLocalhost } from '../../../planners/files/system.ts';
 import { fileOfNode } from '../../../planners/machine/file-of-node.ts';
-import { artifactRef, blobOf } from '../../../planners/planning/artifact-refs.ts';
-import { imageActions } from '../../../planners/machine/prepare.ts';
-import { actionsOrObstacle } from '../../../planners/machine/prepare-actions.ts';
-import type { AdoptedNode, Adoption } from './adoption.ts';
-import { serversOf } from '../../../adoptable/plan/etcd-move.ts';
-import { balancersOf, getsEtcdPod, hasEtcdUnit } from '../../../adoptable/plan/found-cluster.ts';
-import { isOfKubelet } from '../../../adoptable/plan/kubelet-paths.ts';
 import { checksLogin, keepingLogin } from '../../../planners/machine/keeping-login.ts';
-import { planEtcdCertificates } from './plan-etcd-certificates.ts';
-import { adoptedFolders } from './data-folders.ts';
+import { actionsOrObstacle } from '../../../planners/machine/prepare-actions.ts';
+import { imageActions } from '../../../planners/machine/prepare.ts';
+import { artifactRef, blobOf } from '../../../planners/planning/artifact-refs.ts';
+import {
+  artifactsOf,
+  hostIdOfNode,
+  isControlPlane,
+  traitsOf,
+  type Planning,
+} from '../../../planners/planning/planning.ts';
+import { kubeconfigsOf } from '../../../rules/verify/node-credentials.ts';
+import { ENCRYPTION_CONFIG } from '../../../shell/remote-paths.ts';
+import { ETCD_WORK_DIR } from '../actions/etcd-certificates.ts';
+import type { AdoptedNode, Adoption } from './adoption.ts';
 
 /** The key for Secrets that the API servers use already. It passes through the workstation's memory. */
 export const KEY_SLOT: Slot<'text'> = {
@@ -204,4 +213,89 @@ function laterEtcd({ planning, etcdImage }: Adoption, { context, found }: Adopte
       ...(planning.wide.pull !== undefined && { isPulled: true as const }),
     }),
   ];
+}
+
+const OF_CONTAINERD = ['lost+found', 'io.containerd.*', 'tmpmounts'];
+const OF_KUBELET = [
+  'lost+found',
+  'pods',
+  'plugins*',
+  'pod-resources',
+  'device-plugins',
+  'checkpoints',
+  'image_manager',
+  '*_state',
+];
+
+/** Records the folders that the node's removal must empty, and gives the data of etcd its usual path. */
+function adoptedFolders({ context, found }: AdoptedNode): readonly Planned<Action>[] {
+  const { containerdDataDir, kubeletDataDir } = systemOf(context.node);
+  const hasMember = found.etcd !== 'joins';
+  const folder = hasMember ? etcdFolderOf(found) : context.wide.etcdDataDir;
+  const recorded = (path: string | undefined, only: readonly string[]): readonly Planned<Action>[] =>
+    path === undefined ? [] : [means({ kind: 'data-folder', path, only })];
+  return [
+    ...recorded(containerdDataDir, OF_CONTAINERD),
+    ...recorded(kubeletDataDir, OF_KUBELET),
+    ...(folder === undefined || folder === ETCD_DATA ? [] : [goal({ kind: 'etcd-folder', folder, hasMember })]),
+  ];
+}
+
+const CA_KEY_SLOT: Slot<'text'> = {
+  slot: slotId('adopted-etcd-ca-key'),
+  type: 'text',
+  secret: true,
+  shown: "key of etcd's CA",
+};
+
+/**
+ * Drafts kubeadm's certificates for etcd from the old CA.
+ * Control planes without a member lack its key, and get it through the workstation's memory.
+ */
+function planEtcdCertificates(
+  { planning, cluster, controlPlanes }: Adoption,
+  prepared: ReadonlyMap<string, StepHandle>,
+): readonly StepHandle[] {
+  const { board, wide, defaults } = planning;
+  const { authority, authorityKey } = etcdAuthorityOf(cluster);
+  const holders = keyHoldersOf(cluster);
+  const [holder] = holders;
+  const read =
+    holder &&
+    board.offerMeans({
+      id: `${holder.name}/read-etcd-ca`,
+      title: "read the key of etcd's CA",
+      on: { hostId: toHostId(holder.name) },
+      actions: [
+        means({
+          kind: 'read-files',
+          title: "the key of etcd's CA",
+          files: [{ path: authorityKey, slot: CA_KEY_SLOT }],
+        }),
+      ],
+    });
+  return controlPlanes.flatMap(({ context, found }) => {
+    const traits = traitsOf(planning, context);
+    if (!getsEtcdPod(found) || traits === undefined) return [];
+    const given = holders.includes(found) ? undefined : read;
+    const documents = [
+      phaseConfiguration(context, traits),
+      { ...clusterConfiguration(wide, defaults), certificatesDir: ETCD_WORK_DIR },
+    ];
+    const config = board.texts.add(documents.map(nodeText).join('---\n'));
+    return board.add({
+      id: `${found.name}/etcd-certificates`,
+      title: 'issue certificates for etcd',
+      on: { hostId: hostIdOfNode(context) },
+      needs: after(prepared.get(found.name), given),
+      actions: [
+        goal({
+          kind: 'etcd-certificates',
+          authority,
+          authorityKey: given === undefined ? authorityKey : CA_KEY_SLOT,
+          config,
+        }),
+      ],
+    });
+  });
 }

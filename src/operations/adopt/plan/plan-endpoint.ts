@@ -1,20 +1,20 @@
 import type { Action } from '../../../actions/action.ts';
+import { balancersOf } from '../../../adoptable/plan/found-cluster.ts';
 import { certificateKey, fileKey } from '../../../facts/keys.ts';
 import { CLUSTER_CA, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { API_SERVER_PORT, type NodeContext } from '../../../model/cluster.ts';
-import { isOrdinaryInCertificates } from '../../../rules/evidence/ordinary-words.ts';
+import { addressesOf } from '../../../model/dual-stack.ts';
 import type { Planned } from '../../../plan/plan.ts';
 import { after, isPlanned, type StepHandle } from '../../../planners/board/step-handle.ts';
 import { goal, means } from '../../../planners/board/step-types.ts';
 import type { Turns } from '../../../planners/board/turns.ts';
-import { hostIdOfNode, type Planning } from '../../../planners/planning/planning.ts';
 import { API_PROXY_INPUTS, API_PROXY_UNIT, apiProxyFiles, apiProxyOf } from '../../../planners/files/api-proxy.ts';
 import { fileOfNode } from '../../../planners/machine/file-of-node.ts';
 import { planProxy } from '../../../planners/nodes/plan-proxy.ts';
+import { hostIdOfNode, type Planning } from '../../../planners/planning/planning.ts';
 import { certificateConfig } from '../../../planners/settings/plan-serving-certificate.ts';
+import { isOrdinaryInCertificates } from '../../../rules/evidence/ordinary-words.ts';
 import type { AdoptedNode, Adoption } from './adoption.ts';
-import { balancersOf } from '../../../adoptable/plan/found-cluster.ts';
-import { addressesOf } from '../../../model/dual-stack.ts';
 
 const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 

@@ -1,5 +1,6 @@
 import type { Action } from '../../../actions/action.ts';
 import { fileAction } from '../../../actions/kinds/file.ts';
+import { isKubeletPath } from '../../../adoptable/plan/wanted-kubelet.ts';
 import { EARLIER_ENDPOINT_REMARK, type AdoptionRecord } from '../../../facts/adoption/adoption-record.ts';
 import { fileKey, ledgerKey } from '../../../facts/keys.ts';
 import { MANIFESTS_DIR, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
@@ -13,7 +14,6 @@ import { API_PROXY_CONFIG } from '../../../planners/files/api-proxy.ts';
 import { HOSTS_FILE, hostsText, withoutEndpoint } from '../../../planners/files/system.ts';
 import { editedHosts } from '../../../planners/reset/plan-machine-reset.ts';
 import { decideWhatGoes } from '../../../planners/reset/what-goes.ts';
-import { isKubeletPath } from '../../../adoptable/plan/kubelet-paths.ts';
 
 export const undoMachineProbes: readonly ProbeRequest[] = [
   { probe: 'ledger' },

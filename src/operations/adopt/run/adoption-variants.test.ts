@@ -1,23 +1,22 @@
 import { describe, expect, it, vi } from 'vitest';
+import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/wanted-kubelet.ts';
 import {
   KUBELET_CONF,
   KUBELET_CONFIG,
+  manifestPath,
   MANIFESTS_DIR,
   PKI_DIR,
   SUPER_ADMIN_CONF,
-  manifestPath,
 } from '../../../facts/kubernetes-paths.ts';
-import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/kubelet-paths.ts';
 import { API_PROXY_INPUTS, API_PROXY_UNIT } from '../../../planners/files/api-proxy.ts';
-import { HOSTS_FILE, endpointsIn, hostsText } from '../../../planners/files/system.ts';
+import { endpointsIn, HOSTS_FILE, hostsText } from '../../../planners/files/system.ts';
 import { keptManifest } from '../../../shell/adoption-paths.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';
 import type { SimMachine } from '../../../sim/sim-machine.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
 import {
-  NODES,
-  adoptOn,
   adopted,
+  adoptOn,
   completedFile,
   deployed,
   draft,
@@ -25,6 +24,7 @@ import {
   finishOn,
   foreign,
   load,
+  NODES,
   reasonsAgainst,
   run,
   undoOn,

@@ -2,21 +2,22 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { KUBELET_DROP_IN } from '../../../shell/data-folders.ts';
-import type { SimMachine } from '../../../sim/sim-machine.ts';
-import { planClusterAdoption } from './plan-cluster-adoption.ts';
 import { sourceAtHand } from '../../../app/releases/artifact-source.ts';
-import { importInventory } from '../../import/run/import-inventory.ts';
-import { KUBELET_CONFIG, PKI_DIR, manifestPath, KUBELET_FLAGS } from '../../../facts/kubernetes-paths.ts';
+import { KUBELET_CONFIG, KUBELET_FLAGS, manifestPath, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
+import { KUBELET_DROP_IN } from '../../../shell/remote-paths.ts';
 import { applyOn, madeFor, planOn } from '../../../sim/deployment.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';
 import { verifyWorld } from '../../../sim/judge-world.ts';
+import type { SimMachine } from '../../../sim/sim-machine.ts';
 import { SimOperator } from '../../../sim/sim-operator.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
+import { sweepCommand } from '../../../sim/testing/sweep-command.ts';
+import { isWhole } from '../../../sim/testing/sweep-points.ts';
+import { importInventory } from '../../import/run/import-inventory.ts';
 import {
-  NODES,
-  adoptOn,
   adopted,
+  adoptOn,
+  checkOn,
   completedFile,
   contextOf,
   deployed,
@@ -25,14 +26,13 @@ import {
   foreign,
   layoutOf,
   load,
+  NODES,
   preview,
   reasonsAgainst,
   run,
   undoOn,
-  checkOn,
 } from '../testing/adopting.ts';
-import { sweepCommand } from '../../../sim/testing/sweep-command.ts';
-import { isWhole } from '../../../sim/testing/sweep-points.ts';
+import { planClusterAdoption } from './plan-cluster-adoption.ts';
 
 vi.setConfig({ testTimeout: isWhole ? 0 : 300_000 });
 

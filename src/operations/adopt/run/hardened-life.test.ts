@@ -1,12 +1,13 @@
 import { expect, it, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/kubelet-paths.ts';
+import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/wanted-kubelet.ts';
 import { everyRelease } from '../../../catalogue/catalogue.ts';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../../facts/kubelet-addresses.ts';
 import { KUBELET_CONFIG } from '../../../facts/kubernetes-paths.ts';
 import { flagPairs } from '../../../facts/machine/flag-pairs.ts';
 import { NO_FEATURES, withAsked } from '../../../model/features.ts';
+import { KERNEL_DEFAULTS } from '../../../model/kernel-settings.ts';
 import { KUBELET_FILTER, unitList } from '../../../model/kubelet-filter.ts';
 import { known } from '../../../plan/fact.ts';
 import { applyOn, madeFor, planOn } from '../../../sim/deployment.ts';
@@ -33,13 +34,12 @@ import {
 import {
   ADMISSION_PLUGINS,
   AUDIT_RULES,
+  changePod,
+  harden,
   HARDENED_FLAGS,
   HARDENED_KUBELET,
   HARDENED_PROGRAMS,
-  changePod,
-  harden,
 } from '../testing/hardened-world.ts';
-import { KERNEL_DEFAULTS } from '../../../model/kernel-defaults.ts';
 
 vi.setConfig({ testTimeout: 300_000 });
 

@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
-import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/kubelet-paths.ts';
-import { ADMIN_CONF, ETCD_DATA, KUBELET_FLAGS, MANIFESTS_DIR, manifestPath } from '../../../facts/kubernetes-paths.ts';
+import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/wanted-kubelet.ts';
+import { ADMIN_CONF, ETCD_DATA, KUBELET_FLAGS, manifestPath, MANIFESTS_DIR } from '../../../facts/kubernetes-paths.ts';
 import { CONTAINERD_CONFIG, OWN_DROP_IN } from '../../../facts/machine/runtime-config.ts';
-import { KUBELET_DROP_IN } from '../../../shell/data-folders.ts';
+import { KUBELET_DROP_IN } from '../../../shell/remote-paths.ts';
 import { applyOn, planOn } from '../../../sim/deployment.ts';
 import { ETCD_UNIT_COMMAND } from '../../../sim/encode-survey.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';

@@ -1,23 +1,23 @@
 import { describe, expect, it, vi } from 'vitest';
 import { stringify } from 'yaml';
-import { planAdoptionFinish } from './end-adoption.ts';
-import { planClusterAdoption, type PlannedAdoption } from './plan-cluster-adoption.ts';
-import { sourceAtHand } from '../../../app/releases/artifact-source.ts';
+import { TRIAL } from '../../../app/consents/consents.ts';
 import { readClusterFile, type LoadedCluster } from '../../../app/files/cluster-file.ts';
-import { TRIAL } from '../../../app/consents/purpose.ts';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
+import { sourceAtHand } from '../../../app/releases/artifact-source.ts';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import { KUBELET_FLAGS, manifestPath } from '../../../facts/kubernetes-paths.ts';
 import { etcdVersionIn } from '../../../facts/node-versions.ts';
-import { isEtcd35, isReadyForEtcd36 } from '../../../model/etcd-35.ts';
+import { isEtcd35, isReadyForEtcd36 } from '../../../model/etcd.ts';
 import { applyOn, carryOut, madeFor, planOn, type Attempt, type AttemptEnd } from '../../../sim/deployment.ts';
 import { ETCD_UNIT_COMMAND, ETCD_UNIT_VERSION } from '../../../sim/encode-survey.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';
 import { SimOperator } from '../../../sim/sim-operator.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
-import { makeForeign, type Layout } from '../testing/foreign-world.ts';
 import { leftBehind } from '../../../sim/testing/left-behind.ts';
 import { makeOlder } from '../../../sim/testing/older-world.ts';
+import { makeForeign, type Layout } from '../testing/foreign-world.ts';
+import { planAdoptionFinish } from './end-adoption.ts';
+import { planClusterAdoption, type PlannedAdoption } from './plan-cluster-adoption.ts';
 
 vi.setConfig({ testTimeout: 300_000 });
 

@@ -1,18 +1,18 @@
 import { parseDocument, stringify, type Document } from 'yaml';
 import { checkAdoption, type AdoptionCheck } from '../../../adoptable/run/check-adoption.ts';
-import { planAdoptionFinish, planAdoptionUndo } from '../run/end-adoption.ts';
-import { planClusterAdoption, type PlannedAdoption } from '../run/plan-cluster-adoption.ts';
-import { sourceAtHand } from '../../../app/releases/artifact-source.ts';
+import { TRIAL } from '../../../app/consents/consents.ts';
 import { readClusterFile, type LoadedCluster } from '../../../app/files/cluster-file.ts';
-import { TRIAL } from '../../../app/consents/purpose.ts';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
+import { sourceAtHand } from '../../../app/releases/artifact-source.ts';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import { applyOn, carryOut, madeFor, planOn, type Command } from '../../../sim/deployment.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';
 import { verifyWorld } from '../../../sim/judge-world.ts';
 import { SimOperator } from '../../../sim/sim-operator.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
+import { planAdoptionFinish, planAdoptionUndo } from '../run/end-adoption.ts';
+import { planClusterAdoption, type PlannedAdoption } from '../run/plan-cluster-adoption.ts';
 import { makeForeign, type Layout } from './foreign-world.ts';
 
 export const nodeEntry = (name: string, last: number): object => ({

@@ -1,13 +1,13 @@
 import { stringify } from 'yaml';
-import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/kubelet-paths.ts';
+import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/wanted-kubelet.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../../facts/kubelet-addresses.ts';
 import { ADMIN_CONF, CLUSTER_CA, KUBELET_CONFIG, manifestPath } from '../../../facts/kubernetes-paths.ts';
+import { PLAIN_RESOLVER } from '../../../facts/probes/resolver.ts';
 import { clientCertificate } from '../../../sim/client-certificate.ts';
 import { parseYamlOnce } from '../../../sim/kubeadm-documents.ts';
 import type { SimMachine } from '../../../sim/sim-machine.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
 import { encryptLikeKubespray } from './foreign-world.ts';
-import { PLAIN_RESOLVER } from '../../../facts/probes/resolver.ts';
 
 interface Pod {
   readonly spec: { containers: [{ command: string[]; volumeMounts: object[] }]; volumes: object[] };

@@ -1,10 +1,10 @@
-import { buildCommand } from '../../../cli/help/build-command.ts';
-import type { AuditFlags } from './audit.ts';
-import { describeCommand } from '../../../cli/help/describe.ts';
-import { commonAliases, commonFlags, statsFlag, takeOverFlag } from '../../../cli/flags/flags.ts';
 import { parseNamedHost } from '../../../app/fleet/parse-named-host.ts';
-import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
 import type { Propose } from '../../../cli/completion/proposals.ts';
+import { commonAliases, commonFlags, statsFlag, takeOverFlag } from '../../../cli/flags/flags.ts';
+import { sudoFlags } from '../../../cli/flags/login-flags.ts';
+import { buildCommand } from '../../../cli/help/build-command.ts';
+import { describeCommand } from '../../../cli/help/describe.ts';
+import type { AuditFlags } from './audit.ts';
 
 /** Codes of the audit's rules. */
 const proposeRuleCodes: Propose = async function () {

@@ -1,12 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import type { NamedHost, OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
-import { auditReportJson, withNext, type ReportJson, type ReportSeverity } from '../../../contract/report.ts';
-import { AppError } from '../../../errors/app-error.ts';
-import { ruleJson, ruleSchema } from '../../../contract/rule.ts';
 import { parseNamedHost } from '../../../app/fleet/parse-named-host.ts';
+import type { Verbs } from '../../../app/verbs.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld } from '../../../cli/testing/planned-cluster.ts';
-import type { Verbs } from '../../../app/verbs.ts';
+import {
+  auditReportJson,
+  ruleJson,
+  ruleSchema,
+  withNext,
+  type ReportJson,
+  type ReportSeverity,
+} from '../../../contract/report.ts';
+import { AppError } from '../../../errors/app-error.ts';
 import { reportOf } from '../run/audit-cluster.ts';
 
 const [FOLDER, FILE] = [import.meta.dirname, import.meta.filename];

@@ -1,21 +1,22 @@
 import { resolve } from 'node:path';
 import { checkAccessFiles } from '../../../app/fleet/check-access.ts';
 import type { NamedHost, OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
-import { AppError } from '../../../errors/app-error.ts';
-import { command } from '../../../shell/quote.ts';
-import { auditFix, type FixFlags } from './audit-fix.ts';
 import { exitWith, type CliContext } from '../../../cli/context.ts';
 import { exitCodeOfFindings } from '../../../cli/failures/exit-code.ts';
 import type { CommonFlags } from '../../../cli/flags/flags.ts';
-import { sudoWords, type SudoFlags } from '../../../cli/flags/sudo-flags.ts';
+import { sudoWords, type SudoFlags } from '../../../cli/flags/login-flags.ts';
 import { sudoPasswordFor } from '../../../cli/run/sudo-password.ts';
-import { answer, say } from '../../../cli/terminal.ts';
 import { usersOf } from '../../../cli/run/with-fleet.ts';
-import type { RuleJson } from '../../../contract/rule.ts';
-import type { Paint } from '../../../render/paint.ts';
-import { renderReportMarkdown } from './report-markdown.ts';
-import { renderAudit } from './render-audit.ts';
-import { withNext } from '../../../contract/report.ts';
+import { answer, say } from '../../../cli/terminal.ts';
+import { withNext, type ReportJson, type RuleJson } from '../../../contract/report.ts';
+import { AppError } from '../../../errors/app-error.ts';
+import { codeBlock } from '../../../render/code-block.ts';
+import { findingLines, groupsOf, headOf, sumUp, unknownBlock } from '../../../render/findings.ts';
+import { harmlessValue } from '../../../render/harmless.ts';
+import { paintFor, type Paint } from '../../../render/paint.ts';
+import { command } from '../../../shell/quote.ts';
+import { auditFix, type FixFlags } from './audit-fix.ts';
+import { forPeople, renderAudit } from './render-audit.ts';
 
 export interface AuditFlags extends Omit<CommonFlags, 'output'>, FixFlags, SudoFlags {
   readonly output: CommonFlags['output'] | 'markdown';
@@ -136,4 +137,22 @@ function renderRule({ code, severity, grades, title, why, fix, isRepaired }: Rul
       `  --fix:    ${isRepaired ? 'repairs it' : 'only prints the manual steps'}`,
     ].join('\n') + '\n'
   );
+}
+
+/** A report to pass on. All text from the cluster is inside code blocks, where Markdown and HTML mean nothing. */
+function renderReportMarkdown(given: ReportJson): string {
+  const report = harmlessValue(forPeople(given));
+  const paint = paintFor(false);
+  const { upgrade, findings, unknown } = report;
+  const subject = upgrade === undefined ? '' : `: upgrade of Kubernetes from ${upgrade.from} to ${upgrade.to}`;
+  const blocks = [
+    `# kubewright audit${subject}`,
+    `**${sumUp(report, paint)}**`,
+    ...groupsOf(findings, headOf).flatMap((group) => [
+      `## ${group[0].severity}: ${group[0].code}`,
+      codeBlock(findingLines(group, paint).join('\n')),
+    ]),
+    ...unknownBlock(unknown, paint).flatMap(([, ...lines]) => ['## could not be checked', codeBlock(lines.join('\n'))]),
+  ];
+  return `${blocks.join('\n\n')}\n`;
 }

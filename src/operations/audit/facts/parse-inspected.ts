@@ -1,13 +1,19 @@
 import { createHash } from 'node:crypto';
-import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import type { LineSetting, LineText } from '../../../facts/machine/machine-facts.ts';
 import { blocksOf, fieldsOf, linesOf } from '../../../facts/observe/sections.ts';
-import { parseCertificates, type RawCertificate } from '../../../facts/probes/certificates.ts';
+import { certificateFact, parseCertificates, type RawCertificate } from '../../../facts/probes/certificates.ts';
 import { keyedLine, kubeconfigFact, parseKubeconfigs, type RawKubeconfig } from '../../../facts/probes/kubeconfigs.ts';
+import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import { answersOf, namesOf } from './ask-servers.ts';
+import type {
+  AuditFacts,
+  BalancerFact,
+  JoinFileFact,
+  KubeconfigView,
+  MachineCertificate,
+  PathFact,
+} from './audit-facts.ts';
 import type { InspectRequest } from './inspect-request.ts';
-import type { AuditFacts, BalancerFact, JoinFileFact, KubeconfigView, PathFact } from './audit-facts.ts';
-import { distinctCertificates, machineCertificate } from './machine-certificates.ts';
 import { sectionReader, type Discovered } from './parse-discovered.ts';
 
 type Inspected = Omit<AuditFacts, keyof Discovered>;
@@ -109,4 +115,35 @@ function joinFileOf([path, block]: readonly [string, string]): JoinFileFact {
   };
   const skips = find('unsafeSkipCAVerification');
   return { path, endpoint: find('apiServerEndpoint'), skipsVerification: skips?.text === 'true' ? skips : undefined };
+}
+
+/** Removes duplicate certificates. */
+function distinctCertificates(certificates: readonly RawCertificate[]): readonly RawCertificate[] {
+  return [...new Map(certificates.map((each) => [each.fingerprint, each])).values()];
+}
+
+/** The fields of a certificate that an audit keeps. `others` are all certificates found with it. */
+function machineCertificate(raw: RawCertificate, others: readonly RawCertificate[]): MachineCertificate {
+  const { certificate } = raw;
+  return {
+    ...certificateFact(raw),
+    notBefore: new Date(certificate.validFrom).toISOString(),
+    isCA: certificate.ca,
+    publicKey: createHash('sha256')
+      .update(certificate.publicKey.export({ type: 'spki', format: 'der' }))
+      .digest('hex'),
+    signedBy: [...new Set(others.filter((other) => isSigner(other, raw)).map((other) => other.fingerprint))].sort(),
+  };
+}
+
+/**
+ * A self-signed certificate without extensions, such as etcd's from openssl, can also sign.
+ * It does not matter whether it says that it is a CA.
+ */
+function isSigner(candidate: RawCertificate, { issuer, certificate }: RawCertificate): boolean {
+  try {
+    return candidate.subject === issuer && certificate.verify(candidate.certificate.publicKey);
+  } catch {
+    return false;
+  }
 }

@@ -1,7 +1,7 @@
+import { defineRule, type Rule } from '../../../rules/rule.ts';
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
 import { departedOf, type Departed } from './evidence/departed.ts';
-import { machineOf } from './evidence/machine.ts';
-import type { Present } from './evidence/present.ts';
+import { machineOf, type Present } from './evidence/machine.ts';
 import { sharedDocuments } from './evidence/shared-documents.ts';
 
 /** Input of the audit rules. */
@@ -37,3 +37,8 @@ export function auditView({ machines: audited, cluster: fact, ...asked }: AuditS
   };
   return { ...known, departed: departedOf(known), now, ...asked };
 }
+
+/** One check of the audit. */
+export type AuditRule = Rule<AuditView>;
+
+export const defineAuditRule = defineRule<AuditView>;

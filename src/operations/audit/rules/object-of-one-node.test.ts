@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { objectOfOneNode } from './object-of-one-node.ts';
+import { objectOfOneNode } from './single-servers.ts';
 
 it('names the section of the manual that repairs a network plugin', () => {
   const [, page = '', section = ''] = /(docs\/\S+)#([\w-]+)/.exec(objectOfOneNode.fix) ?? [];

@@ -1,14 +1,13 @@
 import { holdsCredential } from '../../../facts/machine/credentials.ts';
+import { KUBE_PROXY, KUBELET, type SharedName } from '../../../facts/shared-names.ts';
 import { clusterScoped } from '../../../model/cluster-scoped.ts';
 import type { Foreign } from '../../../model/foreign.ts';
 import type { ClusterScoped } from '../../../model/scope.ts';
 import type { AuditView } from './audit-view.ts';
 import { leakedArgs } from './evidence/shared-args-of-one-node.ts';
 import { sharedDocumentOf, valuesOf } from './evidence/shared-documents.ts';
-import { KUBELET, KUBE_PROXY, type SharedName } from '../../../facts/shared-names.ts';
-import { isKubeletFieldOfOneNode } from './shared-kubelet-field.ts';
-import { kubeProxyFieldWords } from './shared-kube-proxy-field.ts';
-import { namesOfSingleMachines } from './shared-name-of-one-node.ts';
+import { namesOfSingleMachines } from './shared-control-plane-settings.ts';
+import { isKubeletFieldOfOneNode, kubeProxyFieldWords } from './shared-node-settings.ts';
 
 /** A text that may be written to shared state, or why it may not. */
 export type Passage =

@@ -1,12 +1,12 @@
 import { checkAdoption } from '../../../adoptable/run/check-adoption.ts';
 import { fileFromMachine } from '../../../adoptable/run/file-from-host.ts';
-import { PREVIEW } from '../../../app/consents/purpose.ts';
+import { PREVIEW } from '../../../app/consents/consents.ts';
 import { readClusterFile } from '../../../app/files/cluster-file.ts';
 import type { Fleet } from '../../../app/fleet/fleet.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import type { Host } from '../../../hosts/host.ts';
+import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import type { Adoptability } from '../rules/upgrade/upgrade-view.ts';
-import { type Fact, known, unknown } from '../../../plan/fact.ts';
 
 /** What `adopt --check --host` would say, over the connections of the audit. */
 export async function lookAtAdoption(asked: Host, machines: Fleet, signal: AbortSignal): Promise<Fact<Adoptability>> {

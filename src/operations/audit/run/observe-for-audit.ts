@@ -1,17 +1,20 @@
+import type { Fleet } from '../../../app/fleet/fleet.ts';
+import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
+import { AwaitedMachines } from '../../../app/look/awaited-machines.ts';
+import { AppError } from '../../../errors/app-error.ts';
 import { compareVotes } from '../../../facts/decisions/authority-votes.ts';
-import type { AuditSnapshot, AuditedMachine } from '../facts/audit-snapshot.ts';
-import type { ClusterView } from '../facts/cluster-view.ts';
-import { isMachineAddress } from '../facts/machine-address.ts';
-import { addressesOfMachine, leadsOf, undialledAddresses, nameOfMachine } from '../facts/machines-of-cluster.ts';
+import { serverAt } from '../../../facts/machine/addresses.ts';
 import type { Host } from '../../../hosts/host.ts';
-import { unknown, known, type Fact } from '../../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import { toHostId, type HostId } from '../../../plan/plan.ts';
 import { splitWords } from '../../../rules/evidence/control-plane-doubts.ts';
-import { AwaitedMachines } from '../../../app/look/awaited-machines.ts';
-import type { Fleet } from '../../../app/fleet/fleet.ts';
-import { confirmedBy } from './confirm-leads.ts';
+import type { AuditedMachine, AuditSnapshot } from '../facts/audit-snapshot.ts';
+import { clusterAccess } from '../facts/cluster-access.ts';
+import type { ClusterView } from '../facts/cluster-view.ts';
+import { confirmServersScript } from '../facts/confirm-servers.ts';
+import { isMachineAddress } from '../facts/machine-address.ts';
+import { addressesOfMachine, leadsOf, nameOfMachine, undialledAddresses } from '../facts/machines-of-cluster.ts';
 import { discoverMachine, inspectMachine, readClusterThrough, type Looked } from './look-at-machine.ts';
-import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
 
 /** Everything that an audit saw, and the connections to the machines. */
 export interface AuditLook {
@@ -162,4 +165,43 @@ function nameOf(
     cluster,
   );
   return listed.includes(name) ? target.name : name;
+}
+
+const TIMEOUT_MS = 30_000;
+
+type Found = Omit<Looked, 'facts'>;
+
+/**
+ * Machines whose API server has a certificate from the CA that the user's named machines trust.
+ * The named machines check that themselves over TLS, because files on the other machine prove nothing.
+ */
+async function confirmedBy(
+  named: readonly Found[],
+  leads: readonly Found[],
+  signal: AbortSignal,
+): Promise<readonly Found[]> {
+  const servers = new Map(leads.flatMap((lead) => serverOf(lead).map((server) => [server, lead] as const)));
+  if (servers.size === 0) return [];
+  for (const { host, found } of named) {
+    if (found.state !== 'known') continue;
+    try {
+      const answer = await host.read(confirmServersScript(found.value, [...servers.keys()]), {
+        signal,
+        timeoutMs: TIMEOUT_MS,
+      });
+      const confirmed = answer.split('\n').flatMap((line) => servers.get(line.trim()) ?? []);
+      if (confirmed.length > 0) return confirmed;
+    } catch (error) {
+      // Ask the next machine. Interruptions and defects are thrown again.
+      if (signal.aborted || !(error instanceof AppError)) throw error;
+    }
+  }
+  return [];
+}
+
+/** URL of the API server on a lead, as other machines reach it. */
+function serverOf({ host, found }: Found): readonly string[] {
+  const access = found.state === 'known' ? clusterAccess(found.value) : undefined;
+  const port = /:(\d+)$/.exec(access?.server ?? '')?.[1];
+  return port === undefined ? [] : [serverAt(host.target.address, port)];
 }

@@ -1,21 +1,21 @@
+import type { Purpose } from '../../../app/consents/consents.ts';
+import type { Fleet } from '../../../app/fleet/fleet.ts';
+import { sayWhatIsLeft } from '../../../app/journal/run-journal.ts';
+import { observeStarted } from '../../../app/look/observe-started.ts';
+import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
+import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
+import { refuseRejectedPods } from '../../../app/refusals/refuse-rejected-pods.ts';
 import type { ReportJson } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
-import { sharedValueAt } from '../rules/evidence/shared-documents.ts';
 import { KUBEADM } from '../../../facts/shared-names.ts';
-import { auditView, type AuditView } from '../rules/audit-view.ts';
+import type { RuleResult } from '../../../rules/finding.ts';
+import { planRepair, repairProbes, whyNoApi } from '../plan/plan-repair.ts';
 import { hostIdOfMachine, type ByHand } from '../plan/repair-planning.ts';
-import { whyNoApi, planRepair, repairProbes } from '../plan/plan-repair.ts';
 import { revertedRepairs } from '../plan/reverted-repairs.ts';
 import { auditFindings } from '../rules/audit-rules.ts';
-import type { RuleResult } from '../../../rules/finding.ts';
-import { observeStarted } from '../../../app/look/observe-started.ts';
-import type { Fleet } from '../../../app/fleet/fleet.ts';
-import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
-import { refuseRejectedPods } from '../../../app/refusals/refuse-rejected-pods.ts';
-import { sayWhatIsLeft } from '../../../app/journal/run-journal.ts';
-import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
+import { auditView, type AuditView } from '../rules/audit-view.ts';
+import { sharedValueAt } from '../rules/evidence/shared-documents.ts';
 import { lookAtCluster, onlyOf, reportOf, type AuditRequest } from './audit-cluster.ts';
-import type { Purpose } from '../../../app/consents/purpose.ts';
 
 export interface RepairRequest extends AuditRequest {
   /** Codes of the findings to repair. Default: all errors and warnings. */

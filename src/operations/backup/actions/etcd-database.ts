@@ -1,8 +1,8 @@
-import { clusterKey } from '../../../facts/keys.ts';
-import { isWorthDefragmenting } from '../../../model/etcd-database.ts';
-import { COMPACT_SHELL, WHOLE_DATABASE_SECONDS, defragShell } from '../../../shell/etcd-shell.ts';
 import type { Kind, MeansKind } from '../../../actions/kind.ts';
 import { withMembers } from '../../../actions/predict.ts';
+import { clusterKey } from '../../../facts/keys.ts';
+import { isWorthDefragmenting } from '../../../model/etcd.ts';
+import { COMPACT_SHELL, defragShell, WHOLE_DATABASE_SECONDS } from '../../../shell/etcd-shell.ts';
 
 /** The database of this node's etcd member has few free pages. */
 export interface EtcdDefragmentedAction {

@@ -1,13 +1,13 @@
+import { exitWith, type CliContext } from '../../../cli/context.ts';
+import type { CommonFlags, FileFlag } from '../../../cli/flags/flags.ts';
+import type { SudoFlags } from '../../../cli/flags/login-flags.ts';
+import { withFleet } from '../../../cli/run/with-fleet.ts';
+import { answer, say } from '../../../cli/terminal.ts';
 import type { BackupCheckJson, BackupJson, SnapshotListJson } from '../../../contract/backup.ts';
 import { exitCodes } from '../../../errors/codes.ts';
 import { quote } from '../../../shell/quote.ts';
 import { count } from '../../../util/count.ts';
-import { exitWith, type CliContext } from '../../../cli/context.ts';
-import type { CommonFlags, FileFlag } from '../../../cli/flags/flags.ts';
 import { megabytes } from '../../../util/megabytes.ts';
-import type { SudoFlags } from '../../../cli/flags/sudo-flags.ts';
-import { answer, say } from '../../../cli/terminal.ts';
-import { withFleet } from '../../../cli/run/with-fleet.ts';
 
 export interface BackupFlags extends CommonFlags, FileFlag, SudoFlags {
   readonly out: string;

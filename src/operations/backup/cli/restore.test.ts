@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { OpenedBackup } from '../run/restore/open-backup.ts';
+import type { Purpose } from '../../../app/consents/consents.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld } from '../../../cli/testing/planned-cluster.ts';
-import type { Purpose } from '../../../app/consents/purpose.ts';
+import type { OpenedBackup } from '../run/restore/open-backup.ts';
 
 const readUploaded = () => ({ why: 'it is not in the backup' });
 const WORDS = ['my demo.age', '--identity', 'k'];

@@ -1,20 +1,19 @@
-import type { OpenedBackup } from '../run/restore/open-backup.ts';
-import { AppError } from '../../../errors/app-error.ts';
-import { quote } from '../../../shell/quote.ts';
-import type { ApplyFlags } from '../../../cli/deploy/apply.ts';
-import { applyWording } from '../../../cli/deploy/apply-wording.ts';
-import { withDeployment } from '../../../cli/deploy/with-deployment.ts';
-import type { CliContext } from '../../../cli/context.ts';
-import { consentWords } from '../../../cli/flags/allow-words.ts';
-import { hostKeysWords } from '../../../cli/flags/host-keys-flag.ts';
-import { sudoWords } from '../../../cli/flags/sudo-flags.ts';
-import { say } from '../../../cli/terminal.ts';
-import { withFleet } from '../../../cli/run/with-fleet.ts';
-import { deadWords, fileWords, sourceFlagWords } from '../../../cli/flags/flags.ts';
 import { confirmingFlags, expectNamed } from '../../../app/consents/named-consents.ts';
 import type { PlanWith } from '../../../app/deploy/deploy-operation.ts';
+import type { CliContext } from '../../../cli/context.ts';
+import { applyWording } from '../../../cli/deploy/apply-wording.ts';
+import type { ApplyFlags } from '../../../cli/deploy/apply.ts';
+import { withDeployment } from '../../../cli/deploy/with-deployment.ts';
+import { consentWords } from '../../../cli/flags/consent-flags.ts';
+import { deadWords, fileWords, sourceFlagWords } from '../../../cli/flags/flags.ts';
+import { hostKeysWords, sudoWords } from '../../../cli/flags/login-flags.ts';
 import { carryOut, previewFirst } from '../../../cli/run/carry-out.ts';
 import { invocationOf, isUnattended } from '../../../cli/run/invocation.ts';
+import { withFleet } from '../../../cli/run/with-fleet.ts';
+import { say } from '../../../cli/terminal.ts';
+import { AppError } from '../../../errors/app-error.ts';
+import { quote } from '../../../shell/quote.ts';
+import type { OpenedBackup } from '../run/restore/open-backup.ts';
 
 export interface RestoreFlags extends Omit<ApplyFlags, 'check' | 'plan' | 'until'> {
   readonly identity?: string | undefined;

@@ -1,9 +1,10 @@
 import { expect, it, vi } from 'vitest';
-import { TRIAL } from '../../../app/consents/purpose.ts';
+import { TRIAL } from '../../../app/consents/consents.ts';
 import { pollClockOf } from '../../../app/run/poll-clock.ts';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import type { Flaws } from '../../../facts/damage/flaws.ts';
 import { printOwnEtcd, type OwnEtcdFacts } from '../../../facts/own-etcd/own-etcd.ts';
+import { isExam, printFileHealth } from '../../../facts/testing/damage-answers.ts';
 import { encoded } from '../../../facts/testing/recorded-answers.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { clusterOf, plainEntry } from '../../../planners/testing/any-cluster.ts';
@@ -14,7 +15,6 @@ import { ownEtcdOf } from '../../../sim/sim-own-etcd.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
 import { goOn } from '../../../sim/testing/go-on.ts';
 import { planClusterRecovery } from './plan-cluster-recovery.ts';
-import { isExam, printFileHealth } from '../../../facts/testing/damage-answers.ts';
 
 vi.setConfig({ testTimeout: 300_000 });
 const cluster = clusterOf(plainEntry);

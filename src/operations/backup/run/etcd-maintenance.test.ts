@@ -1,13 +1,13 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
-import type { EtcdAlarm } from '../../../model/etcd-database.ts';
+import type { EtcdAlarm } from '../../../model/etcd.ts';
 import { ETCD_SNAPSHOTS_UNIT } from '../../../planners/files/etcd-snapshots.ts';
 import { clusterOf, plainEntry } from '../../../planners/testing/any-cluster.ts';
-import { applyOn, loadedOf, planOn, resetOn } from '../../../sim/deployment.ts';
-import { defragOn } from '../testing/simulated-commands.ts';
 import { AGE, UPLOAD_LOGIN, UPLOAD_SNAPSHOTS } from '../../../shell/remote-paths.ts';
+import { applyOn, loadedOf, planOn, resetOn } from '../../../sim/deployment.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
+import { defragOn } from '../testing/simulated-commands.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 const [MB, GB] = [1e6, 1e9];

@@ -1,5 +1,5 @@
 import type { ActionByKind, ActionKind } from '../../../actions/action.ts';
-import type { EtcdDatabase } from '../../../model/etcd-database.ts';
+import type { EtcdDatabase } from '../../../model/etcd.ts';
 import { expectOthersServing, whileDown } from '../../../sim/run-phases.ts';
 import type { SimCluster } from '../../../sim/sim-cluster.ts';
 import { ScriptFailed, type Effect, type Work } from '../../../sim/work.ts';

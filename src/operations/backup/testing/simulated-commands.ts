@@ -1,9 +1,9 @@
+import { TRIAL } from '../../../app/consents/consents.ts';
 import type { Restoring } from '../../../app/deploy/restoring.ts';
 import { pollClockOf } from '../../../app/run/poll-clock.ts';
+import { carryOut, never, planFor, type Command } from '../../../sim/deployment.ts';
 import { planClusterRecovery } from '../run/plan-cluster-recovery.ts';
 import { planEtcdDefragmentation } from '../run/plan-etcd-defragmentation.ts';
-import { TRIAL } from '../../../app/consents/purpose.ts';
-import { never, planFor, type Command, carryOut } from '../../../sim/deployment.ts';
 
 /** `kubewright restore --yes` with this backup. */
 export const restoreOn =

@@ -1,12 +1,12 @@
 import { readdir, stat } from 'node:fs/promises';
 import { extname, join } from 'node:path';
+import { readBoundedFile } from '../../../app/files/read-bounded-file.ts';
 import { AppError } from '../../../errors/app-error.ts';
-import type { TextFile } from '../inventory/ansible/variable.ts';
+import { withoutYamlComments } from '../../../spec/yaml-tokens.ts';
 import { allowMissing } from '../../../util/allow-missing.ts';
 import { compareStrings } from '../../../util/canonical-json.ts';
 import { systemWords } from '../../../util/system-words.ts';
-import { readBoundedFile } from '../../../app/files/read-bounded-file.ts';
-import { withoutYamlComments } from '../../../spec/yaml-comments.ts';
+import type { TextFile } from '../inventory/ansible/variable.ts';
 
 const MIB = 1024 * 1024;
 const [LARGEST_FILE_BYTES, LARGEST_TOTAL_BYTES] = [4 * MIB, 16 * MIB];

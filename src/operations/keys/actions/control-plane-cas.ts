@@ -1,7 +1,19 @@
+import { restartOf } from '../../../actions/disruption.ts';
+import { inputName, type MeansKind } from '../../../actions/kind.ts';
+import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-running.ts';
+import type { CertificateTerms } from '../../../actions/kinds/issue-shell.ts';
+import { RESTART_KUBE_VIP } from '../../../actions/kinds/kube-vip.ts';
+import {
+  COMPONENT_READY_SECONDS,
+  RESTART,
+  STOP_SECONDS,
+  writeCertificates,
+} from '../../../actions/kinds/renewal-shell.ts';
 import {
   CA_FILES,
   CA_ROTATION_DIR,
   CA_ROTATION_MARKS,
+  CLUSTER_CAS,
   SIGNING_CA,
   type TrustState,
 } from '../../../facts/ca-rotation.ts';
@@ -10,24 +22,15 @@ import {
   ADMIN_CONF,
   CLUSTER_CA,
   KUBERNETES_DIR,
+  manifestPath,
   PKI_DIR,
   SUPER_ADMIN_CONF,
-  manifestPath,
 } from '../../../facts/kubernetes-paths.ts';
 import type { Slot } from '../../../plan/plan.ts';
+import { keyLike } from '../../../shell/key-shell.ts';
 import { command, quote } from '../../../shell/quote.ts';
-import { restartOf } from '../../../actions/disruption.ts';
-import { inputName, type MeansKind } from '../../../actions/kind.ts';
+import { SA_ROTATION_DIR } from '../facts/sa-keys.ts';
 import { CA_SHELL, trustEach } from './ca-rotation-shell.ts';
-import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-health.ts';
-import {
-  COMPONENT_READY_SECONDS,
-  RESTART,
-  STOP_SECONDS,
-  writeCertificates,
-} from '../../../actions/kinds/renewal-shell.ts';
-import { RESTART_KUBE_VIP } from '../../../actions/kinds/kube-vip.ts';
-import type { CertificateTerms } from '../../../actions/kinds/issue-shell.ts';
 
 /** The components of a control plane run with the CAs of this state. */
 export interface ControlPlaneCasAction {
@@ -127,3 +130,70 @@ export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
     inputs: given.map(({ slot }) => slot),
   }),
 };
+
+/** This control plane has new CAs, which nobody trusts yet. If an earlier run made them, they stay. */
+export interface NewCasAction {
+  readonly kind: 'new-cas';
+}
+
+/** As kubeadm makes its own. */
+const VALID_DAYS = 3650;
+const EXTENSIONS = [
+  'basicConstraints=critical,CA:TRUE',
+  'keyUsage=critical,digitalSignature,keyEncipherment,keyCertSign',
+  'subjectKeyIdentifier=hash',
+];
+
+/**
+ * Each new CA has a name of its own. With the same name, some programs find only one of two CAs.
+ * Its key is of the same type as the old one, which the cluster file or a person chose.
+ */
+const MAKE = `
+new=${CA_ROTATION_DIR}/new; now=$(date -u +%Y%m%d%H%M%S)
+printf '%s\\n' '[req]' distinguished_name=dn x509_extensions=ca \
+'[dn]' '[ca]' ${EXTENSIONS.join(' ')} > "$KW_IN/openssl.cnf"
+make() {
+  [ ! -e "$new/$1.crt" ] || return 0
+  umask 077; mkdir -p "$(dirname "$new/$1")"
+  ${keyLike(`"${PKI_DIR}/$1.key"`, '"$new/$1.key"')}
+  openssl req -new -x509 -sha256 -days ${VALID_DAYS} -config "$KW_IN/openssl.cnf" \
+-subj "/CN=$2-$now" -key "$new/$1.key" -out "$new/$1.part"
+  mv -f "$new/$1.part" "$new/$1.crt"
+}`.trim();
+
+export const newCasKind: MeansKind<NewCasAction> = {
+  words: () => 'make new CAs for the cluster, for etcd and for the front proxy',
+  details: () => ({}),
+  probes: () => [],
+  script: () => ({
+    shell: [MAKE, ...Object.entries(CLUSTER_CAS).map(([file, name]) => `make ${file} ${name}`)].join('\n'),
+    inputs: [],
+  }),
+};
+
+/** The node has no files of the rotation of the CAs any more. */
+export interface CaRotationEndedAction {
+  readonly kind: 'ca-rotation-ended';
+  readonly node: string;
+}
+
+/** The control plane has no files of the rotation of the service account key any more. */
+export interface SaKeyRotationEndedAction {
+  readonly kind: 'sa-key-rotation-ended';
+  readonly node: string;
+}
+
+function endedKind(directory: string, what: string): MeansKind<{ readonly node: string }> {
+  return {
+    words: ({ node }) => `remove ${what} from ${node}`,
+    details: () => ({}),
+    probes: () => [],
+    script: () => ({ shell: `rm -rf ${directory}`, inputs: [] }),
+  };
+}
+
+export const caRotationEndedKind: MeansKind<CaRotationEndedAction> = endedKind(CA_ROTATION_DIR, 'the old CAs');
+export const saKeyRotationEndedKind: MeansKind<SaKeyRotationEndedAction> = endedKind(
+  SA_ROTATION_DIR,
+  'the files of the rotation',
+);

@@ -1,12 +1,12 @@
-import { kubectl } from '../../../shell/kubectl.ts';
-import { quote } from '../../../shell/quote.ts';
-import { timeFlag } from '../../../shell/time-limit.ts';
-import { count } from '../../../util/count.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
 import { restartKubelet } from '../../../actions/kinds/kubelet-client-certificate.ts';
-import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
-import { KUBELET_DATA_SHELL } from '../../../shell/data-folders.ts';
 import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
+import { kubectl } from '../../../shell/kubectl.ts';
+import { quote } from '../../../shell/quote.ts';
+import { KUBELET_DATA_SHELL } from '../../../shell/remote-paths.ts';
+import { timeFlag } from '../../../shell/time-limit.ts';
+import { count } from '../../../util/count.ts';
+import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
 
 /**
  * The pods of a node have new tokens in their files.

@@ -1,10 +1,10 @@
-import type { PlannedRenewal } from '../run/plan-certs-renewal.ts';
-import { renderPlan } from '../../../render/plan.ts';
 import type { CliContext } from '../../../cli/context.ts';
-import { fileWords } from '../../../cli/flags/flags.ts';
-import { sudoWords } from '../../../cli/flags/sudo-flags.ts';
 import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
+import { fileWords } from '../../../cli/flags/flags.ts';
+import { sudoWords } from '../../../cli/flags/login-flags.ts';
 import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
+import { renderPlan } from '../../../render/plan.ts';
+import type { PlannedRenewal } from '../run/plan-certs-renewal.ts';
 
 export interface RenewFlags extends CarryOutFlags {
   readonly verify: boolean;

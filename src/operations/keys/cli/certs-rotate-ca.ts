@@ -1,11 +1,11 @@
-import type { PlannedCaRotation } from '../run/plan-cluster-ca-rotation.ts';
 import type { Consent } from '../../../app/consents/consents.ts';
-import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
-import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
 import type { CliContext } from '../../../cli/context.ts';
-import { sudoWords } from '../../../cli/flags/sudo-flags.ts';
+import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import { fileWords } from '../../../cli/flags/flags.ts';
+import { sudoWords } from '../../../cli/flags/login-flags.ts';
+import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
 import { renderOutline } from '../../../render/summary.ts';
+import type { PlannedCaRotation } from '../run/plan-cluster-ca-rotation.ts';
 
 export interface RotateCaFlags extends CarryOutFlags {
   readonly prepare?: boolean;

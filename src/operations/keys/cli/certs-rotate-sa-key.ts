@@ -1,12 +1,12 @@
-import type { PlannedSaKeyRotation } from '../run/plan-cluster-sa-key-rotation.ts';
 import type { Consent } from '../../../app/consents/consents.ts';
-import { AppError } from '../../../errors/app-error.ts';
-import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
-import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
 import type { CliContext } from '../../../cli/context.ts';
-import { sudoWords } from '../../../cli/flags/sudo-flags.ts';
+import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import { fileWords } from '../../../cli/flags/flags.ts';
+import { sudoWords } from '../../../cli/flags/login-flags.ts';
+import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
+import { AppError } from '../../../errors/app-error.ts';
 import { renderOutline } from '../../../render/summary.ts';
+import type { PlannedSaKeyRotation } from '../run/plan-cluster-sa-key-rotation.ts';
 
 export interface RotateSaKeyFlags extends CarryOutFlags {
   readonly prepare?: boolean;

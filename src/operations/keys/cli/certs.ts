@@ -1,10 +1,10 @@
-import { exitCodes } from '../../../errors/codes.ts';
-import { renderCertificates } from './render-certificates.ts';
 import { exitWith, type CliContext } from '../../../cli/context.ts';
 import { fileWords, type CommonFlags, type FileFlag } from '../../../cli/flags/flags.ts';
-import type { SudoFlags } from '../../../cli/flags/sudo-flags.ts';
-import { answer, say } from '../../../cli/terminal.ts';
+import type { SudoFlags } from '../../../cli/flags/login-flags.ts';
 import { withFleet } from '../../../cli/run/with-fleet.ts';
+import { answer, say } from '../../../cli/terminal.ts';
+import { exitCodes } from '../../../errors/codes.ts';
+import { renderCertificates } from './render-certificates.ts';
 
 export interface CertsFlags extends CommonFlags, FileFlag, SudoFlags {}
 

@@ -1,25 +1,24 @@
 import type { Action } from '../../../actions/action.ts';
+import { termsOf } from '../../../actions/kinds/issue-shell.ts';
 import { CA_FILES, caRotationProbes, newCaFile, type TrustState } from '../../../facts/ca-rotation.ts';
 import { joinProbes } from '../../../facts/join-state.ts';
 import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
-import type { Cluster, NodeContext } from '../../../model/cluster.ts';
+import { API_SERVER_PORT, type Cluster, type NodeContext } from '../../../model/cluster.ts';
 import { slotId, type Planned, type Slot } from '../../../plan/plan.ts';
-import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
-import { Turns } from '../../../planners/board/turns.ts';
-import { keepingPods, oneWorkerFirst } from '../../../planners/machine/keeping-pods.ts';
 import { DraftBoard } from '../../../planners/board/draft-board.ts';
+import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
+import { CONTROL_PLANES, means, type DeployPlan, type Draft } from '../../../planners/board/step-types.ts';
+import { Turns } from '../../../planners/board/turns.ts';
+import type { RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../../../planners/files/api-proxy.ts';
+import { keepingPods, oneWorkerFirst } from '../../../planners/machine/keeping-pods.ts';
 import { hostIdOfNode, servingNodes } from '../../../planners/planning/planning.ts';
 import { componentsToRestart, renewalProofs } from '../../../planners/settings/plan-certificate-renewal.ts';
 import { servingProof } from '../../../planners/settings/plan-components.ts';
-import { CONTROL_PLANES, means, type DeployPlan, type Draft } from '../../../planners/board/step-types.ts';
 import { caStandings, type CaStanding } from './ca-standing.ts';
-import { planKubeletCertificates } from './kubelet-cas.ts';
-import { casProof } from './prove-cas.ts';
-import type { RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
-import { termsOf } from '../../../actions/kinds/issue-shell.ts';
+import { planKubeletCertificates, servesWithCa } from './kubelet-cas.ts';
 
 export interface CaRotationInput {
   readonly cluster: Cluster;
@@ -277,5 +276,46 @@ function planPublished(
     on: { anyOf: CONTROL_PLANES },
     needs: after(...before),
     actions: [means({ kind: 'published-cas', isLast })],
+  });
+}
+
+const KUBELET_PORT = 10_250;
+const READY_SECONDS = 300;
+
+const STEPS = {
+  both: { id: 'cluster/new-ca-proven', title: 'check that every node trusts the new CA' },
+  issued: { id: 'cluster/new-certificates-proven', title: 'check that every node uses its new certificates' },
+  new: { id: 'cluster/old-ca-unused', title: 'check that every node works without the old CA' },
+} as const;
+
+/** Drafts the proof that every node has this state. The next round needs it. */
+function casProof(
+  board: DraftBoard,
+  standings: readonly CaStanding[],
+  { state, before }: { readonly state: Exclude<TrustState, 'old'>; readonly before: readonly StepHandle[] },
+): StepHandle {
+  const { id, title } = STEPS[state];
+  const nodes = standings.map(({ context }) => ({
+    context,
+    name: context.node.name,
+    address: context.node.address.openFor(context.node.name),
+  }));
+  const apiServers = nodes
+    .filter(({ context }) => context.node.role === 'control-plane')
+    .map(({ address }) => ({ url: `https://${address}:${API_SERVER_PORT}` }));
+  const kubelets = nodes.map(({ context, name, address }) => ({
+    node: name,
+    url: `https://${address}:${KUBELET_PORT}`,
+    ...(!servesWithCa(board, context) && { isSelfSigned: true as const }),
+  }));
+  return board.addMeans({
+    id,
+    title,
+    on: { anyOf: CONTROL_PLANES },
+    needs: after(...before),
+    actions: [
+      means({ kind: 'nodes-ready', nodes: nodes.map(({ name }) => name), deadlineSeconds: READY_SECONDS }),
+      means({ kind: 'cas-proven', state, apiServers, kubelets }),
+    ],
   });
 }

@@ -1,20 +1,20 @@
+import type { ComponentHealth } from '../../../actions/kinds/component-running.ts';
 import { joinProbes } from '../../../facts/join-state.ts';
 import { manifestPath } from '../../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
-import { NEW_SA_KEY, NEW_SA_PUBLIC_KEY, keyIdsOf, saKeyProbes, type SaKeyState } from '../facts/sa-keys.ts';
-import type { ComponentHealth } from '../../../actions/kinds/component-health.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../../model/cluster.ts';
 import { slotId, type Slot } from '../../../plan/plan.ts';
-import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
-import { Turns } from '../../../planners/board/turns.ts';
 import { DraftBoard } from '../../../planners/board/draft-board.ts';
-import { hostIdOfNode, isControlPlane, servingNodes, apiServerOf } from '../../../planners/planning/planning.ts';
+import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
+import { CONTROL_PLANES, means, type DeployPlan } from '../../../planners/board/step-types.ts';
+import { Turns } from '../../../planners/board/turns.ts';
+import type { RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
 import { keepingPods, oneWorkerFirst } from '../../../planners/machine/keeping-pods.ts';
+import { apiServerOf, hostIdOfNode, isControlPlane, servingNodes } from '../../../planners/planning/planning.ts';
 import { componentsToRestart } from '../../../planners/settings/plan-certificate-renewal.ts';
 import { podsProof, servingProof } from '../../../planners/settings/plan-components.ts';
-import { CONTROL_PLANES, means, type DeployPlan } from '../../../planners/board/step-types.ts';
-import type { RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
+import { keyIdsOf, NEW_SA_KEY, NEW_SA_PUBLIC_KEY, saKeyProbes, type SaKeyState } from '../facts/sa-keys.ts';
 import { saKeyStandings, type SaKeyStanding } from './sa-key-standing.ts';
 import { wholeCluster } from './whole-cluster.ts';
 

@@ -1,10 +1,10 @@
+import { TRIAL } from '../../../app/consents/consents.ts';
+import { carryOut, never, type Command } from '../../../sim/deployment.ts';
+import type { SaKeyGoal } from '../plan/plan-sa-key-rotation.ts';
+import { planCertsRenewal } from '../run/plan-certs-renewal.ts';
 import { planClusterCaRotation } from '../run/plan-cluster-ca-rotation.ts';
 import { planClusterSaKeyRotation } from '../run/plan-cluster-sa-key-rotation.ts';
-import { planCertsRenewal } from '../run/plan-certs-renewal.ts';
 import { planEncryptionKeyRotation } from '../run/plan-encryption-key-rotation.ts';
-import type { SaKeyGoal } from '../plan/plan-sa-key-rotation.ts';
-import { TRIAL } from '../../../app/consents/purpose.ts';
-import { never, type Command, carryOut } from '../../../sim/deployment.ts';
 
 /** `kubewright rotate encryption-key --yes`. */
 export const rotateOn: Command = (world, loaded, hooks) =>

@@ -1,13 +1,14 @@
+import type { Kind, MeansKind } from '../../../actions/kind.ts';
+import { TELL } from '../../../actions/kinds/node-pods-shell.ts';
+import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
+import { withNode } from '../../../actions/predict.ts';
 import type { NodeFact } from '../../../facts/cluster-facts.ts';
-import { REBOOTING, REBOOT_ANNOTATION, REBOOT_REASONS } from '../../../facts/machine/reboot-state.ts';
+import { clusterKey } from '../../../facts/keys.ts';
+import { REBOOT_ANNOTATION, REBOOT_REASONS, REBOOTING } from '../../../facts/machine/reboot-state.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { nameRanges } from '../../../util/name-ranges.ts';
 import { OWN_WORDS } from '../../../util/own-words.ts';
-import type { MeansKind } from '../../../actions/kind.ts';
-import { withNode } from '../../../actions/predict.ts';
-import { TELL } from '../../../actions/kinds/node-pods-shell.ts';
-import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
@@ -135,3 +136,32 @@ function withBootId(node: NodeFact, bootId: string | undefined): NodeFact {
   const { [REBOOT_ANNOTATION]: _earlier, ...others } = node.annotations;
   return { ...node, annotations: { ...others, ...(bootId !== undefined && { [REBOOT_ANNOTATION]: bootId }) } };
 }
+
+/** A node takes new pods or not, because a person has asked for that. No later run changes it. */
+export interface NodeCordonAction {
+  readonly kind: 'node-cordon';
+  readonly node: string;
+  readonly isCordoned: boolean;
+}
+
+const commandOf = ({ node, isCordoned }: NodeCordonAction): string => kubectl(isCordoned ? 'cordon' : 'uncordon', node);
+
+export const nodeCordonKind: Kind<NodeCordonAction> = {
+  words: ({ node, isCordoned }) => (isCordoned ? `keep new pods away from ${node}` : `let ${node} accept pods again`),
+  details: (action) => ({ command: commandOf(action) }),
+  probes: () => [],
+  progress: ({ node, isCordoned }, reading) => {
+    const fact = reading.read(
+      clusterKey(
+        `${node} is cordoned`,
+        ({ nodes }) => (nodes[node] === undefined ? 'absent' : nodes[node].isCordoned === true),
+        String,
+      ),
+    );
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value === !isCordoned ? 'absent' : 'done';
+  },
+  script: (action) => ({ shell: commandOf(action), inputs: [] }),
+  predict: ({ node, isCordoned }, view) =>
+    withNode(view, node, ({ isCordoned: _earlier, ...open }) => ({ ...open, ...(isCordoned && { isCordoned }) })),
+};

@@ -1,14 +1,14 @@
+import { checkConsentedNodes } from '../../../app/consents/check-consents.ts';
 import type { Consent } from '../../../app/consents/consents.ts';
+import type { CliContext } from '../../../cli/context.ts';
+import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
+import { consentWords } from '../../../cli/flags/consent-flags.ts';
+import { fileWords } from '../../../cli/flags/flags.ts';
+import { carryOutCommand, type PlannedCommand } from '../../../cli/run/carry-out-command.ts';
+import { quote } from '../../../shell/quote.ts';
 import type { NodeChoice } from '../run/choose-nodes.ts';
 import type { PlannedMaintenance, RebootRequest } from '../run/plan-maintenance.ts';
-import { quote } from '../../../shell/quote.ts';
-import type { CliContext } from '../../../cli/context.ts';
-import { consentWords } from '../../../cli/flags/allow-words.ts';
-import { fileWords } from '../../../cli/flags/flags.ts';
-import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
-import { carryOutCommand, type PlannedCommand } from '../../../cli/run/carry-out-command.ts';
 import { REBOOT_MINUTES } from './reboot-minutes.ts';
-import { checkConsentedNodes } from '../../../app/consents/check-consents.ts';
 
 export interface ChoiceFlags extends CarryOutFlags {
   readonly pool?: readonly string[];

@@ -1,7 +1,7 @@
+import { TRIAL } from '../../../app/consents/consents.ts';
 import { pollClockOf } from '../../../app/run/poll-clock.ts';
-import { TRIAL } from '../../../app/consents/purpose.ts';
+import { carryOut, never, type Command } from '../../../sim/deployment.ts';
 import { planNodeCordons, planNodeReboots, type CordonRequest, type RebootRequest } from '../run/plan-maintenance.ts';
-import { never, type Command, carryOut } from '../../../sim/deployment.ts';
 
 /** `kubewright node reboot --yes` or `kubewright os update --yes`. */
 export const rebootsOn =

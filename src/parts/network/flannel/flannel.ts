@@ -1,4 +1,4 @@
-import { flannelRestart } from '../../../model/flannel-restart.ts';
+import { flannelRestart } from '../../../model/network-agent.ts';
 import { objectRefs } from '../../object-refs.ts';
 import type { NetworkPlugin } from '../../part.ts';
 import { FLANNEL_WORKLOAD, flannelObjects } from './flannel-objects.ts';

@@ -1,7 +1,10 @@
 import type { JoinState } from '../../../facts/join-state.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
+import { isDown } from '../../changes/departures.ts';
+import { planPrepares } from '../../machine/prepare.ts';
 import { planInit } from '../../nodes/init.ts';
-import { joinStateOf } from '../../planning/planning.ts';
+import { isControlPlane, joinStateOf } from '../../planning/planning.ts';
+import { offerSavedEtcd } from '../../removal/save-before-removal.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 
@@ -17,4 +20,23 @@ export function create(
   const of = (...wanted: readonly JoinState[]): readonly NodeContext[] =>
     states.filter(({ state }) => wanted.includes(state)).map(({ context }) => context);
   return { creation, members: of('joined'), joining: of('absent', 'partial'), unseen: of('unknown', 'foreign') };
+}
+
+/**
+ * Gives the machines what they need before kubeadm.
+ * Unless a member that is down has left already, etcd is saved afterwards.
+ */
+export function prepare(
+  { planning, contexts, staying, creator, leaving, notes }: Deployment,
+  { removalBasis }: Reached<'removalBasis'>,
+): Reached<'prepared' | 'removalBasis'> {
+  const prepared = planPrepares(planning, staying, creator);
+  if (leaving.all.some(isDown)) return { prepared, removalBasis };
+  return {
+    prepared,
+    removalBasis: {
+      ...removalBasis,
+      saved: offerSavedEtcd(planning, contexts.filter(isControlPlane), { removals: leaving.all, notes, prepared }),
+    },
+  };
 }

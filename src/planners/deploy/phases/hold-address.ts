@@ -1,6 +1,6 @@
 import { fileKey, platformKey, unitKey } from '../../../facts/keys.ts';
-import { KEEPALIVED_CONFIG, interfaceFor, interfaceWith, type HeldAddress } from '../../../facts/virtual-address.ts';
 import { VIRTUAL_ADDRESS_UNIT } from '../../../facts/kubernetes-paths.ts';
+import { interfaceFor, interfaceWith, KEEPALIVED_CONFIG, type HeldAddress } from '../../../facts/virtual-address.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
 import type { HostId } from '../../../plan/plan.ts';
 import {
@@ -12,21 +12,21 @@ import {
   type StepHandle,
 } from '../../board/step-handle.ts';
 import { goal, means } from '../../board/step-types.ts';
+import { Turns } from '../../board/turns.ts';
+import type { Removal } from '../../changes/departures.ts';
 import {
-  VIRTUAL_ADDRESS_INPUTS,
   isStartedFor,
+  VIRTUAL_ADDRESS_INPUTS,
   virtualAddressFiles,
   type Candidate,
 } from '../../files/virtual-address.ts';
 import { fileOfNode } from '../../machine/file-of-node.ts';
+import { isOpenOn } from '../../machine/way-back.ts';
+import { hostIdOfNode, isControlPlane, type Planning } from '../../planning/planning.ts';
+import { formerAddresses, planFormerNames } from '../../settings/plan-serving-certificate.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
-import { hostIdOfNode, isControlPlane, type Planning } from '../../planning/planning.ts';
-import type { Removal } from '../../changes/departures.ts';
-import { Turns } from '../../board/turns.ts';
-import { isOpenOn } from '../../machine/way-back.ts';
-import { formerAddresses, planFormerNames } from '../../settings/plan-serving-certificate.ts';
-import { endKubeVip, kubeVipEnd } from './end-kube-vip.ts';
+import { endKubeVip, kubeVipEnd } from './kube-vip.ts';
 
 type Before = Reached<'prepared' | 'creation' | 'joins' | 'proofs' | 'settings' | 'upgraded'>;
 

@@ -1,9 +1,13 @@
-import { after, unrefused, type DraftNeed } from '../../board/step-handle.ts';
-import { planAddonSteps, NO_ADDON_STEPS } from '../../../addons/plan/plan-addon-steps.ts';
+import { NO_ADDON_STEPS, planAddonSteps } from '../../../addons/plan/plan-addon-steps.ts';
+import { after, finished, ofNodes, unrefused, type DraftNeed } from '../../board/step-handle.ts';
+import { CONTROL_PLANES } from '../../board/step-types.ts';
+import { planBuiltIns } from '../../built-ins/plan-built-ins.ts';
+import { planKubeProxy } from '../../built-ins/plan-kubeadm-built-ins.ts';
+import { appliedSettings } from '../../changes/cluster-record.ts';
+import { planAddresses } from '../../nodes/kubelet-certificates.ts';
+import { awaitPlugin, pluginWorkOf, runningAgents } from '../../planning/plugin-waits.ts';
 import type { Deployment } from '../deployment.ts';
 import { arrivalsOf, type Reached } from '../milestones.ts';
-import { CONTROL_PLANES } from '../../board/step-types.ts';
-import { awaitPlugin, pluginWorkOf, runningAgents } from '../../planning/plugin-waits.ts';
 
 /**
  * Installs a network plugin that is a chart or manifests.
@@ -69,4 +73,21 @@ export function installAddons(
       prepared: (node) => prepared.get(node)?.machine,
     }),
   };
+}
+
+/** Installs everything that needs only an API server. */
+export function installBuiltIns(
+  { planning, contexts, hosts, notes }: Deployment,
+  { api, prepared, members }: Reached<'api' | 'prepared' | 'members'>,
+): Reached<'kubeProxy' | 'builtIns' | 'addresses'> {
+  const applied = appliedSettings(planning.board);
+  if (applied !== undefined && applied.mtu !== planning.wide.network.mtu)
+    notes.risks.push('running nodes and pods keep their old MTU. Afterwards, run kubewright node reboot for all nodes');
+  const kubeProxy = planKubeProxy(planning, hosts, api);
+  const builtIns = planBuiltIns(planning, contexts, {
+    api,
+    kubeProxy,
+    images: finished(...ofNodes(prepared, members).map(({ images }) => images)),
+  });
+  return { kubeProxy, builtIns, addresses: planAddresses(planning, contexts, api) };
 }

@@ -1,14 +1,14 @@
-import { byNode, after, isPlanned, unrefused, type StepsByNode, type SomeStep } from '../../board/step-handle.ts';
-import { Turns } from '../../board/turns.ts';
 import type { DraftBoard } from '../../board/draft-board.ts';
+import { after, byNode, isPlanned, unrefused, type SomeStep, type StepsByNode } from '../../board/step-handle.ts';
+import { Turns } from '../../board/turns.ts';
+import type { QuorumNotes } from '../../changes/check-quorum.ts';
+import { planPrepare } from '../../machine/prepare.ts';
+import { planJoin } from '../../nodes/join.ts';
+import { areControlPlanesMoving, planBothAddresses, type Rejoin } from '../../nodes/moving-control-planes.ts';
 import { planInitialization } from '../../nodes/plan-initialization.ts';
 import { planProxy } from '../../nodes/plan-proxy.ts';
-import { planJoin } from '../../nodes/join.ts';
-import type { Rejoin } from '../../nodes/moving-control-planes.ts';
-import { planPrepare } from '../../machine/prepare.ts';
-import { planRemoval, type RemovalSteps } from '../../removal/remove-node.ts';
-import type { QuorumNotes } from '../../changes/check-quorum.ts';
 import { isControlPlane, type Planning } from '../../planning/planning.ts';
+import { planRemoval, type RemovalSteps } from '../../removal/remove-node.ts';
 import type { Deployment } from '../deployment.ts';
 import { arrivalsOf, proxiesOf, withSteps, type Reached } from '../milestones.ts';
 import { planLabels } from './finish-nodes.ts';
@@ -99,4 +99,20 @@ function rejectHalfRejoin(
       where: `node ${removal.node}`,
       why: `it would leave, and could not join again. ${refused.id} is skipped: ${refused.why}`,
     });
+}
+
+/**
+ * Lets etcd connect from the new addresses of control planes.
+ * This comes before all removals, because they change the predicted facts.
+ */
+export function announceMoves(
+  { planning, leaving: { rejoins } }: Deployment,
+  { members }: Reached<'members'>,
+): Reached<'moves'> {
+  return {
+    moves: {
+      areMoving: areControlPlanesMoving(planning, members, rejoins),
+      bothAddresses: planBothAddresses(planning, rejoins),
+    },
+  };
 }

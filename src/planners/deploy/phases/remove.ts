@@ -1,6 +1,6 @@
 import { after, isRefused } from '../../board/step-handle.ts';
 import { planForgottenConnections } from '../../removal/forget-connections.ts';
-import { planRemovals, type PodTakers } from '../../removal/remove-node.ts';
+import { planRemoval, planRemovals, type PodTakers } from '../../removal/remove-node.ts';
 import type { Deployment } from '../deployment.ts';
 import { arrivalsOf, proxiesOf, type Reached } from '../milestones.ts';
 
@@ -29,4 +29,16 @@ export function remove(
   const members = reached.members.filter(({ node }) => !isRefused(reached.prepared.get(node.name)?.machine));
   planForgottenConnections(planning, { contexts, members }, removed, leaving.servers);
   return { removed };
+}
+
+/** Dead nodes leave first, because kubeadm upgrades only while all control planes are Ready. */
+export function removeDead(
+  { planning, leaving }: Deployment,
+  { removalBasis }: Reached<'removalBasis'>,
+): Reached<'removed'> {
+  return {
+    removed: leaving.dead.map((removal) =>
+      planRemoval(planning.board, removal, { ...removalBasis, needs: after(removalBasis.departed) }),
+    ),
+  };
 }

@@ -1,5 +1,5 @@
 import { adoptionStateOf, OWN_CONFIG_MAP } from '../../../../facts/adoption/adoption-state.ts';
-import type { Present } from './present.ts';
+import type { Present } from './machine.ts';
 
 /** Whether `apply` runs on this cluster. It does not during an adoption. */
 export function isManaged({ cluster }: Present): boolean {

@@ -1,8 +1,7 @@
 import { answersAt, isAddress, isNeutralHost, plainAddress } from '../../../../facts/machine/addresses.ts';
 import { manifestSettings, type MachineComponent, type Setting } from '../../../../facts/machine/components.ts';
 import type { HttpProbe } from '../../../../facts/machine/machine-facts.ts';
-import type { Machine } from './machine.ts';
-import type { Present } from './present.ts';
+import type { Machine, Present } from './machine.ts';
 
 export interface BindFault {
   readonly title: string;

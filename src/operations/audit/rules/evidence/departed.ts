@@ -1,10 +1,9 @@
-import type { ClusterView } from '../../facts/cluster-view.ts';
 import { hostOfServer, isAddress, isNeutralHost } from '../../../../facts/machine/addresses.ts';
 import { valueOf } from '../../../../facts/machine/components.ts';
-import type { Present } from './present.ts';
-import { componentOn, seenMachines } from './machine.ts';
-import { listAt } from './shared-documents.ts';
 import { KUBEADM } from '../../../../facts/shared-names.ts';
+import type { ClusterView } from '../../facts/cluster-view.ts';
+import { componentOn, seenMachines, type Present } from './machine.ts';
+import { listAt } from './shared-documents.ts';
 
 /** Machines that left the cluster, by address or name, each with the place that still names it. */
 export type Departed = ReadonlyMap<string, string>;

@@ -1,10 +1,12 @@
-import type { AuditedMachine } from '../../facts/audit-snapshot.ts';
+import type { EtcdMemberFact, NodeFact } from '../../../../facts/cluster-facts.ts';
 import { hostOfServer } from '../../../../facts/machine/addresses.ts';
 import { componentOf, type MachineComponent } from '../../../../facts/machine/components.ts';
-import type { AuditFacts } from '../../facts/audit-facts.ts';
-import { addressesOfMachine } from '../../facts/machines-of-cluster.ts';
 import type { ComponentName } from '../../../../facts/machine/programs.ts';
-import type { NodeFact } from '../../../../facts/cluster-facts.ts';
+import type { AuditFacts } from '../../facts/audit-facts.ts';
+import type { AuditedMachine } from '../../facts/audit-snapshot.ts';
+import type { ClusterView } from '../../facts/cluster-view.ts';
+import { addressesOfMachine } from '../../facts/machines-of-cluster.ts';
+import type { ObservedSharedDocument } from './shared-documents.ts';
 
 /** One machine of the cluster, with its Node object and the facts from the machine itself. */
 export interface Machine {
@@ -102,4 +104,15 @@ export function apiAddress(machine: Machine): OwnAddress {
 export function apiServerAddress(machine: Machine): string {
   const own = apiAddress(machine);
   return own.state === 'told' ? own.address : mainAddress(machine);
+}
+
+/** The cluster, as far as it was seen. */
+export interface Present {
+  readonly machines: readonly Machine[];
+  readonly controlPlanes: readonly Machine[];
+  readonly cluster: ClusterView | undefined;
+  /** Undefined if etcd did not answer. */
+  readonly members: readonly EtcdMemberFact[] | undefined;
+  /** Texts that all nodes share, parsed. */
+  readonly shared: readonly ObservedSharedDocument[];
 }

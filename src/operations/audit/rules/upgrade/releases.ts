@@ -1,12 +1,12 @@
-import { minorsOnTheWay } from '../../../../model/kubernetes-version.ts';
-import { defineUpgradeRule } from './upgrade-view.ts';
-import { removedApisUsed, removedApiLines } from '../../../../rules/preflight/removed-apis-used.ts';
-import { judgeSeen, complainOf } from '../../../../rules/rule.ts';
 import { pluginVersionIn, whyPluginTooOld } from '../../../../catalogue/plugin-versions.ts';
-import { mainPluginOf } from '../../../../model/network-agent.ts';
-import { IPVS_DEPRECATED } from '../../../../model/kube-proxy-mode.ts';
 import { KUBE_PROXY } from '../../../../facts/shared-names.ts';
+import { IPVS_DEPRECATED } from '../../../../model/kube-proxy-mode.ts';
+import { minorsOnTheWay } from '../../../../model/kubernetes-version.ts';
+import { mainPluginOf } from '../../../../model/network-agent.ts';
+import { removedApiLines, removedApisUsed } from '../../../../rules/preflight/running-cluster.ts';
+import { complainOf, judgeSeen } from '../../../../rules/rule.ts';
 import { sharedValueAt } from '../evidence/shared-documents.ts';
+import { defineUpgradeRule } from './upgrade-view.ts';
 
 const { code, title, why, fix } = removedApisUsed;
 

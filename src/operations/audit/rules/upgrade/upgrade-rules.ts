@@ -1,30 +1,26 @@
-import { auditedCertificateExpiry } from '../certificate-expiry.ts';
-import { auditedEtcdAlarm } from '../etcd-alarm.ts';
-import { etcdLearner } from '../etcd-learner.ts';
-import { etcdMemberUnhealthy } from '../etcd-member-unhealthy.ts';
-import { etcdMemberWithoutNode } from '../etcd-member-without-node.ts';
-import { auditedEtcdSpace } from '../etcd-space.ts';
-import { halfJoinedNode } from '../half-joined-node.ts';
-import { kubeadmConfigVersion } from '../kubeadm-config-version.ts';
-import { manifestBroken } from '../manifest-broken.ts';
-import { manifestTwice } from '../manifest-twice.ts';
-import { nodeNotReady } from '../node-not-ready.ts';
-import { sharedAdvertiseAddressRule } from '../shared-advertise-address.ts';
-import { sharedBindAddress } from '../shared-bind-address.ts';
-import { sharedEtcdIdentity } from '../shared-etcd-identity.ts';
-import { sharedObjectBroken } from '../shared-object-broken.ts';
+import type { RuleResult } from '../../../../rules/finding.ts';
+import { mergeResults, type Rule } from '../../../../rules/rule.ts';
+import { sharedAdvertiseAddressRule, sharedBindAddress } from '../api-addresses.ts';
+import { bySeverity } from '../audit-rules.ts';
+import { auditedCertificateExpiry, auditedEarlyCertificate } from '../certificates.ts';
+import { sharedEtcdIdentity } from '../etcd-addresses.ts';
+import {
+  auditedEtcdAlarm,
+  auditedEtcdSpace,
+  etcdLearner,
+  etcdMemberUnhealthy,
+  etcdMemberWithoutNode,
+} from '../etcd-members.ts';
+import { manifestBroken, manifestTwice } from '../manifests.ts';
+import { halfJoinedNode, nodeNotReady } from '../nodes.ts';
+import { kubeadmConfigVersion, versionSkew } from '../releases.ts';
+import { sharedObjectBroken } from '../shared-control-plane-settings.ts';
+import { webhookAuthorityExpired, webhookUnserved } from '../workloads.ts';
 import { adoption } from './adoption.ts';
 import { blockedDrain, dataLoss, podLoss, podPause } from './drains.ts';
-import { auditedRemovedApis, ipvsDeprecated, upgradeStages, pluginVersion } from './releases.ts';
-import type { UpgradeView } from './upgrade-view.ts';
-import { versionSkew } from '../version-skew.ts';
-import { webhookAuthorityExpired } from '../webhook-authority-expired.ts';
-import { webhookUnserved } from '../webhook-unserved.ts';
-import type { RuleResult } from '../../../../rules/finding.ts';
-import { type Rule, mergeResults } from '../../../../rules/rule.ts';
-import { bySeverity } from '../audit-rules.ts';
-import { auditedEarlyCertificate } from '../certificate-not-yet-valid.ts';
 import { featureGatesRemoved } from './feature-gates.ts';
+import { auditedRemovedApis, ipvsDeprecated, pluginVersion, upgradeStages } from './releases.ts';
+import type { UpgradeView } from './upgrade-view.ts';
 
 /** The rules that only `audit --upgrade` has. */
 export const upgradeRules: readonly Rule<UpgradeView>[] = [

@@ -1,16 +1,16 @@
 import { open } from 'node:fs/promises';
-import { foreignObjects, type ForeignObjects } from '../../../../model/foreign.ts';
-import { messageIn, textAt, type Message } from './protobuf.ts';
-import { readBucket } from './read-bolt.ts';
-import { volumeIn } from './backup-volumes.ts';
-import type { Volume } from '../../../../facts/workloads/workload-facts.ts';
+import { addonRecordName, addonRecordsIn, type AddonRecords } from '../../../../addons/facts/addon-records.ts';
+import { tunnelsOf } from '../../../../facts/found-network.ts';
 import { keptOf, type KeptSettings } from '../../../../facts/kept-settings.ts';
 import { RECORD_NAMESPACE, recordName, recordOf } from '../../../../facts/node-record.ts';
-import { tunnelsOf } from '../../../../facts/found-network.ts';
+import { agentOf } from '../../../../facts/probes/agent-of.ts';
 import { ciliumTunnelsOf } from '../../../../facts/probes/plugin-state.ts';
+import type { ContainerJson } from '../../../../facts/probes/workload-json.ts';
+import type { Requirement, Volume } from '../../../../facts/workloads/workload-facts.ts';
+import { foreignObjects, type ForeignObjects } from '../../../../model/foreign.ts';
 import type { FoundAgent, FoundNetwork } from '../../../../model/network-agent.ts';
-import { addonRecordName, addonRecordsIn, type AddonRecords } from '../../../../addons/facts/addon-records.ts';
-import { agentIn } from './backup-agents.ts';
+import { messageIn, textAt, type Message } from './protobuf.ts';
+import { readBucket } from './read-bolt.ts';
 
 const ROOT = '/registry/';
 /** Bytes of a key in etcd's database: a revision. A deletion has one byte more. */
@@ -234,5 +234,92 @@ function objectsOf(all: readonly Found[]): BackupObjects {
     pods: all.flatMap((found) => (found.what === 'pod' ? [found.pod] : [])),
     volumes: all.flatMap((found) => (found.what === 'volume' ? (found.volume ?? []) : [])),
     workloads: new Set(all.flatMap((found) => (found.what === 'workload' ? [found.name] : []))),
+  };
+}
+
+/** Numbers of fields (generated.proto of apps/v1 and core/v1). Lists are paths. */
+const DAEMON_SET = { podSpec: [2, 2, 2] } as const;
+const POD = { volumes: 1, containers: 2, hostNetwork: 11, initContainers: 20 } as const;
+const VOLUME = { name: 1, hostPath: [2, 1, 1] } as const;
+const CONTAINER = { name: 1, image: 2, command: 3, args: 4, env: 7, mounts: 9, probeCommand: [11, 1, 1, 1] } as const;
+const VARIABLE = { name: 1, value: 2 } as const;
+const MOUNT = { name: 1, readOnly: 2 } as const;
+
+function allAt(message: Message, ...[field = 0, ...more]: readonly number[]): readonly Buffer[] {
+  const values = message.get(field) ?? [];
+  return more.length === 0 ? values : values.flatMap((bytes) => allAt(messageIn(bytes), ...more));
+}
+
+const listAt = (message: Message, ...path: readonly number[]): readonly Message[] =>
+  allAt(message, ...path).map(messageIn);
+
+/** The agent that the DaemonSet `namespace/name` in a snapshot of etcd is, without its declared ports. */
+function agentIn(fullName: string, daemonSet: Message): FoundAgent | undefined {
+  const [pod] = listAt(daemonSet, ...DAEMON_SET.podSpec);
+  if (pod === undefined) return undefined;
+  const spec = {
+    hostNetwork: pod.has(POD.hostNetwork),
+    initContainers: listAt(pod, POD.initContainers).map(containerIn),
+    containers: listAt(pod, POD.containers).map(containerIn),
+    volumes: listAt(pod, POD.volumes).map((volume) => ({
+      name: textAt(volume, VOLUME.name),
+      hostPath: { path: textAt(volume, ...VOLUME.hostPath) },
+    })),
+  };
+  const agent = agentOf({ kind: 'DaemonSet', metadata: { name: fullName }, spec: { template: { spec } }, status: {} });
+  return agent && { ...agent, workload: fullName.replace('/', '/DaemonSet/') };
+}
+
+function containerIn(container: Message): ContainerJson {
+  return {
+    name: textAt(container, CONTAINER.name),
+    image: textAt(container, CONTAINER.image),
+    command: allAt(container, CONTAINER.command).map(String),
+    args: allAt(container, CONTAINER.args).map(String),
+    env: listAt(container, CONTAINER.env).map((variable) => ({
+      name: textAt(variable, VARIABLE.name),
+      value: textAt(variable, VARIABLE.value),
+    })),
+    volumeMounts: listAt(container, CONTAINER.mounts).map((mount) => ({
+      name: textAt(mount, MOUNT.name),
+      readOnly: mount.has(MOUNT.readOnly),
+    })),
+    readinessProbe: { exec: { command: allAt(container, ...CONTAINER.probeCommand).map(String) } },
+  };
+}
+
+/** Numbers of fields (core/v1/generated.proto). */
+const SPEC = { source: 2, claimRef: 4, nodeAffinity: 9 } as const;
+const SOURCE = { hostPath: 3, local: 20 } as const;
+const REFERENCE = { namespace: 2, name: 3 } as const;
+const TERM = { matchExpressions: 1, matchFields: 2 } as const;
+const REQUIREMENT = { key: 1, operator: 2, values: 3 } as const;
+/** The path of a source, the required selector of an affinity, and the terms of a selector. */
+const FIRST = 1;
+
+const messagesAt = (message: Message, field: number): readonly Message[] => (message.get(field) ?? []).map(messageIn);
+
+const requirementIn = (message: Message): Requirement => ({
+  key: textAt(message, REQUIREMENT.key),
+  operator: textAt(message, REQUIREMENT.operator),
+  values: (message.get(REQUIREMENT.values) ?? []).map(String),
+});
+
+/** Reads the spec of a PersistentVolume. Undefined if it never had a claim. */
+function volumeIn(name: string, spec: Message): Volume | undefined {
+  if (!spec.has(SPEC.claimRef)) return undefined;
+  const terms = messagesAt(spec, SPEC.nodeAffinity)
+    .flatMap((affinity) => messagesAt(affinity, FIRST))
+    .flatMap((selector) => messagesAt(selector, FIRST))
+    .map((term) => ({
+      matchExpressions: messagesAt(term, TERM.matchExpressions).map(requirementIn),
+      matchFields: messagesAt(term, TERM.matchFields).map(requirementIn),
+    }));
+  return {
+    name,
+    claim: `${textAt(spec, SPEC.claimRef, REFERENCE.namespace)}/${textAt(spec, SPEC.claimRef, REFERENCE.name)}`,
+    path:
+      textAt(spec, SPEC.source, SOURCE.local, FIRST) || textAt(spec, SPEC.source, SOURCE.hostPath, FIRST) || undefined,
+    nodeTerms: terms.length === 0 ? undefined : terms,
   };
 }

@@ -1,10 +1,10 @@
-import type { NodeWorkloadsJson } from '../../../../contract/workloads.ts';
-import { judgeRestore } from '../../facts/judge-restore.ts';
-import type { Cluster } from '../../../../model/cluster.ts';
+import type { Purpose } from '../../../../app/consents/consents.ts';
 import { checkWorkloadConsents, workloadFlags } from '../../../../app/consents/workload-consents.ts';
 import type { PlannedCluster } from '../../../../app/deploy/plan-context.ts';
-import type { Purpose } from '../../../../app/consents/purpose.ts';
 import { workloadsJson } from '../../../../app/workloads/workloads-json.ts';
+import type { NodeWorkloadsJson } from '../../../../contract/workloads.ts';
+import type { Cluster } from '../../../../model/cluster.ts';
+import { judgeRestore } from '../../facts/judge-restore.ts';
 import type { BackupObjects } from './backup-objects.ts';
 import { bareAmong } from './judge-machines.ts';
 

@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { PREVIEW, type Purpose } from '../../../../app/consents/consents.ts';
+import { readClusterFile } from '../../../../app/files/cluster-file.ts';
 import { FILE_FOLDERS } from '../../../../model/control-plane-files.ts';
 import { foreignObjects } from '../../../../model/foreign.ts';
 import { clusterText } from '../../../../spec/testing/cluster-texts.ts';
-import { readClusterFile } from '../../../../app/files/cluster-file.ts';
-import { PREVIEW, type Purpose } from '../../../../app/consents/purpose.ts';
 import type { OpenedBackup } from './open-backup.ts';
 import { uploadedFiles } from './uploaded-files.ts';
 

@@ -1,23 +1,24 @@
 import { AppError } from '../../../../errors/app-error.ts';
+import { isIPv4Address } from '../../../../model/ranges.ts';
 import type { LoadOptions } from '../../../../spec/load-cluster.ts';
+import { count } from '../../../../util/count.ts';
+import { sha256 } from '../../../../util/sha256.ts';
 import { readHostVariables, type VariableFiles } from '../ansible/host-variables.ts';
 import type { Inventory } from '../ansible/inventory.ts';
-import { consentsOf, type NeededConsent } from './consents.ts';
-import { differencesOf } from './differences.ts';
+import { textOf } from '../ansible/variable.ts';
 import { draftCluster } from './draft-cluster.ts';
 import { draftComponents } from './draft-components.ts';
-import { draftName } from './draft-name.ts';
-import { draftNodes, isControlPlane, isEtcdMember } from './draft-nodes.ts';
-import { draftDualStack, draftKubeProxy } from './draft-services.ts';
-import { draftSsh } from './draft-ssh.ts';
-import { Draft } from './draft.ts';
-import { leftOutOf, shownName, type LeftOut } from './left-out.ts';
-import { Machine } from './machine.ts';
-import { writeDraft, type WrittenDraft } from './write-draft.ts';
-import { draftSystem } from './draft-system.ts';
+import { draftNodes, isControlPlane, isEtcdMember, isNode } from './draft-nodes.ts';
 import { draftPresets } from './draft-presets.ts';
+import { draftDualStack, draftKubeProxy } from './draft-services.ts';
+import { draftSsh, sshHostOf } from './draft-ssh.ts';
+import { draftSystem } from './draft-system.ts';
+import { Draft, withText } from './draft.ts';
 import { isDefault } from './is-default.ts';
-import { obstaclesOf, type Obstacle } from './verdict.ts';
+import { leftOutOf, shownName, type LeftOut } from './left-out.ts';
+import { Machine, type Found } from './machine.ts';
+import { consentsOf, obstaclesOf, type NeededConsent, type Obstacle } from './verdict.ts';
+import { writeDraft, type WrittenDraft } from './write-draft.ts';
 
 const OF_HOSTS = /^(ansible_|(access_)?ip6?$|etcd_member_name$)/;
 const NO_VARIABLES = 'the inventory has no variables of Kubespray. If they are next to a playbook, add --playbook-dir';
@@ -118,4 +119,90 @@ function fatesOf(
     converted: [...new Set(whole.map(({ name }) => shownName(name)))].filter((name) => !OF_HOSTS.test(name)),
     ...leftOutOf(draft, changed, effective, nodes),
   };
+}
+
+const PATH = ['metadata', 'name'];
+const [LONGEST_STEM, DIGEST_DIGITS] = [30, 6];
+
+/** `folder`: the absolute path of the inventory's folder. */
+function draftName(draft: Draft, first: Machine, folder: string, given: string | undefined): void {
+  if (given !== undefined) return draft.set(PATH, { value: given }, 'needed');
+  const named = first.isChanged('cluster_name') ? first.take('cluster_name') : undefined;
+  const name = named && withText(named, (text) => text.toLowerCase().replaceAll(/[._]/g, '-'));
+  draft.set(PATH, name ?? nameAfterFolder(first, folder), 'needed');
+  draft.comments.push({ path: PATH, text: 'You may choose another name, but it cannot change later.' });
+}
+
+/**
+ * Clusters with one name share their journal and their secrets on the workstation.
+ * Most inventories keep the default cluster_name, and many have the same folder name, such as `mycluster`.
+ */
+function nameAfterFolder(first: Machine, folder: string): Found {
+  const stem = (folder.split('/').at(-1) ?? '').toLowerCase().slice(0, LONGEST_STEM);
+  const digest = sha256(JSON.stringify([folder, sshHostOf(first).value, first.peek('ip')]));
+  return { value: [...(stem.match(/[a-z\d]+/g) ?? []), digest.slice(0, DIGEST_DIGITS)].join('-') };
+}
+
+const MOST_NAMES = 10;
+
+/**
+ * What the cluster has and the file cannot say. Much of it comes from Kubespray's defaults, so no variable shows it.
+ */
+function differencesOf(machines: readonly Machine[], first: Machine): readonly string[] {
+  const isOpen = (machine: Machine): boolean => isControlPlane(machine) && machine.groups.has('kube_node');
+  const hasOtherAccess = (node: Machine): boolean =>
+    typeof node.peek('access_ip') === 'string' &&
+    node.peek('access_ip') !== (node.peek('ip') ?? node.peek('ansible_host'));
+  const about = (test: (machine: Machine) => boolean, words: string): readonly string[] => {
+    const names = machines.filter(test).map(({ name }) => name);
+    const more = names.length > MOST_NAMES ? ` and ${names.length - MOST_NAMES} more` : '';
+    return names.length === 0 ? [] : [`${names.slice(0, MOST_NAMES).join(', ')}${more}: ${words}`];
+  };
+  // In a folder, any file with one word reads as a host without a group. That word may be a password.
+  const ungrouped = machines.filter(({ groups }) => groups.has('ungrouped')).length;
+  return [
+    ...about(
+      (each) => isNode(each) && each.peek('ip') === undefined && isIPv4Address(textOf(sshHostOf(each).value) ?? ''),
+      'no ip in the inventory. Kubespray took the address of the default route, so check the address in the file',
+    ),
+    ...about(
+      (each) => isNode(each) && hasOtherAccess(each),
+      'access_ip differs from ip. kubewright has one address for each node, and the file has ip',
+    ),
+    ...about(
+      (each) => isEtcdMember(each) && !isNode(each),
+      'only etcd runs here, so these hosts are not in spec.nodes. kubewright does not log in to them',
+    ),
+    ...about(
+      (each) => isEtcdMember(each) && isNode(each) && !isControlPlane(each),
+      'etcd runs on a worker. kubewright runs etcd only on control planes',
+    ),
+    ...about(
+      (each) => isControlPlane(each) && !isEtcdMember(each),
+      'no etcd member runs here. kubewright runs one on every control plane',
+    ),
+    ...about(
+      (each) => isOpen(each) && !machines.filter(isControlPlane).every(isOpen),
+      'applications may run only on these control planes. spec.controlPlane.schedulable opens all',
+    ),
+    ...about(
+      (each) => !isNode(each) && !isEtcdMember(each) && !each.groups.has('ungrouped'),
+      'in no group of the cluster, so not in spec.nodes',
+    ),
+    ...ifSo(ungrouped > 0, `${count(ungrouped, 'host')} without a group: not in spec.nodes`),
+    ...settingNotes(first),
+  ];
+}
+
+const ifSo = (isSo: boolean, words: string): readonly string[] => (isSo ? [words] : []);
+
+function settingNotes(first: Machine): readonly string[] {
+  return [
+    ...ifSo(
+      first.isOn('enable_nodelocaldns'),
+      'the cluster has a DNS cache on each node (enable_nodelocaldns). ' +
+        'adopt keeps it, and a new cluster gets none. If you install one, write its address into spec.dns.clusterDNS',
+    ),
+    ...ifSo(first.hasIpv6() && !first.isOn('ipv4_stack'), 'the cluster has only IPv6, and the file has only IPv4'),
+  ];
 }

@@ -1,13 +1,13 @@
+import { daysOfPeriod, LIFETIME_DAYS, RENEWAL_DAYS } from '../../../../model/certificates.ts';
+import { DEFAULT_DNS_DOMAIN } from '../../../../model/dns.ts';
+import { ALL_NODES } from '../../../../model/kubelet-filter.ts';
 import { plainVersion } from '../../../../util/plain-version.ts';
 import { isTrue, isUnknown, textOf } from '../ansible/variable.ts';
-import { draftCustomPlugin } from './draft-custom-plugin.ts';
-import { draftDns } from './draft-dns.ts';
-import { withText, type Draft } from './draft.ts';
-import type { Found, Machine } from './machine.ts';
 import { draftFiles } from './draft-files.ts';
 import { draftMirrors } from './draft-mirrors.ts';
 import { draftRegistries } from './draft-registries.ts';
-import { draftHardening } from './draft-hardening.ts';
+import { asYaml, withText, type Draft } from './draft.ts';
+import type { Found, Machine } from './machine.ts';
 
 const NETWORK = ['spec', 'network'];
 const VIRTUAL_ADDRESS = ['spec', 'endpoint', 'virtualAddress'];
@@ -107,4 +107,137 @@ function draftProxy(draft: Draft, first: Machine): void {
   const direct = first.take('no_proxy', 'additional_no_proxy_list', 'additional_no_proxy');
   const hosts = direct && withText(direct, (text) => text.split(/[\s,]+/).filter((host) => host !== ''));
   for (const host of draft.itemsOf(hosts)) draft.set(['spec', 'proxy', 'noProxy'], host, 'item');
+}
+
+const ADDONS = ['spec', 'addons'];
+
+/** Writes the chart or the manifests of Kubespray's `custom_cni` as add-ons. Returns whether there are any. */
+function draftCustomPlugin(draft: Draft, first: Machine): boolean {
+  const release = first.take('custom_cni_chart_release_name');
+  if (release === undefined) return draftManifests(draft, first);
+  const entry = [...ADDONS, 'charts', textOf(release.value) ?? 'custom-cni'];
+  const chart = first.take('custom_cni_chart_ref');
+  const repository = first.take('custom_cni_chart_repository_url');
+  const version = first.take('custom_cni_chart_version');
+  // Helm has a local name for the repository, which stands before the name of the chart.
+  const inRepository = chart && repository && withText(chart, (text) => text.split('/').at(-1) ?? text);
+  draft.set([...entry, 'chart'], inRepository ?? chart, 'needed');
+  draft.set([...entry, 'repository'], repository, 'needed');
+  draft.set([...entry, 'version'], version && withText(version), 'needed');
+  draft.set([...entry, 'namespace'], first.take('custom_cni_chart_namespace') ?? { value: 'kube-system' }, 'needed');
+  draft.set([...entry, 'networkPlugin'], { value: true }, 'needed');
+  for (const [key, found] of draft.entriesOf(first.take('custom_cni_chart_values')))
+    draft.set([...entry, 'values', key], found);
+  return true;
+}
+
+/** An entry has one path. The last entry is the plugin, and needs the others. */
+function draftManifests(draft: Draft, first: Machine): boolean {
+  const files = draft.itemsOf(first.take('custom_cni_manifests'));
+  const names = files.map((_, index) => (files.length === 1 ? 'custom-cni' : `custom-cni-${index + 1}`));
+  for (const [index, file] of files.entries()) {
+    const entry = [...ADDONS, 'manifests', names[index] ?? ''];
+    const path = withText(file, (text) => (text.endsWith('.j2') ? { unknown: 'the file is a template' } : text));
+    draft.set([...entry, 'path'], path, 'needed');
+    draft.set([...entry, 'namespace'], { value: 'kube-system' }, 'needed');
+    if (index < files.length - 1) continue;
+    draft.set([...entry, 'networkPlugin'], { value: true }, 'needed');
+    if (index > 0) draft.set([...entry, 'needs'], { value: names.slice(0, index) }, 'needed');
+    draft.notes.push(
+      'kubewright looks for custom_cni_manifests from the folder of the cluster file, and runs no Jinja',
+    );
+  }
+  return files.length > 0;
+}
+
+const CLUSTER_INFO = ['spec', 'controlPlane', 'clusterInfo'];
+const ALLOWED_ADDRESSES = ['spec', 'kubelet', 'allowedAddresses'];
+
+/** Writes the protections that are neither flags nor fields. */
+function draftHardening(draft: Draft, first: Machine): void {
+  draft.set(['spec', 'controlPlane', 'keyType'], first.take('kube_asymmetric_encryption_algorithm'));
+  draftLifetime(draft, first);
+  draft.asksFor(CLUSTER_INFO, first, 'remove_anonymous_access');
+  if (first.takeSwitch('remove_anonymous_access')) draft.set(CLUSTER_INFO, { value: 'private' });
+  if (first.peek('preinstall_selinux_state') === 'enforcing')
+    draft.set(['spec', 'machines', 'selinux'], { ...first.take('preinstall_selinux_state'), value: 'label' });
+  draft.asksFor(ALLOWED_ADDRESSES, first, 'kubelet_systemd_hardening');
+  if (!first.takeSwitch('kubelet_systemd_hardening')) return;
+  const named = first.take('kubelet_secure_addresses') ?? { value: `${ALL_NODES} link-local` };
+  draft.set(
+    ALLOWED_ADDRESSES,
+    withText(named, (text) => text.trim().split(/\s+/)),
+    'needed',
+  );
+}
+
+function draftLifetime(draft: Draft, first: Machine): void {
+  const period = first.take('kube_cert_validity_period');
+  const lifetime = period && withText(period, daysOfPeriod);
+  draft.set(['spec', 'controlPlane', 'certificateLifetimeDays'], lifetime);
+  const days = lifetime?.value;
+  if (typeof days === 'number' && days >= LIFETIME_DAYS.least && days < 2 * RENEWAL_DAYS)
+    draft.set(['spec', 'controlPlane', 'certificateRenewalDays'], { value: Math.floor(days / 2) });
+}
+
+const DNS = ['spec', 'dns'];
+
+/** Kubespray's variables for the resources of CoreDNS, with their defaults (roles/kubernetes-apps/ansible). */
+const RESOURCES = [
+  ['dns_cpu_requests', ['requests', 'cpu'], '100m'],
+  ['dns_memory_requests', ['requests', 'memory'], '70Mi'],
+  ['dns_cpu_limit', ['limits', 'cpu'], undefined],
+  ['dns_memory_limit', ['limits', 'memory'], '300Mi'],
+] as const;
+
+/** Writes `spec.dns`. The address of the DNS cache stays out, because a new cluster has no such cache. */
+function draftDns(draft: Draft, first: Machine): void {
+  const clusterDomain = first.take('dns_domain');
+  if (clusterDomain?.value !== DEFAULT_DNS_DOMAIN) draft.set([...DNS, 'domain'], clusterDomain, 'needed');
+  draft.set([...DNS, 'address'], first.take('skydns_server'));
+  if (['manual', 'none'].includes(textOf(first.peek('dns_mode')) ?? '')) return draftUsersDns(draft, first);
+  draft.set(
+    [...DNS, 'replicas'],
+    asYaml(first.take(first.isOn('enable_dns_autoscaler') ? 'dns_min_replicas' : 'coredns_replicas')),
+  );
+  // The file's resources replace all defaults, so one variable brings the others with it.
+  if (RESOURCES.some(([name]) => first.peek(name) !== undefined))
+    for (const [name, path, value] of RESOURCES)
+      draft.set([...DNS, 'resources', ...path], first.take(name) ?? (value && { value }));
+  for (const server of draft.itemsOf(first.take('upstream_dns_servers')))
+    draft.set([...DNS, 'upstreams'], server, 'item');
+  draftZones(draft, first);
+  draftPlacement(draft, first);
+  draft.set([...DNS, 'extraPlugins'], first.take('coredns_additional_configs'));
+}
+
+/** Kubespray has the selector as a line of YAML. */
+function draftPlacement(draft: Draft, first: Machine): void {
+  draft.set([...DNS, 'tolerations'], first.take('dns_extra_tolerations'));
+  const selector = first.take('coredns_deployment_nodeselector');
+  if (selector === undefined) return;
+  const [, key, value = ''] = /^([\w./-]+): *["']?([\w.-]*)["']?$/.exec(textOf(selector.value) ?? '') ?? [];
+  if (key === undefined) draft.leave(selector, 'it is not one label. Write the labels as spec.dns.nodeSelector');
+  else draft.set([...DNS, 'nodeSelector', key], { ...selector, value });
+}
+
+function draftUsersDns(draft: Draft, first: Machine): void {
+  draft.set([...DNS, 'provider'], { ...first.take('dns_mode'), value: 'none' });
+  if (first.peek('dns_mode') !== 'manual') return;
+  const servers = first.take('manual_dns_server');
+  for (const server of draft.itemsOf(servers && withText(servers, (text) => text.split(/[\s,]+/))))
+    draft.set([...DNS, 'clusterDNS'], server, 'item');
+}
+
+function draftZones(draft: Draft, first: Machine): void {
+  for (const entry of draft.itemsOf(first.take('coredns_external_zones'))) {
+    const fields = new Map(draft.entriesOf(entry));
+    if ([...fields.keys()].some((key) => !['zones', 'nameservers'].includes(key)))
+      draft.leave(entry, 'kubewright takes only the zones and their name servers from it');
+    for (const zone of draft.itemsOf(fields.get('zones'))) {
+      const domain = textOf(zone.value)?.replace(/\.?(:53)?$/, '');
+      if (domain === undefined) draft.leave(zone, 'it is not a domain');
+      else draft.set([...DNS, 'stubDomains', domain], fields.get('nameservers'));
+    }
+  }
 }

@@ -1,0 +1,82 @@
+import { OWN_CONFIG_MAP } from '../../facts/adoption/adoption-state.ts';
+import { DEPARTED_NODES, departedOf } from '../../facts/departed-nodes.ts';
+import { clusterKey } from '../../facts/keys.ts';
+import { foreignObjects } from '../../model/foreign.ts';
+import { kubectl } from '../../shell/kubectl.ts';
+import { command, quote } from '../../shell/quote.ts';
+import { RUN_LOCK } from '../../shell/remote-paths.ts';
+import { canonicalJson } from '../../util/canonical-json.ts';
+import { OWN_WARNING } from '../../util/own-words.ts';
+import type { Kind, MeansKind } from '../kind.ts';
+import { withCluster } from '../predict.ts';
+
+/** Records who applies these settings, and when. The host knows both, so the plan is the same for everybody. */
+export interface AuthorsRecordedAction {
+  readonly kind: 'authors-recorded';
+  /** See `authorEntry`. */
+  readonly entries: readonly string[];
+}
+
+const [NAMESPACE = '', NAME = ''] = OWN_CONFIG_MAP.split('/');
+const PATCH = kubectl('-n', NAMESPACE, 'patch', 'configmap', NAME, '--type=merge');
+const RECORDED_SECONDS = 30;
+
+export const authorsRecordedKind: MeansKind<AuthorsRecordedAction> = {
+  words: () => `write your user name, your workstation's name and the time to ConfigMap ${OWN_CONFIG_MAP}`,
+  details: () => ({}),
+  probes: () => [],
+  script: ({ entries }) => {
+    const patch = JSON.stringify({ data: Object.fromEntries(entries.map((entry) => [entry, '@AUTHOR@'])) });
+    return {
+      shell: `who=$(sed -n 's/.*"owner":"\\([^"]*\\) pid .*/\\1/p' ${RUN_LOCK} | tr -c 'A-Za-z0-9.@\\n-' _)
+printf %s ${quote(patch)} | sed "s/@AUTHOR@/$(date -u +%Y-%m-%dT%H:%M:%SZ) $who/g" > "$KW_IN/authors"
+record() { ${PATCH} --patch-file "$KW_IN/authors"; }
+kw_pause=2 kw_until ${RECORDED_SECONDS} 'the API' record \
+|| echo ${quote(`${OWN_WARNING}later plans cannot say who applied these settings`)}`,
+      inputs: [],
+    };
+  },
+};
+
+/** The cluster records which machines were left unchanged when their nodes were removed. */
+export interface DepartedNodesAction {
+  readonly kind: 'departed-nodes';
+  /** Addresses by node. */
+  readonly nodes: Readonly<Record<string, string>>;
+}
+
+const { namespace, name } = DEPARTED_NODES;
+const FULL_NAME = `${namespace}/${name}`;
+
+export const departedNodesKind: Kind<DepartedNodesAction> = {
+  words: ({ nodes }) => `record machines that stay as they are: ${Object.keys(nodes).sort().join(', ') || 'none'}`,
+  details: () => ({ command: kubectl('-n', namespace, 'replace', 'configmap', name) }),
+  probes: () => [],
+  progress: ({ nodes }, reading) => {
+    const fact = reading.read(
+      clusterKey(
+        `${FULL_NAME} lists these nodes`,
+        (cluster) => canonicalJson(departedOf(cluster)) === canonicalJson(nodes),
+        String,
+      ),
+    );
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value ? 'done' : 'absent';
+  },
+  script: ({ nodes }) => {
+    const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: nodes };
+    return {
+      shell: [
+        `${command('printf', '%s', JSON.stringify(map))} > "$KW_IN/departed.json"`,
+        `found=$(${kubectl('-n', namespace, 'get', 'configmap', name, '--ignore-not-found', '-o', 'name')})`,
+        `if [ -n "$found" ]; then verb=replace; else verb=create; fi`,
+        `${kubectl()} "$verb" -f "$KW_IN/departed.json"`,
+      ].join('\n'),
+      inputs: [],
+    };
+  },
+  predict: ({ nodes }, view) =>
+    withCluster(view, ({ configMaps }) => ({
+      configMaps: { ...configMaps, ...foreignObjects({ [FULL_NAME]: nodes }) },
+    })),
+};

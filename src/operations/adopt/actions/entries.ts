@@ -1,0 +1,90 @@
+import type { Kind } from '../../../actions/kind.ts';
+import {
+  configMapEntryKey,
+  restartDueShell,
+  withEntry,
+  type ConfigMapEntryAction,
+} from '../../../actions/kinds/config-map-entry.ts';
+import { keptKey, OWN_CONFIG_MAP, type EntryName } from '../../../facts/adoption/adoption-state.ts';
+import { clusterKey } from '../../../facts/keys.ts';
+import type { ClusterScoped } from '../../../model/scope.ts';
+import { quote } from '../../../shell/quote.ts';
+import { patchEntry, printEntry } from './config-map-shell.ts';
+
+/** The server of a kubeconfig in a ConfigMap. The rest of the text stays, and does not pass through the plan. */
+export interface EntryServerAction extends EntryName, Pick<ConfigMapEntryAction, 'restartDue'> {
+  readonly kind: 'entry-server';
+  readonly to: ClusterScoped<string>;
+}
+
+const withServer = (text: string, to: string): string =>
+  text.replaceAll(/^( *server: ).*$/gm, (_line, start: string) => `${start}${to}`);
+
+export const entryServerKind: Kind<EntryServerAction> = {
+  words: ({ configMap, key, to }) => `point ${key} of ConfigMap ${configMap} to ${to}`,
+  details: ({ to }) => ({ command: `server: ${to}` }),
+  probes: () => [],
+  progress: ({ configMap, key, to }, reading) => {
+    const fact = reading.read(configMapEntryKey(configMap, key));
+    if (fact.state !== 'known') return 'unknown';
+    const text: string = fact.value ?? '';
+    return withServer(text, to) === text ? 'done' : 'absent';
+  },
+  script: (action) => ({
+    shell: [
+      `${printEntry(action)} > "$KW_IN/now"`,
+      `KW_TO=${quote(action.to)} awk '$1 == "server:" { print substr($0, 1, ` +
+        `index($0, "server:") + 7) ENVIRON["KW_TO"]; next } { print }' "$KW_IN/now" > "$KW_IN/entry"`,
+      '[ -s "$KW_IN/entry" ]',
+      ...restartDueShell(action),
+      patchEntry(action),
+    ].join('\n'),
+    inputs: [],
+  }),
+  predict: (action, view) => {
+    const text =
+      view.cluster.state === 'known' ? view.cluster.value.configMaps[action.configMap]?.[action.key] : undefined;
+    // Only the predicted facts get this text.
+    return text === undefined
+      ? view
+      : withEntry({ ...action, text: withServer(text, action.to) as ClusterScoped<string> }, view);
+  },
+};
+
+/** A shared setting with its text from before the adoption. A control plane copies it within the cluster. */
+export interface EntryRestoredAction extends EntryName, Pick<ConfigMapEntryAction, 'restartDue'> {
+  readonly kind: 'entry-restored';
+}
+
+export const entryRestoredKind: Kind<EntryRestoredAction> = {
+  words: ({ configMap, key }) => `restore ${key} of ConfigMap ${configMap}`,
+  details: (action) => ({ command: printEntry({ configMap: OWN_CONFIG_MAP, key: keptKey(action) }) }),
+  probes: () => [],
+  progress: (action, reading) => {
+    const { configMap, key } = action;
+    const isRestored = clusterKey(
+      `${key} of ConfigMap ${configMap} is as before the adoption`,
+      ({ configMaps }) =>
+        [undefined, configMaps[configMap]?.[key]].includes(configMaps[OWN_CONFIG_MAP]?.[keptKey(action)]),
+      String,
+    );
+    const fact = reading.read(isRestored);
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value ? 'done' : 'absent';
+  },
+  script: (action) => ({
+    shell: [
+      `${printEntry({ configMap: OWN_CONFIG_MAP, key: keptKey(action) })} > "$KW_IN/entry"`,
+      '[ -s "$KW_IN/entry" ]',
+      ...restartDueShell(action),
+      patchEntry(action),
+    ].join('\n'),
+    inputs: [],
+  }),
+  predict: (action, view) => {
+    const text: string | undefined =
+      view.cluster.state === 'known' ? view.cluster.value.configMaps[OWN_CONFIG_MAP]?.[keptKey(action)] : undefined;
+    // Only the predicted facts get this text.
+    return text === undefined ? view : withEntry({ ...action, text: text as ClusterScoped<string> }, view);
+  },
+};
