@@ -1,4 +1,4 @@
-import { verbs } from '../../src/main/verbs.ts';
+import { verbs } from '../../src/app/verbs.ts';
 import { runCli } from '../../src/cli/run-cli.ts';
 
 async function helpOf(words: readonly string[]): Promise<string> {

@@ -5,7 +5,7 @@ import { text_en } from '@stricli/core';
 import { z } from 'zod';
 import { buildCli } from '../../src/cli/application.ts';
 import { errorCodes } from '../../src/errors/codes.ts';
-import { verbs } from '../../src/main/verbs.ts';
+import { verbs } from '../../src/app/verbs.ts';
 import { auditRules } from '../../src/operations/audit/rules/audit-rules.ts';
 import { causeRules } from '../../src/rules/diagnosis/cause-rules.ts';
 import { preflightRules } from '../../src/rules/preflight/preflight-rules.ts';

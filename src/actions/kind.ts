@@ -1,6 +1,6 @@
 import type { ProbeRequest } from '../facts/probe-request.ts';
 import type { View } from '../facts/snapshot.ts';
-import type { Reading } from '../plan/fact.ts';
+import type { Fact, Reading } from '../plan/fact.ts';
 import type { ReportedKind } from '../model/reported.ts';
 import type { Content, Slot, TextRef } from '../plan/plan.ts';
 import type { Disruption } from './disruption.ts';
@@ -11,10 +11,20 @@ export const DRIFTED_EXIT = 75;
 /** How far a host is with an action. `partial`: half done. `unknown`: the deciding facts are not known. */
 export type Progress = 'absent' | 'partial' | 'done' | 'unknown';
 
+/** `done` if the fact passes the test, or is true. A fact that is not known decides nothing. */
+export function doneIf<V>(fact: Fact<V>, isDone: (value: V) => boolean = Boolean): Progress {
+  if (fact.state !== 'known') return 'unknown';
+  return isDone(fact.value) ? 'done' : 'absent';
+}
+
+export function doneUnless<V>(fact: Fact<V>, isOpen: (value: V) => boolean = Boolean): Progress {
+  return doneIf(fact, (value) => !isOpen(value));
+}
+
 /** POSIX shell, run with `set -eu`. Its inputs are files at `$KW_IN/<inputName>`. */
 export interface ActionScript {
   readonly shell: string;
-  readonly inputs: readonly (TextRef | Slot)[];
+  readonly inputs?: readonly (TextRef | Slot)[];
   /** Shell that runs if a later action of the step fails. It runs without `set -e`. */
   readonly undo?: string;
 }
@@ -65,7 +75,8 @@ export interface Subject {
 export interface MeansKind<A> {
   readonly words: (action: A) => string;
   readonly details: (action: A) => ActionDetails;
-  readonly probes: (action: A) => readonly ProbeRequest[];
+  /** The probes that it needs, besides those of every look. */
+  readonly probes?: (action: A) => readonly ProbeRequest[];
   readonly script: (action: A) => ActionScript;
   /** Only for kinds that wait for another node, and whose output names the cause of a failure. */
   readonly subject?: (action: A) => Subject;

@@ -48,15 +48,15 @@ export class BoundKind {
   }
 
   probes(): readonly ProbeRequest[] {
-    return this.#kind.probes(this.#action);
+    return this.#kind.probes?.(this.#action) ?? [];
   }
 
   progress(reading: Reading<View>): Progress {
     return this.#kind.progress?.(this.#action, reading) ?? 'absent';
   }
 
-  script(): ActionScript {
-    return this.#kind.script(this.#action);
+  script(): ActionScript & Required<Pick<ActionScript, 'inputs'>> {
+    return { inputs: [], ...this.#kind.script(this.#action) };
   }
 
   subject(): Subject | undefined {

@@ -82,9 +82,7 @@ export async function readIndex(directory: string): Promise<BundleIndex> {
   const path = join(directory, INDEX_FILE);
   const text = await readFile(path, 'utf8').catch(async (cause: unknown) => {
     throw new AppError('bundle-unfit', `there is no bundle in ${directory}: ${await whyNone(directory, cause)}`, {
-      hint:
-        'name a directory made by kubewright artifacts bundle -o DIR. ' +
-        'If that command was interrupted, run it again to complete the bundle',
+      hint: 'name a directory made by kubewright artifacts bundle -o DIR. If that command was interrupted, run it again to complete the bundle',
       cause,
     });
   });

@@ -57,8 +57,7 @@ export async function readBundle(
   if (faults.length === 0) return found;
   throw new AppError(
     'bundle-unfit',
-    `${count(faults.length, 'file')} of the bundle in ${directory} ${faults.length === 1 ? 'is' : 'are'} damaged; ` +
-      'no machine was changed',
+    `${count(faults.length, 'file')} of the bundle in ${directory} ${faults.length === 1 ? 'is' : 'are'} damaged; no machine was changed`,
     {
       details: faults,
       hint: MAKE_AGAIN,

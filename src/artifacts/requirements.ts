@@ -77,8 +77,7 @@ export async function requireTools(
   if (process.platform !== 'linux' && tools.some((tool) => tool !== 'go'))
     throw new AppError(
       'program-missing',
-      "kubewright builds C programs and packs Debian's packages only on Linux, " +
-        `and your workstation runs ${process.platform}`,
+      `kubewright builds C programs and packs Debian's packages only on Linux, and your workstation runs ${process.platform}`,
       {
         hint: [...(otherwise === undefined ? [] : [otherwise]), 'make a bundle on Linux'].join(', or '),
       },

@@ -31,9 +31,7 @@ export function buildCli({ name, version, text }: CliIdentity): Application<CliC
     groups: { ...commandGroups, Tools: { ...commandGroups.Tools, version: versionCommand(name, version) } },
     docs: describeCommand({
       brief: 'builds and keeps highly available Kubernetes clusters on your own machines',
-      text:
-        'Builds and keeps highly available Kubernetes clusters on your own machines, ' +
-        'over SSH, with upstream kubeadm, from one file.',
+      text: 'Builds and keeps highly available Kubernetes clusters on your own machines, over SSH, with upstream kubeadm, from one file.',
       examples: [
         'kubewright init                 write a first cluster file',
         'kubewright plan                 show what apply would do',

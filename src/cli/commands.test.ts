@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LabContext, MachineChoice } from '../app/lab/lab.ts';
+import type { FakeVerbs } from '../app/testing/fake-verbs.ts';
 import type { Verbs } from '../app/verbs.ts';
 import { artifactListJson, artifactPruneJson } from '../contract/artifact-list.ts';
 import { labListJson, type LabListJson } from '../contract/lab-list.ts';
@@ -59,7 +60,7 @@ it('says once what is skipped on several nodes for one reason', async () => {
 
 describe('verify', () => {
   const finding = (severity: ReportSeverity) => ({ code: 'x', severity, title: 't', evidence: [], why: 'w', fix: 'f' });
-  const reporting = (report: ReportJson): Partial<Verbs> => ({
+  const reporting = (report: ReportJson): FakeVerbs => ({
     ...plannedWorld().verbs,
     verify: async () => ({ verifyCluster: async () => report }),
   });
@@ -96,7 +97,7 @@ describe('artifacts', () => {
     problems: [new AppError('artifact-failed', 'artifact etcd is damaged', { hint: 'remove it' })],
     isWanting: true,
   };
-  const verbs: Partial<Verbs> = {
+  const verbs: FakeVerbs = {
     artifacts: async () => ({
       bundleArtifacts: async () => Promise.reject(new Error('not asked for')),
       findUnusedArtifacts: async () => [],
@@ -132,7 +133,7 @@ describe('lab', () => {
   const one = labListJson([machine]);
 
   /** A lab that records its calls. */
-  function labThatNotes(): { readonly asked: unknown[]; readonly verbs: Partial<Verbs> } {
+  function labThatNotes(): { readonly asked: unknown[]; readonly verbs: FakeVerbs } {
     const asked: unknown[] = [];
     const noting = async (request: unknown, context?: LabContext): Promise<LabListJson> => {
       asked.push(request);

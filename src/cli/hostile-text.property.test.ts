@@ -9,7 +9,7 @@ import { toHostId } from '../plan/plan.ts';
 import { sha256 } from '../util/sha256.ts';
 import { runOnBench, type CliRun } from './testing/cli-bench.ts';
 import { plannedWorld } from './testing/planned-cluster.ts';
-import type { Verbs } from '../app/verbs.ts';
+import type { FakeVerbs } from '../app/testing/fake-verbs.ts';
 
 /**
  * Texts that nodes may send in place of words. They move the cursor, hide text, reverse its direction,
@@ -36,7 +36,7 @@ const hostile = fc
  * Everything from nodes that people may see, with `text` wherever nodes choose the words.
  * `lines` contains the fields that may have several lines.
  */
-function verbsSaying(text: string, lines: string): Partial<Verbs> {
+function verbsSaying(text: string, lines: string): FakeVerbs {
   const step: PlanStepJson = {
     ...{
       id: text,

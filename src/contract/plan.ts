@@ -83,8 +83,7 @@ const stages = z
   .readonly()
   .optional()
   .describe(
-    'versions of an upgrade over several minor versions: this plan reaches the first one, ' +
-      'and later plans the others. `1.36` stands for one of its patch releases',
+    'versions of an upgrade over several minor versions: this plan reaches the first one, and later plans the others. `1.36` stands for one of its patch releases',
   );
 
 const role = z.enum(['control-plane', 'worker']);

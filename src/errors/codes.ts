@@ -44,8 +44,7 @@ export const errorCodes = {
   'local-file': entry(
     exitCodes.usage,
     'a file or directory on your workstation cannot be read or written',
-    'check that it exists, that the disk has space, and that you may access it. ' +
-      'KUBEWRIGHT_CACHE, XDG_STATE_HOME and TMPDIR select other places',
+    'check that it exists, that the disk has space, and that you may access it. KUBEWRIGHT_CACHE, XDG_STATE_HOME and TMPDIR select other places',
   ),
   'cluster-file-invalid': entry(
     exitCodes.invalidClusterFile,
@@ -85,8 +84,7 @@ export const errorCodes = {
   'answer-rejected': entry(
     exitCodes.failedResumable,
     'a node reported an invalid value. kubewright passes it on to no other node',
-    'find out why the node reports this: it may be broken or compromised. ' +
-      'Repair or replace it, then run the command again',
+    'find out why the node reports this: it may be broken or compromised. Repair or replace it, then run the command again',
   ),
   'cluster-unreachable': entry(
     exitCodes.unreachable,

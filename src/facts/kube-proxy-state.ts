@@ -1,9 +1,8 @@
-import { parseDocument } from 'yaml';
 import { kubeProxyModes, type KubeProxyMode } from '../model/kube-proxy-mode.ts';
 import type { ClusterFacts, NodeFact } from './cluster-facts.ts';
 import { clusterKey } from './keys.ts';
 import { KUBEADM_ADDONS } from './kubeadm-addons.ts';
-import { lenientDocument } from './lenient-document.ts';
+import { lenientDocument } from './read-yaml.ts';
 
 const { workload, configMap } = KUBEADM_ADDONS['kube-proxy'];
 
@@ -13,7 +12,8 @@ export const SWITCH_DUE_ANNOTATION = 'kubewright.dev/kube-proxy-due';
 export const isSwitchDue = ({ annotations }: Pick<NodeFact, 'annotations'>): boolean =>
   SWITCH_DUE_ANNOTATION in annotations;
 
-const valueIn = (text: string | undefined, path: readonly string[]): unknown => parseDocument(text ?? '').getIn(path);
+const valueIn = (text: string | undefined, path: readonly string[]): unknown =>
+  lenientDocument(text ?? '')?.getIn(path);
 
 /** Whether kubeadm's configuration says that the cluster has no kube-proxy. */
 export function isKubeProxyDisabled({ configMaps }: Pick<ClusterFacts, 'configMaps'>): boolean {

@@ -27,8 +27,7 @@ const FAILURES: readonly Failure[] = [
     words: 'has another host key than the known one: it was installed again, or someone intercepts the connection',
     passing: false,
     hint: (target) =>
-      `if it was installed again, remove the old key with ssh-keygen -R ${knownName(target)}${inFile(target)}. ` +
-      `Then log in once and check the new key: ${manualCommand(target)}`,
+      `if it was installed again, remove the old key with ssh-keygen -R ${knownName(target)}${inFile(target)}. Then log in once and check the new key: ${manualCommand(target)}`,
   },
   {
     pattern: /Host key verification failed|host key is known for/i,
@@ -36,12 +35,10 @@ const FAILURES: readonly Failure[] = [
     passing: false,
     hint: (target) =>
       target.knownHostsFile === undefined
-        ? `log in once and check the key that ssh shows: ${manualCommand(target)}. ` +
-          'Or name a file with the key in knownHostsFile. For a new machine, you can pass --accept-host-keys to apply'
+        ? `log in once and check the key that ssh shows: ${manualCommand(target)}. Or name a file with the key in knownHostsFile. For a new machine, you can pass --accept-host-keys to apply`
         : `add the host key to ${target.knownHostsFile}`,
     jumpHint: (jump) =>
-      `log in once and check the key that ssh shows: ${manualCommand(jump)}. ` +
-      'Or set it in spec.ssh.jumpHostKeys, or pass --accept-host-keys to apply',
+      `log in once and check the key that ssh shows: ${manualCommand(jump)}. Or set it in spec.ssh.jumpHostKeys, or pass --accept-host-keys to apply`,
   },
   {
     pattern: EXPIRED_PASSWORD,
@@ -54,16 +51,14 @@ const FAILURES: readonly Failure[] = [
     words: 'rejected the login',
     passing: false,
     hint: (target) =>
-      'ssh ignored a key file that others can read. ' +
-      `Run chmod 600 on it, and name the private key, not the .pub file; ${byHand(target)}`,
+      `ssh ignored a key file that others can read. Run chmod 600 on it, and name the private key, not the .pub file; ${byHand(target)}`,
   },
   {
     pattern: /Permission denied|Too many authentication failures|No supported authentication methods/i,
     words: 'rejected the login',
     passing: false,
     hint: (target) =>
-      `check the user (${target.user}) and the SSH key. kubewright asks for no password, ` +
-      `and a key with a passphrase must be in your ssh agent (ssh-add); ${byHand(target)}`,
+      `check the user (${target.user}) and the SSH key. kubewright asks for no password, and a key with a passphrase must be in your ssh agent (ssh-add); ${byHand(target)}`,
   },
   {
     pattern: /Could not resolve hostname/i,
@@ -134,8 +129,7 @@ const NOT_AS_PINNED: Failure = {
   words: 'has another host key than the pinned one: it was installed again, or someone intercepts the connection',
   passing: false,
   hint: ({ name }) =>
-    'if it was installed again, set its new key as ssh.hostKey of the node. ' +
-    `For a node without hostKey, you can also run kubewright apply --accept-host-keys --allow reinstalled=${name}`,
+    `if it was installed again, set its new key as ssh.hostKey of the node. For a node without hostKey, you can also run kubewright apply --accept-host-keys --allow reinstalled=${name}`,
   jumpHint: ({ name }) => `if it was installed again, set its new key for ${name} in spec.ssh.jumpHostKeys`,
 };
 
@@ -177,9 +171,7 @@ export function loginAnswered(target: HostTarget, said: readonly string[]): AppE
     'host-unreachable',
     `${target.name} (${dialled(target)}) lets ${target.user} log in, but runs no commands: "${said[0] ?? ''}"`,
     {
-      hint:
-        'use the login that the message names (ssh.user in the cluster file), ' +
-        `or remove command= from the key in authorized_keys of ${target.user}; ${byHand(target)}`,
+      hint: `use the login that the message names (ssh.user in the cluster file), or remove command= from the key in authorized_keys of ${target.user}; ${byHand(target)}`,
       retry: 'never',
       details: said,
       found: { code: NO_COMMANDS, node: target.name },
@@ -191,9 +183,7 @@ export function loginAnswered(target: HostTarget, said: readonly string[]): AppE
 export function shellReplaced(target: HostTarget): AppError {
   const what = `lets ${target.user} log in, but starts another shell instead of the command`;
   return new AppError('host-unreachable', `${target.name} (${dialled(target)}) ${what}`, {
-    hint:
-      `look for a line like "exec bash" in ~/.bashrc or ~/.zshenv of ${target.user}. ` +
-      'Remove it, or limit it to interactive shells: case $- in *i*) exec bash ;; esac',
+    hint: `look for a line like "exec bash" in ~/.bashrc or ~/.zshenv of ${target.user}. Remove it, or limit it to interactive shells: case $- in *i*) exec bash ;; esac`,
     found: { code: NO_COMMANDS, node: target.name },
     retry: 'never',
   });

@@ -51,8 +51,7 @@ const WRONG: Refusal = {
 /** sudo prints this only after it has accepted the password. */
 const NO_RIGHT: Refusal = {
   pattern: new RegExp(
-    'not in the sudoers file|is not allowed to|may not run sudo|' +
-      "not permitted|account validation failure|I'm afraid I can't do that",
+    "not in the sudoers file|is not allowed to|may not run sudo|not permitted|account validation failure|I'm afraid I can't do that",
     'i',
   ),
   words: ({ user }) => `does not let ${user} become root with sudo`,
@@ -121,8 +120,7 @@ export function silentSudo(target: HostTarget, stderr: string): AppError {
   return refused(target, stderr, {
     words: ({ user }) => `did not show the password prompt of sudo for ${user}`,
     hint: (host) =>
-      `check what sudo asks: ${manualCommand(host, 'sudo -k -v')}. ` +
-      `kubewright cannot enter a second factor: allow sudo without one for ${host.user}, or log in as root (ssh.user)`,
+      `check what sudo asks: ${manualCommand(host, 'sudo -k -v')}. kubewright cannot enter a second factor: allow sudo without one for ${host.user}, or log in as root (ssh.user)`,
   });
 }
 
@@ -130,8 +128,7 @@ export function silentSudo(target: HostTarget, stderr: string): AppError {
 export function notTold(target: HostTarget, first: HostTarget): AppError {
   return new AppError(
     'sudo-refused',
-    `kubewright did not send the sudo password of ${target.user} to ${target.name} ` +
-      `(${target.address}): ${first.name} (${first.address}) rejected it`,
+    `kubewright did not send the sudo password of ${target.user} to ${target.name} (${target.address}): ${first.name} (${first.address}) rejected it`,
     {
       hint: WRONG.hint(first),
     },

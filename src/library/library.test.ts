@@ -6,12 +6,13 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { simulatedVerbs } from '../../test/docs/simulated-verbs.ts';
 import { readClusterFile } from '../app/files/cluster-file.ts';
 import { clusterStatus } from '../app/inspect/status.ts';
+import type { FakeVerbs } from '../app/testing/fake-verbs.ts';
 import type { Verbs } from '../app/verbs.ts';
 import { eventSchema } from '../contract/event.ts';
 import { planSchema } from '../contract/plan.ts';
 import { reportJson } from '../contract/report.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import { verbs as realVerbs } from '../main/verbs.ts';
+import { verbs as realVerbs } from '../app/verbs.ts';
 import { copyWorld } from '../sim/grow-world.ts';
 import { judgeWorld } from '../sim/judge-world.ts';
 import { SimWorld } from '../sim/sim-world.ts';
@@ -37,7 +38,7 @@ const cluster = await defineCluster(
 const { cluster: model } = await readClusterFile(cluster.path, undefined, { text: cluster.text });
 
 /** Only these verbs exist, so no call can open a real connection. */
-const on = (world: SimWorld, more: Partial<Verbs> = {}): Verbs => ({ ...simulatedVerbs(world), ...more }) as Verbs;
+const on = (world: SimWorld, more: FakeVerbs = {}): Verbs => ({ ...simulatedVerbs(world), ...more }) as Verbs;
 const bare = (): SimWorld => new SimWorld(model, new VirtualClock());
 
 const deployed = bare();

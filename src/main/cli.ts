@@ -1,7 +1,7 @@
 import manifest from '../../package.json' with { type: 'json' };
 import { runCli } from '../cli/run-cli.ts';
 import { listenForInterruption } from './interruption.ts';
-import { verbs } from './verbs.ts';
+import { verbs } from '../app/verbs.ts';
 import { watchOutput } from './watch-output.ts';
 
 /** Node's own exit code for a module that still awaits something when nothing is left to run. */

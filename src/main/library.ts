@@ -22,7 +22,7 @@ import * as deploy from '../library/deploy.ts';
 import * as inspect from '../library/inspect.ts';
 import * as access from '../library/kubeconfig.ts';
 import * as auditing from '../operations/audit/library/audit.ts';
-import { verbs } from './verbs.ts';
+import { verbs } from '../app/verbs.ts';
 
 export { AppError } from '../errors/app-error.ts';
 export type * from '../library/api.ts';

@@ -10,8 +10,5 @@ export function isUninitialized({ taints }: { readonly taints: readonly { readon
 
 /** The usual reasons why the taint stays. */
 export function initializationAdvice(node: string, addresses: readonly string[]): string {
-  return (
-    'read the log of the cloud controller. Its pods must tolerate the taints of new nodes, ' +
-    `and the cloud must know a machine named ${node} with the address ${addresses.join(' and ')}`
-  );
+  return `read the log of the cloud controller. Its pods must tolerate the taints of new nodes, and the cloud must know a machine named ${node} with the address ${addresses.join(' and ')}`;
 }

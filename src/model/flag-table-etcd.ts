@@ -14,8 +14,7 @@ const ADDRESS = 'spec.nodes[].address';
 export const etcdFlags: FlagRules = {
   name: node('the name of this member. etcd would confuse two members with the same name', OWN, 'spec.nodes[].name'),
   'advertise-client-urls': node(
-    'the address of this member. ' +
-      'kubeadm also writes it into --etcd-servers of every API server, and all of them would depend on this member',
+    'the address of this member. kubeadm also writes it into --etcd-servers of every API server, and all of them would depend on this member',
     OWN,
     ADDRESS,
   ),

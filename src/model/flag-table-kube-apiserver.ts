@@ -9,9 +9,7 @@ const BY_KUBEADM = 'kubeadm sets it, to files or values that it creates';
 export const kubeApiserverFlags: FlagRules = {
   ...commonFlagRules,
   'advertise-address': node(
-    'the address of this API server for the cluster. kubeadm stores extraArgs once for the whole cluster, ' +
-      'so every API server would advertise this address. If its node fails, the service kubernetes, ' +
-      'CoreDNS and metrics-server fail with it (kubeadm issue 3175, Kubespray issue 11423)',
+    'the address of this API server for the cluster. kubeadm stores extraArgs once for the whole cluster, so every API server would advertise this address. If its node fails, the service kubernetes, CoreDNS and metrics-server fail with it (kubeadm issue 3175, Kubespray issue 11423)',
     'remove it: each API server advertises the address of its own node, spec.nodes[].address',
     'spec.nodes[].address',
   ),
@@ -29,8 +27,7 @@ export const kubeApiserverFlags: FlagRules = {
   'external-hostname': node('the host name of this API server', NODE_ARGS),
 
   'anonymous-auth': managed(
-    'kubeadm, the kubelet and the API proxy of every node read /readyz and /livez without a login. ' +
-      'If that is denied, every API server looks dead',
+    'kubeadm, the kubelet and the API proxy of every node read /readyz and /livez without a login. If that is denied, every API server looks dead',
   ),
   'authentication-config': managed(
     'it may deny anonymous requests to /readyz, which the API proxy of every node needs',

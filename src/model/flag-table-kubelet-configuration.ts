@@ -19,8 +19,7 @@ export const kubeletConfigurationFields: FlagRules = {
   providerID: node('the identity of this machine at its provider. All nodes would have the same one', NODE_CONFIG),
   registerWithTaints: node('taints of this node', 'write them as spec.nodes[].taints', 'spec.nodes[].taints'),
   resolvConf: node(
-    'the resolver file of this machine. With systemd-resolved, it is another file. ' +
-      'If the file does not exist, pods have no DNS',
+    'the resolver file of this machine. With systemd-resolved, it is another file. If the file does not exist, pods have no DNS',
     NODE_CONFIG,
   ),
   ...each(fixed('it depends on the kernel, the cgroups and the swap of this machine', DERIVED), [
@@ -69,8 +68,7 @@ export const kubeletConfigurationFields: FlagRules = {
   ]),
   ...each(
     managed(
-      'kubewright sets it. Kubelets of new clusters get both their certificates from the cluster, ' +
-        'and kubewright approves the requests',
+      'kubewright sets it. Kubelets of new clusters get both their certificates from the cluster, and kubewright approves the requests',
     ),
     ['rotateCertificates', 'serverTLSBootstrap'],
   ),

@@ -61,9 +61,7 @@ function judgeJoin(members: readonly QuorumMember[]): QuorumVerdict {
   const words = bad.map(({ name, isLearner }) => `${name} ${isLearner ? 'is a learner' : 'is not healthy'}`).join(', ');
   return {
     isPermitted: false,
-    why:
-      `only ${members.length - bad.length} of ${members.length} etcd members are healthy voters. ` +
-      `All must be before another one joins: ${words}`,
+    why: `only ${members.length - bad.length} of ${members.length} etcd members are healthy voters. All must be before another one joins: ${words}`,
   };
 }
 

@@ -118,8 +118,6 @@ export function acceptReported<K extends ReportedKind>(
   if (accepted !== undefined) return accepted;
   const { words } = kinds[kind];
   throw new AppError('answer-rejected', `${node} reported ${what} that is not ${words}. kubewright did not use it`, {
-    hint:
-      `find out why ${node} reports this: the node may be broken or compromised. ` +
-      'Repair or replace it, then run the command again',
+    hint: `find out why ${node} reports this: the node may be broken or compromised. Repair or replace it, then run the command again`,
   });
 }

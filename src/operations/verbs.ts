@@ -14,5 +14,3 @@ export const operationVerbs = {
   ...keysVerbs,
   ...rebootVerbs,
 };
-
-export type OperationVerbs = Readonly<typeof operationVerbs>;

@@ -6,7 +6,6 @@ export function stagesWords({ stages = [], isRepair }: Pick<PlanJson, 'stages' |
   const [version, ...following] = stages;
   if (version === undefined || following.length === 0) return [];
   return [
-    `this plan upgrades the cluster to ${version}. ` +
-      `apply verifies that, then plans the upgrade to ${following.join(', then to ')}`,
+    `this plan upgrades the cluster to ${version}. apply verifies that, then plans the upgrade to ${following.join(', then to ')}`,
   ];
 }

@@ -15,21 +15,18 @@ export const endpointSchema = z.strictObject({
     .literal(6443)
     .optional()
     .describe(
-      'workers also serve the API at 127.0.0.1:6443, as with Kubespray. ' +
-        'Network plugins that replace kube-proxy may use that address',
+      'workers also serve the API at 127.0.0.1:6443, as with Kubespray. Network plugins that replace kube-proxy may use that address',
     ),
   virtualAddress: form('virtual-address-invalid', isIPv4Address)
     .optional()
     .describe(
-      'a free IPv4 address in the network of the control planes, for people and outside programs. ' +
-        'One control plane with a ready API server holds it',
+      'a free IPv4 address in the network of the control planes, for people and outside programs. One control plane with a ready API server holds it',
     ),
   kubeVip: kubeVipSchema,
   external: form('external-invalid', (text) => parseExternal(text) !== undefined)
     .optional()
     .describe(
-      'your DNS name or load balancer for the API, as HOST or HOST:PORT. ' +
-        'The default port is 6443. Certificates and kubewright kubeconfig use it',
+      'your DNS name or load balancer for the API, as HOST or HOST:PORT. The default port is 6443. Certificates and kubewright kubeconfig use it',
     ),
 });
 

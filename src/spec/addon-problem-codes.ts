@@ -15,8 +15,7 @@ export const addonProblemCodes = {
   'addon-source': error(
     'an add-on does not have exactly one source',
     'kubewright must find the same files in every run',
-    'write chart: PATH, or chart: NAME with repository and version, or chart: oci://... with version. ' +
-      'For manifests, write path or url',
+    'write chart: PATH, or chart: NAME with repository and version, or chart: oci://... with version. For manifests, write path or url',
   ),
   'addon-needs': error(
     'the needs of an add-on cannot be met',

@@ -65,7 +65,6 @@ export const backup = z.strictObject({
   upload: upload
     .optional()
     .describe(
-      'every control plane also encrypts its snapshots and uploads them to an object store. ' +
-        'Without it, they stay on its disk',
+      'every control plane also encrypts its snapshots and uploads them to an object store. Without it, they stay on its disk',
     ),
 });

@@ -31,11 +31,8 @@ For editors, run kubewright schema > cluster.schema.json, and add this as the fi
 const ABOVE = {
   name: 'Part of the name of the endpoint, api.NAME.kubewright.internal. It cannot change later.',
   network:
-    'Ranges that the network of the nodes does not use. ' +
-    'They cannot change later. Each node gets a /24 of the pod range.',
-  ssh:
-    'How your workstation reaches the nodes. port, jump and knownHostsFile are possible too. ' +
-    'For everything else, your ssh configuration applies: keys, agents, bastions, known hosts.',
+    'Ranges that the network of the nodes does not use. They cannot change later. Each node gets a /24 of the pod range.',
+  ssh: 'How your workstation reaches the nodes. port, jump and knownHostsFile are possible too. For everything else, your ssh configuration applies: keys, agents, bastions, known hosts.',
   controlPlane:
     'There are no workers, so the control planes run your applications. Add further keys of controlPlane here.',
   nodes: 'The machines, in any order. Other nodes use these addresses. If SSH needs another one, add ssh.host.',
@@ -44,15 +41,13 @@ const ABOVE = {
 /** Settings that many clusters need later, each with its purpose. */
 const FURTHER: readonly (readonly [why: string, settings: object])[] = [
   [
-    'One address of the API for people: your load balancer, ' +
-      'or instead a free address in the network of the control planes as virtualAddress.',
+    'One address of the API for people: your load balancer, or instead a free address in the network of the control planes as virtualAddress.',
     { endpoint: { external: 'k8s.example.com:6443' } },
   ],
   ['Nameservers for outside names. By default, those of the nodes.', { dns: { upstreams: ['10.0.0.53'] } }],
   ['Snapshots of etcd on each control plane. To keep copies elsewhere, add upload.', { backup: { everyHours: 6 } }],
   [
-    'Names for access to the API servers from outside, for their certificates, and flags for all control planes. ' +
-      'Flags for one control plane belong under its node.',
+    'Names for access to the API servers from outside, for their certificates, and flags for all control planes. Flags for one control plane belong under its node.',
     {
       controlPlane: {
         certSANs: ['k8s.example.com'],
@@ -74,8 +69,7 @@ const FURTHER: readonly (readonly [why: string, settings: object])[] = [
     },
   ],
   [
-    'How nodes reach registries. The file names the place of the password, and never contains it. ' +
-      'For an HTTP proxy, see spec.proxy.',
+    'How nodes reach registries. The file names the place of the password, and never contains it. For an HTTP proxy, see spec.proxy.',
     {
       registries: {
         'registry.example.com': { credentials: { username: 'nodes', password: { fromFile: './registry-password' } } },
@@ -83,8 +77,7 @@ const FURTHER: readonly (readonly [why: string, settings: object])[] = [
     },
   ],
   [
-    'Changes that kubewright may make to the machines. ' +
-      'Without these keys, it only reports swap, SELinux and firewalls.',
+    'Changes that kubewright may make to the machines. Without these keys, it only reports swap, SELinux and firewalls.',
     { machines: { swap: 'disable', selinux: 'label', firewall: 'open' } },
   ],
   ['kubectl top needs metrics-server, which is enabled by default.', { addons: { metricsServer: { enabled: false } } }],

@@ -86,8 +86,7 @@ export const componentProblemCodes = {
   ),
   'field-node-scoped': error(
     'a setting of one node is in the configuration of all',
-    'kubeadm stores one KubeletConfiguration and one KubeProxyConfiguration for the whole cluster: ' +
-      'every node would get this value',
+    'kubeadm stores one KubeletConfiguration and one KubeProxyConfiguration for the whole cluster: every node would get this value',
     'remove it',
   ),
   'field-repeated': notice('a field repeats the value that kubewright sets', 'kubewright ignores it', 'remove it'),

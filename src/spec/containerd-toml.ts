@@ -16,9 +16,7 @@ export function readToml(text: string): { readonly tables: Tree } | { readonly w
   } catch (error) {
     if (!(error instanceof TomlError)) throw error;
     return {
-      why:
-        `${(error.message.split('\n')[0] ?? '').replace(/^Invalid TOML document: /, '')}, ` +
-        `in line ${error.line} of the text`,
+      why: `${(error.message.split('\n')[0] ?? '').replace(/^Invalid TOML document: /, '')}, in line ${error.line} of the text`,
     };
   }
 }

@@ -42,10 +42,8 @@ export const controlPlaneProblemCodes = {
   ),
   'calico-endpoint-local': warning(
     'Calico without kube-proxy has no address of the API that pods can reach',
-    "its operator gives all its pods the address of the node's own proxy. " +
-      'calico-kube-controllers cannot reach that, so it frees no leaked pod addresses',
-    'keep kube-proxy, or write the host ' +
-      'and port of a load balancer for the API under spec.addons.charts.calico.values.kubernetesServiceEndpoint',
+    "its operator gives all its pods the address of the node's own proxy. calico-kube-controllers cannot reach that, so it frees no leaked pod addresses",
+    'keep kube-proxy, or write the host and port of a load balancer for the API under spec.addons.charts.calico.values.kubernetesServiceEndpoint',
   ),
   'ipvs-deprecated': notice(IPVS_DEPRECATED.title, IPVS_DEPRECATED.why, IPVS_DEPRECATED.fix),
   'kube-proxy-config-unused': warning(
@@ -112,8 +110,7 @@ export const controlPlaneProblemCodes = {
   ),
   'file-denies-anonymous': error(
     'the authentication configuration denies anonymous requests that the cluster needs',
-    'kubelets and API proxies check the health of API servers without a login, ' +
-      'and joining nodes read cluster-info without one',
+    'kubelets and API proxies check the health of API servers without a login, and joining nodes read cluster-info without one',
     'add the missing paths to anonymous.conditions',
   ),
   'file-lacks-authorizer': error(

@@ -84,8 +84,7 @@ export const dnsSchema = z.strictObject({
     .refine(isIPv4Address, wrong('address-invalid'))
     .optional()
     .describe(
-      'address of the DNS service, in spec.network.serviceCIDR. ' +
-        'By default, the tenth of that range. It cannot change later',
+      'address of the DNS service, in spec.network.serviceCIDR. By default, the tenth of that range. It cannot change later',
     ),
   clusterDNS: z
     .array(z.string().refine(isAddress, wrong('address-invalid')))
@@ -93,8 +92,7 @@ export const dnsSchema = z.strictObject({
     .max(MOST_OF_PODS, wrong('dns-server-count'))
     .optional()
     .describe(
-      'name servers that kubelets give to new pods, such as your DNS cache on each node. ' +
-        'By default, the address of the DNS service',
+      'name servers that kubelets give to new pods, such as your DNS cache on each node. By default, the address of the DNS service',
     ),
   replicas: z
     .int()

@@ -32,8 +32,7 @@ export const documentProblemCodes = {
   ),
   'yaml-alias': error(
     'an anchor, an alias or a merge key cannot be resolved',
-    'an alias needs a complete value with its anchor earlier in the file, ' +
-      '<< takes only maps, and all aliases together may stand for 2 MiB',
+    'an alias needs a complete value with its anchor earlier in the file, << takes only maps, and all aliases together may stand for 2 MiB',
     'correct it, or write the value itself',
   ),
   'yaml-tag': error(
@@ -46,8 +45,7 @@ export const documentProblemCodes = {
   'nodes-from-unfit': error(
     'the file of nodesFrom has no readable list of nodes',
     'kubewright takes all nodes from it',
-    'write a list like that of spec.nodes, or define the output kubewright_nodes ' +
-      'and run tofu output -json kubewright_nodes > FILE',
+    'write a list like that of spec.nodes, or define the output kubewright_nodes and run tofu output -json kubewright_nodes > FILE',
   ),
   'nodes-twice': error(
     'the file has both nodes and nodesFrom',

@@ -26,8 +26,7 @@ export const ipv6Schema = z
   })
   .optional()
   .describe(
-    'makes a new cluster dual-stack: pods and services also get IPv6 addresses. ' +
-      'Every node then needs an ipv6Address. It cannot be added or removed later',
+    'makes a new cluster dual-stack: pods and services also get IPv6 addresses. Every node then needs an ipv6Address. It cannot be added or removed later',
   );
 
 /** `spec.nodes[].ipv6Address`. */
@@ -37,6 +36,5 @@ export const ipv6AddressSchema = z
   .overwrite(canonicalIPv6)
   .optional()
   .describe(
-    'with spec.network.ipv6: IPv6 address that other nodes use, on the same interface as address. ' +
-      'If you change it, the node leaves the cluster and joins again',
+    'with spec.network.ipv6: IPv6 address that other nodes use, on the same interface as address. If you change it, the node leaves the cluster and joins again',
   );

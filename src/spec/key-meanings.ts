@@ -26,9 +26,7 @@ const WORKERS: KeyMeaning = {
 };
 const ENDPOINT: KeyMeaning = {
   to: [],
-  how:
-    'write a load balancer or DNS name as spec.endpoint.external, ' +
-    'or an address that the control planes hold as spec.endpoint.virtualAddress. Nodes use their own proxies',
+  how: 'write a load balancer or DNS name as spec.endpoint.external, or an address that the control planes hold as spec.endpoint.virtualAddress. Nodes use their own proxies',
 };
 const ENDPOINT_PORT: KeyMeaning = {
   to: [],
@@ -240,17 +238,11 @@ export function meaningOfValue(key: string, value: string): string | undefined {
   if (key === 'role' && word === 'etcd')
     return 'remove this node: kubewright has no separate machines for etcd, and every control plane runs a member';
   if (key === 'podSecurity' && word === 'restricted')
-    return (
-      'write baseline, and give your namespaces the label pod-security.kubernetes.io/enforce=restricted. ' +
-      'kubewright cannot make restricted the default'
-    );
+    return 'write baseline, and give your namespaces the label pod-security.kubernetes.io/enforce=restricted. kubewright cannot make restricted the default';
   if (key === 'role' && CONTROL_PLANE_WORDS.includes(word)) return 'write control-plane';
   if (key === 'role' && WORKER_WORDS.includes(word)) return 'write worker';
   if (key === 'plugin' && OTHER_PLUGINS.includes(word))
-    return (
-      'write addon, and mark its chart under spec.addons with networkPlugin: true; ' +
-      'or write none, and install your network plugin after apply'
-    );
+    return 'write addon, and mark its chart under spec.addons with networkPlugin: true; or write none, and install your network plugin after apply';
   return key === 'apiVersion' || key === 'kind' ? OTHER_FILE : undefined;
 }
 

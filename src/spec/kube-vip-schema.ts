@@ -20,8 +20,7 @@ export const kubeVipSchema = z
   })
   .optional()
   .describe(
-    'kube-vip as a static pod on every control plane. adopt writes it. ' +
-      'A virtualAddress with the same address replaces it',
+    'kube-vip as a static pod on every control plane. adopt writes it. A virtualAddress with the same address replaces it',
   );
 
 /** `spec.nodes[].kubeVip`. */

@@ -24,15 +24,13 @@ export const network = z.strictObject({
     .enum(['flannel', 'cilium', 'calico', 'addon', 'none'])
     .default('flannel')
     .describe(
-      'network plugin. With addon, it is the entry of spec.addons that has networkPlugin: true. ' +
-        'With none, you install one yourself',
+      'network plugin. With addon, it is the entry of spec.addons that has networkPlugin: true. With none, you install one yourself',
     ),
   policy: z
     .enum(['enabled', 'disabled'])
     .optional()
     .describe(
-      'with flannel: whether nodes enforce NetworkPolicies. It can change later. The default is enabled. ' +
-        'Clusters made by kubewright 0.1.0 do not enforce them until you write enabled',
+      'with flannel: whether nodes enforce NetworkPolicies. It can change later. The default is enabled. Clusters made by kubewright 0.1.0 do not enforce them until you write enabled',
     ),
   podCIDR: form('range-invalid', isRange)
     .default(DEFAULT_RANGES.podCIDR)
@@ -54,8 +52,7 @@ export const network = z.strictObject({
     .max(MOST_MTU, NO_MTU)
     .optional()
     .describe(
-      'size of the largest packet between nodes, if it is below the MTU of their interfaces. ' +
-        'The plugin subtracts its own header. A node follows a change after its next reboot',
+      'size of the largest packet between nodes, if it is below the MTU of their interfaces. The plugin subtracts its own header. A node follows a change after its next reboot',
     ),
   ipv6: ipv6Schema,
   cniPrograms: z

@@ -80,8 +80,7 @@ const workloadKeys = {
         .enum(['stop', 'delete', 'leave'])
         .default(DEFAULT_DRAIN.podsThatStay)
         .describe(
-          'what happens after that time. stop: the run fails. ' +
-            'delete: kubewright deletes the pods despite their budgets. leave: the run goes on with them on the node',
+          'what happens after that time. stop: the run fails. delete: kubewright deletes the pods despite their budgets. leave: the run goes on with them on the node',
         ),
       volumeTimeoutSeconds: seconds(0)
         .default(DEFAULT_DRAIN.volumeTimeoutSeconds)
@@ -100,8 +99,7 @@ const workloadKeys = {
     .array(condition)
     .default([])
     .describe(
-      'states that must hold before an upgrade, ' +
-        'a reboot or a removal starts with the next node, such as healthy storage replicas',
+      'states that must hold before an upgrade, a reboot or a removal starts with the next node, such as healthy storage replicas',
     ),
   conditionTimeoutSeconds: seconds(1)
     .default(CONDITION_SECONDS)
@@ -142,8 +140,7 @@ export const ssh = z.strictObject({
     .describe('log in as the user that your ssh configuration has for each machine, instead of spec.ssh.user'),
   port: port.describe('port of sshd on every node, if it differs from your ssh configuration'),
   jump: jump.describe(
-    'jump hosts for every node, like -J of ssh: [user@]host[:port], several with commas. ' +
-      'Your ssh configuration applies to them, and they are offered identityFile too',
+    'jump hosts for every node, like -J of ssh: [user@]host[:port], several with commas. Your ssh configuration applies to them, and they are offered identityFile too',
   ),
   jumpHostKeys: z
     .record(z.string(), hostKey)
@@ -161,8 +158,7 @@ export const rollout = z.strictObject({
       maxUnavailable: maxUnavailable
         .default(1)
         .describe(
-          'how many workers an upgrade, a reboot or os update may make unavailable at the same time: ' +
-            'a number or a percentage like 25%. Each batch takes them from different zones if possible',
+          'how many workers an upgrade, a reboot or os update may make unavailable at the same time: a number or a percentage like 25%. Each batch takes them from different zones if possible',
         ),
     })
     .prefault({}),
@@ -193,8 +189,7 @@ export const pool = z.strictObject({
   maxUnavailable: maxUnavailable
     .optional()
     .describe(
-      'the limit for the workers of the pool, instead of that of spec.rollout.workers. ' +
-        'Such pools take their turns one after another',
+      'the limit for the workers of the pool, instead of that of spec.rollout.workers. Such pools take their turns one after another',
     ),
 });
 
@@ -210,8 +205,7 @@ export const node = z.strictObject({
     .array(form('extra-address-invalid', (text) => isCertSan(text) && !text.startsWith('*')))
     .optional()
     .describe(
-      'further addresses and DNS names that the cloud controller gives the node. ' +
-        'Its kubelet gets a serving certificate only for those that the file names',
+      'further addresses and DNS names that the cloud controller gives the node. Its kubelet gets a serving certificate only for those that the file names',
     ),
   pool: z
     .string()

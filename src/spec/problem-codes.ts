@@ -22,8 +22,7 @@ const cloudProblemCodes = {
   'cloud-controller-unmarked': warning(
     'an add-on looks like a cloud controller, but is not marked as one',
     'without spec.cloudProvider, it initialises no node. Without the mark, it waits for nodes that wait for it',
-    'write spec.cloudProvider: external, and cloudController: true in the entry. ' +
-      'If it is not meant to initialise nodes, write cloudController: false',
+    'write spec.cloudProvider: external, and cloudController: true in the entry. If it is not meant to initialise nodes, write cloudController: false',
   ),
   'cloud-controller-missing': notice(
     'no add-on is the cloud controller',
@@ -239,8 +238,7 @@ export const problemCodes = {
   'recipient-invalid': form(
     'is not a public key of age',
     'the control planes encrypt their backups for it',
-    'the key that age-keygen prints: age1 and 58 letters and digits. ' +
-      'Keys of SSH and post-quantum keys are not supported',
+    'the key that age-keygen prints: age1 and 58 letters and digits. Keys of SSH and post-quantum keys are not supported',
   ),
   'store-url-invalid': form(
     'is not the URL of an object store',

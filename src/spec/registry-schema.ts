@@ -21,8 +21,7 @@ export const registry = z.strictObject({
     .array(form('mirror-url-invalid', isMirrorUrl))
     .default([])
     .describe(
-      'URLs of mirrors, which nodes and your workstation try in this order before the registry itself. ' +
-        'A URL with a path must be the root of the API, so it contains /v2',
+      'URLs of mirrors, which nodes and your workstation try in this order before the registry itself. A URL with a path must be the root of the API, so it contains /v2',
     ),
   unverifiedMirrors: z
     .array(form('mirror-url-invalid', isMirrorUrl))
@@ -46,26 +45,21 @@ export const distribution = z.strictObject({
     .enum(['push', 'pull'])
     .default('push')
     .describe(
-      'push: your workstation sends programs and images to the nodes. ' +
-        'pull: each node downloads them itself, and uses only files with the planned digest',
+      'push: your workstation sends programs and images to the nodes. pull: each node downloads them itself, and uses only files with the planned digest',
     ),
   mirror: form('mirror-url-invalid', isMirrorUrl)
     .optional()
     .describe(
-      'with pull: URL of a mirror for programs, with the paths of dl.k8s.io and github.com below it. ' +
-        'Only nodes use it. Default: fileMirror',
+      'with pull: URL of a mirror for programs, with the paths of dl.k8s.io and github.com below it. Only nodes use it. Default: fileMirror',
     ),
   fileMirror: form('mirror-url-invalid', isMirrorUrl)
     .optional()
     .describe(
-      'URL of a mirror for programs and the charts of presets, with folders such as dl.k8s.io and github.com. ' +
-        'With this key or imageMirror, your workstation never asks a publisher about what a mirror has',
+      'URL of a mirror for programs and the charts of presets, with folders such as dl.k8s.io and github.com. With this key or imageMirror, your workstation never asks a publisher about what a mirror has',
     ),
   imageMirror: form('mirror-url-invalid', isMirrorUrl)
     .optional()
     .describe(
-      "URL of a mirror with the registry's name in the path of each image. " +
-        `It counts for ${PUBLIC_REGISTRIES.join(', ')} unless they have their own mirrors, ` +
-        'and for each empty entry of spec.registries',
+      `URL of a mirror with the registry's name in the path of each image. It counts for ${PUBLIC_REGISTRIES.join(', ')} unless they have their own mirrors, and for each empty entry of spec.registries`,
     ),
 });

@@ -33,8 +33,7 @@ const allowedAddresses = z
   .array(form('allowed-address-invalid', (word) => word === ALL_NODES || isFilterEntry(word)))
   .optional()
   .describe(
-    'with this list, a kubelet exchanges packets only with its own node, the control planes, ' +
-      'the pods, and these addresses and ranges. nodes stands for all nodes. It needs cgroup v2',
+    'with this list, a kubelet exchanges packets only with its own node, the control planes, the pods, and these addresses and ranges. nodes stands for all nodes. It needs cgroup v2',
   );
 
 const listenOn = z
@@ -64,8 +63,7 @@ const controlPlane = z.strictObject({
     .max(LIFETIME_DAYS.most, { error: 'lifetime-days-invalid' })
     .optional()
     .describe(
-      'days for which new certificates of control planes are valid, at least twice certificateRenewalDays. ' +
-        'Without it, a year',
+      'days for which new certificates of control planes are valid, at least twice certificateRenewalDays. Without it, a year',
     ),
   keyType: z
     .enum(KEY_TYPES)
@@ -75,14 +73,12 @@ const controlPlane = z.strictObject({
     .enum(['public', 'private'])
     .optional()
     .describe(
-      'private: nobody reads the ConfigMap kube-public/cluster-info without a login, ' +
-        'also after an upgrade or a restore. Without this key, a cluster keeps what it has, and a new one has public',
+      'private: nobody reads the ConfigMap kube-public/cluster-info without a login, also after an upgrade or a restore. Without this key, a cluster keeps what it has, and a new one has public',
     ),
   files: filesSchema
     .prefault({})
     .describe(
-      'files that every control plane gets, with the files that they refer to. ' +
-        'Each is a path on your workstation, or { content: TEXT }',
+      'files that every control plane gets, with the files that they refer to. Each is a path on your workstation, or { content: TEXT }',
     ),
   apiServer: listener.prefault({}).describe('cluster scope: flags of every API server'),
   controllerManager: listener.prefault({}).describe('cluster scope: flags of every controller manager'),
@@ -95,8 +91,7 @@ const kubeProxy = z.strictObject({
     .enum(kubeProxyModes)
     .optional()
     .describe(
-      'how kube-proxy implements services. The default is iptables. ' +
-        'With none, your network plugin must replace kube-proxy. A change drains one node after another',
+      'how kube-proxy implements services. The default is iptables. With none, your network plugin must replace kube-proxy. A change drains one node after another',
     ),
   config: configuration('fields of KubeProxyConfiguration, which all nodes share'),
 });
@@ -106,8 +101,7 @@ const monitoring = z.strictObject({
     .boolean()
     .default(false)
     .describe(
-      'serve the metrics of the scheduler, the controller manager, etcd and kube-proxy on all ' +
-        'addresses of the nodes. The ports of etcd (2381) and kube-proxy (10249) answer without a login',
+      'serve the metrics of the scheduler, the controller manager, etcd and kube-proxy on all addresses of the nodes. The ports of etcd (2381) and kube-proxy (10249) answer without a login',
     ),
 });
 
@@ -135,8 +129,7 @@ const spec = z.strictObject({
     .enum(['privileged', 'baseline'])
     .default('privileged')
     .describe(
-      'Pod Security Standard for namespaces without labels for it. baseline rejects pods ' +
-        'with access to their node, except in the namespaces of the cluster itself. Running pods stay as they are',
+      'Pod Security Standard for namespaces without labels for it. baseline rejects pods with access to their node, except in the namespaces of the cluster itself. Running pods stay as they are',
     ),
   kubeProxy: kubeProxy.prefault({}),
   monitoring: monitoring.prefault({}),
@@ -155,8 +148,7 @@ const spec = z.strictObject({
   backup: backup
     .optional()
     .describe(
-      'every control plane takes snapshots of etcd by itself, and keeps the newest ones on its own disk. ' +
-        'Without it, there are none',
+      'every control plane takes snapshots of etcd by itself, and keeps the newest ones on its own disk. Without it, there are none',
     ),
   distribution: distribution.prefault({}),
   registries: z
@@ -177,8 +169,7 @@ const spec = z.strictObject({
     .union([z.array(z.enum(featureNames)), z.literal(2)])
     .optional()
     .describe(
-      'newer defaults that a running cluster adopts, by name. It cannot give them up again. ' +
-        '`2` stands for the first eight. New clusters always get all',
+      'newer defaults that a running cluster adopts, by name. It cannot give them up again. `2` stands for the first eight. New clusters always get all',
     ),
   rollout: rollout.prefault({}),
   pools: z
@@ -188,8 +179,7 @@ const spec = z.strictObject({
   nodesFrom: form('ssh-path-invalid', isUsablePath)
     .optional()
     .describe(
-      'file with the nodes, instead of spec.nodes: ' +
-        'a list in JSON or YAML, or the text of tofu output -json with the output kubewright_nodes',
+      'file with the nodes, instead of spec.nodes: a list in JSON or YAML, or the text of tofu output -json with the output kubewright_nodes',
     ),
   nodes: z
     .array(node)

@@ -34,8 +34,7 @@ export const systemProblemCodes = {
   ),
   'flag-hides-field': error(
     'a flag of the kubelet overrides a field that kubewright checks',
-    'the field tells kubewright whether the kubelet can start, ' +
-      'whether its pods still fit, and whether it needs a drain',
+    'the field tells kubewright whether the kubelet can start, whether its pods still fit, and whether it needs a drain',
     'write the field under kubelet.config',
   ),
   'os-file-path-invalid': form(
@@ -101,8 +100,7 @@ export const systemProblemCodes = {
   'containerd-config-version': error(
     'the settings of containerd are for another version of its configuration',
     'containerd would ignore them',
-    'use the plugins io.containerd.cri.v1.runtime and io.containerd.cri.v1.images. ' +
-      'containerd config default prints their settings',
+    'use the plugins io.containerd.cri.v1.runtime and io.containerd.cri.v1.images. containerd config default prints their settings',
   ),
   'containerd-config-managed': error(
     'the settings of containerd contain one that kubewright sets',

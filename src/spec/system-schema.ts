@@ -58,8 +58,7 @@ export const osSchema = z.strictObject({
     .array(packageName)
     .default([])
     .describe(
-      "packages of the distribution, from the node's own mirror. " +
-        'A package that you remove from the list stays installed',
+      "packages of the distribution, from the node's own mirror. A package that you remove from the list stays installed",
     ),
   modules: z
     .array(moduleName)
@@ -111,8 +110,7 @@ export const containerdSchema = z.strictObject({
     .string()
     .optional()
     .describe(
-      'further settings, as TOML for version 3 of the configuration. ' +
-        'A change restarts containerd, and containers keep running',
+      'further settings, as TOML for version 3 of the configuration. A change restarts containerd, and containers keep running',
     ),
 });
 
@@ -121,8 +119,7 @@ export const registryCaSchema = z
   .refine((text) => certificatesIn(text) !== undefined, { error: 'ca-invalid' satisfies ProblemCode })
   .optional()
   .describe(
-    'certificates of a private CA in PEM format. ' +
-      'Nodes trust them for this registry, also if it is the mirror of another one',
+    'certificates of a private CA in PEM format. Nodes trust them for this registry, also if it is the mirror of another one',
   );
 
 export type ContainerdEntry = z.output<typeof containerdSchema>;

@@ -1,4 +1,4 @@
-import type { Verbs } from '../../src/app/verbs.ts';
+import type { FakeVerbs } from '../../src/app/testing/fake-verbs.ts';
 
 const WORKERS = 997;
 const FIRST = /\bw-1\b/g;
@@ -17,12 +17,12 @@ export function withWorkers<T extends object>(entries: readonly T[]): readonly T
  * The answers of a cluster with 1,000 nodes, made from those of one with a single worker.
  * Simulating all machines takes much longer, and shows no more of the page.
  */
-export function withManyWorkers(verbs: Partial<Verbs>, notReady: readonly string[]): Partial<Verbs> {
+export function withManyWorkers(verbs: FakeVerbs, notReady: readonly string[]): FakeVerbs {
   return {
     ...verbs,
     status: async () => ({
       clusterStatus: async (request) => {
-        const status = await (await verbs.status!()).clusterStatus(request);
+        const status = await (await verbs.status!()).clusterStatus!(request);
         return {
           ...status,
           nodes: withWorkers(status.nodes).map((node) => ({ ...node, ready: !notReady.includes(node.name) })),
@@ -34,14 +34,14 @@ export function withManyWorkers(verbs: Partial<Verbs>, notReady: readonly string
       return {
         ...certs,
         listCertificates: (request) =>
-          certs.listCertificates(request).then((list) => ({ ...list, certificates: withWorkers(list.certificates) })),
+          certs.listCertificates!(request).then((list) => ({ ...list, certificates: withWorkers(list.certificates) })),
       };
     },
     estimate: async () => {
       const { withEstimate } = await verbs.estimate!();
       return {
         withEstimate: (planned) =>
-          withEstimate({ ...planned, json: { ...planned.json, steps: withWorkers(planned.json.steps) } }),
+          withEstimate!({ ...planned, json: { ...planned.json, steps: withWorkers(planned.json.steps) } }),
       };
     },
   };

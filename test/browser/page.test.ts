@@ -5,7 +5,7 @@ import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { launchChromium } from '../../scripts/docs/chromium.ts';
 import type { PageFiles } from '../../src/app/page/page-files.ts';
-import type { Verbs } from '../../src/app/verbs.ts';
+import type { FakeVerb, FakeVerbs } from '../../src/app/testing/fake-verbs.ts';
 import { runOnBench } from '../../src/cli/testing/cli-bench.ts';
 import type { StatusJson } from '../../src/contract/status.ts';
 import type { RunEvent } from '../../src/engine/events.ts';
@@ -68,7 +68,7 @@ it('shows the cause of a fault first, and the next step', async () => {
     ...verbs,
     status: async () => ({
       clusterStatus: async (request) => ({
-        ...(await (await verbs.status!()).clusterStatus(request)),
+        ...(await (await verbs.status!()).clusterStatus!(request)),
         faults: [fault],
       }),
     }),
@@ -238,7 +238,7 @@ it('shows reviewers the pods that move, and first those that need their consent'
   const addons = [
     { name: 'shop', operation: 'upgrade', why: 'its values changed', objects, regenerated: [], hooks: [], notes: [] },
   ] as const;
-  const estimate: Verbs['estimate'] = async () => ({
+  const estimate: FakeVerb<'estimate'> = async () => ({
     withEstimate: (planned) => ({ ...planned, json: { ...planned.json, workloads, addons } }),
   });
   await using watched = await watchPage(browser, await planFile(site, { ...site.verbs(), estimate }));
@@ -290,18 +290,18 @@ describe('a node that reports markup in every field', () => {
     ],
   });
 
-  function lying(verbs: Partial<Verbs>): Partial<Verbs> {
+  function lying(verbs: FakeVerbs): FakeVerbs {
     return {
       ...verbs,
       status: async () => ({
-        clusterStatus: async (request) => poisoned(withMore(await (await verbs.status!()).clusterStatus(request))),
+        clusterStatus: async (request) => poisoned(withMore(await (await verbs.status!()).clusterStatus!(request))),
       }),
       verify: async () => ({
-        verifyCluster: async (request) => poisoned(await (await verbs.verify!()).verifyCluster(request)),
+        verifyCluster: async (request) => poisoned(await (await verbs.verify!()).verifyCluster!(request)),
       }),
       certs: async () => ({
         ...(await verbs.certs!()),
-        listCertificates: async (request) => poisoned(await (await verbs.certs!()).listCertificates(request)),
+        listCertificates: async (request) => poisoned(await (await verbs.certs!()).listCertificates!(request)),
       }),
       estimate: async () => ({ withEstimate: (planned) => ({ ...planned, json: poisoned(planned.json) }) }),
     };

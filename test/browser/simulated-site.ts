@@ -9,13 +9,13 @@ import type { PageFiles } from '../../src/app/page/page-files.ts';
 import * as runRecords from '../../src/app/page/run-records.ts';
 import { openJournal } from '../../src/app/journal/journal-file.ts';
 import { journalDirectory } from '../../src/app/journal/run-journal.ts';
-import type { Verbs } from '../../src/app/verbs.ts';
+import type { FakeVerbs } from '../../src/app/testing/fake-verbs.ts';
 import { runOnBench, undisturbed } from '../../src/cli/testing/cli-bench.ts';
 import type { ReportJson } from '../../src/contract/report.ts';
 import type { RunEvent } from '../../src/engine/events.ts';
 import { encodeRecord } from '../../src/engine/journal.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
-import { verbs as realVerbs } from '../../src/main/verbs.ts';
+import { verbs as realVerbs } from '../../src/app/verbs.ts';
 import type { SimMachine } from '../../src/sim/sim-machine.ts';
 import { SimOperator } from '../../src/sim/sim-operator.ts';
 import { SimWorld } from '../../src/sim/sim-world.ts';
@@ -109,7 +109,7 @@ export class SimulatedSite {
     this.#world ??= new SimWorld(cluster, new VirtualClock());
   }
 
-  verbs(): Partial<Verbs> {
+  verbs(): FakeVerbs {
     for (const machine of this.world.machines.values()) showServices(machine);
     return {
       ...simulatedVerbs(this.world),

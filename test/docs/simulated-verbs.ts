@@ -4,7 +4,7 @@ import * as editedFile from '../../src/app/files/save-edited-file.ts';
 import type { Reach } from '../../src/app/fleet/fleet.ts';
 import * as reset from '../../src/app/reset/plan-cluster-reset.ts';
 import { planWithArtifacts } from '../../src/app/deploy/plan-cluster.ts';
-import type { Verbs } from '../../src/app/verbs.ts';
+import type { FakeVerbs } from '../../src/app/testing/fake-verbs.ts';
 import { reportJson } from '../../src/contract/report.ts';
 import { toHostId } from '../../src/plan/plan.ts';
 import { madeFor } from '../../src/sim/deployment.ts';
@@ -18,7 +18,7 @@ import { planNodeCordons, planNodeReboots } from '../../src/operations/reboot/ru
  * The verbs of one command line, with a real cluster file and simulated machines.
  * The checks after a run need pods, so they find nothing here.
  */
-export function simulatedVerbs(world: SimWorld): Partial<Verbs> {
+export function simulatedVerbs(world: SimWorld): FakeVerbs {
   const { clock } = world;
   const operator = new SimOperator(world);
   const reach: Reach = (wanted) =>

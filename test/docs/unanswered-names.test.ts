@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import * as clusterFile from '../../src/app/files/cluster-file.ts';
 import * as status from '../../src/app/inspect/status.ts';
 import { recordedAddresses } from '../../src/app/look/recorded-addresses.ts';
-import type { Verbs } from '../../src/app/verbs.ts';
+import type { FakeVerbs } from '../../src/app/testing/fake-verbs.ts';
 import { runOnBench } from '../../src/cli/testing/cli-bench.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
 import { applyOn } from '../../src/sim/deployment.ts';
@@ -19,7 +19,7 @@ const loaded = fileWith();
 const world = new SimWorld(loaded.cluster, new VirtualClock());
 
 /** No name has an answer, and ssh finds the machines without their addresses. */
-function verbsWithoutDns(): Partial<Verbs> {
+function verbsWithoutDns(): FakeVerbs {
   const simulated = simulatedVerbs(world);
   return {
     ...simulated,
@@ -33,7 +33,7 @@ function verbsWithoutDns(): Partial<Verbs> {
       return {
         openFleet: (cluster, access) => {
           const nodes = loaded.cluster.nodes.filter(({ name }) => cluster.nodes.some((node) => node.name === name));
-          return openFleet({ ...cluster, nodes }, access);
+          return openFleet!({ ...cluster, nodes }, access);
         },
       };
     },

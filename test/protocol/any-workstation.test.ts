@@ -16,7 +16,7 @@ import { presumedRelease } from '../../src/catalogue/catalogue.ts';
 import { runOnBench, type CliRun } from '../../src/cli/testing/cli-bench.ts';
 import { artifactLockSchema } from '../../src/contract/artifact-lock.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
-import { verbs as realVerbs } from '../../src/main/verbs.ts';
+import { verbs as realVerbs } from '../../src/app/verbs.ts';
 import { SimWorld } from '../../src/sim/sim-world.ts';
 import { clusterText, controlPlane } from '../../src/spec/testing/cluster-texts.ts';
 import { sha256 } from '../../src/util/sha256.ts';

@@ -18,7 +18,7 @@ import { artifactLockJson } from '../../src/contract/artifact-lock.ts';
 import { AppError } from '../../src/errors/app-error.ts';
 import { readCluster } from '../../src/library/clusters.ts';
 import { apply as applyByLibrary } from '../../src/library/deploy.ts';
-import { verbs } from '../../src/main/verbs.ts';
+import { verbs, type Verbs } from '../../src/app/verbs.ts';
 import { known } from '../../src/plan/fact.ts';
 import { programOf } from '../lab-support/program-of.ts';
 import { makeKey, startHostBench, type HostBench } from './host-bench.ts';
@@ -169,7 +169,7 @@ test('the library accepts keys only if it is asked to', async () => {
     for (const host of fleet.values()) await host.read(':', { signal, timeoutMs: 10_000 });
     throw new AppError('refused', 'logged in');
   };
-  const own = { ...verbs, plan: async () => ({ planCluster }) };
+  const own = { ...verbs, plan: async () => ({ planCluster }) } as Verbs;
   const cluster = await readCluster(own, file('cluster.yaml'));
   await expect(applyByLibrary(own, cluster)).rejects.toThrow('unknown host key');
   await expect(applyByLibrary(own, cluster, { acceptHostKeys: true })).rejects.toThrow('logged in');
@@ -181,7 +181,7 @@ test('a reset takes the keys of the machines that it has cleared out of the lock
   const reset = async (...cleared: readonly string[]): Promise<unknown> => {
     const world = plannedWorld().verbs;
     const planClusterReset = async (loaded: LoadedCluster): Promise<PlannedReset> => {
-      const planned = await (await world.plan!()).planCluster(loaded, { onProgress: () => undefined } as never);
+      const planned = await (await world.plan!()).planCluster!(loaded, { onProgress: () => undefined } as never);
       return { ...planned, stays: {}, cleared };
     };
     const own = {

@@ -1,6 +1,6 @@
 import { fileKey } from '../../facts/keys.ts';
 import { command } from '../../shell/quote.ts';
-import type { Kind } from '../kind.ts';
+import { doneIf, type Kind } from '../kind.ts';
 import { withFile } from '../predict.ts';
 
 /** No file at this path. */
@@ -20,11 +20,7 @@ export const fileGone = <A extends { readonly kind: string; readonly path: strin
 > => ({
   details: ({ path }) => ({ command: command('rm', '-f', path) }),
   probes: ({ path }) => [{ probe: 'file', path, text: false }],
-  progress: ({ path }, reading) => {
-    const fact = reading.read(fileKey(path));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.type === 'absent' ? 'done' : 'absent';
-  },
+  progress: ({ path }, reading) => doneIf(reading.read(fileKey(path)), (value) => value.type === 'absent'),
   predict: ({ path }, view) => withFile(view, path, { type: 'absent' }),
 });
 
@@ -33,6 +29,5 @@ export const absentKind: Kind<AbsentAction> = {
   ...fileGone(),
   script: ({ path, secret }) => ({
     shell: `${command('kw_ledger', path, secret ? 'secret' : 'removed')}\n${command('rm', '-f', '--', path)}`,
-    inputs: [],
   }),
 };

@@ -3,7 +3,7 @@ import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import type { Content } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import { inputWords, inputsOf, type Kind } from '../kind.ts';
+import { doneIf, inputWords, inputsOf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { upgradeCoreDns } from './coredns-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
@@ -43,23 +43,22 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
     command: `kubectl -n kube-system set image deployment/coredns; ${PHASE} kube-proxy --config kubeadm.yaml`,
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
   }),
-  probes: () => [],
   needsPodsOf: () => [COREDNS],
   rewritesPodsOf: () => [KUBEADM_ADDONS['kube-proxy'].workload],
-  progress: ({ images }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `add-ons without ${Object.values(images).join(' ')}`,
-        ({ workloads }) =>
-          Object.entries(images).flatMap(([name, image]) =>
-            workloads[name] === undefined || workloads[name].images?.includes(image) === true ? [] : [name],
-          ),
-        (names) => names.join(' ') || 'none',
+  progress: ({ images }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          `add-ons without ${Object.values(images).join(' ')}`,
+          ({ workloads }) =>
+            Object.entries(images).flatMap(([name, image]) =>
+              workloads[name] === undefined || workloads[name].images?.includes(image) === true ? [] : [name],
+            ),
+          (names) => names.join(' ') || 'none',
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.length === 0 ? 'done' : 'absent';
-  },
+      (value) => value.length === 0,
+    ),
   lasts: ({ nodeCount }) => ({ mostSeconds: (nodeCount + 2) * PATIENCE_SECONDS }),
   script: ({ images, config, dnsConfig, kubeProxyPatch }) => ({
     shell: [

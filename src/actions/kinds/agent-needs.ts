@@ -11,8 +11,7 @@ const RELOAD = 'systemctl reload NetworkManager.service';
 export const networkManagerReloadedKind: MeansKind<NetworkManagerReloadedAction> = {
   words: () => 'reload NetworkManager',
   details: () => ({ command: RELOAD }),
-  probes: () => [],
-  script: () => ({ shell: RELOAD, inputs: [] }),
+  script: () => ({ shell: RELOAD }),
 };
 
 /** Kubespray's name for the folder with the cluster's CA. Calico with `typha_secure` mounts it. */
@@ -28,6 +27,5 @@ const LINK = `ln -sfnT pki ${KUBESPRAYS_PKI}`;
 export const pkiLinkedKind: MeansKind<PkiLinkedAction> = {
   words: () => `link ${KUBESPRAYS_PKI}, which the network plugin mounts`,
   details: () => ({ command: LINK }),
-  probes: () => [],
-  script: () => ({ shell: `kw_ground; kw_mkdir ${KUBERNETES_DIR}\n[ -d ${KUBESPRAYS_PKI} ] || ${LINK}`, inputs: [] }),
+  script: () => ({ shell: `kw_ground; kw_mkdir ${KUBERNETES_DIR}\n[ -d ${KUBESPRAYS_PKI} ] || ${LINK}` }),
 };

@@ -2,7 +2,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import type { Kind } from '../kind.ts';
+import { doneIf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
 /**
@@ -30,18 +30,16 @@ export const apiServingKind: Kind<ApiServingAction> = {
   details: ({ server }) => ({
     command: `${kubectl('--server', server, 'get', '--raw', '/readyz')}\n${kubectl(...ENDPOINTS)}`,
   }),
-  probes: () => [],
-  progress: ({ address }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `${address} is an endpoint of the service kubernetes`,
-        ({ apiEndpoints }) => apiEndpoints.includes(address),
-        String,
+  progress: ({ address }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          `${address} is an endpoint of the service kubernetes`,
+          ({ apiEndpoints }) => apiEndpoints.includes(address),
+          String,
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
-  },
+    ),
   lasts: () => ({ mostSeconds: 2 * DEADLINE_SECONDS }),
   onlyWaits: true,
   script: ({ node, address, server }) => ({
@@ -56,7 +54,6 @@ export const apiServingKind: Kind<ApiServingAction> = {
       `kw_until ${DEADLINE_SECONDS} ${quote(`the API server of ${node} is ready at ${server}`)} is_ready`,
       `kw_until ${DEADLINE_SECONDS} ${quote(`${address} is an endpoint of the service kubernetes`)} is_endpoint`,
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ address }, view) =>
     withCluster(view, ({ apiEndpoints }) => ({ apiEndpoints: [...new Set([...apiEndpoints, address])].sort() })),

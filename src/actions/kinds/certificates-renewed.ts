@@ -55,7 +55,6 @@ export const certificatesRenewedKind: Kind<CertificatesRenewedAction> = {
       ]),
       `rm -f ${RENEWAL_MARK}`,
     ].join('\n'),
-    inputs: [],
   }),
   predict: (_action, view) => withHost(view, withRenewedCertificates),
 };

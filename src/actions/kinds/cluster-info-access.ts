@@ -1,7 +1,7 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { ANONYMOUS_BINDING } from '../../facts/probes/cluster-info-access.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import type { Kind } from '../kind.ts';
+import { doneIf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
 /** Whether the ConfigMap cluster-info can be read without a login. */
@@ -38,12 +38,7 @@ const PUBLISH = kubectl(
 export const clusterInfoAccessKind: Kind<ClusterInfoAccessAction> = {
   words: ({ isPrivate }) => `let ${isPrivate ? 'nobody' : 'everybody'} read cluster-info without a login`,
   details: ({ isPrivate }) => ({ command: isPrivate ? HIDE_CLUSTER_INFO : PUBLISH }),
-  probes: () => [],
-  progress: ({ isPrivate }, reading) => {
-    const fact = reading.read(privateInfoKey);
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value === isPrivate ? 'done' : 'absent';
-  },
-  script: ({ isPrivate }) => ({ shell: [HIDE_CLUSTER_INFO, ...(isPrivate ? [] : [PUBLISH])].join('\n'), inputs: [] }),
+  progress: ({ isPrivate }, reading) => doneIf(reading.read(privateInfoKey), (value) => value === isPrivate),
+  script: ({ isPrivate }) => ({ shell: [HIDE_CLUSTER_INFO, ...(isPrivate ? [] : [PUBLISH])].join('\n') }),
   predict: ({ isPrivate }, view) => withCluster(view, () => ({ isClusterInfoPrivate: isPrivate })),
 };

@@ -4,7 +4,7 @@ import type { ProcessFact } from '../../facts/machine/machine-facts.ts';
 import { command, quote, type Word } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { Kind } from '../kind.ts';
+import { doneIf, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
 /** The process of a static pod has the command that its manifest already has. */
@@ -27,14 +27,12 @@ export const componentRunningKind: Kind<ComponentRunningAction> = {
   words: ({ component }) =>
     `wait until ${component} runs with the flags of its manifest, because its process has others`,
   details: () => ({}),
-  probes: () => [],
-  progress: ({ component, command }, reading) => {
-    const fact = reading.read(
-      processKey(component, (all) => all.some((process) => hasCommand(process, command)), 'match their manifest'),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
-  },
+  progress: ({ component, command }, reading) =>
+    doneIf(
+      reading.read(
+        processKey(component, (all) => all.some((process) => hasCommand(process, command)), 'match their manifest'),
+      ),
+    ),
   lasts: () => ({ mostSeconds: STARTED_SECONDS }),
   onlyWaits: true,
   script: ({ component, command }) => ({
@@ -52,7 +50,6 @@ has_flags || {
 | grep -F ${quote(component)} | grep -E '^[EF][0-9]{4}' | tail -n 2 | cut -c 1-500
   exit 1
 }`,
-    inputs: [],
   }),
   predict: ({ component, command: args }, view) =>
     withHost(view, ({ processes }) => ({

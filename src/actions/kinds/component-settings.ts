@@ -4,7 +4,7 @@ import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { restartOf } from '../disruption.ts';
-import { inputWords, type Kind } from '../kind.ts';
+import { doneIf, inputWords, type Kind } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
 import { healthShell, type ComponentHealth } from './component-running.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
@@ -68,11 +68,8 @@ export const componentSettingsKind: Kind<ComponentSettingsAction> = {
   advice: ({ component }) => `fix what ${component} reports, or its settings if you changed them in the cluster file`,
   disrupts: ({ component }) => restartOf(component),
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
-  progress: ({ path, content }, reading) => {
-    const fact = reading.read(fileKey(path));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.type === 'file' && fact.value.sha256 === content.text ? 'done' : 'absent';
-  },
+  progress: ({ path, content }, reading) =>
+    doneIf(reading.read(fileKey(path)), (value) => value.type === 'file' && value.sha256 === content.text),
   script: (action) => ({
     shell: [
       command('kw_expect', action.path, action.was.sha256),

@@ -8,7 +8,7 @@ import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { DRIFTED_EXIT, inputWords, type Kind } from '../kind.ts';
+import { doneIf, DRIFTED_EXIT, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { resourceOf } from './wait.ts';
 import { copyNameOf } from '../../model/config-map-copy.ts';
@@ -114,12 +114,8 @@ export const configMapEntryKind: Kind<ConfigMapEntryAction> = {
   details: ({ configMap, key, content, was }) => ({
     file: { path: `${configMap}: ${key}`, mode: 'ConfigMap', owner: 'of all nodes', content: [content], before: was },
   }),
-  probes: () => [],
-  progress: ({ configMap, key, text }, reading) => {
-    const fact = reading.read(configMapEntryKey(configMap, key));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value === foreign(text) ? 'done' : 'absent';
-  },
+  progress: ({ configMap, key, text }, reading) =>
+    doneIf(reading.read(configMapEntryKey(configMap, key)), (value) => value === foreign(text)),
   script: (action) => ({
     shell: [
       `${kubectl('get', ...namesOf(action), '-o', `go-template={{index .data ${JSON.stringify(action.key)}}}`)} ` +

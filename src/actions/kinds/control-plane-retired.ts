@@ -64,7 +64,6 @@ export const controlPlaneRetiredKind: Kind<ControlPlaneRetiredAction> = {
 ${isSilent === true ? END_WITHOUT_KUBELET : ''}
 rm -f ${[...SERVED.filter((path) => path !== API_SERVER), API_SERVER].map(quote).join(' ')}
 ${AWAIT_END}`,
-    inputs: [],
   }),
   predict: (_action, view) =>
     withHost(

@@ -8,7 +8,7 @@ import {
   wasOpened,
 } from '../../facts/schedulable.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import type { Kind } from '../kind.ts';
+import { doneIf, type Kind } from '../kind.ts';
 import { withNode } from '../predict.ts';
 
 /** Whether a control plane takes applications and traffic of load balancers. Pods that run there stay in both cases. */
@@ -59,14 +59,11 @@ export const controlPlaneSchedulableKind: Kind<ControlPlaneSchedulableAction> = 
       ? `let ${node} run applications`
       : `keep new pods of applications away from ${node}; running pods stay`,
   details: (action) => ({ command: commands(action).join('\n') }),
-  probes: () => [],
   progress: (action, reading) => {
     const key = `${action.node} is ${action.isSchedulable ? 'open' : 'closed'} for applications`;
-    const fact = reading.read(clusterKey(key, ({ nodes }) => isAsWanted(action, nodes[action.node]), String));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
+    return doneIf(reading.read(clusterKey(key, ({ nodes }) => isAsWanted(action, nodes[action.node]), String)));
   },
-  script: (action) => ({ shell: commands(action).join('\n'), inputs: [] }),
+  script: (action) => ({ shell: commands(action).join('\n') }),
   predict: (action, view) =>
     withNode(view, action.node, (now) => (isAsWanted(action, now) ? now : changed(action, now))),
 };

@@ -14,7 +14,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { quote, type Word } from '../../shell/quote.ts';
 import { limit, timeFlag } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { DRIFTED_EXIT, inputsOf, inputWords, type Kind } from '../kind.ts';
+import { doneIf, DRIFTED_EXIT, inputsOf, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { createMissingCoreDns } from './coredns-shell.ts';
 
@@ -140,7 +140,6 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
             ...(corefile.was !== undefined && { before: corefile.was }),
           },
   }),
-  probes: () => [],
   progress: (action, reading) => {
     const { corefile, replicas, resources, fields } = action;
     const isMet = clusterKey(
@@ -158,9 +157,7 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
       },
       String,
     );
-    const fact = reading.read(isMet);
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
+    return doneIf(reading.read(isMet));
   },
   lasts: ({ isProven }) => (isProven ? { usualSeconds: 15 } : {}),
   script: ({ corefile, patch, isProven }) => ({
@@ -227,12 +224,7 @@ const dnsAddressKey = clusterKey(
 export const dnsAddressKind: Kind<DnsAddressAction> = {
   words: ({ address }) => `create the service kube-dns again, with the address ${address}`,
   details: () => ({ command: `${kubectl('delete', ...SERVICE)}; ${kubectl('create', '-f', 'kube-dns.yaml')}` }),
-  probes: () => [],
-  progress: ({ address }, reading) => {
-    const fact = reading.read(dnsAddressKey);
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value === address ? 'done' : 'absent';
-  },
+  progress: ({ address }, reading) => doneIf(reading.read(dnsAddressKey), (value) => value === address),
   script: ({ address, config }) => ({
     shell: `now=$(${kubectl('get', ...SERVICE, '-o', 'jsonpath={.spec.clusterIP}')})
 if [ "$now" != ${quote(address)} ]; then

@@ -2,7 +2,7 @@ import { encryptionFactsKey } from '../../facts/keys.ts';
 import { encryptionConfig, PLAIN_TEXT } from '../../model/encryption-config.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
-import { DRIFTED_EXIT, inputName, type Kind, type MeansKind } from '../kind.ts';
+import { doneIf, DRIFTED_EXIT, inputName, type Kind, type MeansKind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
 /**
@@ -65,11 +65,8 @@ export const encryptionKeysKind: Kind<EncryptionKeysAction> = {
   words: ({ keys }) => wordsOf(keys),
   details: () => ({}),
   probes: () => [{ probe: 'encryption-keys' }],
-  progress: ({ keys }, reading) => {
-    const fact = reading.read(encryptionFactsKey);
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.keys.join(' ') === keys.join(' ') ? 'done' : 'absent';
-  },
+  progress: ({ keys }, reading) =>
+    doneIf(reading.read(encryptionFactsKey), (value) => value.keys.join(' ') === keys.join(' ')),
   script: (action) => ({
     shell: [
       `(umask 077; {\n  ${writeConfig(action)}\n} > "$KW_IN/new")`,
@@ -106,10 +103,8 @@ const MAKE = `
 export const encryptionKeyKind: MeansKind<EncryptionKeyAction> = {
   words: () => 'make the key that encrypts Secrets',
   details: () => ({}),
-  probes: () => [],
   script: ({ path }) => ({
     shell: `(umask 077; ${MAKE} > "$KW_IN/new")\n${command('kw_put_secret', path, '600', 'root:root')}`,
-    inputs: [],
   }),
 };
 
@@ -125,12 +120,10 @@ export interface EncryptionSecretAction {
 export const encryptionSecretKind: MeansKind<EncryptionSecretAction> = {
   words: ({ key, from }) => (from === undefined ? `make ${key}` : `read ${key}`),
   details: () => ({}),
-  probes: () => [],
   script: ({ key, slot, from }) => ({
     shell:
       `${from === undefined ? "head -c 32 /dev/urandom | base64 | tr -d '\\n'" : printSecret(from, key)} | ` +
       `kw_slot ${inputName(slot).slice('slot-'.length)}`,
-    inputs: [],
   }),
   provides: ({ slot }) => [{ slot, value: 'encryption-secret' }],
 };

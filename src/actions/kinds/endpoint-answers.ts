@@ -4,7 +4,7 @@ import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import { inputWords, type Kind, type MeansKind } from '../kind.ts';
+import { doneUnless, inputWords, type Kind, type MeansKind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
 /** A means: an API server of this cluster answers at the endpoint, as seen from this machine. */
@@ -24,10 +24,8 @@ const TRY_SECONDS = 5;
 
 export const endpointAnswersKind: MeansKind<EndpointAnswersAction> = {
   words: ({ host, port }) =>
-    `wait until ${host}:${port} answers ` +
-    `with a certificate of the cluster for this ${isAddress(host) ? 'address' : 'name'}`,
+    `wait until ${host}:${port} answers with a certificate of the cluster for this ${isAddress(host) ? 'address' : 'name'}`,
   details: (action) => ({ command: `${handshake(action)} -CAfile ca.crt` }),
-  probes: () => [],
   lasts: () => ({ mostSeconds: DEADLINE_SECONDS }),
   onlyWaits: true,
   script: (action) => ({
@@ -81,14 +79,12 @@ const SLICES = kubectl(
 export const endpointAbsentKind: Kind<EndpointAbsentAction> = {
   words: ({ node }) => `wait until the service kubernetes no longer contains ${node}`,
   details: () => ({ command: SLICES }),
-  probes: () => [],
-  progress: ({ address }, reading) => {
-    const fact = reading.read(
-      clusterKey(`${address} serves the API`, ({ apiEndpoints }) => apiEndpoints.includes(address), String),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'absent' : 'done';
-  },
+  progress: ({ address }, reading) =>
+    doneUnless(
+      reading.read(
+        clusterKey(`${address} serves the API`, ({ apiEndpoints }) => apiEndpoints.includes(address), String),
+      ),
+    ),
   lasts: () => ({ mostSeconds: GONE_WITHIN_SECONDS }),
   onlyWaits: true,
   script: ({ address }) => ({
@@ -99,7 +95,6 @@ while addresses=$(${SLICES}) || addresses=${quote(address)}
   [ "$left" -gt 0 ] || { echo ${quote(`the service kubernetes still contains ${address}`)}; exit 1; }
   left=$((left - 1)); sleep 1
 done`,
-    inputs: [],
   }),
   predict: ({ address }, view) =>
     withCluster(view, ({ apiEndpoints }) => ({ apiEndpoints: apiEndpoints.filter((other) => other !== address) })),

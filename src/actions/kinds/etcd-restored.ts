@@ -7,7 +7,7 @@ import { BLOB_DIR, INIT_MARK, JOIN_MARK, RESTORE_MARK, STATE_DIR } from '../../s
 import { STILL_CONTROL_PLANE } from '../../shell/still-control-plane.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { DRIFTED_EXIT, inputName, type BlobRef, type Kind } from '../kind.ts';
+import { doneIf, DRIFTED_EXIT, inputName, type BlobRef, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
 /**
@@ -114,11 +114,7 @@ export const etcdRestoredKind: Kind<EtcdRestoredAction> = {
     ].join('\n'),
   }),
   probes: () => [{ probe: 'file', path: RESTORE_MARK, text: true }],
-  progress: ({ backup }, reading) => {
-    const fact = reading.read(restoredKey);
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value === backup ? 'done' : 'absent';
-  },
+  progress: ({ backup }, reading) => doneIf(reading.read(restoredKey), (value) => value === backup),
   script: (action) => ({
     shell: [
       `[ ! -e ${ETCD_DATA}/member ] || { echo ${quote(`${ETCD_DATA} has data of etcd`)}; exit ${DRIFTED_EXIT}; }`,
@@ -227,7 +223,6 @@ export const etcdSetAsideKind: Kind<EtcdSetAsideAction> = {
         `{ rm -rf ${quote(`${directory}/member`)}; mv ${ETCD_DATA}/member ${quote(`${directory}/`)}; }`,
       'sync',
     ].join('\n'),
-    inputs: [],
   }),
   predict: (_action, view) =>
     withHost(view, ({ files }) => ({

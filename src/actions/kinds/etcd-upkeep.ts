@@ -7,7 +7,7 @@ import { OLD_SNAPSHOT_DIR, SNAPSHOT_DIR } from '../../shell/remote-paths.ts';
 import { setMode } from '../../shell/set-mode.ts';
 import { SNAPSHOT_SECONDS, snapshotShell } from '../../shell/snapshot-shell.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { Kind, MeansKind } from '../kind.ts';
+import { doneIf, type Kind, type MeansKind } from '../kind.ts';
 import { withFile, withHost, withMembers } from '../predict.ts';
 
 /** No member of etcd has the alarm NOSPACE. */
@@ -18,7 +18,6 @@ export interface EtcdAlarmAbsentAction {
 export const etcdAlarmAbsentKind: Kind<EtcdAlarmAbsentAction> = {
   words: () => 'disarm the alarm NOSPACE of etcd, so that it accepts changes again',
   details: () => ({ command: 'etcdctl alarm disarm' }),
-  probes: () => [],
   progress: (_action, reading) => {
     const fact = reading.read(
       clusterKey(
@@ -35,7 +34,7 @@ export const etcdAlarmAbsentKind: Kind<EtcdAlarmAbsentAction> = {
     if (fact.state !== 'known' || fact.value === 'unknown') return 'unknown';
     return fact.value === 'yes' ? 'absent' : 'done';
   },
-  script: () => ({ shell: DISARM_SHELL, inputs: [] }),
+  script: () => ({ shell: DISARM_SHELL }),
   predict: (_action, view) =>
     withMembers(view, ({ alarms = [], ...member }) => {
       const others = alarms.filter((alarm) => alarm !== 'NOSPACE');
@@ -55,11 +54,8 @@ export const etcdFolderKind: Kind<EtcdFolderAction> = {
   words: ({ folder }) => `make ${ETCD_DATA} a link to ${folder}`,
   details: ({ folder }) => ({ command: command('ln', '-sT', folder, ETCD_DATA) }),
   probes: () => [{ probe: 'file', path: ETCD_DATA, text: false }],
-  progress: ({ folder }, reading) => {
-    const fact = reading.read(fileKey(ETCD_DATA));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.type === 'link' && fact.value.target === folder ? 'done' : 'absent';
-  },
+  progress: ({ folder }, reading) =>
+    doneIf(reading.read(fileKey(ETCD_DATA)), (value) => value.type === 'link' && value.target === folder),
   // `reset` empties the folder, and kubeadm joins only with an empty one.
   script: ({ folder, hasMember }) => ({
     shell: `kw_ground; folder=${quote(folder)}
@@ -73,7 +69,6 @@ if [ -d ${ETCD_DATA} ] && [ ! -L ${ETCD_DATA} ]; then
     { echo '${ETCD_DATA} has a disk or files. Move them away, or leave out controlPlane.etcd.dataDir'; exit 1; }
 fi
 ln -sfT "$folder" ${ETCD_DATA}; sync "$(dirname ${ETCD_DATA})"`,
-    inputs: [],
   }),
   predict: ({ folder, hasMember }, view) =>
     withHost(withFile(view, ETCD_DATA, { type: 'link', target: folder, targetSizeBytes: undefined }), () => ({
@@ -90,8 +85,7 @@ export interface EtcdHandedOverAction {
 export const etcdHandedOverKind: MeansKind<EtcdHandedOverAction> = {
   words: ({ node }) => `hand over the leadership of etcd, if ${node} has it`,
   details: () => ({ command: 'etcdctl move-leader ID' }),
-  probes: () => [],
-  script: ({ node }) => ({ shell: handOverShell(node), inputs: [] }),
+  script: ({ node }) => ({ shell: handOverShell(node) }),
 };
 
 /** A snapshot of etcd on the disk of a control plane, before something that only a snapshot can undo. */
@@ -117,7 +111,6 @@ rmdir ${OLD_SNAPSHOT_DIR} 2> /dev/null || :`;
 export const etcdSavedKind: MeansKind<EtcdSavedAction> = {
   words: (action) => `save etcd in ${pathOf(action)} on ${action.node}, and check the snapshot`,
   details: (action) => ({ command: fixedEtcdctlAt(action.server ?? OWN_MEMBER, 'snapshot', 'save', pathOf(action)) }),
-  probes: () => [],
   lasts: () => ({ mostSeconds: SNAPSHOT_SECONDS }),
   script: ({ name, keepsOnly, server = OWN_MEMBER }) => ({
     shell: [
@@ -126,6 +119,5 @@ export const etcdSavedKind: MeansKind<EtcdSavedAction> = {
       `kw_snapshot ${quote(name)}`,
       ...(keepsOnly === undefined ? [] : [removeOthers(keepsOnly)]),
     ].join('\n'),
-    inputs: [],
   }),
 };

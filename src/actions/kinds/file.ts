@@ -5,7 +5,7 @@ import type { Reading } from '../../plan/fact.ts';
 import type { FileFact } from '../../facts/host-facts.ts';
 import type { Content } from '../../plan/plan.ts';
 import { command, quote, type Word } from '../../shell/quote.ts';
-import { inputWords, inputsOf, type Kind, type Progress } from '../kind.ts';
+import { doneIf, inputWords, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { withFile } from '../predict.ts';
 
 /** The state of the path as the plan saw it. If the host has something else, the action fails as drifted. */
@@ -78,9 +78,7 @@ const isWrittenKey = ({ path, mode, owner, content }: FileAction) =>
   });
 
 function hiddenProgress(action: FileAction, { isAsWanted }: HiddenWas, reading: Reading<View>): Progress {
-  const fact = reading.read(isWrittenKey(action));
-  if (fact.state !== 'known') return 'unknown';
-  return isAsWanted || fact.value ? 'done' : 'absent';
+  return doneIf(reading.read(isWrittenKey(action)), (value) => isAsWanted || value);
 }
 
 /** Numbers, because the owner of a file may have no name on the machine. */

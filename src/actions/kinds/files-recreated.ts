@@ -116,7 +116,6 @@ export const filesRecreatedKind: MeansKind<FilesRecreatedAction> = {
     const file = { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config };
     return phases.length === 0 ? {} : { command: phases.join('\n'), file };
   },
-  probes: () => [],
   script: (action) => {
     const { paths, copies, config, etcdConfig, server } = action;
     const requested = paths.filter((path) => originOf(path)?.from === 'kubelet');

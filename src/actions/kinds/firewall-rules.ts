@@ -104,13 +104,8 @@ function richRule(rule: RuleParts): string {
   if ('to' in rule)
     return `rule family="${familyOfRule(rule)}" source address="${rule.range}" destination address="${rule.to}" accept`;
   if (rule.port === undefined)
-    return (
-      `rule family="ipv4" source address="${rule.range}" ` + `protocol value="${PROTOCOL_VALUES[rule.protocol]}" accept`
-    );
-  return (
-    `rule family="${familyOfRule(rule)}" source address="${rule.range}" ` +
-    `port port="${rule.port}" protocol="${rule.protocol}" accept`
-  );
+    return `rule family="ipv4" source address="${rule.range}" protocol value="${PROTOCOL_VALUES[rule.protocol]}" accept`;
+  return `rule family="${familyOfRule(rule)}" source address="${rule.range}" port port="${rule.port}" protocol="${rule.protocol}" accept`;
 }
 
 /** One call for each policy, because each takes half a second. A rule that is there already causes only a warning. */
@@ -168,7 +163,6 @@ export const firewallRulesKind: Kind<FirewallRulesAction> = {
       ...firewallCommands(action),
       ...(action.firewall === 'ufw' ? partsOf(action.add).map(ufwCheck) : []),
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ firewall, add, remove }, view) =>
     withHost(view, ({ machine }) => {

@@ -201,7 +201,7 @@ export const givenBackKind: Kind<GivenBackAction> = {
       ...shellsOf('directory', 'setting', 'state'),
       ...items.filter((item) => formOf(item) === 'unit').flatMap(unitBack),
     ];
-    return { shell: shell.join('\n'), inputs: [] };
+    return { shell: shell.join('\n') };
   },
   predict: ({ items }, view) =>
     withHost(view, ({ ledger, files }) => {

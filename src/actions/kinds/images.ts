@@ -88,9 +88,7 @@ ${command('rm', '-f', archive)}`;
 }
 
 function proofOfPull(name: string): string {
-  const why =
-    `this node cannot pull ${name}, and with the admission plugin AlwaysPullImages its pods must. ` +
-    'Copy the image to a mirror in spec.registries';
+  const why = `this node cannot pull ${name}, and with the admission plugin AlwaysPullImages its pods must. Copy the image to a mirror in spec.registries`;
   return `${command('crictl', 'pull', name)} > /dev/null || { ${command('printf', '%s\\n', why)}; exit 1; }`;
 }
 
@@ -117,7 +115,6 @@ export const imagesKind: Kind<ImagesAction> = {
       ...(action.isPulled === true ? action.images.flatMap(pullShell) : [importShell(action)]),
       ...(action.firstImages === undefined ? [] : [unpackImagesShell(action.firstImages)]),
     ].join('\n'),
-    inputs: [],
   }),
   blobs: ({ blob, isPulled }) => (isPulled === true ? [] : [blob]),
   predict: ({ images: list }, view) =>
@@ -142,7 +139,6 @@ const unpin = (image: string): string =>
 export const imagesReleasedKind: MeansKind<ImagesReleasedAction> = {
   words: ({ images }) => `unpin ${count(images.length, 'image')} that no add-on needs any more`,
   details: ({ images }) => ({ command: images.map(unpin).join('\n') }),
-  probes: () => [],
   script: ({ images }) => ({
     shell: [
       'all=$(ctr -n k8s.io images ls -q)',
@@ -150,6 +146,5 @@ export const imagesReleasedKind: MeansKind<ImagesReleasedAction> = {
         (image) => `! printf '%s\\n' "$all" | ${command('grep', '-qxF', '--', image)} || ${unpin(image)} > /dev/null`,
       ),
     ].join('\n'),
-    inputs: [],
   }),
 };

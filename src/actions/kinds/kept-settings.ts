@@ -3,7 +3,7 @@ import { KEPT_SETTINGS, KEPT_SETTINGS_NAME, keptTextOf, type KeptSettings } from
 import { clusterKey } from '../../facts/keys.ts';
 import { foreign } from '../../model/foreign.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import type { Kind } from '../kind.ts';
+import { doneIf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { taintId, taintWord } from './node-settings.ts';
 import { recordWith } from '../../util/record-with.ts';
@@ -48,23 +48,20 @@ const wordsOf = (kept: KeptSettings): string =>
 export const settingsKeptKind: Kind<SettingsKeptAction> = {
   words: (action) => `keep for ${action.node}: ${wordsOf(action)}`,
   details: (action) => ({ command: patch(action.node, textOf(action)) }),
-  probes: () => [],
-  progress: (action, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `labels and taints are kept for ${action.node}`,
-        (cluster) => keptTextOf(cluster, action.node) === textOf(action),
-        String,
+  progress: (action, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          `labels and taints are kept for ${action.node}`,
+          (cluster) => keptTextOf(cluster, action.node) === textOf(action),
+          String,
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
-  },
+    ),
   script: (action) => ({
     shell:
       `found=$(${found})\n[ -n "$found" ] || ${kubectl('-n', namespace, 'create', 'configmap', name)}\n` +
       patch(action.node, textOf(action)),
-    inputs: [],
   }),
   predict: (action, view) =>
     withCluster(view, ({ configMaps }) => ({
@@ -96,17 +93,14 @@ function isBack({ node, labels, taints }: SettingsBackAction, cluster: ClusterFa
 export const settingsBackKind: Kind<SettingsBackAction> = {
   words: (action) => `give ${action.node} back: ${wordsOf(action)}`,
   details: (action) => ({ command: backCommands(action).join('\n') }),
-  probes: () => [],
-  progress: (action, reading) => {
-    const fact = reading.read(
-      clusterKey(`${action.node} has its labels and taints back`, (cluster) => isBack(action, cluster), String),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
-  },
+  progress: (action, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(`${action.node} has its labels and taints back`, (cluster) => isBack(action, cluster), String),
+      ),
+    ),
   script: (action) => ({
     shell: [...backCommands(action), `found=$(${found})`, `[ -z "$found" ] || ${patch(action.node, null)}`].join('\n'),
-    inputs: [],
   }),
   predict: ({ node, labels, taints }, view) =>
     withCluster(view, ({ nodes, configMaps }) => {

@@ -6,7 +6,7 @@ import type { Reading } from '../../plan/fact.ts';
 import { eachSetting } from '../../shell/each-setting.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { LEDGER } from '../../shell/remote-paths.ts';
-import type { Kind, MeansKind, Progress } from '../kind.ts';
+import { doneIf, type Kind, type MeansKind, type Progress } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
 /** A loaded kernel module. A file in `modules-load.d` loads it again at boot. */
@@ -18,15 +18,9 @@ export interface ModuleAction {
 export const moduleKind: Kind<ModuleAction> = {
   words: ({ name }) => `load kernel module ${name}`,
   details: ({ name }) => ({ command: command('modprobe', name) }),
-  probes: () => [],
-  progress: ({ name }, reading) => {
-    const fact = reading.read(modulesKey);
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.includes(name) ? 'done' : 'absent';
-  },
+  progress: ({ name }, reading) => doneIf(reading.read(modulesKey), (value) => value.includes(name)),
   script: ({ name }) => ({
     shell: `${command('kw_ledger', name, 'module')}\n${command('modprobe', name)}`,
-    inputs: [],
   }),
   predict: ({ name }, view) =>
     withHost(view, ({ platform }) => ({
@@ -45,13 +39,13 @@ export interface SysctlAction {
 
 /** Only a yes or no, because the interfaces of pods come and go. */
 function patternProgress({ name, value, except = [] }: SysctlAction, reading: Reading<View>): Progress {
-  const fact = reading.read(
-    platformKey(`all of ${name} are ${value}`, ({ sysctls }) =>
-      sysctlsUnder(name, except, sysctls).every((each) => sysctlValue(sysctls[each] ?? '') === sysctlValue(value)),
+  return doneIf(
+    reading.read(
+      platformKey(`all of ${name} are ${value}`, ({ sysctls }) =>
+        sysctlsUnder(name, except, sysctls).every((each) => sysctlValue(sysctls[each] ?? '') === sysctlValue(value)),
+      ),
     ),
   );
-  if (fact.state !== 'known') return 'unknown';
-  return fact.value ? 'done' : 'absent';
 }
 
 /** All are recorded first, because the kernel copies the value of `default` to other interfaces. */
@@ -75,15 +69,13 @@ export const sysctlKind: Kind<SysctlAction> = {
   progress: (action, reading) => {
     const { name, value } = action;
     if (isSysctlPattern(name)) return patternProgress(action, reading);
-    const fact = reading.read(sysctlKey(name));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value !== undefined && sysctlValue(fact.value) === sysctlValue(value) ? 'done' : 'absent';
+    return doneIf(reading.read(sysctlKey(name)), (now) => now !== undefined && sysctlValue(now) === sysctlValue(value));
   },
   script: (action) => {
     const path = sysctlPath(action.name);
     const plain = `${command('kw_ledger', path, 'sysctl')}
 printf '%s\\n' ${quote(action.value)} > ${quote(path)} || { echo ${quote(REJECTED)}; exit 1; }`;
-    return { shell: isSysctlPattern(action.name) ? patternShell(action) : plain, inputs: [] };
+    return { shell: isSysctlPattern(action.name) ? patternShell(action) : plain };
   },
   predict: ({ name, value, except = [] }, view) =>
     withHost(view, ({ sysctls }) => {
@@ -108,10 +100,8 @@ const RESTORE =
 export const sysctlRestoredKind: MeansKind<SysctlRestoredAction> = {
   words: ({ name }) => `give ${name} its earlier value back`,
   details: () => ({}),
-  probes: () => [],
   // A setting exists only while its module is loaded.
   script: ({ name, except = [] }) => ({
     shell: eachSetting(sysctlPath(name), except.map(sysctlPath), RESTORE),
-    inputs: [],
   }),
 };

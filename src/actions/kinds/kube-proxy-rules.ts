@@ -7,7 +7,7 @@ import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import type { Kind, MeansKind } from '../kind.ts';
+import { doneIf, doneUnless, type Kind, type MeansKind } from '../kind.ts';
 import { withCluster, withNode } from '../predict.ts';
 
 /** Deletes the pod of kube-proxy on one node. The next one starts with the current configuration. */
@@ -43,9 +43,8 @@ const deletion = ({ node }: KubeProxyReplacedAction): string =>
 export const kubeProxyReplacedKind: MeansKind<KubeProxyReplacedAction> = {
   words: ({ node }) => `replace the pod of kube-proxy on ${node}`,
   details: (action) => ({ command: deletion(action), restarts: `kube-proxy on ${action.node}` }),
-  probes: () => [],
   lasts: () => ({ mostSeconds: WAIT_SECONDS }),
-  script: (action) => ({ shell: `${deletion(action)} --timeout=${limit(WAIT_SECONDS)}s`, inputs: [] }),
+  script: (action) => ({ shell: `${deletion(action)} --timeout=${limit(WAIT_SECONDS)}s` }),
   startsPods: true,
   needsPodsOf: () => [KUBEADM_ADDONS['kube-proxy'].workload],
 };
@@ -99,7 +98,6 @@ export const kubeProxyRulesKind: MeansKind<KubeProxyRulesAction> = {
       ? 'remove the rules of kube-proxy'
       : `wait for the rules of kube-proxy in the mode ${mode}, and remove those of other modes`,
   details: () => ({ command: `${CLEANUP}   # if old rules are left` }),
-  probes: () => [],
   lasts: () => ({ mostSeconds: 2 * WAIT_SECONDS }),
   script: ({ mode, image }) => ({
     shell: [
@@ -109,7 +107,6 @@ export const kubeProxyRulesKind: MeansKind<KubeProxyRulesAction> = {
       `[ "$left" = ${quote(mode === 'none' ? '' : ` ${mode}`)} ] || ` +
         '{ echo "the node has rules of these modes:$left. Reboot it, then run the command again"; exit 1; }',
     ].join('\n'),
-    inputs: [],
   }),
 };
 
@@ -155,8 +152,7 @@ done`;
 export const connectionsForgottenKind: MeansKind<ConnectionsForgottenAction> = {
   words: ({ node }) => `forget connections to the API server of ${node}`,
   details: ({ address }) => ({ command: forget(address) }),
-  probes: () => [],
-  script: ({ address }) => ({ shell: forgetAll(address), inputs: [] }),
+  script: ({ address }) => ({ shell: forgetAll(address) }),
 };
 
 /**
@@ -189,15 +185,17 @@ const marked = (node: NodeFact, mode: string): NodeFact => ({
 export const kubeProxyDueKind: Kind<KubeProxyDueAction> = {
   words: ({ mode }) => `mark all nodes for the kube-proxy mode ${mode}`,
   details: (action) => ({ command: mark(action) }),
-  probes: () => [],
-  progress: ({ mode }, reading) => {
-    const fact = reading.read(
-      clusterKey(`all nodes are marked for the kube-proxy mode ${mode}`, (cluster) => areMarked(cluster, mode), String),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
-  },
-  script: (action) => ({ shell: `${mark(action)} > /dev/null`, inputs: [] }),
+  progress: ({ mode }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          `all nodes are marked for the kube-proxy mode ${mode}`,
+          (cluster) => areMarked(cluster, mode),
+          String,
+        ),
+      ),
+    ),
+  script: (action) => ({ shell: `${mark(action)} > /dev/null` }),
   predict: ({ mode }, view) =>
     withCluster(view, ({ nodes }) => ({
       nodes: Object.fromEntries(Object.entries(nodes).map(([name, node]) => [name, marked(node, mode)])),
@@ -207,19 +205,17 @@ export const kubeProxyDueKind: Kind<KubeProxyDueAction> = {
 export const kubeProxySwitchedKind: Kind<KubeProxySwitchedAction> = {
   words: ({ node }) => `record that ${node} has the new mode of kube-proxy`,
   details: (action) => ({ command: unmark(action) }),
-  probes: () => [],
-  progress: ({ node }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `${node} is marked for another kube-proxy mode`,
-        ({ nodes }) => isSwitchDue(nodes[node] ?? { annotations: {} }),
-        String,
+  progress: ({ node }, reading) =>
+    doneUnless(
+      reading.read(
+        clusterKey(
+          `${node} is marked for another kube-proxy mode`,
+          ({ nodes }) => isSwitchDue(nodes[node] ?? { annotations: {} }),
+          String,
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'absent' : 'done';
-  },
-  script: (action) => ({ shell: unmark(action), inputs: [] }),
+    ),
+  script: (action) => ({ shell: unmark(action) }),
   predict: ({ node }, view) =>
     withNode(view, node, (now) => {
       const { [SWITCH_DUE_ANNOTATION]: _mark, ...annotations } = now.annotations;

@@ -47,14 +47,12 @@ has_ended() { [ -z "$(kw_pids kube-vip)" ]; }
 kw_pause=0.1 kw_until ${ENDED_SECONDS} 'kube-vip to end' has_ended ||
   for pid in $(kw_pids kube-vip); do kill -KILL "$pid"; done
 systemctl is-active -q ${VIRTUAL_ADDRESS_UNIT} || ${command('ip', '-4', 'address', 'flush', 'to', `${address}/32`)}`,
-    inputs: [],
   }),
 };
 
 export const kubeVipRunningKind: MeansKind<KubeVipRunningAction> = {
   words: () => 'wait until kube-vip runs',
   details: () => ({}),
-  probes: () => [],
   advice: () => 'check spec.endpoint.kubeVip, and that the node can pull its image',
   lasts: () => ({ usualSeconds: STEADY_SECONDS, mostSeconds: STARTED_SECONDS }),
   onlyWaits: true,
@@ -70,6 +68,5 @@ is_steady() {
   return 1
 }
 kw_until ${STARTED_SECONDS} 'kube-vip to run' is_steady`,
-    inputs: [],
   }),
 };

@@ -3,7 +3,7 @@ import { clusterKey, fileKey } from '../../facts/keys.ts';
 import { manifestPath, type CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
 import type { Content } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
-import { inputWords, inputsOf, type Kind } from '../kind.ts';
+import { doneIf, doneUnless, inputWords, inputsOf, type Kind } from '../kind.ts';
 import { withCluster, withFile } from '../predict.ts';
 import { createMissingCoreDns } from './coredns-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
@@ -45,18 +45,17 @@ const configFile = (content: Content) => ({ path: 'kubeadm.yaml', mode: '0600', 
 export const kubeadmAddonKind: Kind<KubeadmAddonAction> = {
   words: ({ addon }) => `create ${ADDON_WORDS[addon]} again`,
   details: ({ addon, config }) => ({ command: command(`addon ${addon}`, 'kubeadm.yaml'), file: configFile(config) }),
-  probes: () => [],
-  progress: ({ addon }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `missing objects of ${addon}`,
-        (cluster) => missingParts(cluster, addon),
-        (names) => names.join(' ') || 'none',
+  progress: ({ addon }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          `missing objects of ${addon}`,
+          (cluster) => missingParts(cluster, addon),
+          (names) => names.join(' ') || 'none',
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.length === 0 ? 'done' : 'absent';
-  },
+      (value) => value.length === 0,
+    ),
   script: ({ addon, config, dnsAddress }) => ({
     shell: addon === 'coredns' ? createMissingCoreDns(config, dnsAddress) : phaseScript(`addon ${addon}`, config),
     inputs: inputsOf(config),
@@ -75,11 +74,8 @@ export const kubeadmManifestKind: Kind<KubeadmManifestAction> = {
     file: configFile(config),
   }),
   probes: ({ component }) => [{ probe: 'file', path: manifestPath(component), text: false }],
-  progress: ({ component }, reading) => {
-    const fact = reading.read(fileKey(manifestPath(component)));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.type === 'absent' ? 'absent' : 'done';
-  },
+  progress: ({ component }, reading) =>
+    doneUnless(reading.read(fileKey(manifestPath(component))), (value) => value.type === 'absent'),
   // Keeps the file if somebody has put it back since the plan was made.
   script: ({ component, config }) => ({
     shell:

@@ -325,7 +325,6 @@ export const kubeadmResetKind: Kind<KubeadmResetAction> = {
       `if [ -d /var/lib/calico ]; then\n${CALICO_ROUTES_AWAY}\nfi`,
       `rm -f ${INIT_MARK} ${JOIN_MARK}`,
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ endsCluster }, view) => ({
     cluster: endsCluster ? unknown('there is no cluster yet') : view.cluster,

@@ -3,7 +3,7 @@ import { kubeconfigKey } from '../../facts/keys.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { restartOf } from '../disruption.ts';
-import { DRIFTED_EXIT, type Kind } from '../kind.ts';
+import { doneIf, DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { handshake } from './endpoint-answers.ts';
 
@@ -110,11 +110,7 @@ export const kubeconfigServerKind: Kind<KubeconfigServerAction> = {
   }),
   disrupts: ({ reader }) => (reader !== undefined && 'program' in reader ? restartOf(reader.program) : []),
   probes: ({ path }) => [{ probe: 'kubeconfig', path }],
-  progress: ({ path, to }, reading) => {
-    const fact = reading.read(kubeconfigKey(path));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value === to ? 'done' : 'absent';
-  },
+  progress: ({ path, to }, reading) => doneIf(reading.read(kubeconfigKey(path)), (value) => value === to),
   script: ({ path, from, to, reader }) => ({
     shell: [
       // Follows a link, because the file behind it is the one that programs read.
@@ -135,7 +131,6 @@ export const kubeconfigServerKind: Kind<KubeconfigServerAction> = {
       'fi',
       ...restartShell(reader),
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ path, to }, view) =>
     withHost(view, ({ kubeconfigs }) => ({

@@ -51,9 +51,7 @@ const eachPattern = (names: readonly string[]): string => command(...names.flatM
 function isForNodeShell(node: string, { own, extra }: CloudAddresses): string {
   const format = 'jsonpath={range .status.addresses[*]}{.address}{"\\n"}{end}';
   const get = askAsKubelet(5, 'get', 'node', node, '-o', format);
-  const advice =
-    'its kubelet asks for addresses that the cluster file lacks. ' +
-    `If they belong to ${node}, write this in its entry`;
+  const advice = `its kubelet asks for addresses that the cluster file lacks. If they belong to ${node}, write this in its entry`;
   return `is_for_node() {
   all=$(${get} 2> /dev/null | grep -xE '[A-Za-z0-9.:-]+') || return 1
   further=$(printf '%s\\n' "$all" | grep -vxF ${eachPattern([node, ...own])} | sort -u)
@@ -93,7 +91,6 @@ export const kubeletCertificateKind: Kind<KubeletCertificateAction> = {
       `  sleep ${cloud === undefined ? 0.2 : 1}`,
       'done',
     ].join('\n'),
-    inputs: [],
   }),
   predict: (action, view) =>
     withHost(view, ({ certificates }) => ({

@@ -46,7 +46,6 @@ const RUNS_SECONDS = 60;
 export const kubeletKeyKind: MeansKind<KubeletKeyAction> = {
   words: ({ node }) => `make a new key for the kubelet of ${node}`,
   details: () => ({}),
-  probes: () => [],
   script: ({ slot }) => ({
     shell: [
       `rm -rf ${KEY_DIR}; mkdir -p -m 0700 ${KEY_DIR}`,
@@ -54,7 +53,6 @@ export const kubeletKeyKind: MeansKind<KubeletKeyAction> = {
       `public=$(openssl pkey -in ${KEY} -pubout)`,
       `printf '%s\\n' "$public" | kw_slot ${inputName(slot).slice('slot-'.length)}`,
     ].join('\n'),
-    inputs: [],
   }),
   provides: ({ slot }) => [{ slot, value: 'public-key' }],
 };
@@ -77,7 +75,6 @@ export const kubeletSignatureKind: MeansKind<KubeletSignatureAction> = {
   words: ({ node, serves }) =>
     `sign a ${serves === undefined ? 'client' : 'serving'} certificate for the kubelet of ${node}`,
   details: () => ({}),
-  probes: () => [],
   script: (action) => {
     const { node, publicKey, slot } = action;
     return {

@@ -9,7 +9,7 @@ import { KUBELET_DATA_SHELL, KUBELET_DROP_IN } from '../../shell/remote-paths.ts
 import { limit } from '../../shell/time-limit.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { count } from '../../util/count.ts';
-import { inputWords, type Kind } from '../kind.ts';
+import { doneIf, inputWords, type Kind } from '../kind.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
 import { withCluster, withHost } from '../predict.ts';
 import { PUT_BACK_SHELL } from './put-back.ts';
@@ -65,11 +65,8 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
     restarts: UNIT,
   }),
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
-  progress: ({ path, content }, reading) => {
-    const fact = reading.read(fileKey(path));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.type === 'file' && fact.value.sha256 === content.text ? 'done' : 'absent';
-  },
+  progress: ({ path, content }, reading) =>
+    doneIf(reading.read(fileKey(path)), (value) => value.type === 'file' && value.sha256 === content.text),
   script: ({ node, path, content, was, states = [] }) => ({
     shell: [
       command('kw_expect', path, was.sha256),
@@ -92,8 +89,7 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
       `  if [ "$(date +%s)" -ge "$end" ] || [ "$(restarts)" -ge ${MOST_STARTS} ]; then`,
       "    printf '%s\\n' " +
         quote(
-          `${node} did not become Ready with the new settings of its kubelet. ` +
-            'kubewright restored the old ones. Its messages:',
+          `${node} did not become Ready with the new settings of its kubelet. kubewright restored the old ones. Its messages:`,
         ),
       `    journalctl -u ${UNIT} --no-pager -o cat -n 200 2>&1 | ` +
         "grep -E '^[EF][0-9]{4}|err=' | tail -n 2 | cut -c 1-500",
@@ -136,21 +132,18 @@ const FULL_NAME = `${namespace}/${name}`;
 
 export const kubeletAddressesKind: Kind<KubeletAddressesAction> = {
   words: ({ addresses }) =>
-    `list the addresses of ${count(Object.keys(addresses).length, 'node')} ` +
-    'for the serving certificates of their kubelets',
+    `list the addresses of ${count(Object.keys(addresses).length, 'node')} for the serving certificates of their kubelets`,
   details: () => ({ command: kubectl('-n', namespace, 'replace', 'configmap', name) }),
-  probes: () => [],
-  progress: ({ addresses }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `${FULL_NAME} lists these nodes`,
-        ({ configMaps }) => canonicalJson(configMaps[FULL_NAME] ?? {}) === canonicalJson(addresses),
-        String,
+  progress: ({ addresses }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          `${FULL_NAME} lists these nodes`,
+          ({ configMaps }) => canonicalJson(configMaps[FULL_NAME] ?? {}) === canonicalJson(addresses),
+          String,
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
-  },
+    ),
   script: ({ addresses, approver }) => {
     const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: addresses };
     return {
@@ -163,7 +156,6 @@ export const kubeletAddressesKind: Kind<KubeletAddressesAction> = {
         // The approver looks rarely at requests that stay pending, and often after a start.
         command('systemctl', 'try-restart', approver),
       ].join('\n'),
-      inputs: [],
     };
   },
   predict: ({ addresses }, view) =>

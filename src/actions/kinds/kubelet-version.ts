@@ -3,7 +3,7 @@ import { kubeletVersionKey } from '../../facts/node-versions.ts';
 import type { Content } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import { inputsOf, type Kind, type MeansKind } from '../kind.ts';
+import { doneIf, inputsOf, type Kind, type MeansKind } from '../kind.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
 import { withHost, withNode } from '../predict.ts';
 import { upgradeShell, writtenAgain } from './kubeadm-upgraded.ts';
@@ -32,12 +32,7 @@ const ask = (node: string): string => askAsKubelet(5, 'get', 'node', node, '-o',
 export const kubeletVersionKind: Kind<KubeletVersionAction> = {
   words: ({ node, version }) => `wait until the kubelet of ${node} runs ${version} and the node is Ready`,
   details: ({ node }) => ({ command: `kubectl get node ${node}` }),
-  probes: () => [],
-  progress: ({ node, version }, reading) => {
-    const fact = reading.read(kubeletVersionKey(node));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value === version ? 'done' : 'absent';
-  },
+  progress: ({ node, version }, reading) => doneIf(reading.read(kubeletVersionKey(node)), (value) => value === version),
   lasts: () => ({ mostSeconds: READY_SECONDS }),
   script: ({ node, version }) => ({
     shell: [
@@ -63,7 +58,6 @@ export const kubeletVersionKind: Kind<KubeletVersionAction> = {
       '  sleep 1',
       'done',
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ node, version }, view) => withNode(view, node, (now) => ({ ...now, kubeletVersion: version })),
 };
@@ -85,7 +79,6 @@ export const kubeletPreparedKind: MeansKind<KubeletPreparedAction> = {
     command: 'kubeadm upgrade node --config kubeadm.yaml',
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
   }),
-  probes: () => [],
   script: ({ config }) => ({ shell: upgradeShell(config), inputs: inputsOf(config) }),
   predict: (_action, view) => withHost(view, ({ files }) => ({ files: writtenAgain([KUBELET_CONFIG], files) })),
 };

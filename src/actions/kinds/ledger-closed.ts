@@ -16,7 +16,7 @@ import {
   WAY_BACK_DIR,
 } from '../../shell/remote-paths.ts';
 import { command } from '../../shell/quote.ts';
-import type { Kind } from '../kind.ts';
+import { doneUnless, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { KUBECTL_CACHE } from '../../shell/kubectl.ts';
 import { RENEWAL_MARK } from '../../facts/expiring-certificates.ts';
@@ -62,11 +62,7 @@ export const ledgerClosedKind: Kind<LedgerClosedAction> = {
     command: [...keeps.map((name) => command('mv', `${BACKUP_DIR}/${name}`, KEPT_DIR)), REMOVE].join('\n'),
   }),
   probes: () => [{ probe: 'ledger' }],
-  progress: (_action, reading) => {
-    const fact = reading.read(ledgerKey);
-    if (fact.state !== 'known') return 'unknown';
-    return hasRemains(fact.value) ? 'absent' : 'done';
-  },
-  script: ({ keeps }) => ({ shell: [...keep(keeps), FORGET_FAILURE, SYNC, REMOVE].join('\n'), inputs: [] }),
+  progress: (_action, reading) => doneUnless(reading.read(ledgerKey), (value) => hasRemains(value)),
+  script: ({ keeps }) => ({ shell: [...keep(keeps), FORGET_FAILURE, SYNC, REMOVE].join('\n') }),
   predict: (_action, view) => withHost(view, () => ({ ledger: NO_LEDGER })),
 };

@@ -61,7 +61,6 @@ export const leftoversClearedKind: Kind<LeftoversClearedAction> = {
         (path) => `[ ! -d ${quote(path)} ] || ${command('find', path, '-depth', '-type', 'd', '-delete')}`,
       ),
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ links, directories }, view) =>
     withHost(view, ({ preflight }) => {

@@ -5,7 +5,7 @@ import { NOT_IN_CONTAINER, PROGRAMS_DIR, recordState, SELINUX_MODULE } from '../
 import { command, quote } from '../../shell/quote.ts';
 import { LEDGER } from '../../shell/remote-paths.ts';
 import { setMode } from '../../shell/set-mode.ts';
-import type { Kind, MeansKind } from '../kind.ts';
+import { doneUnless, type Kind, type MeansKind } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
 
 /**
@@ -25,7 +25,6 @@ const otherEntries = (path: string, names: readonly string[]): string =>
 export const dataFolderKind: MeansKind<DataFolderAction> = {
   words: ({ path }) => `record the data folder ${path} in the ledger`,
   details: () => ({}),
-  probes: () => [],
   script: ({ path, only }) => ({
     shell: [
       ...(only === undefined ? [] : [`[ -z "$(${otherEntries(path, only)})" ] || exit 0`]),
@@ -34,7 +33,6 @@ export const dataFolderKind: MeansKind<DataFolderAction> = {
       command('kw_json', path),
       `kw_has "{\\"path\\":\\"$json\\"," || { kw_tree_line ${quote(path)} >> ${LEDGER}; sync -d ${LEDGER}; }`,
     ].join('\n'),
-    inputs: [],
   }),
 };
 
@@ -63,7 +61,7 @@ export const modeKind: Kind<ModeAction> = {
     const { value } = fact;
     return value.type === 'link' || ('mode' in value && value.mode === action.mode) ? 'done' : 'absent';
   },
-  script: (action) => ({ shell: setMode(action.path, action.mode), inputs: [] }),
+  script: (action) => ({ shell: setMode(action.path, action.mode) }),
   predict: (action, view) =>
     withFile(
       view,
@@ -100,7 +98,6 @@ export const selinuxKind: Kind<SelinuxAction> = {
   },
   script: ({ want }) => ({
     shell: [NOT_IN_CONTAINER, recordState(want === 'labelled' ? 'semodule' : 'enforce'), COMMANDS[want]].join('\n'),
-    inputs: [],
   }),
   predict: ({ want }, view) =>
     withHost(view, ({ machine }) =>
@@ -120,12 +117,7 @@ const SWAP_OFF = 'swapoff -a';
 export const swapOffKind: Kind<SwapOffAction> = {
   words: () => 'turn swap off',
   details: () => ({ command: SWAP_OFF }),
-  probes: () => [],
-  progress: (_action, reading) => {
-    const fact = reading.read(swapKey);
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'absent' : 'done';
-  },
-  script: () => ({ shell: [NOT_IN_CONTAINER, recordState('swap'), SWAP_OFF].join('\n'), inputs: [] }),
+  progress: (_action, reading) => doneUnless(reading.read(swapKey)),
+  script: () => ({ shell: [NOT_IN_CONTAINER, recordState('swap'), SWAP_OFF].join('\n') }),
   predict: (_action, view) => withHost(view, ({ platform }) => ({ platform: { ...platform, isSwapOn: false } })),
 };

@@ -2,7 +2,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import { etcdctl, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { recordWithout } from '../../util/record-with.ts';
-import { DRIFTED_EXIT, type Kind } from '../kind.ts';
+import { doneUnless, DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
 /** Removes this node's etcd member through another member, and checks that it is gone. */
@@ -30,7 +30,6 @@ export const memberAbsentKind: Kind<MemberAbsentAction> = {
   words: ({ node }) => `remove the etcd member of ${node}`,
   details: () => ({ command: 'etcdctl member remove ID' }),
   disrupts: () => ['membership'],
-  probes: () => [],
   progress: ({ node, peerURL }, reading) => {
     const fact = reading.read(
       clusterKey(
@@ -58,7 +57,6 @@ export const memberAbsentKind: Kind<MemberAbsentAction> = {
       `members=$(${etcdctl('member', 'list')})`,
       `[ -z "$(ids "$members")" ] || { echo 'the member is still listed'; exit 1; }`,
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ node, peerURL }, view) =>
     withCluster(view, ({ etcdMembers }) => ({
@@ -77,12 +75,7 @@ export const registeredKey = (node: string) => clusterKey(`Node object ${node}`,
 export const nodeAbsentKind: Kind<NodeAbsentAction> = {
   words: ({ node }) => `delete the Node object of ${node}`,
   details: ({ node }) => ({ command: kubectl('delete', 'node', node, '--ignore-not-found') }),
-  probes: () => [],
-  progress: ({ node }, reading) => {
-    const fact = reading.read(registeredKey(node));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'absent' : 'done';
-  },
-  script: ({ node }) => ({ shell: kubectl('delete', 'node', node, '--ignore-not-found'), inputs: [] }),
+  progress: ({ node }, reading) => doneUnless(reading.read(registeredKey(node))),
+  script: ({ node }) => ({ shell: kubectl('delete', 'node', node, '--ignore-not-found') }),
   predict: ({ node }, view) => withCluster(view, ({ nodes }) => ({ nodes: recordWithout(nodes, node) })),
 };

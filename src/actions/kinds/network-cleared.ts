@@ -11,7 +11,7 @@ import {
 import { command, quote } from '../../shell/quote.ts';
 import { LEDGER } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
-import type { Kind } from '../kind.ts';
+import { doneIf, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { pluginCleanup } from './plugin-leftovers.ts';
 
@@ -82,8 +82,7 @@ const IS_EMPTY =
 
 export const networkClearedKind: Kind<NetworkClearedAction> = {
   words: ({ links, chains }) =>
-    `remove the network of the cluster: ${count(links.length, 'interface')}, ` +
-    `${count(chains.length, 'chain')} of the packet filter`,
+    `remove the network of the cluster: ${count(links.length, 'interface')}, ${count(chains.length, 'chain')} of the packet filter`,
   details: ({ links, chains, tables }) => ({
     command: [
       ...pluginCleanup([...links, ...chains, ...tables]).shown,
@@ -99,11 +98,10 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
     ].join('\n'),
   }),
   probes: () => [{ probe: 'ledger' }],
-  progress: (_action, reading) => {
-    const fact = reading.read(ledgerKey);
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.items.every((item) => formOf(item) !== 'names' || item.now === '') ? 'done' : 'absent';
-  },
+  progress: (_action, reading) =>
+    doneIf(reading.read(ledgerKey), (value) =>
+      value.items.every((item) => formOf(item) !== 'names' || item.now === ''),
+    ),
   script: ({ links, chains, kept = [], tables }) => ({
     shell: [
       STATE_SHELL,
@@ -131,7 +129,6 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
         );
       }),
     ].join('\n'),
-    inputs: [],
   }),
   predict: (_action, view) =>
     withHost(view, ({ ledger }) =>

@@ -4,7 +4,7 @@ import type { View } from '../../facts/snapshot.ts';
 import type { FactKey } from '../../plan/fact.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import type { Kind } from '../kind.ts';
+import { doneUnless, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { AWAIT_COREDNS } from '../../addons/actions/addon-rollouts-shell.ts';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
@@ -98,16 +98,12 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
     command: drainCommand(action, `--timeout=${(action.policy ?? DEFAULT_DRAIN).timeoutSeconds}s`),
   }),
   subject: ({ node }) => ({ node, advice: 'fix what keeps these pods, or change spec.rollout.drain' }),
-  probes: () => [],
-  progress: ({ node, stays }, reading) => {
-    const fact = reading.read(hasPodsKey(node));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value || stays === true ? 'absent' : 'done';
-  },
+  progress: ({ node, stays }, reading) =>
+    doneUnless(reading.read(hasPodsKey(node)), (value) => value || stays === true),
   lasts: ({ policy: { timeoutSeconds, volumeTimeoutSeconds, podsThatStay } = DEFAULT_DRAIN }) => ({
     mostSeconds: timeoutSeconds + volumeTimeoutSeconds + (podsThatStay === 'delete' ? DELETE_SECONDS : 0),
   }),
-  script: (action) => ({ shell: drainShell(action), inputs: [] }),
+  script: (action) => ({ shell: drainShell(action) }),
   startsPods: true,
   needsPodsOf: () => ['all'],
   predict: (action, view) =>

@@ -3,7 +3,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import type { Kind } from '../kind.ts';
+import { doneUnless, type Kind } from '../kind.ts';
 import { markShell, withDrained } from './node-drained.ts';
 import { HAS_ENDED, READ_POD, TELL, WARN_OF_FINALIZERS, awaitDetached, listPods } from './node-pods-shell.ts';
 
@@ -42,19 +42,17 @@ export const nodeOutOfServiceKind: Kind<NodeOutOfServiceAction> = {
     node,
     advice: 'check the controller manager, or delete these pods with kubectl delete pod --force',
   }),
-  probes: () => [],
   lasts: () => ({ mostSeconds: 2 * FREE_WITHIN_SECONDS }),
-  progress: ({ node }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `${node} has pods to release`,
-        ({ nodes }) => nodes[node] !== undefined && !isReleased(nodes[node]),
-        String,
+  progress: ({ node }, reading) =>
+    doneUnless(
+      reading.read(
+        clusterKey(
+          `${node} has pods to release`,
+          ({ nodes }) => nodes[node] !== undefined && !isReleased(nodes[node]),
+          String,
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'absent' : 'done';
-  },
+    ),
   script: ({ node }) => ({
     // An earlier run may have deleted the node without knowing its end.
     shell: `[ -n "$(${kubectl('get', 'node', node, '--ignore-not-found', '-o', 'name')})" ] || exit 0
@@ -70,7 +68,6 @@ done
 ${WARN_OF_FINALIZERS}
 ${awaitDetached(node, FREE_WITHIN_SECONDS)}
 ${markShell(node, 'true')}`,
-    inputs: [],
   }),
   predict: ({ node }, view) =>
     withDrained(view, node, ({ taints }) => ({

@@ -2,7 +2,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { recordWith } from '../../util/record-with.ts';
-import type { Kind } from '../kind.ts';
+import { doneIf, type Kind } from '../kind.ts';
 import { predictedNode, withCluster, withNode } from '../predict.ts';
 import { kubeletKubectl } from '../kubelet-kubectl.ts';
 
@@ -60,12 +60,8 @@ export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
     command: 'systemctl restart kubelet.service',
     restarts: 'kubelet.service, after the pods of the deleted Node object have ended',
   }),
-  probes: () => [],
-  progress: ({ node }, reading) => {
-    const fact = reading.read(clusterKey(`Node object ${node}`, ({ nodes }) => node in nodes, String));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
-  },
+  progress: ({ node }, reading) =>
+    doneIf(reading.read(clusterKey(`Node object ${node}`, ({ nodes }) => node in nodes, String))),
   script: ({ node, hasFlannel }) => ({
     shell: [
       `is_registered() { ${kubeletKubectl('get', 'node', node)} > /dev/null 2>&1; }`,
@@ -78,7 +74,6 @@ export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
         '{ journalctl -u kubelet --no-pager -n 10 2>&1; exit 1; }',
       'fi',
     ].join('\n'),
-    inputs: [],
   }),
   startsPods: true,
   predict: ({ node }, view) =>
@@ -99,15 +94,13 @@ const markCommands = (node: string): string =>
 export const controlPlaneMarkedKind: Kind<ControlPlaneMarkedAction> = {
   words: ({ node }) => `mark ${node} as a control plane`,
   details: ({ node }) => ({ command: markCommands(node) }),
-  probes: () => [],
-  progress: ({ node }, reading) => {
-    const fact = reading.read(
-      clusterKey(`${node} is marked as a control plane`, ({ nodes }) => nodes[node]?.isControlPlane ?? false, String),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
-  },
-  script: ({ node }) => ({ shell: markCommands(node), inputs: [] }),
+  progress: ({ node }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(`${node} is marked as a control plane`, ({ nodes }) => nodes[node]?.isControlPlane ?? false, String),
+      ),
+    ),
+  script: ({ node }) => ({ shell: markCommands(node) }),
   predict: ({ node }, view) =>
     withNode(view, node, (now) => {
       if (now.isControlPlane) return now;

@@ -30,10 +30,7 @@ const SHOWN = 10;
 function podWords(pods: readonly string[]): string {
   if (pods.length === 0) return '';
   const more = pods.length > SHOWN ? ` and ${pods.length - SHOWN} more` : '';
-  return (
-    `. ${count(pods.length, 'pod')} that the backup does not know ${pods.length === 1 ? 'ends' : 'end'}: ` +
-    `${pods.slice(0, SHOWN).join(', ')}${more}`
-  );
+  return `. ${count(pods.length, 'pod')} that the backup does not know ${pods.length === 1 ? 'ends' : 'end'}: ${pods.slice(0, SHOWN).join(', ')}${more}`;
 }
 
 /**
@@ -75,6 +72,5 @@ export const nodeSetAsideKind: MeansKind<NodeSetAsideAction> = {
       'sync',
       ...(role === 'control-plane' ? MARK : []),
     ].join('\n'),
-    inputs: [],
   }),
 };

@@ -15,7 +15,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { count } from '../../util/count.ts';
-import type { Kind } from '../kind.ts';
+import { doneIf, type Kind } from '../kind.ts';
 import { withNode } from '../predict.ts';
 
 export interface NodeTaint {
@@ -123,20 +123,19 @@ export const nodeSettingsKind: Kind<NodeSettingsAction> = {
     ].join(', ');
   },
   details: (action) => ({ command: commands(action).join('\n') }),
-  probes: () => [],
   progress: (action, reading) => {
     // Reads only a yes or no, because the cluster itself adds and removes taints.
-    const fact = reading.read(
-      clusterKey(
-        `labels and taints of ${action.node} are as wanted`,
-        ({ nodes }) => isAsWanted(action, nodes[action.node]),
-        String,
+    return doneIf(
+      reading.read(
+        clusterKey(
+          `labels and taints of ${action.node} are as wanted`,
+          ({ nodes }) => isAsWanted(action, nodes[action.node]),
+          String,
+        ),
       ),
     );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
   },
-  script: (action) => ({ shell: commands(action).join('\n'), inputs: [] }),
+  script: (action) => ({ shell: commands(action).join('\n') }),
   predict: (action, view) =>
     withNode(view, action.node, (now) => {
       const { labels, taints } = action;

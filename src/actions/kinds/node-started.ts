@@ -103,7 +103,6 @@ export const nodeStartedKind: MeansKind<NodeStartedAction> = {
   words: ({ node }) => `start what does not work on ${node}, and wait until it works`,
   details: ({ readers }) => ({ restarts: readers.length === 0 ? 'components that are down' : readers.join(', ') }),
   advice: () => 'run kubewright verify, which shows what is still broken',
-  probes: () => [],
   lasts: ({ pods }) => ({ usualSeconds: pods.length === 0 ? 5 : 20, mostSeconds: 3 * UNIT_SECONDS + 2 * POD_SECONDS }),
-  script: (action) => ({ shell: startedShell(action), inputs: [] }),
+  script: (action) => ({ shell: startedShell(action) }),
 };

@@ -4,7 +4,7 @@ import { CONTAINERS_SHELL, RUNTIME_SOCKET, TASKS_DIR } from '../../shell/ledger-
 import { command, quote } from '../../shell/quote.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
-import { DRIFTED_EXIT, type Kind } from '../kind.ts';
+import { doneIf, DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { asPlanned } from './as-planned.ts';
 
@@ -117,11 +117,7 @@ export const nodeStoppedKind: Kind<NodeStoppedAction> = {
     command: [...units.map((unit) => command('systemctl', 'stop', unit)), command(...REMOVE_PODS)].join('\n'),
   }),
   probes: () => [{ probe: 'ledger' }],
-  progress: (action, reading) => {
-    const fact = reading.read(ledgerKey);
-    if (fact.state !== 'known') return 'unknown';
-    return isStopped(fact.value, action) ? 'done' : 'absent';
-  },
+  progress: (action, reading) => doneIf(reading.read(ledgerKey), (value) => isStopped(value, action)),
   script: ({ units: [first = '', ...later], items: givenBack, others }) => ({
     shell: [
       asPlanned(givenBack),
@@ -145,7 +141,6 @@ export const nodeStoppedKind: Kind<NodeStoppedAction> = {
       'for network in $networks; do pod=/run/netns/$network; [ ! -e "$pod" ] || ' +
         '{ umount "$pod" 2>/dev/null || umount -l "$pod" 2>/dev/null || :; rm -f "$pod"; }; done',
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ units, others }, view) =>
     withHost(view, ({ ledger }) => {

@@ -5,7 +5,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
-import type { Kind, MeansKind } from '../kind.ts';
+import { doneIf, doneUnless, type Kind, type MeansKind } from '../kind.ts';
 import { withNode } from '../predict.ts';
 import { markShell, readMarkShell } from './node-drained.ts';
 import { nodeWorksShell, podsOn } from './node-works-shell.ts';
@@ -36,18 +36,15 @@ export const nodeInitializedKind: Kind<NodeInitializedAction> = {
   words: ({ node }) => `wait until the cloud controller has initialised ${node}`,
   details: () => ({}),
   subject: ({ node, addresses }) => ({ node, advice: initializationAdvice(node, addresses) }),
-  probes: () => [],
   progress: ({ node }, reading) => {
     // A Node that an earlier step of the plan makes has neither its taints nor its addresses yet.
     const isDone = (now: NodeFact | undefined): boolean =>
       now !== undefined && now.internalIPs.length > 0 && !isUninitialized(now);
-    const fact = reading.read(clusterKey(`${node} is initialised`, ({ nodes }) => isDone(nodes[node]), String));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
+    return doneIf(reading.read(clusterKey(`${node} is initialised`, ({ nodes }) => isDone(nodes[node]), String)));
   },
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   onlyWaits: true,
-  script: (action) => ({ shell: waitShell(action), inputs: [] }),
+  script: (action) => ({ shell: waitShell(action) }),
   predict: ({ node, addresses }, view) =>
     withNode(view, node, (now) => {
       const taints = now.taints.filter(({ key }) => key !== UNINITIALIZED_TAINT);
@@ -75,7 +72,6 @@ const DEADLINE_SECONDS = 120;
 export const nodeReportingKind: MeansKind<NodeReportingAction> = {
   words: ({ node }) => `wait until ${node} and its pods are Ready again`,
   details: ({ node }) => ({ command: kubectl('get', ...podsOn(node)) }),
-  probes: () => [],
   lasts: () => ({ mostSeconds: DEADLINE_SECONDS }),
   onlyWaits: true,
   script: ({ node, workloads = [], goesOn }) => ({
@@ -84,7 +80,6 @@ kw_pause=2 kw_until ${DEADLINE_SECONDS} ${quote(`${node} and its pods to be Read
   printf '${goesOn === true ? OWN_WARNING : ''}%s: %s\\n' ${quote(node)} "$why"
   ${goesOn === true ? ':' : 'exit 1'}
 }`,
-    inputs: [],
   }),
 };
 
@@ -97,14 +92,16 @@ export interface NodeReturnedAction {
 export const nodeReturnedKind: Kind<NodeReturnedAction> = {
   words: ({ node }) => `let ${node}, which an earlier run drained, accept pods again`,
   details: ({ node }) => ({ command: kubectl('uncordon', node) }),
-  probes: () => [],
-  progress: ({ node }, reading) => {
-    const fact = reading.read(
-      clusterKey(`${node} was to leave`, ({ nodes }) => DRAINED_ANNOTATION in (nodes[node]?.annotations ?? {}), String),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'absent' : 'done';
-  },
+  progress: ({ node }, reading) =>
+    doneUnless(
+      reading.read(
+        clusterKey(
+          `${node} was to leave`,
+          ({ nodes }) => DRAINED_ANNOTATION in (nodes[node]?.annotations ?? {}),
+          String,
+        ),
+      ),
+    ),
   script: ({ node }) => ({
     shell: [
       `mark=$(${readMarkShell(node)})`,
@@ -113,7 +110,6 @@ export const nodeReturnedKind: Kind<NodeReturnedAction> = {
       `case " $taints " in *" ${OUT_OF_SERVICE} "*) ${kubectl('taint', 'node', node, `${OUT_OF_SERVICE}-`)} ;; esac`,
       markShell(node, ''),
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ node }, view) =>
     withNode(view, node, (now) => {
@@ -138,13 +134,11 @@ export interface DaemonPodsReadyAction {
 export const daemonPodsReadyKind: MeansKind<DaemonPodsReadyAction> = {
   words: ({ node }) => `wait until the pods of the network run on ${node}`,
   details: ({ node }) => ({ command: kubectl('get', ...podsOn(node)) }),
-  probes: () => [],
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   onlyWaits: true,
   script: ({ node, workloads, deadlineSeconds }) => ({
     shell: `${nodeWorksShell(node, workloads)}
 kw_pause=1 kw_until ${deadlineSeconds} ${quote(`the pods of the network on ${node}`)} works \
 || { printf '%s: %s\\n' ${quote(node)} "$why"; exit 1; }`,
-    inputs: [],
   }),
 };

@@ -58,7 +58,6 @@ export const objectRepairedKind: MeansKind<ObjectRepairedAction> = {
     command: `${repairCommand(action)} object.json`,
     file: { path: 'object.json', mode: '0600', owner: 'root:root', content: [action.content] },
   }),
-  probes: () => [],
   script: (action) => ({
     shell: `${action.how === 'create' ? '' : keepShell(action)}
 ${repairCommand(action)} ${inputWords([action.content])}`,
@@ -82,7 +81,6 @@ export const podsReplacedKind: MeansKind<PodsReplacedAction> = {
     restarts: [...restarted.map((name) => `the pods of ${name}`), 'pods of add-ons that are not ready'].join(', '),
   }),
   startsPods: true,
-  probes: () => [],
   script: ({ restarted, woken }) => ({
     shell: [
       ':',
@@ -91,7 +89,6 @@ export const podsReplacedKind: MeansKind<PodsReplacedAction> = {
         .map(([namespace, resource]) => kubectl('-n', namespace, 'rollout', 'restart', resource)),
       ...[...new Set(woken.map((name) => resourceOf(name)[0]))].map((namespace) => wakeShell(namespace, woken)),
     ].join('\n'),
-    inputs: [],
   }),
 };
 
@@ -131,6 +128,5 @@ export const adminBindingKind: MeansKind<AdminBindingAction> = {
     command: 'kubectl replace --force -f binding.json',
     file: { path: 'binding.json', mode: '0600', owner: 'root:root', content: [binding] },
   }),
-  probes: () => [],
   script: (action) => ({ shell: emergencyShell(action), inputs: [action.binding] }),
 };

@@ -3,7 +3,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import { foreign } from '../../model/foreign.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import { inputWords, type Kind } from '../kind.ts';
+import { doneUnless, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { resourceOf } from './wait.ts';
 
@@ -70,7 +70,6 @@ export const objectsKind: Kind<ObjectsAction> = {
     command: kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
     file: { path: `${title}.yaml`, mode: '0600', owner: 'root:root', content: [content] },
   }),
-  probes: () => [],
   progress: ({ digestHolder, digest, changed = [] }, reading) => {
     const fact = reading.read(appliedKey(digestHolder));
     if (fact.state !== 'known') return 'unknown';
@@ -141,14 +140,10 @@ function deletion({ workload, others }: ObjectsAbsentAction): string {
 export const objectsAbsentKind: Kind<ObjectsAbsentAction> = {
   words: ({ title }) => `delete ${title}`,
   details: (action) => ({ command: deletion(action) }),
-  probes: () => [],
   rewritesPodsOf: ({ workload }) => [workload],
-  progress: ({ workload }, reading) => {
-    const fact = reading.read(clusterKey(`presence of ${workload}`, ({ workloads }) => workload in workloads, String));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'absent' : 'done';
-  },
-  script: (action) => ({ shell: deletion(action), inputs: [] }),
+  progress: ({ workload }, reading) =>
+    doneUnless(reading.read(clusterKey(`presence of ${workload}`, ({ workloads }) => workload in workloads, String))),
+  script: (action) => ({ shell: deletion(action) }),
   predict: ({ workload }, view) =>
     withCluster(view, ({ workloads }) => {
       const { [workload]: _gone, ...left } = workloads;

@@ -63,7 +63,6 @@ export const packagesKind: Kind<PackagesAction> = {
         `[ "$#" != 0 ] || { ${dropArchive}; exit 0; }`,
         ...guardSshd([reportChanges(shell), ...shell.install(from)]),
       ].join('\n'),
-      inputs: [],
     };
   },
   blobs: ({ from }) => (from === undefined ? [] : [from]),

@@ -55,8 +55,7 @@ export const peerCertificateKind: Kind<PeerCertificateAction> = {
   words: ({ node, temporary }) =>
     temporary.length === 0
       ? `remove temporary addresses from the etcd peer certificate of ${node}`
-      : `issue the etcd peer certificate of ${node} with ${temporary.join(', ')} too, ` +
-        'until all control planes have their new addresses',
+      : `issue the etcd peer certificate of ${node} with ${temporary.join(', ')} too, until all control planes have their new addresses`,
   details: () => ({ command: `openssl x509 -req -CA ${CA}.crt -CAkey ${CA}.key -out ${ETCD_PEER_CERTIFICATE}` }),
   probes: () => [{ probe: 'certificate', path: ETCD_PEER_CERTIFICATE }],
   progress: ({ temporary, names }, reading) => {
@@ -68,7 +67,7 @@ export const peerCertificateKind: Kind<PeerCertificateAction> = {
     const hasNames = names.every((name) => name.includes(':') || lasting.includes(name));
     return hasNames && isSame(temporaryAddresses(now), temporary) ? 'done' : 'absent';
   },
-  script: (action) => ({ shell: [sourcesShell(action), signShell(action), placeShell].join('\n'), inputs: [] }),
+  script: (action) => ({ shell: [sourcesShell(action), signShell(action), placeShell].join('\n') }),
   predict: (action, view) =>
     withHost(view, ({ certificates }) => {
       const now = certificates[ETCD_PEER_CERTIFICATE] ?? {

@@ -82,10 +82,9 @@ export const pluginReadyKind: MeansKind<PluginReadyAction> = {
     `wait until the pods of ${agents.join(', ')} ` +
     (servesServices === true ? 'serve the services' : 'are new and ready'),
   details: () => ({}),
-  probes: () => [],
   lasts: () => ({ mostSeconds: MOST_SECONDS }),
   advice: () => "correct the network plugin's settings, or read kubectl logs for its pods. Then run the command again",
   onlyWaits: true,
-  script: (action) => ({ shell: readyShell(action), inputs: [] }),
+  script: (action) => ({ shell: readyShell(action) }),
   startsPods: true,
 };

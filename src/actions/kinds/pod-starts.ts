@@ -48,7 +48,6 @@ else ${say(`${words}, but no new pod starts there`)}; fi`;
 export const podTriedKind: MeansKind<PodTriedAction> = {
   words: ({ node }) => `start a pod on ${node} before the change`,
   details: () => ({}),
-  probes: () => [],
   lasts: () => LASTS,
   script: ({ node, image, isUpgrade }) => ({
     shell: `${trialPodShell(node, image)}
@@ -56,7 +55,6 @@ rm -f ${TRIAL_MANIFEST}
 if ${takesPods(SETTLED_SECONDS)} && has_room && starts_pod; then
 : > ${markOf(isUpgrade)}
 else ${say(`${OWN_WARNING}${node} starts no new pod even before the change`)}; fi`,
-    inputs: [],
   }),
 };
 
@@ -84,7 +82,6 @@ fail() { ${say(`no new pod starts on ${node}`)}; exit 1; }
 ${takesPods(TRIAL_SECONDS)} || fail
 if has_room; then starts_pod || fail; else ${say(`${OWN_WARNING}${node} cannot test the change`)}; fi
 rm -f ${mark}`,
-      inputs: [],
     };
   },
   predict: (action, view) => tracesOf(action).reduce((seen, path) => withFile(seen, path, { type: 'absent' }), view),

@@ -34,11 +34,9 @@ const list = (node: string): string =>
 export const podsNotedKind: MeansKind<PodsNotedAction> = {
   words: ({ node }) => `note the running pods of ${node}`,
   details: () => ({}),
-  probes: () => [],
   // The restart may be what repairs the node, so it goes on without an answer.
   script: ({ node }) => ({
     shell: `${list(node)} 2> /dev/null | awk '$3 == "Running"' > "$KW_IN/pods-before"`,
-    inputs: [],
   }),
 };
 
@@ -60,9 +58,7 @@ done < "$KW_IN/pods-before"`;
 
 /** A kubelet that starts always writes lines. Without them, a pod that is gone may have ended for either reason. */
 function warnOfUnjudged(node: string, allowed: string): string {
-  const warning =
-    `${OWN_WARNING}journalctl shows no log of the kubelet of ${node}, ` +
-    'so kubewright does not know whether it ended these pods:';
+  const warning = `${OWN_WARNING}journalctl shows no log of the kubelet of ${node}, so kubewright does not know whether it ended these pods:`;
   return `if [ -z "$has_log" ]; then
   gone=$(awk -v allowed=${allowed} 'FILENAME == ARGV[1] { now[$1]; next } !($1 in now) \
 && !index(allowed, " " $2 " ") && ++n <= ${SHOWN} { printf " %s", $2 }' "$KW_IN/pods-now" "$KW_IN/pods-before")
@@ -77,8 +73,7 @@ fi`;
 function keptShell({ node, expected = [] }: PodsKeptAction): string {
   const allowed = quote(` ${expected.join(' ')} `);
   const complaint = quote(
-    `the kubelet of ${node} ended these pods when it restarted. ` +
-      'The change stays on this node, and no further node follows:',
+    `the kubelet of ${node} ended these pods when it restarted. The change stays on this node, and no further node follows:`,
   );
   return `if [ -s "$KW_IN/pods-before" ]; then
 ${KUBELET_DATA_SHELL}
@@ -107,6 +102,5 @@ fi`;
 export const podsKeptKind: MeansKind<PodsKeptAction> = {
   words: ({ node }) => `check that the kubelet of ${node} has kept its pods`,
   details: () => ({}),
-  probes: () => [],
-  script: (action) => ({ shell: keptShell(action), inputs: [] }),
+  script: (action) => ({ shell: keptShell(action) }),
 };

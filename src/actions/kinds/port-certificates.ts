@@ -48,10 +48,8 @@ export const portCertificatesKind: MeansKind<PortCertificatesAction> = {
   words: ({ node, ports }) =>
     `check the certificates that ${node} shows on port ${ports.map(({ port }) => port).join(', ')}`,
   details: () => ({}),
-  probes: () => [],
   lasts: ({ ports }) => ({ mostSeconds: ports.length * SHOWN_SECONDS }),
   script: ({ address, ports }) => ({
     shell: ports.flatMap((port) => shownShell(address, port)).join('\n'),
-    inputs: [],
   }),
 };

@@ -61,7 +61,6 @@ export const programKind: Kind<ProgramAction> = {
         : [fetchShell(action.fetch, action.blob.sha256, { blob, stored: storePath(action) })];
     return {
       shell: [...fetched, command('kw_program', blob, action.blob.sha256, storePath(action), action.path)].join('\n'),
-      inputs: [],
     };
   },
   blobs: ({ blob, fetch }) => (fetch === undefined ? [blob] : []),

@@ -84,9 +84,8 @@ export const memberRebuiltKind: MeansKind<MemberRebuiltAction> = {
   }),
   disrupts: () => ['membership'],
   addsEtcdMember: true,
-  probes: () => [],
   lasts: () => ({ usualSeconds: 15, mostSeconds: ADD_SECONDS + CATCH_UP_SECONDS }),
-  script: (action) => ({ shell: memberShell(action), inputs: [] }),
+  script: (action) => ({ shell: memberShell(action) }),
 };
 
 /** The kubelet's checkpoints. Its settings, its certificates and the volumes of its pods stay. */
@@ -117,8 +116,7 @@ export const stateSetAsideKind: MeansKind<StateSetAsideAction> = {
   words: ({ node, of }) => `move the state of ${of} on ${node} aside`,
   details: ({ of }) => ({ restarts: of === 'kubelet' ? 'kubelet.service' : 'all pods' }),
   disrupts: ({ of }) => (of === 'containerd' ? ['runtime'] : []),
-  probes: () => [],
-  script: ({ of }) => ({ shell: of === 'kubelet' ? `${SET_ASIDE_SHELL}\n${OF_KUBELET}` : OF_CONTAINERD, inputs: [] }),
+  script: ({ of }) => ({ shell: of === 'kubelet' ? `${SET_ASIDE_SHELL}\n${OF_KUBELET}` : OF_CONTAINERD }),
 };
 
 const tryDrain = (node: string, timeout: Word): string =>
@@ -130,7 +128,6 @@ export const budgetsAskedKind: MeansKind<BudgetsAskedAction> = {
   words: ({ node }) => `ask the disruption budgets whether the pods of ${node} may end`,
   details: ({ node }) => ({ command: tryDrain(node, `--timeout=${BUDGET_SECONDS}s`) }),
   advice: ({ node }) => `add a replica or change the budget. To end the pods anyway, add --allow blocked-drain=${node}`,
-  probes: () => [],
   onlyWaits: true,
-  script: ({ node }) => ({ shell: tryDrain(node, timeFlag('--timeout', BUDGET_SECONDS)), inputs: [] }),
+  script: ({ node }) => ({ shell: tryDrain(node, timeFlag('--timeout', BUDGET_SECONDS)) }),
 };

@@ -7,7 +7,7 @@ import { command, quote } from '../../shell/quote.ts';
 import { RUN_LOCK } from '../../shell/remote-paths.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
-import type { Kind, MeansKind } from '../kind.ts';
+import { doneIf, type Kind, type MeansKind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
 /** Records who applies these settings, and when. The host knows both, so the plan is the same for everybody. */
@@ -24,7 +24,6 @@ const RECORDED_SECONDS = 30;
 export const authorsRecordedKind: MeansKind<AuthorsRecordedAction> = {
   words: () => `write your user name, your workstation's name and the time to ConfigMap ${OWN_CONFIG_MAP}`,
   details: () => ({}),
-  probes: () => [],
   script: ({ entries }) => {
     const patch = JSON.stringify({ data: Object.fromEntries(entries.map((entry) => [entry, '@AUTHOR@'])) });
     return {
@@ -33,7 +32,6 @@ printf %s ${quote(patch)} | sed "s/@AUTHOR@/$(date -u +%Y-%m-%dT%H:%M:%SZ) $who/
 record() { ${PATCH} --patch-file "$KW_IN/authors"; }
 kw_pause=2 kw_until ${RECORDED_SECONDS} 'the API' record \
 || echo ${quote(`${OWN_WARNING}later plans cannot say who applied these settings`)}`,
-      inputs: [],
     };
   },
 };
@@ -51,18 +49,16 @@ const FULL_NAME = `${namespace}/${name}`;
 export const departedNodesKind: Kind<DepartedNodesAction> = {
   words: ({ nodes }) => `record machines that stay as they are: ${Object.keys(nodes).sort().join(', ') || 'none'}`,
   details: () => ({ command: kubectl('-n', namespace, 'replace', 'configmap', name) }),
-  probes: () => [],
-  progress: ({ nodes }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `${FULL_NAME} lists these nodes`,
-        (cluster) => canonicalJson(departedOf(cluster)) === canonicalJson(nodes),
-        String,
+  progress: ({ nodes }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          `${FULL_NAME} lists these nodes`,
+          (cluster) => canonicalJson(departedOf(cluster)) === canonicalJson(nodes),
+          String,
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
-  },
+    ),
   script: ({ nodes }) => {
     const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: nodes };
     return {
@@ -72,7 +68,6 @@ export const departedNodesKind: Kind<DepartedNodesAction> = {
         `if [ -n "$found" ]; then verb=replace; else verb=create; fi`,
         `${kubectl()} "$verb" -f "$KW_IN/departed.json"`,
       ].join('\n'),
-      inputs: [],
     };
   },
   predict: ({ nodes }, view) =>

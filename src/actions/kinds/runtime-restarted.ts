@@ -59,7 +59,7 @@ export const runtimeRestartedKind: Kind<RuntimeRestartedAction> = {
   details: (action) => unitKind.details(asUnit(action)),
   disrupts: () => ['runtime'],
   lasts: () => ({ usualSeconds: 2 }),
-  probes: (action) => unitKind.probes(asUnit(action)),
+  probes: (action) => unitKind.probes?.(asUnit(action)) ?? [],
   progress: (action, reading) => unitKind.progress(asUnit(action), reading),
   script: (action) => ({
     shell: [

@@ -61,7 +61,6 @@ const PASS = `kw_pass() {
 export const secretsEncryptedKind: MeansKind<SecretsEncryptedAction> = {
   words: ({ key }) => `encrypt all other Secrets with ${key}`,
   details: () => ({ command: PATCH }),
-  probes: () => [],
   script: ({ key }) => ({
     shell: [
       READ_PAGE,
@@ -77,6 +76,5 @@ export const secretsEncryptedKind: MeansKind<SecretsEncryptedAction> = {
       '  passes=$((passes + 1)); kw_pass',
       'done',
     ].join('\n'),
-    inputs: [],
   }),
 };

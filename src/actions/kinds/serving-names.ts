@@ -2,7 +2,7 @@ import { certificateKey } from '../../facts/keys.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { BACKUP_DIR } from '../../shell/remote-paths.ts';
-import { inputWords, type Kind } from '../kind.ts';
+import { doneIf, inputWords, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
 /** An API server whose serving certificate contains these names, and which already uses that certificate. */
@@ -52,13 +52,11 @@ export const servingNamesKind: Kind<ServingNamesAction> = {
     { probe: 'certificate', path: certificate },
     { probe: 'file', path: certificate, text: false },
   ],
-  progress: ({ certificate, names, without = [] }, reading) => {
-    const fact = reading.read(certificateKey(certificate));
-    if (fact.state !== 'known') return 'unknown';
-    return names.every((name) => fact.value.includes(name)) && !without.some((name) => fact.value.includes(name))
-      ? 'done'
-      : 'absent';
-  },
+  progress: ({ certificate, names, without = [] }, reading) =>
+    doneIf(
+      reading.read(certificateKey(certificate)),
+      (value) => names.every((name) => value.includes(name)) && !without.some((name) => value.includes(name)),
+    ),
   script: (action) => ({
     shell: [makeShell(action), proveShell(action), placeShell(action), shownShell(action)].join('\n'),
     inputs: [action.config],

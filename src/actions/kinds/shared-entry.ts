@@ -3,7 +3,7 @@ import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { DRIFTED_EXIT, inputWords, type Kind } from '../kind.ts';
+import { doneIf, DRIFTED_EXIT, inputWords, type Kind } from '../kind.ts';
 import { configMapEntryKey, restartDueShell, withEntry, type ConfigMapEntryAction } from './config-map-entry.ts';
 import { copyNameOf } from '../../model/config-map-copy.ts';
 
@@ -39,12 +39,8 @@ export const sharedEntryKind: Kind<SharedEntryAction> = {
   details: ({ configMap, key, content }) => ({
     file: { path: `${configMap}: ${key}`, mode: 'ConfigMap', owner: 'of all nodes', content: [content] },
   }),
-  probes: () => [],
-  progress: ({ configMap, key, text }, reading) => {
-    const fact = reading.read(configMapEntryKey(configMap, key));
-    if (fact.state !== 'known') return 'unknown';
-    return (fact.value as string | undefined) === text ? 'done' : 'absent';
-  },
+  progress: ({ configMap, key, text }, reading) =>
+    doneIf(reading.read(configMapEntryKey(configMap, key)), (value) => (value as string | undefined) === text),
   script: (action) => {
     const { configMap, key, content, was } = action;
     const [namespace = '', name = ''] = configMap.split('/');

@@ -5,7 +5,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
-import { inputName, inputWords, type Kind, type MeansKind } from '../kind.ts';
+import { doneIf, inputName, inputWords, type Kind, type MeansKind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
 /** Description of every bootstrap token that kubewright makes. It identifies tokens of runs that died. */
@@ -34,10 +34,8 @@ const random = (length: number): string => `$(tr -dc a-z0-9 < /dev/urandom | hea
 export const tokenGenerateKind: MeansKind<TokenGenerateAction> = {
   words: () => 'make a bootstrap token',
   details: () => ({}),
-  probes: () => [],
   script: ({ slot }) => ({
     shell: `printf '%s.%s' "${random(6)}" "${random(16)}" | kw_slot ${inputName(slot).slice('slot-'.length)}`,
-    inputs: [],
   }),
   provides: ({ slot }) => [{ slot, value: 'token' }],
 };
@@ -48,13 +46,11 @@ export const tokenCreateKind: MeansKind<TokenCreateAction> = {
   details: ({ minutes }) => ({
     command: command('kubeadm', 'token', 'create', '--ttl', `${minutes}m`, '--description', TOKEN_DESCRIPTION),
   }),
-  probes: () => [],
   script: ({ slot, minutes }) => ({
     shell:
       'token=$(env -i PATH="$PATH" HOME=/root ' +
       `${command('kubeadm', 'token', 'create', '--ttl', `${minutes}m`, '--description', TOKEN_DESCRIPTION)})\n` +
       `printf %s "$token" | kw_slot ${inputName(slot).slice('slot-'.length)}`,
-    inputs: [],
   }),
   provides: ({ slot }) => [{ slot, value: 'token' }],
   predict: (_action, view) =>
@@ -86,20 +82,19 @@ const REVOKE = [
 export const tokensRevokedKind: Kind<TokensRevokedAction> = {
   words: () => 'revoke the bootstrap tokens of kubewright',
   details: () => ({ command: 'kubectl -n kube-system delete secret bootstrap-token-ID' }),
-  probes: () => [],
-  progress: (_action, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        'bootstrap tokens of this tool',
-        ({ bootstrapTokens }) =>
-          bootstrapTokens.filter(({ description }) => description === TOKEN_DESCRIPTION).map(({ id }) => id),
-        (ids) => ids.join(' ') || 'none',
+  progress: (_action, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          'bootstrap tokens of this tool',
+          ({ bootstrapTokens }) =>
+            bootstrapTokens.filter(({ description }) => description === TOKEN_DESCRIPTION).map(({ id }) => id),
+          (ids) => ids.join(' ') || 'none',
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.length === 0 ? 'done' : 'absent';
-  },
-  script: () => ({ shell: REVOKE, inputs: [] }),
+      (value) => value.length === 0,
+    ),
+  script: () => ({ shell: REVOKE }),
   predict: (_action, view) =>
     withCluster(view, ({ bootstrapTokens }) => ({
       bootstrapTokens: bootstrapTokens.filter(({ description }) => description !== TOKEN_DESCRIPTION),
@@ -125,7 +120,6 @@ function valueOfFile(path: string): ReportedKind {
 export const readFilesKind: MeansKind<ReadFilesAction> = {
   words: ({ title }) => `read ${title}`,
   details: ({ files }) => ({ command: command('cat', ...files.map(({ path }) => path)) }),
-  probes: () => [],
   script: ({ files, pin }) => ({
     shell: [
       ...files.map(({ path, slot }) => `kw_slot ${inputName(slot).slice('slot-'.length)} < ${command(path)}`),
@@ -137,7 +131,6 @@ export const readFilesKind: MeansKind<ReadFilesAction> = {
               `sha256sum | cut -d' ' -f1)" | kw_slot ${inputName(pin.slot).slice('slot-'.length)}`,
           ]),
     ].join('\n'),
-    inputs: [],
   }),
   provides: ({ files, pin }) => [
     ...files.map(({ path, slot }) => ({ slot, value: valueOfFile(path) })),
@@ -160,7 +153,6 @@ export const placeSecretKind: MeansKind<PlaceSecretAction> = {
   details: ({ path, slot }) => ({
     file: { path, mode: '0600', owner: 'root:root', content: [{ ...slot, type: 'text' }] },
   }),
-  probes: () => [],
   script: ({ path, slot }) => ({
     shell: [
       `(umask 077; cat ${inputWords([{ ...slot, type: 'text' }])} > "$KW_IN/new")`,

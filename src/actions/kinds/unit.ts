@@ -108,7 +108,6 @@ export const unitKind: Kind<UnitAction> = {
         : []),
       ...(action.staysUp === true ? [STAYS_UP_SHELL, command('stays_up', action.unit)] : []),
     ].join('\n'),
-    inputs: [],
   }),
   predict: (action, view) =>
     withHost(view, ({ units, files }) => {
@@ -158,7 +157,6 @@ export const unitAbsentKind: Kind<UnitAbsentAction> = {
       ...files.flatMap((path) => [command('kw_ledger', path, 'removed'), command('rm', '-f', '--', path)]),
       'systemctl daemon-reload',
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ unit, files }, view) =>
     files.reduce(

@@ -34,13 +34,11 @@ export const upgradeProvenKind: MeansKind<UpgradeProvenAction> = {
       .map(({ health: { server, path } }) => command('kubectl', '--server', server, 'get', '--raw', path))
       .join('\n'),
   }),
-  probes: () => [],
   lasts: ({ pods }) => ({ mostSeconds: (pods.length + 1) * READY_SECONDS }),
   onlyWaits: true,
   script: (action) => ({
     shell:
       `${adoptedShell(action)}\n${proofShell(action)}\nkw_works || ` +
       `{ printf '%s does not work on %s with %s\\n' "$failed" ${quote(action.node)} ${action.version}; exit 1; }`,
-    inputs: [],
   }),
 };

@@ -5,7 +5,7 @@ import type { FactKey } from '../../plan/fact.ts';
 import { ADMIN_KUBECONFIG, kubectl, KUBECTL_CACHE } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import type { MeansKind, Kind } from '../kind.ts';
+import { doneIf, type MeansKind, type Kind } from '../kind.ts';
 import { withNode } from '../predict.ts';
 
 /** A command of `spec.rollout` for the turn of a node. */
@@ -42,9 +42,8 @@ export const userCommandKind: MeansKind<UserCommandAction> = {
   words: ({ run }) => `run ${run.trim().replaceAll(/\s*\n\s*/g, '; ')}`,
   details: ({ run }) => ({ command: run }),
   advice: () => 'fix the cause, or correct the command in spec.rollout',
-  probes: () => [],
   lasts: ({ timeoutSeconds }) => ({ mostSeconds: timeoutSeconds }),
-  script: (action) => ({ shell: commandShell(action), inputs: [] }),
+  script: (action) => ({ shell: commandShell(action) }),
 };
 
 const annotate = ({ node, isDue }: CommandsDueAction): string =>
@@ -60,13 +59,8 @@ export const commandsDueKey = (node: string): FactKey<View, boolean> =>
 export const commandsDueKind: Kind<CommandsDueAction> = {
   words: ({ node, isDue }) => `note that the commands after the return of ${node} ${isDue ? 'are due' : 'have run'}`,
   details: (action) => ({ command: annotate(action) }),
-  probes: () => [],
-  progress: ({ node, isDue }, reading) => {
-    const fact = reading.read(commandsDueKey(node));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value === isDue ? 'done' : 'absent';
-  },
-  script: (action) => ({ shell: annotate(action), inputs: [] }),
+  progress: ({ node, isDue }, reading) => doneIf(reading.read(commandsDueKey(node)), (value) => value === isDue),
+  script: (action) => ({ shell: annotate(action) }),
   predict: ({ node, isDue }, view) =>
     withNode(view, node, (now) => {
       const { [COMMANDS_DUE_ANNOTATION]: _mark, ...others } = now.annotations;

@@ -40,14 +40,12 @@ forget() {
 export const fileRecordedKind: MeansKind<FileRecordedAction> = {
   words: ({ path }) => `keep a copy of ${path}, if it exists`,
   details: () => ({}),
-  probes: () => [],
   // kubewright 0.3.0 kept the record of an entry after its removal.
   script: ({ path, isSecret }) => ({
     shell: `path=${quote(path)}\n${FORGET}
 forget
 kw_keeps_secret=yes
 kw_ledger "$path" ${isSecret ? 'secret' : 'file'}`,
-    inputs: [],
   }),
 };
 
@@ -76,8 +74,7 @@ forget`;
 export const fileRestoredKind: MeansKind<FileRestoredAction> = {
   words: ({ path }) => `remove ${path}, or give it its earlier content back`,
   details: () => ({}),
-  probes: () => [],
-  script: ({ path }) => ({ shell: `${GIVE_BACK_SHELL}\npath=${quote(path)}\n${FORGET}\n${RESTORE}`, inputs: [] }),
+  script: ({ path }) => ({ shell: `${GIVE_BACK_SHELL}\npath=${quote(path)}\n${FORGET}\n${RESTORE}` }),
 };
 
 const RESTART = `restart() {
@@ -97,7 +94,6 @@ export const unitsRestartedKind: MeansKind<UnitsRestartedAction> = {
   words: (action) => (namesOf(action) === '' ? 'let systemd read its files again' : `restart ${namesOf(action)}`),
   details: (action) => (namesOf(action) === '' ? {} : { restarts: namesOf(action) }),
   advice: () => 'correct the file or the name of its unit in os.files',
-  probes: () => [],
   script: ({ units, ifRunning }) => ({
     shell: [
       RESTART,
@@ -105,6 +101,5 @@ export const unitsRestartedKind: MeansKind<UnitsRestartedAction> = {
       ...units.map((unit) => command('restart', 'restart', unit)),
       ...(units.length === 0 ? [] : [STAYS_UP_SHELL, command('stays_up', ...units)]),
     ].join('\n'),
-    inputs: [],
   }),
 };

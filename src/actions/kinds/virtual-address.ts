@@ -5,7 +5,7 @@ import { API_SERVER_PORT } from '../../model/cluster.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { readyAt } from '../../shell/readiness-shell.ts';
 import { limitWord } from '../../shell/time-limit.ts';
-import type { Kind, MeansKind } from '../kind.ts';
+import { doneUnless, type Kind, type MeansKind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
 /**
@@ -56,7 +56,6 @@ const ANY_API_SERVER = `kubernetes:${API_SERVER_PORT}`;
 export const addressHandedOverKind: MeansKind<AddressHandedOverAction> = {
   words: ({ node }) => `move the virtual address to another control plane, if ${node} holds it`,
   details: () => ({ command: RESTART }),
-  probes: () => [],
   // The address comes from the node, because the cluster file may have the next one already.
   // keepalived announces its end, so another one takes over at once.
   // If none can, the step goes on: it may be their repair.
@@ -69,7 +68,6 @@ if holds && ${command('systemctl', 'is-active', '-q', VIRTUAL_ADDRESS_UNIT)}; th
   if kw_pause=0.1 kw_until ${ELECTION_SECONDS} "an API server at $address" answers && ! holds; then
     :; else printf 'no other control plane has taken %s from %s\\n' "$address" ${quote(node)}; fi
 fi`,
-    inputs: [],
   }),
 };
 
@@ -77,12 +75,9 @@ export const addressGivenUpKind: Kind<AddressGivenUpAction> = {
   words: ({ node }) => `leave the virtual address to other control planes than ${node}`,
   details: () => ({ command: STOP }),
   probes: () => [{ probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT }],
-  progress: (_action, reading) => {
-    const fact = reading.read(unitKey(VIRTUAL_ADDRESS_UNIT));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.active === 'active' ? 'absent' : 'done';
-  },
-  script: () => ({ shell: STOP, inputs: [] }),
+  progress: (_action, reading) =>
+    doneUnless(reading.read(unitKey(VIRTUAL_ADDRESS_UNIT)), (value) => value.active === 'active'),
+  script: () => ({ shell: STOP }),
   predict: (_action, view) =>
     withHost(view, ({ units }) => {
       const now = units[VIRTUAL_ADDRESS_UNIT];
@@ -97,7 +92,6 @@ export const addressFreeKind: MeansKind<AddressFreeAction> = {
   details: ({ address, interface: name }) => ({
     command: command('ip', 'neighbour', 'show', 'to', address, 'dev', name),
   }),
-  probes: () => [],
   // Some networks answer ARP for every address. So only a machine that also accepts or rejects a connection counts.
   // A new cluster has no CA yet, and a curl that misses its CA file may end before it connects.
   script: ({ address, interface: name }) => {
@@ -119,7 +113,6 @@ status=0; ${askAddress} || status=$?
 mac=$(${command('ip', 'neighbour', 'show', 'to', address, 'dev', name)} | sed -n 's/.*lladdr \\([0-9a-f:]*\\).*/\\1/p')
 if [ -n "$mac" ] && [ "$status" != ${SILENT} ]; then printf 'the machine with the MAC address %s already has %s. \
 Write a free address as spec.endpoint.virtualAddress\\n' "$mac" ${quote(address)}; exit 1; fi`,
-      inputs: [],
     };
   },
 };
@@ -127,7 +120,6 @@ Write a free address as spec.endpoint.virtualAddress\\n' "$mac" ${quote(address)
 export const addressServedKind: MeansKind<AddressServedAction> = {
   words: ({ address }) => `wait until an API server answers at ${address}`,
   details: ({ address }) => ({ command: readyAt(`${address}:${API_SERVER_PORT}`, '2') }),
-  probes: () => [],
   lasts: () => ({ usualSeconds: ELECTION_SECONDS, mostSeconds: SERVED_SECONDS }),
   onlyWaits: true,
   script: ({ address }) => ({
@@ -136,6 +128,5 @@ is_served() { started=$(stat -c %Y ${KEEPALIVED_PID} 2> /dev/null) \
 && [ "$(($(date +%s) - started))" -ge ${ELECTION_SECONDS} ] && answers; }
 kw_until ${SERVED_SECONDS} ${quote(`an API server at the virtual address ${address}`)} is_served \
 || { journalctl --no-pager -o cat -n 10 -u ${VIRTUAL_ADDRESS_UNIT}; exit 1; }`,
-    inputs: [],
   }),
 };

@@ -2,7 +2,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import type { Word } from '../../shell/quote.ts';
 import { limit, timeFlag } from '../../shell/time-limit.ts';
-import type { Kind } from '../kind.ts';
+import { doneIf, type Kind } from '../kind.ts';
 import { withCluster, withNode } from '../predict.ts';
 
 /** Nodes that must be Ready. This is a goal, because a cluster with a node that is not Ready is not as desired. */
@@ -25,25 +25,23 @@ export const nodesReadyKind: Kind<NodesReadyAction> = {
   details: ({ nodes, deadlineSeconds }) => ({
     command: kubectl('wait', '--for=condition=Ready', `--timeout=${deadlineSeconds}s`, 'node', ...nodes),
   }),
-  probes: () => [],
-  progress: ({ nodes: wanted }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `nodes not Ready of ${wanted.join(' ')}`,
-        ({ nodes }) => wanted.filter((name) => nodes[name]?.isReady !== true),
-        (names) => names.join(' ') || 'none',
+  progress: ({ nodes: wanted }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          `nodes not Ready of ${wanted.join(' ')}`,
+          ({ nodes }) => wanted.filter((name) => nodes[name]?.isReady !== true),
+          (names) => names.join(' ') || 'none',
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.length === 0 ? 'done' : 'absent';
-  },
+      (value) => value.length === 0,
+    ),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   onlyWaits: true,
   script: ({ nodes, deadlineSeconds }) => ({
     shell:
       `${kubectl('wait', '--for=condition=Ready', timeFlag('--timeout', deadlineSeconds), 'node', ...nodes)} || ` +
       `{ ${kubectl('describe', 'nodes', ...nodes)} | grep -A 12 '^Conditions' ; exit 1; }`,
-    inputs: [],
   }),
   predict: ({ nodes: wanted }, view) =>
     wanted.reduce((before, name) => withNode(before, name, (now) => ({ ...now, isReady: true })), view),
@@ -58,14 +56,12 @@ export function resourceOf(workload: string): readonly [namespace: string, resou
 export const rolledOutKind: Kind<RolledOutAction> = {
   words: ({ workload }) => `wait until ${workload} is rolled out`,
   details: ({ workload, deadlineSeconds }) => ({ command: rolloutCommand(workload, `--timeout=${deadlineSeconds}s`) }),
-  probes: () => [],
-  progress: ({ workload }, reading) => {
-    const fact = reading.read(
-      clusterKey(`rollout of ${workload}`, ({ workloads }) => workloads[workload]?.isRolledOut ?? false, String),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
-  },
+  progress: ({ workload }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(`rollout of ${workload}`, ({ workloads }) => workloads[workload]?.isRolledOut ?? false, String),
+      ),
+    ),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   onlyWaits: true,
   script: ({ workload, deadlineSeconds }) => {
@@ -74,7 +70,6 @@ export const rolledOutKind: Kind<RolledOutAction> = {
       shell:
         `${awaitRollout(workload, deadlineSeconds)} || { ${kubectl('-n', namespace, 'get', 'pods', '-o', 'wide')}; ` +
         `${kubectl('-n', namespace, 'get', 'events', '--sort-by=.lastTimestamp')} | tail -n 15; exit 1; }`,
-      inputs: [],
     };
   },
   startsPods: true,

@@ -28,10 +28,8 @@ export const UNDONE = 'kubewright has undone the change';
 export const wayBackArmedKind: MeansKind<WayBackArmedAction> = {
   words: ({ node }) => `prepare ${node} to undo the change by itself`,
   details: () => ({}),
-  probes: () => [],
   script: ({ node, image, back }) => ({
     shell: armShell(back),
-    inputs: [],
     undo: `[ -e ${ARMED} ] || exit 0
 rm -f ${TRIAL_MANIFEST}
 kw_is_ending=\${kw_is_ending:-} sh ${SETTLE} || exit 0
@@ -42,8 +40,7 @@ ${triedAgainShell({ node, image }, `${UNDONE} on ${node}`)}`,
 export const changeKeptKind: MeansKind<ChangeKeptAction> = {
   words: () => 'keep the change',
   details: () => ({}),
-  probes: () => [],
-  script: () => ({ shell: `sh ${SETTLE} keep`, inputs: [] }),
+  script: () => ({ shell: `sh ${SETTLE} keep` }),
 };
 
 const MARK = `"$KW_IN/${LOGIN_MARK}"`;
@@ -51,10 +48,8 @@ const MARK = `"$KW_IN/${LOGIN_MARK}"`;
 export const loginCheckedKind: MeansKind<LoginCheckedAction> = {
   words: () => 'check that a new SSH login works',
   details: () => ({}),
-  probes: () => [],
   lasts: () => ({ usualSeconds: 1, mostSeconds: LOGIN_SECONDS }),
   script: () => ({
     shell: `kw_pause=0.1 kw_until ${LOGIN_SECONDS} ${quote('a new SSH login')} test -s ${MARK}\ngrep -qx yes ${MARK}`,
-    inputs: [],
   }),
 };

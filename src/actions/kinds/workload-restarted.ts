@@ -1,7 +1,7 @@
 import { RESTART_DUE_ANNOTATION, type WorkloadFact } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import type { Kind } from '../kind.ts';
+import { doneIf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { resourceOf } from './wait.ts';
 
@@ -42,19 +42,18 @@ export const workloadRestartedKind: Kind<WorkloadRestartedAction> = {
     command: patchCommand(action),
     restarts: `the pods of ${action.workload}, one after another`,
   }),
-  probes: () => [],
-  progress: ({ workload, digest }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `restart of ${workload}`,
-        ({ workloads }) => restartedFor(workloads[workload]),
-        (value) => value ?? 'none',
+  progress: ({ workload, digest }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          `restart of ${workload}`,
+          ({ workloads }) => restartedFor(workloads[workload]),
+          (value) => value ?? 'none',
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value === digest ? 'done' : 'absent';
-  },
-  script: (action) => ({ shell: patchCommand(action), inputs: [] }),
+      (value) => value === digest,
+    ),
+  script: (action) => ({ shell: patchCommand(action) }),
   startsPods: true,
   needsPodsOf: ({ workload }) => [workload],
   predict: ({ workload, digest }, view) =>

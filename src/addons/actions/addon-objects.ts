@@ -60,7 +60,6 @@ const applyWords = ({ addon, forces, isForHelm }: AddonObjectsAction): readonly 
 export const addonObjectsKind: MeansKind<AddonObjectsAction> = {
   words: ({ objects }) => `apply ${objects.shown}`,
   details: (action) => ({ command: kubectl(...applyWords(action), '-') }),
-  probes: () => [],
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: 2 * deadlineSeconds }),
   advice: ({ addon }) => addonAdvice(addon),
   script: (action) => {
@@ -127,7 +126,6 @@ export const addonObjectAbsentKind: MeansKind<AddonObjectAbsentAction> = {
     `delete ${objectWords(object)}${ownPods === undefined ? '' : ' and the pods that mount it'}` +
     (keepsPods === true ? ' without its pods' : ''),
   details: ({ path, uid }) => ({ command: `${kubectl('delete', '--raw', path)}   # only with the UID ${uid}` }),
-  probes: () => [],
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   script: ({ namespace, object, path, uid, unlessApplied, ownPods, keepsPods, deadlineSeconds }) => {
     const why = isClaim(object) ? 'It stays while a pod mounts it' : 'Its finalizers need their controller';
@@ -154,7 +152,7 @@ export const addonObjectAbsentKind: MeansKind<AddonObjectAbsentAction> = {
       `kw_pause=1 kw_until ${deadlineSeconds} ${quote(`the end of ${objectWords(object)}. ${why}`)} ` +
         (ownPods === undefined ? 'is_gone' : 'is_freed'),
     ];
-    return { shell: lines.join('\n'), inputs: [] };
+    return { shell: lines.join('\n') };
   },
 };
 
@@ -171,7 +169,6 @@ const PATCH = kubectl('patch', '--type=merge', '--field-manager=helm');
 export const addonPatchedKind: MeansKind<AddonPatchedAction> = {
   words: ({ addon }) => `prepare the live objects of ${addon}`,
   details: ({ objects }) => ({ command: `${PATCH}   # ${objects.map(objectWords).join(', ')}` }),
-  probes: () => [],
   lasts: ({ deadlineSeconds, objects }) => ({ mostSeconds: deadlineSeconds + objects.length }),
   advice: ({ addon }) => addonAdvice(addon),
   script: ({ namespace, deadlineSeconds, patches }) => ({

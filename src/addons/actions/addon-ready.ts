@@ -109,10 +109,9 @@ done`;
 export const addonReadyKind: MeansKind<AddonReadyAction> = {
   words: ({ addon }) => `wait until the workloads of ${addon} are rolled out`,
   details: () => ({}),
-  probes: () => [],
   lasts: ({ deadlineSeconds, workloads }) => ({ mostSeconds: deadlineSeconds * workloads.length }),
   advice: ({ addon }) => addonAdvice(addon),
   onlyWaits: true,
-  script: (action) => ({ shell: readyShell(action), inputs: [] }),
+  script: (action) => ({ shell: readyShell(action) }),
   startsPods: true,
 };

@@ -72,14 +72,12 @@ export const addonBegunKind: MeansKind<AddonBegunAction> = {
       ? ''
       : `, and ensure the ${namespace === 'plain' ? '' : 'privileged '}namespace ${about.namespace}`),
   details: () => ({}),
-  probes: () => [],
   script: ({ addon, about, pending, namespace }) => ({
     shell: [
       `${command('printf', '%s', recordText(addon, about, { digest: '', pending: refLines(pending) }))} | ` +
         write('kubewright.notes'),
       ...namespaceShell(about.namespace, namespace),
     ].join('\n'),
-    inputs: [],
   }),
 };
 
@@ -117,13 +115,12 @@ export const addonRecordedKind: Kind<AddonRecordedAction> = {
       ? `end the add-on ${addon}`
       : `bring the add-on ${addon} to ${about.version === '' ? '' : `${about.version}, `}digest ${digest}`,
   details: () => ({}),
-  probes: () => [],
   progress: ({ addon, state, digest }, reading) => {
     const fact = reading.read(currentKey(addon));
     if (fact.state !== 'known') return 'unknown';
     return fact.value === (state === 'gone' ? undefined : digest) ? 'done' : 'absent';
   },
-  script: (action) => ({ shell: recordedShell(action), inputs: [] }),
+  script: (action) => ({ shell: recordedShell(action) }),
   predict: ({ addon, state, about, digest }, view) =>
     withCluster(view, ({ addonRecords = {} }) => {
       const { [addon]: before, ...others } = addonRecords;

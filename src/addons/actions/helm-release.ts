@@ -95,7 +95,6 @@ export const helmReleaseKind: MeansKind<HelmReleaseAction> = {
   details: (action) => ({
     command: command('helm', 'upgrade', '--install', action.release, 'CHART', ...upgradeFlags(action)),
   }),
-  probes: () => [],
   advice: ({ release }) => addonAdvice(release),
   // Hooks before, the objects and hooks after each have the limit.
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: 3 * deadlineSeconds }),
@@ -158,7 +157,6 @@ export const helmReleaseAbsentKind: MeansKind<HelmReleaseAbsentAction> = {
   words: ({ release, namespace, hooks }) =>
     `uninstall the release ${namespace}/${release}${hooks?.run === false ? ' without its hooks' : ''}`,
   details: (action) => ({ command: command(...uninstallWords(action)) }),
-  probes: () => [],
   lasts: ({ deadlineSeconds, crds }) => ({ mostSeconds: (crds.length === 0 ? 3 : 4) * deadlineSeconds }),
   script: (action) => {
     const { release, namespace, crds, hooks, deadlineSeconds } = action;
@@ -183,7 +181,6 @@ export const helmReleaseAbsentKind: MeansKind<HelmReleaseAbsentAction> = {
         ...emptied,
         uninstall,
       ].join('\n'),
-      inputs: [],
     };
   },
 };

@@ -97,8 +97,7 @@ export function alwaysPulled(addon: string, rendering: Rendering, registries: re
   );
   return sortedNames(names).map(
     (name) =>
-      `${addon}: ${name} has imagePullPolicy: Always, which needs a registry. ` +
-      'Set IfNotPresent, or name its registry in spec.registries',
+      `${addon}: ${name} has imagePullPolicy: Always, which needs a registry. Set IfNotPresent, or name its registry in spec.registries`,
   );
 }
 

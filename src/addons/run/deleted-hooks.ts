@@ -64,8 +64,7 @@ export function deletedHooks(
     changes: all.map(({ object, change }) => ({ object: objectWords(object), change })),
     notes: lost.map(
       ({ object }) =>
-        `${objectWords(object)} becomes a hook, and is missing after this upgrade. To keep it, give the hook ` +
-        'helm.sh/resource-policy: keep and no hook-delete-policy',
+        `${objectWords(object)} becomes a hook, and is missing after this upgrade. To keep it, give the hook helm.sh/resource-policy: keep and no hook-delete-policy`,
     ),
   };
 }

@@ -32,8 +32,7 @@ export function idleIgnores(objects: readonly ApiObject[], ignored: readonly Ign
     .filter((each) => !objects.some((object) => isAbout(object, each)))
     .map(
       ({ kind, name }) =>
-        `ignore has no effect for ${kind}${name === undefined ? '' : ` ${name}`}, ` +
-        'because the add-on has no such object',
+        `ignore has no effect for ${kind}${name === undefined ? '' : ` ${name}`}, because the add-on has no such object`,
     );
 }
 

@@ -199,8 +199,7 @@ function takeOverConsents(
   const reasons = [
     ...(release?.isOwn === false
       ? [
-          `kubewright did not make revision ${release.revision} of the release ${entry.namespace}/${entry.name}, ` +
-            `which is ${release.status}`,
+          `kubewright did not make revision ${release.revision} of the release ${entry.namespace}/${entry.name}, which is ${release.status}`,
         ]
       : []),
     ...(record?.about.isBootstrapOnly === true && !entry.isBootstrapOnly ? ['it was left to other software'] : []),

@@ -54,8 +54,7 @@ const unquoted = (text: string): string => text.replaceAll(/"(?:[^"\\]|\\.)*"/g,
 
 /** Its namespace, its account or a webhook may come only with this run. */
 const NOT_YET = new RegExp(
-  'namespaces? "[^"]*" not found|failed calling webhook|serviceaccount "[^"]*" not found|' +
-    'no (Priority|Runtime)Class|violates PodSecurity|does not support dry run',
+  'namespaces? "[^"]*" not found|failed calling webhook|serviceaccount "[^"]*" not found|no (Priority|Runtime)Class|violates PodSecurity|does not support dry run',
 );
 
 /** Without a dry run, nobody knows the conflicts. The step forces only those that the plan has named. */

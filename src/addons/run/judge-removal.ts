@@ -83,7 +83,6 @@ function deletedAnyway(name: string, { about, objects }: AddonRecord, live: Live
   return lost.length === 0
     ? []
     : [
-        `${name}: Helm would delete ${someWords(lost)}, ` +
-          `because a removal ignores annotations that the chart did not set. ${ways}`,
+        `${name}: Helm would delete ${someWords(lost)}, because a removal ignores annotations that the chart did not set. ${ways}`,
       ];
 }

@@ -13,7 +13,6 @@ export function unmarkedController(
   const texts = objects.map((object) => JSON.stringify(object));
   if (!texts.some((text) => text.includes('--cloud-provider') && text.includes(UNINITIALIZED_TAINT))) return [];
   return [
-    'it looks like a cloud controller, which needs spec.cloudProvider: ' +
-      'external, and cloudController: true in its entry',
+    'it looks like a cloud controller, which needs spec.cloudProvider: external, and cloudController: true in its entry',
   ];
 }

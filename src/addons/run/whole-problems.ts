@@ -108,8 +108,7 @@ export function movedAddon({ inputs: { entry }, record }: AddonStatus): readonly
   return isSame
     ? []
     : [
-        `${name} is installed as ` +
-          `${about.type === 'chart' ? `a chart in the namespace ${about.namespace}` : 'manifests'}. ` +
+        `${name} is installed as ${about.type === 'chart' ? `a chart in the namespace ${about.namespace}` : 'manifests'}. ` +
           way,
       ];
 }
@@ -150,8 +149,7 @@ export function objectsLeavingCharts(
       return next === addon.name || object?.release !== releaseKey(addon) || object.isKept
         ? []
         : [
-            `${objectWords(object.ref)} moves from the chart ${addon.name} to ${next}, ` +
-              `and Helm would delete it. ${KEEP_IT}`,
+            `${objectWords(object.ref)} moves from the chart ${addon.name} to ${next}, and Helm would delete it. ${KEEP_IT}`,
           ];
     });
   });
@@ -174,8 +172,7 @@ export function neededContainers(work: AddonWork, owners: readonly Owner[], { ki
       return users.length === 0
         ? []
         : [
-            `${work.name}: ${objectWords(object)} would be deleted with objects ` +
-              `that the cluster file has in ${users.join(', ')}. ${KEEP_IT}`,
+            `${work.name}: ${objectWords(object)} would be deleted with objects that the cluster file has in ${users.join(', ')}. ${KEEP_IT}`,
           ];
     });
 }

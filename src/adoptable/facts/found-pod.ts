@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { parse } from 'yaml';
 import { z } from 'zod';
+import { readYaml } from '../../facts/read-yaml.ts';
 
 const podSchema = z.object({
   spec: z.looseObject({
@@ -26,12 +26,7 @@ export type FoundPod = z.infer<typeof podSchema>['spec'];
 
 /** Undefined if the text is not the manifest of a pod. */
 export function podIn(text: string | undefined): FoundPod | undefined {
-  try {
-    return podSchema.safeParse(parse(text ?? '', { logLevel: 'error' })).data?.spec;
-  } catch {
-    // The check reports a manifest that it cannot read.
-    return undefined;
-  }
+  return podSchema.safeParse(readYaml(text ?? '')).data?.spec;
 }
 
 /** The volume through which the first container sees this path, and the path on the node. The innermost mount wins. */

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { FILE_FLAGS } from '../../model/control-plane-files.ts';
-import { isFields, readYaml, type Fields } from '../../planners/documents/read-yaml.ts';
+import { readYaml } from '../../facts/read-yaml.ts';
+import { isFields, type Fields } from '../../util/fields.ts';
 import { onNode } from '../facts/found-pod.ts';
 import { podOf, runningFlag, type FoundNode } from './found-cluster.ts';
 import { fileOfFlag } from './found-keys.ts';

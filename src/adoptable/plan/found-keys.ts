@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { onNode } from '../facts/found-pod.ts';
 import { ENCRYPTION_FLAG, KEY_NAME, PLAIN_TEXT, type EncryptionKey } from '../../model/encryption-config.ts';
-import { readYaml } from '../../planners/documents/read-yaml.ts';
+import { readYaml } from '../../facts/read-yaml.ts';
 import { podOf, runningFlag, type FoundNode, controlPlanesOf, type FoundCluster } from './found-cluster.ts';
 
 const key = z.strictObject({

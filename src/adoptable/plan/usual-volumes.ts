@@ -1,5 +1,6 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
-import { isFields, readYaml, type Fields } from '../../planners/documents/read-yaml.ts';
+import { readYaml } from '../../facts/read-yaml.ts';
+import { isFields, type Fields } from '../../util/fields.ts';
 import { EXTRA_VOLUMES } from '../../planners/documents/default-flags.ts';
 import { withValue } from '../../planners/documents/yaml-edit.ts';
 import { withUsualPki } from './found-cluster.ts';

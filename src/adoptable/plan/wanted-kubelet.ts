@@ -4,7 +4,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { kubeletConfiguration } from '../../planners/documents/kubeadm-shared.ts';
 import { ownKubeletSettings } from '../../planners/documents/patches.ts';
-import type { Fields } from '../../planners/documents/read-yaml.ts';
+import type { Fields } from '../../util/fields.ts';
 import { KUBELET_UNIT } from '../../planners/files/kubelet.ts';
 import { traitsOf, type Planning } from '../../planners/planning/planning.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';

@@ -3,7 +3,7 @@ import { isMap, isSeq, parseDocument, type Document } from 'yaml';
 import { minorOf, minors } from '../../catalogue/catalogue.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
 import type { FileSetting, Notes } from '../plan/checks/notes.ts';
-import { isFields } from '../../planners/documents/read-yaml.ts';
+import { isFields } from '../../util/fields.ts';
 import type { Finding } from '../../rules/finding.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';

@@ -48,9 +48,7 @@ export async function fileFromMachine(
       'refused',
       `the cluster has Kubernetes ${version}, which kubewright does not support; nothing was changed`,
       {
-        hint:
-          `adopt takes ${minors.map(({ minor }) => minor).join(', ')}. ` +
-          'Upgrade an older cluster with the tool that made it',
+        hint: `adopt takes ${minors.map(({ minor }) => minor).join(', ')}. Upgrade an older cluster with the tool that made it`,
       },
     );
   const held = configurationOf({ facts: seen.value });

@@ -112,8 +112,5 @@ export function gettingWords(missing: number, source: ArtifactSource, wanted: Wa
   const { cost, release, upstream } = source;
   // `ensure` reads no cluster file, so it does not know the mirrors.
   const command = upstream?.sites?.isClosed === true ? 'lock' : `ensure --kubernetes ${release.kubernetes}`;
-  return (
-    `getting ${count(missing, 'artifact')} that the cache lacks, because a plan contains digests: ${cost}. ` +
-    `To get them earlier, run kubewright artifacts ${command} --arch ${[...wanted.keys()].join(',')}`
-  );
+  return `getting ${count(missing, 'artifact')} that the cache lacks, because a plan contains digests: ${cost}. To get them earlier, run kubewright artifacts ${command} --arch ${[...wanted.keys()].join(',')}`;
 }

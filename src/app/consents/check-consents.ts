@@ -35,9 +35,7 @@ export function checkDead({ nodes }: Pick<Cluster, 'nodes'>, dead: readonly stri
   const kept = dead.find((name) => nodes.some((node) => node.name === name));
   if (kept === undefined) return;
   throw new AppError('usage', `--dead ${kept} names a node that is still in the cluster file`, {
-    hint:
-      `remove ${kept} from the file first, or use kubewright node remove --dead. ` +
-      'To give its name to another machine, write that one into the file and run apply without --dead',
+    hint: `remove ${kept} from the file first, or use kubewright node remove --dead. To give its name to another machine, write that one into the file and run apply without --dead`,
   });
 }
 

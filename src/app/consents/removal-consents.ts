@@ -23,10 +23,7 @@ function whyUnused(given: Consent, removals: readonly Removal[]): string | undef
   if (given.node === undefined) return `${flag} has no effect without the name of a node`;
   const own = removals.filter(({ node }) => node === given.node);
   if (own.some(({ consent }) => consent === given.code || consent === 'dead')) return undefined;
-  return (
-    `${flag} has no effect, ` +
-    `because ${given.node} ${own[0] === undefined ? 'does not leave' : `needs ${flagOf(own[0])}`}`
-  );
+  return `${flag} has no effect, because ${given.node} ${own[0] === undefined ? 'does not leave' : `needs ${flagOf(own[0])}`}`;
 }
 
 /** For a plan that will run, throws `refused` with the missing flags. Otherwise reports which flags it will need. */
@@ -50,8 +47,7 @@ export function checkRemovalConsents(
     details: [
       ...missing.map(
         ({ node, role, what }) =>
-          `${node}: ${role.replace('-', ' ')}, ${what}. ` +
-          'Its pods move to other nodes, and kubewright restores its machine',
+          `${node}: ${role.replace('-', ' ')}, ${what}. Its pods move to other nodes, and kubewright restores its machine`,
       ),
       ...consents.allowed.filter(isOfMembership).flatMap((given) => whyUnused(given, removals) ?? []),
     ],

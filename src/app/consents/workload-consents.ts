@@ -44,8 +44,7 @@ export function unknownNodeLines({ allowed }: Consents, nodes: readonly string[]
     .filter((given) => isOfWorkloads(given) && given.node !== undefined && !nodes.includes(given.node))
     .map(
       (given) =>
-        `--allow ${wordsOfConsent(given)} has no effect, ` +
-        `because neither the cluster nor its file has a node ${given.node ?? ''}`,
+        `--allow ${wordsOfConsent(given)} has no effect, because neither the cluster nor its file has a node ${given.node ?? ''}`,
     );
 }
 

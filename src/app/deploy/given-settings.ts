@@ -8,7 +8,7 @@ import type { Features } from '../../model/features.ts';
 import type { ClassifiedComponent } from '../../model/flag-table.ts';
 import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { flagsWithDefaults } from '../../planners/documents/default-flags.ts';
-import type { Fields } from '../../planners/documents/read-yaml.ts';
+import type { Fields } from '../../util/fields.ts';
 import { settingsTree } from '../../planners/documents/shared-text.ts';
 import { kubeletSettingsOf } from './kubelet-settings-of.ts';
 

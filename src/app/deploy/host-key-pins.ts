@@ -58,9 +58,7 @@ export class HostKeyPins {
         '--accept-host-keys is only for machines that are not nodes yet; nothing was changed',
         {
           details: ofMembers,
-          hint:
-            'restore the lock with their keys. Or check each key, and set it as ssh.hostKey of its node. ' +
-            'For a machine that was installed again, add --allow reinstalled=NODE',
+          hint: 'restore the lock with their keys. Or check each key, and set it as ssh.hostKey of its node. For a machine that was installed again, add --allow reinstalled=NODE',
         },
       );
     for (const [jump, key] of this.#acceptedJumps)

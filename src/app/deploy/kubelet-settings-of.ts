@@ -1,5 +1,5 @@
 import type { Cluster } from '../../model/cluster.ts';
-import type { Fields } from '../../planners/documents/read-yaml.ts';
+import type { Fields } from '../../util/fields.ts';
 import { settingsTree } from '../../planners/documents/shared-text.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
 

@@ -75,9 +75,7 @@ function refuseBundle(source: SourceWish | undefined, version: string): void {
     'refused',
     `the upgrade passes through Kubernetes ${version}, and a bundle is for one version only; nothing was changed`,
     {
-      hint:
-        `write version ${version} into the cluster file and apply it with a bundle for it. ` +
-        'Then do the same with the next version',
+      hint: `write version ${version} into the cluster file and apply it with a bundle for it. Then do the same with the next version`,
     },
   );
 }

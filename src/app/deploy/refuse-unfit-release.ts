@@ -10,7 +10,7 @@ import {
   kubeletConfiguration,
   kubeProxyConfiguration,
 } from '../../planners/documents/kubeadm-shared.ts';
-import type { Fields } from '../../planners/documents/read-yaml.ts';
+import type { Fields } from '../../util/fields.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
 import { entersNextMinor } from '../consents/next-minor-consent.ts';
 import type { ArtifactSource } from '../releases/artifact-source.ts';

@@ -209,9 +209,7 @@ function edited(path: string, text: string, edits: readonly NodeEdit[]): string 
   const result = editNodes(text, edits);
   if (result.ok) return result.text;
   throw new AppError('usage', `${path} cannot be edited: ${result.why}`, {
-    hint:
-      'correct the command. ' +
-      'If an interrupted one has already changed the file, run kubewright apply, which continues',
+    hint: 'correct the command. If an interrupted one has already changed the file, run kubewright apply, which continues',
   });
 }
 

@@ -13,12 +13,10 @@ export function joinableVerdict(members: readonly EtcdMemberFact[], nodes: reado
   if (left.length > 0) {
     const words = left.map(
       (member) =>
-        `etcd has a member of ${ownerOf(member, nodes)} that never started: ` +
-        `member ${member.id}, ${member.peerURLs.join(', ')}`,
+        `etcd has a member of ${ownerOf(member, nodes)} that never started: member ${member.id}, ${member.peerURLs.join(', ')}`,
     );
     const remove =
-      'run apply again. It removes the member if its machine was replaced. ' +
-      'If its machine is unreachable, start it first';
+      'run apply again. It removes the member if its machine was replaced. If its machine is unreachable, start it first';
     return { open: false, why: words.join('; '), details: [remove], mayOpen: false };
   }
   const verdict = judgeQuorum(members, { change: 'joins' });

@@ -205,8 +205,7 @@ async function judgeAgreement(
   ]);
   if (first === undefined) return { open: true };
   const fix =
-    'fix: compare etcdctl member list on all control planes. ' +
-    'Remove a member without a node with etcdctl member remove ID';
+    'fix: compare etcdctl member list on all control planes. Remove a member without a node with etcdctl member remove ID';
   return { open: false, why: `the members of etcd disagree: ${first}`, details: [...others, fix], mayOpen: true };
 }
 

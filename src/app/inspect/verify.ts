@@ -289,9 +289,7 @@ function noCluster(reached: number): AppError {
     'cluster-unreachable',
     `there is no cluster to verify: ${count(reached, 'machine')} answered, and none runs a kubelet or has data of etcd`,
     {
-      hint:
-        'create the cluster with kubewright apply. ' +
-        'If it already exists, check the machines with systemctl status kubelet',
+      hint: 'create the cluster with kubewright apply. If it already exists, check the machines with systemctl status kubelet',
     },
   );
 }

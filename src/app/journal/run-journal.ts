@@ -109,10 +109,7 @@ export function leftByLastRun(directory: string): string | undefined {
     const isOver = hasFinished(events);
     if (events.length === 0 || (isOver && suspects.length === 0)) return undefined;
     const left = suspects.length === 0 ? 'no step was running' : `started and not finished: ${suspects.join(', ')}`;
-    return (
-      `the last run from this workstation, started ${events[0]?.time ?? ''}, ` +
-      `${isOver ? 'was stopped' : 'was killed or still runs'}; ${left}`
-    );
+    return `the last run from this workstation, started ${events[0]?.time ?? ''}, ${isOver ? 'was stopped' : 'was killed or still runs'}; ${left}`;
   } catch (error) {
     return unreadWords(directory, error);
   }

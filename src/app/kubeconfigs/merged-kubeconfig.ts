@@ -95,9 +95,7 @@ function refuseNamesake(clusters: YAMLSeq, entries: KubeconfigEntries, { path, c
     'refused',
     `${path} already has another cluster ${context}, with another CA; nothing was written`,
     {
-      hint:
-        'choose another name with --context NAME. ' +
-        `If the other cluster no longer exists, delete its entries: ${gone}`,
+      hint: `choose another name with --context NAME. If the other cluster no longer exists, delete its entries: ${gone}`,
     },
   );
 }

@@ -134,8 +134,6 @@ function stillBooting(late: readonly Booting[], waitedMs: number): AppError {
   const message = `timed out after ${Math.round(waitedMs / 1000)} s waiting for ${wordsOf(late)}; nothing was changed`;
   return new AppError('host-unreachable', message, {
     retry: 'safe',
-    hint:
-      'read /var/log/cloud-init-output.log there. ' +
-      'To wait longer, pass --boot-timeout. With 0, kubewright does not wait',
+    hint: 'read /var/log/cloud-init-output.log there. To wait longer, pass --boot-timeout. With 0, kubewright does not wait',
   });
 }

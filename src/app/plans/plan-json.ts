@@ -80,10 +80,7 @@ function gateWords(gate: Gate): string {
     case 'node-ready':
       return `the new node ${gate.node} is Ready`;
     case 'rebooted':
-      return (
-        `the same machine answers as ${gate.node} ` +
-        `with a new boot ID${gate.isOptional === true ? ', if it reboots' : ''}`
-      );
+      return `the same machine answers as ${gate.node} with a new boot ID${gate.isOptional === true ? ', if it reboots' : ''}`;
     case 'node-silent':
       return `the cluster no longer hears from ${gate.node}`;
     case 'api-served-without':

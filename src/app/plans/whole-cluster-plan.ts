@@ -103,8 +103,7 @@ export function refuseUnseenNodes(hosts: Snapshot['hosts'], needed: string): voi
   if (unseen.length === 0) return;
   throw new AppError(
     'host-unreachable',
-    `${unseen.map(({ name }) => name).join(', ')} could not be checked, ` +
-      `and every node needs ${needed}; nothing was changed`,
+    `${unseen.map(({ name }) => name).join(', ')} could not be checked, and every node needs ${needed}; nothing was changed`,
     {
       details: unseenLines(unseen.map(({ fact }) => fact)),
       hint: 'make these nodes reachable, or remove them from the cluster. Then run the command again',

@@ -18,9 +18,7 @@ export function refuseDisputed(nodes: readonly ListedNode[], snapshot: Snapshot)
   const { split } = compareAuthorities(snapshot.hosts, listed);
   if (split.length > 0)
     throw new AppError('refused', `${splitWords(split)}; nothing was changed`, {
-      hint:
-        `compare the file with that of a worker (sha256sum ${CLUSTER_CA}), ` +
-        'and find out who changed the one that differs',
+      hint: `compare the file with that of a worker (sha256sum ${CLUSTER_CA}), and find out who changed the one that differs`,
     });
   const pretenders = pretendersAmong(nodes, snapshot);
   const seen = knownHosts(snapshot).filter(([hostId]) => listed.includes(hostId));
@@ -30,13 +28,10 @@ export function refuseDisputed(nodes: readonly ListedNode[], snapshot: Snapshot)
   const isOne = pretenders.length === 1;
   throw new AppError(
     'refused',
-    `${pretenders.join(', ')} ${isOne ? 'looks like a control plane' : 'look like control planes'}, ` +
-      `but the cluster file lists ${isOne ? 'it as a worker' : 'them as workers'}; nothing was changed`,
+    `${pretenders.join(', ')} ${isOne ? 'looks like a control plane' : 'look like control planes'}, but the cluster file lists ${isOne ? 'it as a worker' : 'them as workers'}; nothing was changed`,
     {
       details: [`none of the control planes in the file (${listed.join(', ')}) is in a cluster`],
-      hint:
-        'if the cluster runs there, give the node the role control-plane in the file. ' +
-        'If not, find out who created /etc/kubernetes/admin.conf',
+      hint: 'if the cluster runs there, give the node the role control-plane in the file. If not, find out who created /etc/kubernetes/admin.conf',
     },
   );
 }

@@ -34,9 +34,7 @@ export function refuseForeignCluster(nodes: readonly ListedNode[], snapshot: Sna
         `the cluster has no ConfigMap ${APPLIED_SETTINGS}`,
         `kubewright did not install ${KUBELET} on any control plane that answered`,
       ],
-      hint:
-        'check the addresses in the cluster file. ' +
-        'To take this cluster over, run kubewright adopt --check. kubewright audit works on it as it is',
+      hint: 'check the addresses in the cluster file. To take this cluster over, run kubewright adopt --check. kubewright audit works on it as it is',
     },
   );
 }

@@ -4,7 +4,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { flagsOfHelp } from '../../model/flag-help.ts';
 import type { ClassifiedComponent } from '../../model/flag-table.ts';
 import { API_OF_KIND } from '../../planners/documents/kubeadm-shared.ts';
-import { isFields, type Fields } from '../../planners/documents/read-yaml.ts';
+import { isFields, type Fields } from '../../util/fields.ts';
 import { bareCluster, kubeadmConfig } from './kubeadm-tags.ts';
 import { askProgram, complaintIn, type ReleasePrograms } from './release-programs.ts';
 

@@ -80,10 +80,7 @@ export async function chooseImages(
   return cached ?? releaseFrom(maker, release, held);
 }
 
-const OLD_POLICY =
-  `. The cluster keeps kube-router ${firstUpstreamPolicy.version} until the next upgrade. ` +
-  `To get ${upstreamPolicy.version} now, run kubewright artifacts lock --update --source upstream: ` +
-  'the next apply then also restarts containerd on all nodes';
+const OLD_POLICY = `. The cluster keeps kube-router ${firstUpstreamPolicy.version} until the next upgrade. To get ${upstreamPolicy.version} now, run kubewright artifacts lock --update --source upstream: the next apply then also restarts containerd on all nodes`;
 
 /**
  * Describes the source, the reason for it, and downloads that have neither a known digest nor a signature.
@@ -96,8 +93,7 @@ export function makerWords({ maker, why }: ChosenMaker, release: Release, sites?
   const from = mirror === undefined ? '' : `; from ${mirror}`;
   const proof = 'kubewright checks digests and signatures';
   return (
-    `source upstream: ${why}${from}; ` +
-    `${proof}${resting.length === 0 ? '' : `, except for ${resting.join(', ')}, which only TLS protects`}` +
+    `source upstream: ${why}${from}; ${proof}${resting.length === 0 ? '' : `, except for ${resting.join(', ')}, which only TLS protects`}` +
     (release.versions['kube-router'] === firstUpstreamPolicy.version ? OLD_POLICY : '')
   );
 }

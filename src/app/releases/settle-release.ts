@@ -162,9 +162,7 @@ function requireSupported(version: string): void {
   if (minorOf(version) !== undefined) return;
   const known = minorsForNewClusters.map(({ minor }) => minor);
   throw new AppError('usage', `this version of kubewright does not support Kubernetes ${version}`, {
-    hint:
-      `use a release of ${known.join(', ')}. To see them, run kubewright versions. ` +
-      'For a later one, update kubewright',
+    hint: `use a release of ${known.join(', ')}. To see them, run kubewright versions. For a later one, update kubewright`,
   });
 }
 

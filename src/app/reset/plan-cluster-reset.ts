@@ -61,8 +61,7 @@ export async function planClusterReset(loaded: LoadedCluster, context: ResetCont
   refuseUnseen(cluster, snapshot.hosts, context.allowed);
   if (answer.unproven.length > 0)
     context.onProgress(
-      `nothing on ${answer.unproven.join(', ')} shows the cluster that it belongs to ` +
-        '(endpoint in /etc/hosts, name in the ledger, CA). kubewright relies on the cluster file',
+      `nothing on ${answer.unproven.join(', ')} shows the cluster that it belongs to (endpoint in /etc/hosts, name in the ledger, CA). kubewright relies on the cluster file`,
     );
   if (!answer.sawNodes && plan.steps.length > 0)
     context.onProgress(
@@ -119,8 +118,7 @@ function refuseMembers(
     const isOne = names.length === 1;
     throw new AppError(
       'cluster-unreachable',
-      `no other control plane answers, so kubewright does not know whether ${names.join(', ')} ` +
-        `${isOne ? 'is still a node' : 'are still nodes'}; nothing was changed`,
+      `no other control plane answers, so kubewright does not know whether ${names.join(', ')} ${isOne ? 'is still a node' : 'are still nodes'}; nothing was changed`,
       { hint: `start a control plane, or reset the whole cluster: kubewright reset -f ${quote(path)}` },
     );
   }
@@ -142,12 +140,9 @@ function refuseMembers(
   if (serving.length === 0) return;
   throw new AppError(
     'refused',
-    `${serving.join(', ')} ${serving.length === 1 ? 'is a node' : 'are nodes'} of the running cluster; ` +
-      'nothing was changed',
+    `${serving.join(', ')} ${serving.length === 1 ? 'is a node' : 'are nodes'} of the running cluster; nothing was changed`,
     {
-      hint:
-        `remove ${serving.length === 1 ? 'it' : 'them'} from the cluster, ` +
-        `which also resets the machine: ${removalOf(path, serving, absent)}`,
+      hint: `remove ${serving.length === 1 ? 'it' : 'them'} from the cluster, which also resets the machine: ${removalOf(path, serving, absent)}`,
     },
   );
 }
@@ -203,13 +198,11 @@ function refuseOthers({ notOurs, leftBehind, others }: ResetAnswer, path: string
     ...notOurs.map(({ node, why }) => `${node}: ${why}`),
     ...left.map(
       (node) =>
-        `${node}: it is in the cluster, but not in the file. ` +
-        `Its machine would stay as it is, without a cluster (to continue: --allow left-behind=${node})`,
+        `${node}: it is in the cluster, but not in the file. Its machine would stay as it is, without a cluster (to continue: --allow left-behind=${node})`,
     ),
     ...ending.map(
       ([node, containers]) =>
-        `${node}: containers of other software would end with the container runtime: ` +
-        `${containers.join(', ')} (to continue: --allow containers=${node})`,
+        `${node}: containers of other software would end with the container runtime: ${containers.join(', ')} (to continue: --allow containers=${node})`,
     ),
   ];
   if (details.length > 0)
@@ -217,10 +210,8 @@ function refuseOthers({ notOurs, leftBehind, others }: ResetAnswer, path: string
       details,
       hint:
         notOurs.length > 0
-          ? `remove ${[...new Set(notOurs.map(({ node }) => node))].join(', ')} from ${path}, and reset them ` +
-            'with the tool that set them up (kubeadm reset, or kubewright reset with their own cluster file)'
-          : 'add missing nodes to the file and move the containers, ' +
-            'or run the command again with the --allow flag that is shown for each node',
+          ? `remove ${[...new Set(notOurs.map(({ node }) => node))].join(', ')} from ${path}, and reset them with the tool that set them up (kubeadm reset, or kubewright reset with their own cluster file)`
+          : 'add missing nodes to the file and move the containers, or run the command again with the --allow flag that is shown for each node',
     });
 }
 
@@ -238,8 +229,7 @@ function refuseUnseen(
   if (unseen.length === 0) return;
   throw new AppError(
     'host-unreachable',
-    `${count(unseen.length, 'machine')} could not be checked: ` +
-      `${unseen.map(({ name }) => name).join(', ')}; nothing was changed`,
+    `${count(unseen.length, 'machine')} could not be checked: ${unseen.map(({ name }) => name).join(', ')}; nothing was changed`,
     {
       details: unseenLines(unseen.map(({ fact }) => fact)),
       hint:

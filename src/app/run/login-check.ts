@@ -6,8 +6,7 @@ import type { DeployStep } from '../../planners/board/step-types.ts';
 import { LOGIN_SECONDS } from '../../shell/markers.ts';
 
 const WAY_THROUGH =
-  'correct os.files, os.sysctls, os.packages or the firewall in the cluster file. To close this login on purpose, ' +
-  'first add the new one and set it in spec.ssh (user, port or identityFile), then close the old one';
+  'correct os.files, os.sysctls, os.packages or the firewall in the cluster file. To close this login on purpose, first add the new one and set it in spec.ssh (user, port or identityFile), then close the old one';
 
 /** The workstation's part of the action `login-checked`. It does nothing for a step without that action. */
 export class LoginCheck implements AsyncDisposable {
@@ -68,9 +67,7 @@ export class LoginCheck implements AsyncDisposable {
     const { code, message, hint, retry, details } = error;
     const isArmed = this.#step.actions.some(({ action }) => action.kind === 'way-back-armed');
     if (!isArmed || (code !== 'host-unreachable' && code !== 'sudo-refused')) return error;
-    const fate =
-      `without a new login within ${scaled(LOGIN_SECONDS)} s, ` +
-      `${this.#host.target.name} undoes its changes of files, sysctls and the firewall by itself`;
+    const fate = `without a new login within ${scaled(LOGIN_SECONDS)} s, ${this.#host.target.name} undoes its changes of files, sysctls and the firewall by itself`;
     return new AppError(code, message, { hint, retry, details: [...details, fate], cause: error });
   }
 

@@ -212,8 +212,7 @@ function failure(
   if (exitCode === DRIFTED_EXIT)
     return new AppError(
       'drifted',
-      `${hostId}: ${tail.findLast((line) => !line.startsWith(UNDONE)) ?? what}: ` +
-        'changed since kubewright made the plan, and left as it is',
+      `${hostId}: ${tail.findLast((line) => !line.startsWith(UNDONE)) ?? what}: changed since kubewright made the plan, and left as it is`,
       { retry: 'safe' },
     );
   const ofChange = failedChange(step, index, tail);

@@ -44,8 +44,7 @@ export class SharingRecord {
     if (this.#keepNothing.has(hostId)) return;
     this.#keepNothing.add(hostId);
     this.#onWarning(
-      `${hostId} cannot keep files for other nodes, so your workstation sends them again. ` +
-        'A node needs 3 GiB of free space in /var/tmp, and zstd or dpkg-deb',
+      `${hostId} cannot keep files for other nodes, so your workstation sends them again. A node needs 3 GiB of free space in /var/tmp, and zstd or dpkg-deb`,
     );
   }
 

@@ -109,8 +109,7 @@ async function readWorkloads(
       );
     }
     onProgress(
-      'the pods could not be read, ' +
-        `so kubewright does not know whether the kubelets admit all of them again: ${cause.message}`,
+      `the pods could not be read, so kubewright does not know whether the kubelets admit all of them again: ${cause.message}`,
     );
     return undefined;
   }

@@ -27,13 +27,10 @@ export function isFailure(cause: unknown): cause is AppError {
 function onlyMirror(name: string, cause: AppError): AppError {
   return new AppError(
     'artifact-failed',
-    `kubewright cannot verify ${name} from the mirror: ` +
-      'its digest is unknown, it has no valid signature, and its publisher does not answer',
+    `kubewright cannot verify ${name} from the mirror: its digest is unknown, it has no valid signature, and its publisher does not answer`,
     {
       details: [cause.message],
-      hint:
-        `get its sha256 from the publisher, write "SHA256  ${name}" into a file, ` +
-        'and name that file in KUBEWRIGHT_UPSTREAM_DIGESTS',
+      hint: `get its sha256 from the publisher, write "SHA256  ${name}" into a file, and name that file in KUBEWRIGHT_UPSTREAM_DIGESTS`,
       cause,
     },
   );

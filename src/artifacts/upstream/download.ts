@@ -23,8 +23,7 @@ const MAX_TEXT_BYTES = 4 * 1024 * 1024;
 
 /** The hint for a server that sends other bytes than the publisher's. */
 export const WRONG_BYTES =
-  'run the command again. ' +
-  'If it fails in the same way, the server or a proxy changes files: use another mirror or another --source';
+  'run the command again. If it fails in the same way, the server or a proxy changes files: use another mirror or another --source';
 
 /** Downloads a small text. Throws `artifact-failed` with the URL. */
 export function fetchText(url: string, options: FetchOptions): Promise<TextAnswer> {

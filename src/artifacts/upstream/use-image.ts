@@ -101,9 +101,7 @@ async function manifestWith(digest: string, name: string, registry: RegistryClie
     'artifact-failed',
     `${name} has the digest ${found.digest} instead of ${digest}; kubewright did not use it`,
     {
-      hint:
-        'if it is from a mirror, copy it there again with all its platforms (skopeo copy --all). ' +
-        'If the publisher has changed the tag, name the new digest in KUBEWRIGHT_UPSTREAM_DIGESTS',
+      hint: 'if it is from a mirror, copy it there again with all its platforms (skopeo copy --all). If the publisher has changed the tag, name the new digest in KUBEWRIGHT_UPSTREAM_DIGESTS',
     },
   );
 }

@@ -54,9 +54,7 @@ const ensure = buildCommand<ArtifactFlags, string[]>({
   parameters,
   docs: describeCommand({
     brief: 'download or build what is missing in the cache',
-    text:
-      'Downloads or builds programs and images. Without names, it gets everything for a cluster. ' +
-      'If it is interrupted, run it again. A build takes about 15 minutes on 2 cores, once.',
+    text: 'Downloads or builds programs and images. Without names, it gets everything for a cluster. If it is interrupted, run it again. A build takes about 15 minutes on 2 cores, once.',
     examples: [
       'kubewright artifacts ensure',
       'kubewright artifacts ensure kubeadm kubelet',
@@ -79,9 +77,7 @@ const verify = buildCommand<ArtifactFlags, string[]>({
   parameters,
   docs: describeCommand({
     brief: 'compare every file in the cache with its digest',
-    text:
-      'Compares every file in the cache with its digest. ' +
-      'Exits with 7 if one is damaged, or if a named one is missing.',
+    text: 'Compares every file in the cache with its digest. Exits with 7 if one is damaged, or if a named one is missing.',
     examples: ['kubewright artifacts verify', 'kubewright artifacts verify images-node'],
   }),
 });
@@ -121,10 +117,8 @@ const bundle = buildCommand<BundleFlags, []>({
   docs: describeCommand({
     brief: 'make a folder for offline deployments',
     text: [
-      'Makes a folder with everything that nodes need: programs, images and Debian packages, each with its sha256. ' +
-        'If it is interrupted, run it again.',
-      'Carry the folder to the offline workstation. kubewright apply ' +
-        '--source bundle:DIR checks every file before it changes a node, and opens only SSH connections.',
+      'Makes a folder with everything that nodes need: programs, images and Debian packages, each with its sha256. If it is interrupted, run it again.',
+      'Carry the folder to the offline workstation. kubewright apply --source bundle:DIR checks every file before it changes a node, and opens only SSH connections.',
     ].join('\n'),
     usage: [
       '--out DIR [--file FILE | ' +
@@ -159,10 +153,8 @@ const lock = buildCommand<LockFlags, []>({
   docs: describeCommand({
     brief: 'write or update cluster.lock',
     text: [
-      'Writes the versions, digests and source of all programs and images into cluster.lock, next to cluster.yaml. ' +
-        'The first apply does the same. Keep both files in version control.',
-      'Later runs use the same bytes. apply rejects others and shows the differences (exit 5). ' +
-        '--update accepts the current ones, and shows what that changes.',
+      'Writes the versions, digests and source of all programs and images into cluster.lock, next to cluster.yaml. The first apply does the same. Keep both files in version control.',
+      'Later runs use the same bytes. apply rejects others and shows the differences (exit 5). --update accepts the current ones, and shows what that changes.',
     ].join('\n'),
     examples: [
       'kubewright artifacts lock',
@@ -184,8 +176,7 @@ const prune = buildCommand<PruneFlags, []>({
   docs: describeCommand({
     brief: 'delete what this version does not need from the cache',
     text: [
-      'Lists what older versions of kubewright left in the cache, and releases ' +
-        'that no command has used for 90 days. It shows sizes, asks, and deletes them. Files of labs stay.',
+      'Lists what older versions of kubewright left in the cache, and releases that no command has used for 90 days. It shows sizes, asks, and deletes them. Files of labs stay.',
     ].join('\n'),
     examples: ['kubewright artifacts prune', 'kubewright artifacts prune --yes'],
   }),

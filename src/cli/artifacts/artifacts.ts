@@ -70,8 +70,7 @@ export async function prune(this: CliContext, { yes }: PruneFlags): Promise<void
     if (!terminal.canAsk || terminal.format === 'json')
       throw new AppError(
         'usage',
-        `artifacts prune needs your confirmation to remove ${count(unused.length, 'entry', 'entries')}, ` +
-          'and cannot ask for it here',
+        `artifacts prune needs your confirmation to remove ${count(unused.length, 'entry', 'entries')}, and cannot ask for it here`,
         {
           hint: 'run it with --yes',
         },

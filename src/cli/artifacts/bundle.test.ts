@@ -3,9 +3,9 @@ import type { BundleChoice } from '../../app/artifacts/bundle-artifacts.ts';
 import { artifactBundleJson, artifactBundleSchema } from '../../contract/artifact-bundle.ts';
 import { parseSource, sourceWords } from '../../app/artifacts/source-words.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
 
-function bundling(): { readonly asked: BundleChoice[]; readonly verbs: Partial<Verbs> } {
+function bundling(): { readonly asked: BundleChoice[]; readonly verbs: FakeVerbs } {
   const asked: BundleChoice[] = [];
   const bundleArtifacts = async (choice: BundleChoice) => {
     asked.push(choice);
@@ -20,7 +20,7 @@ function bundling(): { readonly asked: BundleChoice[]; readonly verbs: Partial<V
   };
   return {
     asked,
-    verbs: { artifacts: async () => ({ bundleArtifacts }) as unknown as Awaited<ReturnType<Verbs['artifacts']>> },
+    verbs: { artifacts: async () => ({ bundleArtifacts }) },
   };
 }
 

@@ -52,8 +52,7 @@ function renderBundle({
 }: ArtifactBundleJson): string {
   const all = [architecture, ...otherArchitectures.map((other) => other.architecture)].join(' and ');
   return [
-    `${directory}: ${count(artifacts.length, 'artifact')} for Kubernetes ${kubernetes} ` +
-      `on ${all} from source ${source}, ${megabytes(compressedBytes ?? sizeBytes)}`,
+    `${directory}: ${count(artifacts.length, 'artifact')} for Kubernetes ${kubernetes} on ${all} from source ${source}, ${megabytes(compressedBytes ?? sizeBytes)}`,
     'next:',
     `  kubewright apply --source bundle:${directory}`,
     '',

@@ -3,7 +3,7 @@ import type { LockChoice } from '../../app/artifacts/lock-artifacts.ts';
 import { artifactLockJson, artifactLockSchema } from '../../contract/artifact-lock.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerb } from '../../app/testing/fake-verbs.ts';
 
 const lock = artifactLockJson({
   kubernetes: '1.36.3',
@@ -17,7 +17,7 @@ const newLock = { path: '/c/cluster.lock', lock };
 function disk(problem?: Error): {
   readonly written: string[];
   readonly asked: LockChoice[];
-  readonly lock: Verbs['lock'];
+  readonly lock: FakeVerb<'lock'>;
 } {
   const written: string[] = [];
   const asked: LockChoice[] = [];

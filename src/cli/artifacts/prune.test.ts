@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
 import { artifactPruneJson, artifactPruneSchema } from '../../contract/artifact-list.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 
@@ -7,7 +7,7 @@ const entry = (id: string, sizeBytes: number) => ({ id, path: `/cache/entries/${
 const OLD = [entry('kubeadm-1.30.0', 70_000_000), entry('etcd-3.5.0', 30_500_000)];
 
 /** A cache with these unused entries. Records what is removed. */
-function cache(unused = OLD): { readonly removed: string[]; readonly verbs: Partial<Verbs> } {
+function cache(unused = OLD): { readonly removed: string[]; readonly verbs: FakeVerbs } {
   const removed: string[] = [];
   const artifacts = {
     findUnusedArtifacts: async () => unused,
@@ -16,7 +16,7 @@ function cache(unused = OLD): { readonly removed: string[]; readonly verbs: Part
       return artifactPruneJson(entries);
     },
   };
-  return { removed, verbs: { artifacts: async () => artifacts as unknown as Awaited<ReturnType<Verbs['artifacts']>> } };
+  return { removed, verbs: { artifacts: async () => artifacts as never } };
 }
 
 describe('artifacts prune', () => {

@@ -1,21 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { labListJson } from '../../contract/lab-list.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
 
 const machine = (lab: string, name: string) =>
   ({ lab, name, address: '10.88.0.11', pid: null, state: 'stopped' }) as const;
 const machines = labListJson([machine('demo', 'cp-1'), machine('demo', 'w-1'), machine('two', 'cp-1')]);
 
 const verbs = {
-  lab: async () => ({ listLabs: async () => machines }) as unknown as Awaited<ReturnType<Verbs['lab']>>,
-  audit: async () =>
-    ({ ruleCodes: () => ['node-not-ready', 'version-skew'] }) as unknown as Awaited<ReturnType<Verbs['audit']>>,
-  artifacts: async () =>
-    ({ artifactNames: () => ['kubeadm', 'etcd'], kubernetesVersions: async () => ['1.36.3'] }) as unknown as Awaited<
-      ReturnType<Verbs['artifacts']>
-    >,
-} satisfies Partial<Verbs>;
+  lab: async () => ({ listLabs: async () => machines }),
+  audit: async () => ({ ruleCodes: () => ['node-not-ready', 'version-skew'] }),
+  artifacts: async () => ({ artifactNames: () => ['kubeadm', 'etcd'], kubernetesVersions: async () => ['1.36.3'] }),
+} satisfies FakeVerbs;
 
 /** Proposals for the last of these words. */
 async function proposed(...words: readonly string[]): Promise<readonly string[]> {

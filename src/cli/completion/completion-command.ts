@@ -16,11 +16,9 @@ export const completionCommand = buildCommand<object, [Shell]>({
   docs: describeCommand({
     brief: 'print the completion script for a shell',
     text: [
-      'Prints a script that completes commands, flags, values, ' +
-        'and names of nodes, labs, artifacts and rules. Install it with:',
+      'Prints a script that completes commands, flags, values, and names of nodes, labs, artifacts and rules. Install it with:',
       '  bash   source <(kubewright completion bash)                                          in ~/.bashrc',
-      '  zsh    source <(kubewright completion zsh)                                           ' +
-        'in ~/.zshrc, after compinit',
+      '  zsh    source <(kubewright completion zsh)                                           in ~/.zshrc, after compinit',
       '  fish   kubewright completion fish > ~/.config/fish/completions/kubewright.fish',
     ].join('\n'),
     examples: ['kubewright completion bash', 'kubewright completion fish > ~/.config/fish/completions/kubewright.fish'],

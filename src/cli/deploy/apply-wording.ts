@@ -30,9 +30,7 @@ const UNASKED_OF_EDIT = { command: 'this command', hint: 'run it again with --ye
 export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<PlannedCluster> {
   const { source, plan, allow = [], dead, until } = flags;
   return {
-    again:
-      `kubewright apply${optionWords(flags)}${sourceFlagWords(source)}${hostKeysWords(flags)}${consentWords(allow)}` +
-      `${plan === undefined ? '' : ` --plan ${quote(plan)}`}${deadWords(dead)}${untilWords(until)}`,
+    again: `kubewright apply${optionWords(flags)}${sourceFlagWords(source)}${hostKeysWords(flags)}${consentWords(allow)}${plan === undefined ? '' : ` --plan ${quote(plan)}`}${deadWords(dead)}${untilWords(until)}`,
     preview:
       ({ loaded, refused }) =>
       (json, paint) =>

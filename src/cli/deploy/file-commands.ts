@@ -59,12 +59,9 @@ export const initCommand = buildCommand<InitFlags, []>({
   docs: describeCommand({
     brief: 'write a first cluster file with comments',
     text: [
-      'Writes a valid cluster file with comments. Nodes without a name get cp-1, cp-2, w-1 and so on. ' +
-        'If you name no node, the file contains examples to replace.',
-      'If SSH needs another address, a DNS name or an alias, write ADDRESS@HOST. ' +
-        'With only @HOST or a name, kubewright logs in and asks the machine for its private address.',
-      'It asks upstream and the Go module proxy for the newest release of Kubernetes, ' +
-        'unless you name one with --kubernetes-version. It replaces an existing file only with --force.',
+      'Writes a valid cluster file with comments. Nodes without a name get cp-1, cp-2, w-1 and so on. If you name no node, the file contains examples to replace.',
+      'If SSH needs another address, a DNS name or an alias, write ADDRESS@HOST. With only @HOST or a name, kubewright logs in and asks the machine for its private address.',
+      'It asks upstream and the Go module proxy for the newest release of Kubernetes, unless you name one with --kubernetes-version. It replaces an existing file only with --force.',
     ].join('\n'),
     usage: [
       '[--control-plane [NAME=]ADDRESS]... [--worker [NAME=]ADDRESS]... ' +
@@ -99,8 +96,7 @@ export const validateCommand = buildCommand<ValidateFlags, []>({
     brief: 'check the cluster file and the local files that it names',
     text: [
       'Checks the cluster file, its lock, files of the control plane, manifests, local charts, values and secrets.',
-      'It connects to no node and downloads nothing. ' +
-        'It exits with 3 if it finds an error, and lists what it could not check.',
+      'It connects to no node and downloads nothing. It exits with 3 if it finds an error, and lists what it could not check.',
     ].join('\n'),
     examples: ['kubewright validate', 'kubewright validate -f prod.yaml --no-secrets'],
   }),
@@ -137,10 +133,8 @@ export const explainCommand = buildCommand<ExplainFlags, [key?: string]>({
   docs: describeCommand({
     brief: 'describe a key of the cluster file, and show its value',
     text: [
-      'Describes a key of the cluster file. ' +
-        'It shows the effective value, and whether that comes from the node, its pool, the cluster or a default.',
-      'It reads only the file, and connects to no node. ' +
-        'Without a file, it shows the default. Without a key, it lists the sections.',
+      'Describes a key of the cluster file. It shows the effective value, and whether that comes from the node, its pool, the cluster or a default.',
+      'It reads only the file, and connects to no node. Without a file, it shows the default. Without a key, it lists the sections.',
     ].join('\n'),
     examples: [
       'kubewright explain',
@@ -157,8 +151,7 @@ export const schemaCommand = buildCommand<object, []>({
   docs: describeCommand({
     brief: 'print the JSON Schema of the cluster file, for editors',
     text: [
-      'Prints the JSON Schema of the cluster file. ' +
-        'Editors use it to complete keys, to explain them, and to mark errors.',
+      'Prints the JSON Schema of the cluster file. Editors use it to complete keys, to explain them, and to mark errors.',
       'For editors with the YAML language server, put this into the first line of the cluster file: ' +
         '# yaml-language-server: $schema=cluster.schema.json',
       'plan and apply also check what a schema cannot, such as overlapping ranges, before they open a connection.',

@@ -3,7 +3,7 @@ import type * as OpenAudit from '../../app/fleet/open-named-hosts.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
 
 const WARNING = 'cluster.yaml:7:3: warning: there are 2 control planes [control-planes-even]';
 const refuse = (): never => {
@@ -11,7 +11,7 @@ const refuse = (): never => {
 };
 
 /** Everything before the first connection. */
-const verbs: Partial<Verbs> = {
+const verbs: FakeVerbs = {
   ...plannedWorld({ warnings: [WARNING] }).verbs,
   openFleet: async () => ({ openFleet: refuse }),
   kubeconfig: async () => ({
@@ -21,10 +21,7 @@ const verbs: Partial<Verbs> = {
     writeKubeconfig: refuse,
     mergeKubeconfig: refuse,
   }),
-  audit: async () =>
-    ({ openAuditCluster: refuse satisfies typeof OpenAudit.openAuditCluster }) as unknown as Awaited<
-      ReturnType<Verbs['audit']>
-    >,
+  audit: async () => ({ openAuditCluster: refuse satisfies typeof OpenAudit.openAuditCluster }),
 };
 
 it.each([

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
 import * as files from '../../app/files/init-cluster-file.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 
-const verbs: Partial<Verbs> = {
+const verbs: FakeVerbs = {
   init: async () => ({ ...files, newestRelease: async () => ({ version: '1.36.3' }) }),
   addresses: async () => ({
     askAddresses: async (targets) => ({

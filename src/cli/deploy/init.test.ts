@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { newClusterFile } from '../../app/files/init-cluster-file.ts';
 import type { NewestRelease } from '../../app/releases/available-releases.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
 
 interface Written {
   readonly path: string;
@@ -14,7 +14,7 @@ interface Written {
 /** The real text, with a file system that records its files. */
 function bench(newest: NewestRelease = { version: '1.37.3' }): {
   readonly written: Written[];
-  readonly verbs: Partial<Verbs>;
+  readonly verbs: FakeVerbs;
 } {
   const written: Written[] = [];
   const writeClusterFile = async (path: string, text: string, { force }: { readonly force: boolean }) =>

@@ -26,8 +26,7 @@ const applyFlags = {
 } as const;
 
 const LIKE_APPLY =
-  'Then it shows the change and the plan, asks, and applies them. The file keeps its comments. ' +
-  'If you decline, or if kubewright rejects the plan, the file stays as it is.';
+  'Then it shows the change and the plan, asks, and applies them. The file keeps its comments. If you decline, or if kubewright rejects the plan, the file stays as it is.';
 
 const add = buildCommand<AddFlags, Placed[]>({
   loader: async () => (await import('./node.ts')).add,
@@ -103,9 +102,7 @@ const remove = buildCommand<RemoveFlags, string[]>({
   },
   docs: describeCommand({
     brief: 'remove nodes from the cluster file and from the cluster',
-    text:
-      'Removes nodes from the cluster file. ' +
-      `${LIKE_APPLY} Their pods move to other nodes first, and their machines get back what was there before.`,
+    text: `Removes nodes from the cluster file. ${LIKE_APPLY} Their pods move to other nodes first, and their machines get back what was there before.`,
     examples: [
       'kubewright node remove w-3',
       'kubewright node remove cp-1 w-2 --yes',
@@ -132,9 +129,7 @@ const move = buildCommand<NodeFlags, Placed[]>({
   },
   docs: describeCommand({
     brief: 'give nodes new addresses',
-    text:
-      'Changes addresses in the cluster file. ' +
-      `${LIKE_APPLY} Each node leaves the cluster and joins again, one after another.`,
+    text: `Changes addresses in the cluster file. ${LIKE_APPLY} Each node leaves the cluster and joins again, one after another.`,
     examples: [
       'kubewright node move w-3=10.0.1.23',
       'kubewright node move cp-1=10.0.1.11 cp-2=10.0.1.12 cp-3=10.0.1.13',
@@ -152,8 +147,7 @@ const replace = buildCommand<ReplaceFlags, [string]>({
         optional: true,
         placeholder: 'NAME=ADDRESS',
         brief:
-          'new machine, with the old name or another one; ' +
-          'by default the machine at the old address, which was installed again',
+          'new machine, with the old name or another one; by default the machine at the old address, which was installed again',
       },
       dead: {
         kind: 'boolean',
@@ -188,9 +182,7 @@ export const nodeCommands = buildRouteMap<string, CliContext>({
   },
   docs: describeCommand({
     brief: 'add, remove, replace, move, reboot and drain nodes',
-    text:
-      'Changes nodes in the cluster file and in the cluster with one command. ' +
-      'Reboots and drains leave the file as it is.',
+    text: 'Changes nodes in the cluster file and in the cluster with one command. Reboots and drains leave the file as it is.',
     examples: ['kubewright node add w-4=10.0.0.24', 'kubewright node remove w-3'],
   }),
 });

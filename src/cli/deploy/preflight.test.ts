@@ -5,6 +5,7 @@ import { reportSchema, judgedReportJson, type FindingJson } from '../../contract
 import { AppError } from '../../errors/app-error.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
+import type { FakeVerb } from '../../app/testing/fake-verbs.ts';
 import type { Verbs } from '../../app/verbs.ts';
 
 const swap: FindingJson = {
@@ -28,7 +29,7 @@ function warned() {
     const consents = context.purpose.kind === 'run' ? context.purpose.consents : undefined;
     if (consents !== undefined && consents.allowed.length === 0 && (await consents.ask?.(report)) !== true)
       throw new AppError('refused', 'preflight found 1 warning; nothing was changed', { hint: next, answer: report });
-    return (await verbs.plan!()).planCluster(loaded, context);
+    return (await verbs.plan!()).planCluster!(loaded, context);
   };
   return { given, calls, verbs: { ...verbs, plan: async () => ({ planCluster }) } };
 }
@@ -109,7 +110,7 @@ describe('apply --check', () => {
   function checked(exitCode: number) {
     const given: CheckContext[] = [];
     const { verbs, calls } = plannedWorld();
-    const check: Verbs['check'] = async () => ({
+    const check: FakeVerb<'check'> = async () => ({
       checkCluster: async (_loaded, context) => {
         given.push(context);
         return { report, exitCode, next: exitCode === 0 ? undefined : next };

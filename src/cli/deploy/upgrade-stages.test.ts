@@ -16,7 +16,7 @@ async function apply(
     return {
       planCluster: async (loaded, context) => {
         contexts.push(context);
-        const planned = await planCluster(loaded, context);
+        const planned = await planCluster!(loaded, context);
         if (context.reached !== undefined) return second === undefined ? planned : second();
         return { ...planned, json: { ...planned.json, stages: ['1.36.3', '1.37.2'] } };
       },

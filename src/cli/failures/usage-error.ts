@@ -110,9 +110,7 @@ function wordsOfFlag(error: unknown): Words | undefined {
   if (error instanceof UnsatisfiedFlagError) return { what: `--${error.externalFlagName} needs a value` };
   if (error instanceof UnexpectedFlagError)
     return {
-      what:
-        `--${error.externalFlagName} is given twice: ` +
-        `${JSON.stringify(error.previousInput)} and ${JSON.stringify(error.input)}`,
+      what: `--${error.externalFlagName} is given twice: ${JSON.stringify(error.previousInput)} and ${JSON.stringify(error.input)}`,
     };
   if (error instanceof InvalidNegatedFlagSyntaxError) return { what: `--${error.externalFlagName} takes no value` };
   return undefined;

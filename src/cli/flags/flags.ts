@@ -46,8 +46,7 @@ export const sourceFlag = {
     optional: true,
     placeholder: 'SOURCE',
     brief:
-      'where programs and images come from: go, upstream or bundle:DIR; ' +
-      'by default kubewright chooses one and reports it',
+      'where programs and images come from: go, upstream or bundle:DIR; by default kubewright chooses one and reports it',
   },
 } as const;
 
@@ -109,8 +108,7 @@ export const untilFlag = {
     optional: true,
     placeholder: 'NODE',
     brief:
-      'upgrade the control planes and this worker to the version in the file, ' +
-      'and leave the other workers for a later run',
+      'upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run',
   },
 } as const;
 

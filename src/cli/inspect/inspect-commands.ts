@@ -31,12 +31,9 @@ export const statusCommand = buildCommand<StatusFlags, []>({
   docs: describeCommand({
     brief: 'show the current state of the cluster',
     text: [
-      'Shows nodes with their versions and stopped services, etcd members with their leader, ' +
-        'days until certificates expire, the endpoint, the last run, and who holds a lock.',
-      'It answers within ten seconds, also while nodes are down. ' +
-        'If it could not see something, it reports that and exits with 4.',
-      'It does not check whether anything is wrong. kubewright verify does. ' +
-        'With --watch and -o json, each line is one JSON value.',
+      'Shows nodes with their versions and stopped services, etcd members with their leader, days until certificates expire, the endpoint, the last run, and who holds a lock.',
+      'It answers within ten seconds, also while nodes are down. If it could not see something, it reports that and exits with 4.',
+      'It does not check whether anything is wrong. kubewright verify does. With --watch and -o json, each line is one JSON value.',
     ].join('\n'),
     examples: [
       'kubewright status',
@@ -70,10 +67,8 @@ export const verifyCommand = buildCommand<VerifyFlags, []>({
   docs: describeCommand({
     brief: 'check the running cluster against the cluster file',
     text: [
-      'Checks every node, the API, etcd and the certificates, ' +
-        'and from pods on every node also DNS, services and the network.',
-      'The pods are in the namespace kubewright-verify, which it deletes at the end. ' +
-        'It exits with 4 if something could not be checked.',
+      'Checks every node, the API, etcd and the certificates, and from pods on every node also DNS, services and the network.',
+      'The pods are in the namespace kubewright-verify, which it deletes at the end. It exits with 4 if something could not be checked.',
     ].join('\n'),
     examples: [
       'kubewright verify',
@@ -111,10 +106,8 @@ export const diagnoseCommand = buildCommand<DiagnoseFlags, []>({
   docs: describeCommand({
     brief: 'write one archive for a bug report',
     text: [
-      'Collects the status, the findings, the cluster file, the last journal, and logs and manifests of the nodes. ' +
-        'It changes nothing, and works while the API is down.',
-      'It reads no keys and no kubeconfigs, and removes passwords and tokens from the rest. ' +
-        'Names and addresses stay. Parts that it cannot collect are listed, and it still exits with 0.',
+      'Collects the status, the findings, the cluster file, the last journal, and logs and manifests of the nodes. It changes nothing, and works while the API is down.',
+      'It reads no keys and no kubeconfigs, and removes passwords and tokens from the rest. Names and addresses stay. Parts that it cannot collect are listed, and it still exits with 0.',
     ].join('\n'),
     examples: ['kubewright diagnose', 'kubewright diagnose --node w-7 --out report.tar.gz'],
   }),
@@ -143,10 +136,8 @@ export const tunnelCommand = buildCommand<TunnelFlags, string[]>({
   docs: describeCommand({
     brief: 'reach the API through SSH',
     text: [
-      'Forwards a port on 127.0.0.1 to the API, through any control plane that answers, until Ctrl-C. ' +
-        'kubewright kubeconfig --tunnel writes a kubeconfig for it.',
-      "A command gets its own tunnel, and the administrator's login in KUBECONFIG. " +
-        'The exit code is that of the command.',
+      'Forwards a port on 127.0.0.1 to the API, through any control plane that answers, until Ctrl-C. kubewright kubeconfig --tunnel writes a kubeconfig for it.',
+      "A command gets its own tunnel, and the administrator's login in KUBECONFIG. The exit code is that of the command.",
     ].join('\n'),
     usage: ['[--file FILE] [--port PORT]', '[--file FILE] -- COMMAND...'],
     examples: ['kubewright tunnel', 'kubewright tunnel -- kubectl get nodes'],
@@ -172,10 +163,8 @@ export const versionsCommand = buildCommand<VersionsFlags, []>({
   docs: describeCommand({
     brief: 'list the releases of Kubernetes, and what the cluster runs',
     text: [
-      'Lists the releases of Kubernetes that you can write into a cluster file. ' +
-        'It marks the newest ones, those in the cache, and those that are not supported.',
-      'If there is a cluster file, it also shows which nodes run which release. ' +
-        'If it could not see a node, it reports that and exits with 4.',
+      'Lists the releases of Kubernetes that you can write into a cluster file. It marks the newest ones, those in the cache, and those that are not supported.',
+      'If there is a cluster file, it also shows which nodes run which release. If it could not see a node, it reports that and exits with 4.',
       'If no source answers, it lists what this workstation knows.',
     ].join('\n'),
     examples: [

@@ -75,13 +75,10 @@ export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
   docs: describeCommand({
     brief: 'print a kubeconfig for administrators or for one user',
     text: [
-      'Prints a kubeconfig with spec.endpoint.external, else with spec.endpoint.virtualAddress, ' +
-        'else with the address of a healthy control plane. It gives full access to the cluster.',
+      'Prints a kubeconfig with spec.endpoint.external, else with spec.endpoint.virtualAddress, else with the address of a healthy control plane. It gives full access to the cluster.',
       'It tries the address from your workstation. If a control plane answers only at its ssh.host, it writes that.',
-      'With --user, the cluster signs a new login. It has only the rights that RBAC gives ' +
-        'that user and the groups. Kubernetes cannot revoke it before it expires.',
-      '--merge adds it to an existing kubeconfig, or updates the entry of an earlier merge. ' +
-        'Other entries and the current context stay. A copy of the old file is next to it.',
+      'With --user, the cluster signs a new login. It has only the rights that RBAC gives that user and the groups. Kubernetes cannot revoke it before it expires.',
+      '--merge adds it to an existing kubeconfig, or updates the entry of an earlier merge. Other entries and the current context stay. A copy of the old file is next to it.',
     ].join('\n'),
     usage: [
       '[--file FILE] [--direct | --tunnel] [--out FILE]',

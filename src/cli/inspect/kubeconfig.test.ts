@@ -3,7 +3,7 @@ import type { MergeResult } from '../../app/kubeconfigs/merge-kubeconfig.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerb, FakeVerbs } from '../../app/testing/fake-verbs.ts';
 import { demoCluster } from '../../app/testing/demo-cluster.ts';
 
 const entries = {
@@ -17,9 +17,9 @@ const entries = {
 };
 
 /** A control plane that answers, and files that record what is written. */
-function bench(merged: Partial<MergeResult> = {}): { readonly written: unknown[]; readonly verbs: Partial<Verbs> } {
+function bench(merged: Partial<MergeResult> = {}): { readonly written: unknown[]; readonly verbs: FakeVerbs } {
   const written: unknown[] = [];
-  const kubeconfig: Verbs['kubeconfig'] = async () => ({
+  const kubeconfig: FakeVerb<'kubeconfig'> = async () => ({
     adminKubeconfig: async () => ({ node: 'cp-2', through: 'cp-2', text: 'kind: Config\n', entries }),
     withLogin: async (admin, wish) => ({ ...admin, text: JSON.stringify(wish), expires: new Date(0) }),
     checkKubeconfigPath: async (path) => {
@@ -109,16 +109,16 @@ describe('kubeconfig', () => {
 describe('an address that the workstation does not reach', () => {
   async function run(answering: string, ...flags: readonly string[]) {
     const { verbs } = bench();
-    const loaded = await (await verbs.clusterFile!()).readClusterFile();
+    const loaded = await (await verbs.clusterFile!()).readClusterFile!();
     const sshOf = new Map(demoCluster.nodes.map(({ name }) => [name, { user: 'root', host: `${name}.example.com` }]));
     const { openFleet } = await verbs.openFleet!();
-    const own: Partial<Verbs> = {
+    const own: FakeVerbs = {
       clusterFile: async () => ({
         readClusterFile: async () => ({ ...loaded, cluster: { ...demoCluster, sshOf } }),
       }),
       openFleet: async () => ({
         openFleet: (...args) => ({
-          ...openFleet(...args),
+          ...openFleet!(...args),
           tryTls: async ({ url }) => (url === answering ? undefined : 'no answer'),
         }),
       }),

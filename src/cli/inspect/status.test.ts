@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { statusJson, type StatusJson } from '../../contract/status.ts';
 import { runOnBench, undisturbed } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
 
 const seen = statusJson({
   ...{
@@ -21,7 +21,7 @@ const seen = statusJson({
 });
 const unseen: StatusJson = { ...seen, unknown: [{ node: 'cp-2', what: 'the machine', why: 'no route' }] };
 
-function showing(look: () => StatusJson): Partial<Verbs> {
+function showing(look: () => StatusJson): FakeVerbs {
   return { ...plannedWorld().verbs, status: async () => ({ clusterStatus: async () => look() }) };
 }
 

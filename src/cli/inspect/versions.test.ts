@@ -6,7 +6,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { ErrorCode } from '../../errors/codes.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerb, FakeVerbs } from '../../app/testing/fake-verbs.ts';
 
 const available: AvailableReleases = {
   versions: ['1.37.3'],
@@ -15,7 +15,7 @@ const available: AvailableReleases = {
 };
 
 /** Lists one release, and the name of the cluster that was looked at. */
-const verbsFor = (clusterFile: Verbs['clusterFile'] | undefined, found = available): Partial<Verbs> => {
+const verbsFor = (clusterFile: FakeVerb<'clusterFile'> | undefined, found = available): FakeVerbs => {
   const world = plannedWorld().verbs;
   return {
     ...world,
@@ -34,7 +34,7 @@ const verbsFor = (clusterFile: Verbs['clusterFile'] | undefined, found = availab
   };
 };
 const failing =
-  (code: ErrorCode): Verbs['clusterFile'] =>
+  (code: ErrorCode): FakeVerb<'clusterFile'> =>
   async () => ({ readClusterFile: () => Promise.reject(new AppError(code, 'cluster.yaml has 1 problem')) });
 
 describe('versions', () => {

@@ -213,9 +213,7 @@ const save = buildCommand<LabFlags, []>({
   parameters: onLab,
   docs: describeCommand({
     brief: 'save the state of a lab',
-    text:
-      'Saves the state of a lab, and replaces the last saved one. Its machines pause for some seconds. ' +
-      'kubewright lab restore starts them as after a power cut at that moment.',
+    text: 'Saves the state of a lab, and replaces the last saved one. Its machines pause for some seconds. kubewright lab restore starts them as after a power cut at that moment.',
     examples: ['kubewright lab save --name demo'],
   }),
 });

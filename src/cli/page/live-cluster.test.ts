@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { readClusterFile } from '../../app/files/cluster-file.ts';
 import { openFleet, type OpenFleet } from '../../app/fleet/open-fleet.ts';
 import { DEMO_FILE } from '../../app/testing/demo-cluster.ts';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
 import type { CliContext } from '../context.ts';
 import { openLiveCluster } from './live-cluster.ts';
 
@@ -17,7 +17,7 @@ it('opens the machines again only after an edit, and remembers what sudo said ab
   const opened: OpenFleet[] = [];
   // No connection opens before the first request.
   const recording: typeof openFleet = (cluster, access) => (opened.push(openFleet(cluster, access)), opened.at(-1)!);
-  const verbs: Partial<Verbs> = {
+  const verbs: FakeVerbs = {
     clusterFile: async () => ({ readClusterFile }),
     openFleet: async () => ({ openFleet: recording }),
   };

@@ -23,8 +23,7 @@ export const resetCommand = buildCommand<ResetFlags, []>({
         variadic: ',',
         placeholder: 'NAME[=ADDRESS]',
         brief:
-          'reset only this machine, which is no longer a node of the running cluster; ' +
-          'add the address if the file does not have it',
+          'reset only this machine, which is no longer a node of the running cluster; add the address if the file does not have it',
       },
       dryRun: {
         kind: 'boolean',
@@ -47,13 +46,9 @@ export const resetCommand = buildCommand<ResetFlags, []>({
   docs: describeCommand({
     brief: 'remove the cluster and restore its machines',
     text: [
-      'Shows what it would stop, remove and restore on each machine, and what stays. ' +
-        'Then it asks. It knows the earlier state from a ledger on each machine.',
-      'All objects and keys of the cluster are lost. Data in hostPath and local volumes stays on the machines, ' +
-        'such as that of local-path in /opt/local-path-provisioner. You can use the machines again at once.',
-      'Directories that were empty before the cluster, such as /var/lib/containerd, are emptied completely. ' +
-        'kubewright does not reset machines without a ledger, and lists containers of other software. ' +
-        'If something fails, run it again.',
+      'Shows what it would stop, remove and restore on each machine, and what stays. Then it asks. It knows the earlier state from a ledger on each machine.',
+      'All objects and keys of the cluster are lost. Data in hostPath and local volumes stays on the machines, such as that of local-path in /opt/local-path-provisioner. You can use the machines again at once.',
+      'Directories that were empty before the cluster, such as /var/lib/containerd, are emptied completely. kubewright does not reset machines without a ledger, and lists containers of other software. If something fails, run it again.',
     ].join('\n'),
     examples: [
       'kubewright reset --dry-run',

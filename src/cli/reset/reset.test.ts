@@ -4,7 +4,7 @@ import type { PlannedReset, ResetContext } from '../../app/reset/plan-cluster-re
 import { planJson } from '../../contract/plan.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerb, FakeVerbs } from '../../app/testing/fake-verbs.ts';
 
 interface World {
   readonly steps?: typeof twoSteps;
@@ -12,7 +12,7 @@ interface World {
 }
 
 function resetting({ steps = twoSteps, refused = [] }: World = {}): {
-  readonly verbs: Partial<Verbs>;
+  readonly verbs: FakeVerbs;
   readonly log: unknown[];
 } {
   const log: unknown[] = [];
@@ -28,13 +28,13 @@ function resetting({ steps = twoSteps, refused = [] }: World = {}): {
     stays: { 'cp-1': ['a lock'], 'w-1': ['a lock'] },
     snapshot: { cluster: { state: 'unknown' } },
   } as unknown as PlannedReset;
-  const reset: Verbs['reset'] = async () => ({
+  const reset: FakeVerb<'reset'> = async () => ({
     planClusterReset: async (_loaded, { allowed, purpose }: ResetContext) => {
       log.push(['plan', allowed, purpose.kind === 'run']);
       return planned;
     },
   });
-  const apply: Verbs['apply'] = async () => {
+  const apply: FakeVerb<'apply'> = async () => {
     log.push('apply');
     const verb = await world.verbs.apply?.();
     if (verb === undefined) throw new Error('nobody applies');

@@ -204,8 +204,7 @@ function tellOfStops(
     tell(
       running.size === 0
         ? 'stopping: no step is running'
-        : `stopping: waiting for ${[...running.values()].join(', ')}. ` +
-            'To end kubewright now, press Ctrl-C again: running steps finish on their nodes',
+        : `stopping: waiting for ${[...running.values()].join(', ')}. To end kubewright now, press Ctrl-C again: running steps finish on their nodes`,
     );
   };
   const second = (): void => tell(`ended: running steps finish on their nodes. To continue, run ${again}`);

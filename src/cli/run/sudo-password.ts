@@ -50,8 +50,7 @@ async function asked({ askSecret, terminal }: CliContext, users: readonly string
 
 /** Does not repeat the given value, because it may be the password itself. */
 const HOW =
-  'give the NAME of a variable with --sudo-password-env, or a FILE with --sudo-password-file. ' +
-  'Never write the password itself on the command line';
+  'give the NAME of a variable with --sudo-password-env, or a FILE with --sudo-password-file. Never write the password itself on the command line';
 
 /**
  * The password must be exactly one line. Anything else is a mistake that would count as a failed

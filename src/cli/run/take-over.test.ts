@@ -11,7 +11,7 @@ async function apply(words: readonly string[], options: BenchOptions = {}) {
     return {
       planCluster: async (loaded, context) => {
         taken.push(context.purpose.kind === 'run' ? context.purpose.takeOver : undefined);
-        return await planCluster(loaded, context);
+        return await planCluster!(loaded, context);
       },
     };
   };

@@ -1,7 +1,8 @@
 import type { Interruption } from '../context.ts';
 import { runCli } from '../run-cli.ts';
+import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
 import type { Verbs } from '../../app/verbs.ts';
-import { verbs as realVerbs } from '../../main/verbs.ts';
+import { verbs as realVerbs } from '../../app/verbs.ts';
 
 /** The result and the output of a command line that ran in this process. */
 export interface CliRun {
@@ -12,7 +13,7 @@ export interface CliRun {
 }
 
 export interface BenchOptions {
-  readonly verbs?: Partial<Verbs>;
+  readonly verbs?: FakeVerbs;
   readonly isTerminal?: boolean;
   /** Width of that terminal. */
   readonly columns?: number;
@@ -66,7 +67,7 @@ export async function runOnBench(argv: readonly string[], options: BenchOptions 
       hasReader,
     },
     interruption,
-    verbs: { ...noVerbs, ...verbs },
+    verbs: { ...noVerbs, ...verbs } as Verbs,
     ask: async (question) => {
       asked.push(question);
       return typeof agrees === 'function' ? agrees(question) : agrees;

@@ -3,7 +3,7 @@ import type { LoadedCluster } from '../../app/files/cluster-file.ts';
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
 import { planJson, type PlanJson, type PlanStepJson } from '../../contract/plan.ts';
 import { reportJson, type FindingJson } from '../../contract/report.ts';
-import type { Verbs } from '../../app/verbs.ts';
+import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
 
 const step = (hostId: string, title: string) => ({
   id: `${hostId}/${title.replaceAll(' ', '-')}`,
@@ -33,7 +33,7 @@ export interface PlannedWorld {
 export interface WorldLog {
   /** The verbs that were called, in order. */
   readonly calls: string[];
-  readonly verbs: Partial<Verbs>;
+  readonly verbs: FakeVerbs;
 }
 
 /** Fake verbs that plan these steps for a cluster of one machine. `carryOut` decides how the run ends. */
@@ -51,7 +51,7 @@ export function plannedWorld({
   const calls: string[] = [];
   const loaded = loadedCluster(plugin, warnings);
   const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps, texts });
-  const verbs: Partial<Verbs> = {
+  const verbs: FakeVerbs = {
     clusterFile: async () => ({
       readClusterFile: async (path, _signal, options) => {
         recordEdits(loaded, path, options?.edits ?? []);

@@ -1,8 +1,8 @@
-import { parse } from 'yaml';
 import { z } from 'zod';
 import { addressOfKubeVip, whyKubeVipStays, type KubeVipEnv } from '../../model/kube-vip.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { MANIFESTS_DIR } from '../kubernetes-paths.ts';
+import { readYaml } from '../read-yaml.ts';
 
 /** Kubespray's name, which kubewright uses too. */
 export const KUBE_VIP_MANIFEST = `${MANIFESTS_DIR}/kube-vip.yml`;
@@ -17,13 +17,8 @@ const pod = z.object({ spec: z.object({ containers: z.tuple([z.object({ env: z.a
 
 /** The variables with a value. They may contain passwords. Undefined if the text is not a pod with one container. */
 export function kubeVipEnvIn(text: string): KubeVipEnv | undefined {
-  try {
-    const env = pod.safeParse(parse(text, { logLevel: 'error' })).data?.spec.containers[0].env;
-    return env && Object.fromEntries(env.flatMap(({ name, value }) => (value ? [[name, value] as const] : [])));
-  } catch {
-    // The kubelet runs no pod from such a file either.
-    return undefined;
-  }
+  const env = pod.safeParse(readYaml(text)).data?.spec.containers[0].env;
+  return env && Object.fromEntries(env.flatMap(({ name, value }) => (value ? [[name, value] as const] : [])));
 }
 
 /** The static pod of this node that asks for the address. It needs `kubeVipProbes`. */

@@ -21,8 +21,7 @@ export function parseLock(text: string): LockFact | undefined {
   const lock = readLock(text);
   if (lock !== undefined && !(Number.isInteger(lock.token) && lock.token >= 0 && lock.token <= MOST_RUNS))
     throw unreadable(
-      `its lock has the impossible run number ${JSON.stringify(lock.token).slice(0, 40)}. ` +
-        'Find out who wrote it. Then delete /var/lib/kubewright/lock.json there while no run is active',
+      `its lock has the impossible run number ${JSON.stringify(lock.token).slice(0, 40)}. Find out who wrote it. Then delete /var/lib/kubewright/lock.json there while no run is active`,
     );
   return lock;
 }

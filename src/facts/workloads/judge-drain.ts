@@ -87,8 +87,7 @@ function lost(pod: Pod, { how }: Drain): Concern {
   const concern = about(
     pod,
     'ended',
-    `${pod.controller === undefined ? 'no controller would' : 'its DaemonSet is gone, so nothing would'} ` +
-      'start it again on another node',
+    `${pod.controller === undefined ? 'no controller would' : 'its DaemonSet is gone, so nothing would'} start it again on another node`,
   );
   return how === 'evicts' ? { ...concern, needs: 'pod-loss' } : concern;
 }
@@ -114,8 +113,7 @@ function blockedPods(
         ...about(
           pod,
           'cannot-move',
-          `pods of other nodes that leave use up its disruption budget ${budget.name}, ` +
-            'because their replacements cannot start',
+          `pods of other nodes that leave use up its disruption budget ${budget.name}, because their replacements cannot start`,
         ),
         needs: 'blocked-drain',
       });
@@ -127,9 +125,7 @@ function blockedPods(
       (pod) => homeless.get(pod)?.isCertain === true && homeless.get(pod)?.countsDrained !== true,
     );
     spent.set(budget, (spent.get(budget) ?? 0) + Math.min(allowed, forGood.length));
-    const why =
-      `its disruption budget ${budget.name} lets only ${allowed} of its ${own.length} pods on this node go, ` +
-      'because their replacements cannot start';
+    const why = `its disruption budget ${budget.name} lets only ${allowed} of its ${own.length} pods on this node go, because their replacements cannot start`;
     for (const pod of own.slice(allowed))
       blocked.set(pod, {
         ...about(pod, 'cannot-move', why),
@@ -173,8 +169,7 @@ function ofData(pod: Pod, { how, returns, node }: Drain, index: WorkloadIndex): 
       about(
         pod,
         'loses-data',
-        `its volume ${name} is ${path} on whichever node it runs. ` +
-          `Unless all nodes share that directory, the data stays on ${node}`,
+        `its volume ${name} is ${path} on whichever node it runs. Unless all nodes share that directory, the data stays on ${node}`,
       ),
     ),
   ];
@@ -185,8 +180,7 @@ const JOB_TRACKING = 'batch.kubernetes.io/job-tracking';
 
 function ofDelays(pod: Pod, { how, policy }: Drain): readonly Concern[] {
   const finalizers = pod.finalizers.filter((name) => name !== JOB_TRACKING);
-  const held =
-    `the finalizer ${finalizers.join(', ')} keeps its object. ` + 'kubewright goes on once its containers have ended';
+  const held = `the finalizer ${finalizers.join(', ')} keeps its object. kubewright goes on once its containers have ended`;
   const state = pod.deleted === undefined ? 'after its eviction' : `it was to be gone at ${pod.deleted}, but`;
   const isEvicted = how === 'evicts' && !hasEnded(pod);
   return [
@@ -198,8 +192,7 @@ function ofDelays(pod: Pod, { how, policy }: Drain): readonly Concern[] {
         ]),
     ...(isEvicted && pod.graceSeconds > policy.timeoutSeconds
       ? [
-          `it may take ${pod.graceSeconds} s to end, ` +
-            `and the drain waits ${policy.timeoutSeconds} s (spec.rollout.drain.timeoutSeconds)`,
+          `it may take ${pod.graceSeconds} s to end, and the drain waits ${policy.timeoutSeconds} s (spec.rollout.drain.timeoutSeconds)`,
         ]
       : []),
     ...(isEvicted && pod.sort === 'plain' && pod.controller !== undefined && ignoresCordon(pod)

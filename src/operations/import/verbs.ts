@@ -1,9 +1,3 @@
-import type * as ImportInventory from './run/import-inventory.ts';
-
-export interface ImportVerbs {
-  readonly import: () => Promise<Pick<typeof ImportInventory, 'importInventory'>>;
-}
-
-export const importVerbs: ImportVerbs = {
+export const importVerbs = {
   import: () => import('./run/import-inventory.ts'),
 };

@@ -1,4 +1,4 @@
-import { isFields } from '../documents/read-yaml.ts';
+import { isFields } from '../../util/fields.ts';
 
 /**
  * Lists that are replaced as a whole when an object is applied, so an extra entry is a change.

@@ -108,16 +108,10 @@ function corefileChange(
   const was = found ?? defaultCorefile(network.dnsDomain);
   const wanted = corefileWith(was, dns);
   if ('why' in wanted)
-    return (
-      `spec.dns cannot go into the Corefile, because ${wanted.why}. ` +
-      'Correct it: kubectl -n kube-system edit configmap coredns'
-    );
+    return `spec.dns cannot go into the Corefile, because ${wanted.why}. Correct it: kubectl -n kube-system edit configmap coredns`;
   if (wanted.text === was) return undefined;
   if (CREDENTIAL.test(was))
-    return (
-      'the Corefile contains a password, a token or a key, which kubewright writes into no plan. ' +
-      'Give it to CoreDNS as a variable from a Secret'
-    );
+    return 'the Corefile contains a password, a token or a key, which kubewright writes into no plan. Give it to CoreDNS as a variable from a Secret';
   return { text: wanted.text, content: board.texts.add(wanted.text), ...(found !== undefined && { was }) };
 }
 

@@ -7,7 +7,8 @@ import { APPLIED_ENTRY, APPLIED_SETTINGS, type AppliedSettings } from '../docume
 import { featuresOfFlags } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { heldFlags, type HeldComponents } from './component-changes.ts';
-import { isFields, isListOf, readYaml } from '../documents/read-yaml.ts';
+import { isListOf, readYaml } from '../../facts/read-yaml.ts';
+import { isFields } from '../../util/fields.ts';
 
 /** Fields of the cluster's ClusterConfiguration that are compared with the file. */
 export interface HeldConfiguration extends HeldComponents {

@@ -15,7 +15,8 @@ import { flagsWithDefaults } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { COMMAND_END, DERIVED_FIELDS, KUBELET_PATCH, componentPatch } from '../documents/patches.ts';
 import type { NodeChange } from './change.ts';
-import { isFields, readYaml } from '../documents/read-yaml.ts';
+import { readYaml } from '../../facts/read-yaml.ts';
+import { isFields } from '../../util/fields.ts';
 import { FILE_FLAGS, controlPlaneFileKeys, isInFileFolder, keyOfFlag } from '../../model/control-plane-files.ts';
 
 interface HeldArg {
@@ -174,9 +175,7 @@ function kubeletChanges({ name, kubeletConfig }: ClusterNode, patches: PatchRead
       change: 'node-setting' as const,
       node: name,
       component: 'kubelet',
-      what:
-        `the kubelet has ${shownSetting(given[field])} for ${field}, ` +
-        `but the cluster file has ${shownSetting(wanted[field])}`,
+      what: `the kubelet has ${shownSetting(given[field])} for ${field}, but the cluster file has ${shownSetting(wanted[field])}`,
     }));
 }
 

@@ -123,8 +123,7 @@ export function judgeLeaving(
   if (hostTraces(board.reading(hostId)) === 'unknown') {
     if (!isDead)
       return refuse(
-        'its machine is unreachable, and the node may still run. ' +
-          'Make it reachable, or declare it dead if it will not come back',
+        'its machine is unreachable, and the node may still run. Make it reachable, or declare it dead if it will not come back',
         `--dead ${node}`,
       );
     const alive = board.read(undefined, aliveKey(node));
@@ -195,9 +194,7 @@ export function judgeRejoining(board: DraftBoard, change: Rejoining, context: De
 /** Kubernetes cannot revoke the certificate of the old kubelet, so it writes its own address into the Node object. */
 const actsAsNode = (node: string, address: string): Unsupported => ({
   where: `node ${node}`,
-  why:
-    `its replaced machine at ${address} runs again and acts as this node. ` +
-    `Switch it off, or wipe it with kubewright reset --node ${node}=${address}`,
+  why: `its replaced machine at ${address} runs again and acts as this node. Switch it off, or wipe it with kubewright reset --node ${node}=${address}`,
 });
 
 function hasFormerMachine(board: DraftBoard, node: string, context: DepartureContext): boolean {
@@ -312,10 +309,7 @@ function whyNotNode(
   if (hostTraces(reading) === 'none') return undefined;
   const subject = board.read(hostId, subjectKey) ?? '';
   if (!subject.split(/[\s,=]+/).includes(`system:node:${node}`))
-    return (
-      'the machine at its address is another node: ' +
-      `the certificate of its kubelet has the subject ${subject === '' ? 'unknown' : subject}`
-    );
+    return `the machine at its address is another node: the certificate of its kubelet has the subject ${subject === '' ? 'unknown' : subject}`;
   const own = authorityOf(reading);
   if (own !== undefined && authority !== undefined && !isShared(own, authority))
     return `its machine has the CA of another cluster (${CLUSTER_CA})`;

@@ -72,8 +72,7 @@ function configurationChanges(wide: ClusterWide, board: DraftBoard): readonly Cl
       broken(
         'kube-system/kubeadm-config',
         'present',
-        'it is missing. kubewright, kubeadm upgrade and every join need it. ' +
-          'Create it from a backup, or with kubeadm init phase upload-config kubeadm --config FILE',
+        'it is missing. kubewright, kubeadm upgrade and every join need it. Create it from a backup, or with kubeadm init phase upload-config kubeadm --config FILE',
       ),
     ];
   if (now === undefined) return [];
@@ -144,9 +143,7 @@ function dnsAddressChange(
   )
     return [];
   const found = applied.dnsAddress ?? addressInRange(network.serviceCIDR, DNS_INDEX);
-  const why =
-    `the file has ${network.dnsAddress}, the cluster has ${found}: ` +
-    'the DNS address of a running cluster cannot change, because running pods use it';
+  const why = `the file has ${network.dnsAddress}, the cluster has ${found}: the DNS address of a running cluster cannot change, because running pods use it`;
   return found === network.dnsAddress ? [] : [setting('spec.dns.address', network.dnsAddress, found, why)];
 }
 
@@ -165,9 +162,7 @@ function pluginChange(
   if (found === undefined || found === plugin) return [];
   // A hand-over. The plan of the add-ons checks that the entry is the running plugin.
   if (found === 'none' && plugin === 'addon' && board.read(undefined, adoptionStateKey) === 'finished') return [];
-  const why =
-    `the file has ${plugin}, but the cluster was created with ${found}. ` +
-    'The network plugin of a running cluster cannot change';
+  const why = `the file has ${plugin}, but the cluster was created with ${found}. The network plugin of a running cluster cannot change`;
   return [setting('spec.network.plugin', plugin, found, why)];
 }
 
@@ -256,7 +251,6 @@ function cloudProviderChange({ cloudProvider: wanted }: ClusterWide, board: Draf
   const why =
     wanted === undefined
       ? 'the cluster has an external cloud provider, and keeps it. Write cloudProvider: external again'
-      : 'the cluster was created without a cloud provider. ' +
-        'A controller initialises a node only when it joins, so build a new cluster';
+      : 'the cluster was created without a cloud provider. A controller initialises a node only when it joins, so build a new cluster';
   return [{ change: 'setting', field: 'spec.cloudProvider', wanted, found, why }];
 }

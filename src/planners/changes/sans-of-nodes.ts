@@ -23,8 +23,6 @@ export function sansOfNodes({ certSANs }: ClusterWide, board: DraftBoard): reado
   const added = certSANs.filter((san) => !held.includes(san));
   const found = added.length === 0 ? [] : (board.read(undefined, ownersKey(added)) ?? []);
   if (found.length === 0) return [];
-  const why =
-    `${found.join(', ')} belongs to a control plane that leaves or moves, ` +
-    'and would get into the certificates of all others. Remove it from the list';
+  const why = `${found.join(', ')} belongs to a control plane that leaves or moves, and would get into the certificates of all others. Remove it from the list`;
   return [{ change: 'setting', field: 'spec.controlPlane.certSANs', wanted: certSANs, found: held, why }];
 }

@@ -64,8 +64,7 @@ export function sortChanges(
 /** The plan would create a second cluster, and take this node from one that may still run. */
 function withoutControlPlane({ node }: Removal): Unsupported {
   const way =
-    'Keep an old control plane in the file until a new one has joined. ' +
-    'If all are lost, run kubewright restore, or kubewright reset to start again';
+    'Keep an old control plane in the file until a new one has joined. If all are lost, run kubewright restore, or kubewright reset to start again';
   return {
     where: `node ${node}`,
     why: `it belongs to a cluster of this name, but no control plane in the file does. ${way}`,

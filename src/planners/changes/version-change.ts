@@ -91,9 +91,7 @@ function aheadOf(to: string, board: DraftBoard, nodes: Cluster['nodes']): readon
       change: 'version',
       from,
       to,
-      why:
-        `the file asks for ${to}, but an upgrade has started: the API server of ${wordsOf(newer)}. ` +
-        `Write ${from} again, because Kubernetes cannot go back`,
+      why: `the file asks for ${to}, but an upgrade has started: the API server of ${wordsOf(newer)}. Write ${from} again, because Kubernetes cannot go back`,
     },
   ];
 }
@@ -109,29 +107,20 @@ interface Running {
 
 function whyNotUpgrade(to: string, { cluster, central, kubelets }: Running): string | undefined {
   if (compareVersions(to, cluster) < 0)
-    return (
-      `the file asks for ${to}, and the cluster has ${cluster.slice(1)}. ` +
-      'Kubernetes cannot go back to an older version'
-    );
+    return `the file asks for ${to}, and the cluster has ${cluster.slice(1)}. Kubernetes cannot go back to an older version`;
   // kubewright proves the new static pods between two phases of `kubeadm upgrade apply`, which has phases since 1.32.
   if (isBefore(to, '1.32'))
     return `the file asks for ${to}. kubewright upgrades only to 1.32 or newer. Write a release of 1.32`;
   const oldest = central.toSorted(compareVersions)[0] ?? cluster;
   const now = oldest.slice(1);
   if (minorsBetween(oldest, to) > 1)
-    return (
-      `the file asks for ${to}, and the cluster has ${now}. An upgrade goes only to the next minor version. ` +
-      `The way is ${[now, ...minorsOnTheWay(oldest, to).map((minor) => `${minor}.x`), to].join(', ')}`
-    );
+    return `the file asks for ${to}, and the cluster has ${now}. An upgrade goes only to the next minor version. The way is ${[now, ...minorsOnTheWay(oldest, to).map((minor) => `${minor}.x`), to].join(', ')}`;
   const newer = kubelets.filter(({ version }) => compareVersions(version, to) > 0);
   if (newer.length > 0)
     return `the file asks for ${to}. A kubelet must not be newer than the API servers, and ${wordsOf(newer)}`;
   const old = kubelets.filter(({ version }) => minorsBetween(version, to) > KUBELET_MAY_BE_BEHIND);
   if (old.length > 0)
-    return (
-      `the file asks for ${to}. A kubelet may be ${KUBELET_MAY_BE_BEHIND} minor versions older than the API servers, ` +
-      `and ${wordsOf(old)}. Upgrade these kubelets first`
-    );
+    return `the file asks for ${to}. A kubelet may be ${KUBELET_MAY_BE_BEHIND} minor versions older than the API servers, and ${wordsOf(old)}. Upgrade these kubelets first`;
   return undefined;
 }
 
@@ -151,10 +140,7 @@ function whyNotNow(others: readonly Change[]): string | undefined {
     (change.change === 'leaves' || change.change === 'rejoins') && change.role === 'control-plane' ? [change] : [],
   );
   if (leaving !== undefined)
-    return (
-      `${leaving.node} must leave the cluster: ` +
-      `${leaving.change === 'leaves' ? 'remove' : 'rejoin'} ${leaving.node} first, then raise the version`
-    );
+    return `${leaving.node} must leave the cluster: ${leaving.change === 'leaves' ? 'remove' : 'rejoin'} ${leaving.node} first, then raise the version`;
   const settings = others.flatMap((change) =>
     change.change === 'setting'
       ? [change.field]

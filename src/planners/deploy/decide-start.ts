@@ -115,10 +115,7 @@ function movedWords(
       : [],
   );
   return {
-    why:
-      `control planes have new addresses (${listed.join(', ')}). ` +
-      `Only ${count - moves.length} of ${count} etcd members have their old address, ` +
-      `and a change needs ${majority(count)}`,
+    why: `control planes have new addresses (${listed.join(', ')}). Only ${count - moves.length} of ${count} etcd members have their old address, and a change needs ${majority(count)}`,
     way: [
       `if no other machine has the old address, add it again: ${moves.map(addingWords).join('; ')}`,
       'Add it to the network settings of the machine too, so that it survives a reboot',

@@ -304,7 +304,6 @@ function ofKubeconfigs(board: DraftBoard, { node, role }: Removal, nodes: readon
   )
     return [];
   return [
-    `kubeconfigs with the address ${old} of ${node} stop working. ` +
-      'Get a new one afterwards with kubewright kubeconfig --merge, or --out FILE',
+    `kubeconfigs with the address ${old} of ${node} stop working. Get a new one afterwards with kubewright kubeconfig --merge, or --out FILE`,
   ];
 }

@@ -59,8 +59,7 @@ function planManifests(planning: Planning, context: NodeContext, traits: HostTra
     return planning.board.refuse(
       id,
       hostId,
-      'it lacks a manifest, and kubewright would write it for the new version at once. ' +
-        'Run apply with the old version first',
+      'it lacks a manifest, and kubewright would write it for the new version at once. Run apply with the old version first',
     );
   return planning.board.add({
     id,

@@ -67,8 +67,7 @@ function mayLeave(board: DraftBoard, removal: Removal, { refused, risks }: Quoru
     });
   if (verdict.isPermitted && verdict.spare === 0)
     risks.push(
-      `after ${node} has left etcd, ` +
-        'the failure of one more control plane stops all writes until another one joins or recovers',
+      `after ${node} has left etcd, the failure of one more control plane stops all writes until another one joins or recovers`,
     );
   return verdict.isPermitted;
 }

@@ -14,7 +14,6 @@ export function unfinishedRestore(board: DraftBoard, controlPlanes: readonly Nod
   );
   return (
     found &&
-    `the restore of a backup was interrupted on ${found.node.name}. ` +
-      'Run kubewright restore again, or give it up with kubewright reset'
+    `the restore of a backup was interrupted on ${found.node.name}. Run kubewright restore again, or give it up with kubewright reset`
   );
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { recorded } from '../../facts/testing/recorded-answers.ts';
 import { NO_FEATURES } from '../../model/features.ts';
-import type { Fields } from '../documents/read-yaml.ts';
+import type { Fields } from '../../util/fields.ts';
 import { constant } from '../../model/scope.ts';
 import { clusterConfiguration, kubeProxyConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../testing/any-cluster.ts';

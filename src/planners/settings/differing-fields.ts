@@ -1,5 +1,5 @@
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
-import { isFields, type Fields } from '../documents/read-yaml.ts';
+import { isFields, type Fields } from '../../util/fields.ts';
 
 /**
  * Whether a zero (`0s`; `0`, `"0"` or `false`) at a path means the same as no value.

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Fields } from '../documents/read-yaml.ts';
+import type { Fields } from '../../util/fields.ts';
 import { drainNeedOf } from './drained-fields.ts';
 
 const CPU = { cpuManagerPolicy: 'static', kubeReserved: { cpu: '1' } };

@@ -1,6 +1,6 @@
 import type { KubeletState } from '../../actions/kinds/kubelet-settings.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
-import { isFields, type Fields } from '../documents/read-yaml.ts';
+import { isFields, type Fields } from '../../util/fields.ts';
 
 /** Fields of KubeletConfiguration that running pods cannot follow, with the value that an absent one means. */
 const DEFAULTS: Fields = {

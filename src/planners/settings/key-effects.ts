@@ -54,8 +54,7 @@ export function lostAddresses(changes: readonly ChangedKey[], { certSANs }: Clus
     .flatMap(({ key, from, to }) =>
       onlyIn(from, key === NAME_KEYS.virtual ? to : certSANs).map(
         (name) =>
-          `kubeconfigs with the address ${String(name)} stop working, because ${key} no longer has it. ` +
-          'Get a new one afterwards with kubewright kubeconfig --merge, or --out FILE',
+          `kubeconfigs with the address ${String(name)} stop working, because ${key} no longer has it. Get a new one afterwards with kubewright kubeconfig --merge, or --out FILE`,
       ),
     );
 }

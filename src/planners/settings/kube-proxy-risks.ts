@@ -7,21 +7,18 @@ export function modeRisks(from: KubeProxyMode, wide: ClusterWide): readonly stri
   if (from === to) return [];
   if (to === 'none')
     return [
-      'services stop working unless the network plugin already replaces kube-proxy. ' +
-        'Open connections to services may break',
+      'services stop working unless the network plugin already replaces kube-proxy. Open connections to services may break',
     ];
   const hasAddresses = wide.kubeProxyConfig.entries.some(([field]) => field === 'nodePortAddresses');
   const ifSo = (isSo: boolean, words: string): readonly string[] => (isSo ? [words] : []);
   return [
     ...ifSo(
       to === 'nftables' && !hasAddresses,
-      'NodePorts will answer only on the address of each node, and not on its other addresses. ' +
-        'To keep these, set spec.kubeProxy.config.nodePortAddresses: [0.0.0.0/0]',
+      'NodePorts will answer only on the address of each node, and not on its other addresses. To keep these, set spec.kubeProxy.config.nodePortAddresses: [0.0.0.0/0]',
     ),
     ...ifSo(
       from === 'nftables' && !hasAddresses,
-      'NodePorts will answer on all addresses of each node. ' +
-        'To prevent that, set spec.kubeProxy.config.nodePortAddresses: [primary]',
+      'NodePorts will answer on all addresses of each node. To prevent that, set spec.kubeProxy.config.nodePortAddresses: [primary]',
     ),
     ...ifSo(from === 'iptables', 'NodePorts will no longer answer on 127.0.0.1'),
     ...ifSo(
@@ -33,6 +30,4 @@ export function modeRisks(from: KubeProxyMode, wide: ClusterWide): readonly stri
 }
 
 export const NO_IPSET =
-  'the mode ipvs needs the program ipset, which the image of kube-proxy from source go lacked ' +
-  'before kubewright 0.4.0. Run kubewright artifacts lock --update, and make a new bundle if you use one. ' +
-  'Or use the mode nftables';
+  'the mode ipvs needs the program ipset, which the image of kube-proxy from source go lacked before kubewright 0.4.0. Run kubewright artifacts lock --update, and make a new bundle if you use one. Or use the mode nftables';

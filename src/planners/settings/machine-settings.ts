@@ -8,7 +8,8 @@ import { controlPlaneComponents, type ControlPlaneComponent } from '../../model/
 import { systemOn } from '../../model/node-system.ts';
 import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
 import { COMMAND_END, componentPatch, DERIVED_FIELDS, KUBELET_PATCH } from '../documents/patches.ts';
-import { isFields, readYaml } from '../documents/read-yaml.ts';
+import { readYaml } from '../../facts/read-yaml.ts';
+import { isFields, leavesOf } from '../../util/fields.ts';
 import { flagsOfDropIn, ownFlags } from '../files/kubelet.ts';
 import { proxyDropIn, proxyFile, proxyVariables } from '../files/outbound-proxy.ts';
 import { mirrorsInList, namesInList, REGISTRY_LIST } from '../files/registries.ts';
@@ -81,7 +82,7 @@ function runtimeKeys(text: string): Settings {
     return isOfRuntime ? path.slice(CRI.length + 1).replace(/runtime_type$/, 'type') : `config[${path}]`;
   };
   // kubewright adds these two by itself.
-  const own = leavesOf(tablesOf(text)).filter(
+  const own = settingsIn(tablesOf(text)).filter(
     ([path, value]) => path !== 'version' && !(path.endsWith('.SystemdCgroup') && value === true),
   );
   return Object.fromEntries(own.map(([path, value]) => [`containerd.${keyOf(path)}`, value]));
@@ -102,13 +103,8 @@ function tablesOf(text: string): Settings {
 
 const DEEPEST = 10;
 
-function leavesOf(tables: Settings, above: readonly string[] = []): readonly (readonly [string, unknown])[] {
-  return Object.entries(tables).flatMap(([key, value]) => {
-    const path = [...above, key];
-    if (!isFields(value)) return [[path.join('.'), value] as const];
-    return path.length < DEEPEST ? leavesOf(value, path) : [];
-  });
-}
+const settingsIn = (tables: Settings): readonly (readonly [string, unknown])[] =>
+  leavesOf(tables).flatMap(([path, value]) => (path.length > DEEPEST ? [] : [[path.join('.'), value] as const]));
 
 function proxyKeys(text: string, context: NodeContext): Settings {
   if (text === '') return {};

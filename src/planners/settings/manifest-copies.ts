@@ -19,9 +19,7 @@ function changes(action: Action, component: string): boolean {
 export function checkManifestCopies(snapshot: Snapshot, steps: readonly DeployStep[], notes: QuorumNotes): void {
   for (const [hostId, { manifestCopies = [] }] of knownHosts(snapshot)) {
     for (const { path, component } of manifestCopies) {
-      const why =
-        `${JSON.stringify(path)} is a second manifest of ${component}, and the kubelet may run it instead. ` +
-        `Move it out of ${MANIFESTS_DIR}`;
+      const why = `${JSON.stringify(path)} is a second manifest of ${component}, and the kubelet may run it instead. Move it out of ${MANIFESTS_DIR}`;
       const isChanged = steps.some(
         ({ on, actions }) =>
           'hostId' in on && on.hostId === hostId && actions.some(({ action }) => changes(action, component)),

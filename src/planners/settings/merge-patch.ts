@@ -1,4 +1,4 @@
-import { isFields, type Fields } from '../documents/read-yaml.ts';
+import { isFields, type Fields } from '../../util/fields.ts';
 
 /** Applies a patch to fields as kubeadm does. It merges maps and replaces everything else. `null` removes a field. */
 export function mergePatch(fields: Fields, patch: Fields): Fields {

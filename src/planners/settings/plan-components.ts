@@ -93,8 +93,7 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
     return board.refuse(
       id,
       hostId,
-      `${path} contains a password, a token or a key, which kubewright writes into no plan. ` +
-        'Remove it, then run the command again',
+      `${path} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`,
     );
   const settings: Action = {
     kind: 'component-settings',

@@ -7,7 +7,8 @@ import type { Planned } from '../../plan/plan.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import { after, type StepsByNode, type StepHandle, type SomeStep } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
-import { isFields, readYaml, type Fields } from '../documents/read-yaml.ts';
+import { readYaml } from '../../facts/read-yaml.ts';
+import { isFields, type Fields } from '../../util/fields.ts';
 import { kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
 import { ownKubeletSettings } from '../documents/patches.ts';
@@ -177,9 +178,7 @@ function changeReader(
     const changed = texts.get(key);
     if (changed === undefined) return undefined;
     if (holdsCredential(file.text)) {
-      const why =
-        `${KUBELET_CONFIG} contains a password, a token or a key, which kubewright writes into no plan. ` +
-        'Remove it, then run the command again';
+      const why = `${KUBELET_CONFIG} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`;
       return void board.refuse(kubeletStep(node.name), hostIdOfNode(context), why);
     }
     const { text, drain, fields } = changed;

@@ -1,5 +1,6 @@
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import { isFields, isListOf, readYaml } from '../documents/read-yaml.ts';
+import { isListOf, readYaml } from '../../facts/read-yaml.ts';
+import { isFields } from '../../util/fields.ts';
 import { EXTRA_VOLUMES, type ExtraVolume } from '../documents/default-flags.ts';
 import { LOOPBACK_PROBES, boundAddress, probeHost } from '../documents/patches.ts';
 import { withValue } from '../documents/yaml-edit.ts';

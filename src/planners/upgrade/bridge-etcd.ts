@@ -42,8 +42,7 @@ export function bridgeEtcd(planning: Planning, context: NodeContext, turns: Turn
     return turns.refuse(
       id,
       hostId,
-      `${path} contains a password, a token or a key, which kubewright writes into no plan. ` +
-        'Remove it, then run the command again',
+      `${path} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`,
     );
   return turns.require({
     id,
@@ -80,14 +79,8 @@ function bridgedManifest(
 function whyNotTo36({ wide, release }: Planning, version: string): string | undefined {
   if (!isEtcd35(version)) return undefined;
   if (isTooOldToLeave(version))
-    return (
-      `etcd ${version} must have 3.5.26 or a later patch before ${release.versions.etcd}. ` +
-      'Upgrade to another release of 1.34 first'
-    );
+    return `etcd ${version} must have 3.5.26 or a later patch before ${release.versions.etcd}. Upgrade to another release of 1.34 first`;
   const clashing = wide.args.etcd.flatMap(({ name }) => (Object.hasOwn(KUBEADM_FLAGS_OF_35, name) ? [name] : []));
   if (clashing.length === 0) return undefined;
-  return (
-    `etcd 3.6 does not start with ${clashing.join(' or ')} next to kubeadm's flags. ` +
-    'Remove that from spec.controlPlane.etcd.extraArgs, and apply the file with the old version first'
-  );
+  return `etcd 3.6 does not start with ${clashing.join(' or ')} next to kubeadm's flags. Remove that from spec.controlPlane.etcd.extraArgs, and apply the file with the old version first`;
 }

@@ -97,9 +97,7 @@ function refuseUnseen(
   const isOfControlPlanes =
     hasOtherVersion(planning) || [...controlPlanes, ...unseen].some((context) => runsOtherKubelet(planning, context));
   if (unseen.length === 0 || !isOfControlPlanes) return undefined;
-  const why =
-    'kubeadm upgrades only while all control planes are Ready, ' +
-    `and ${unseen.map(({ node }) => node.name).join(', ')} could not be seen`;
+  const why = `kubeadm upgrades only while all control planes are Ready, and ${unseen.map(({ node }) => node.name).join(', ')} could not be seen`;
   return controlPlanes.map((context) => refuseUpgrade(planning, context, why)).slice(0, 1);
 }
 

@@ -1,9 +1,5 @@
+import { isFields, type Fields } from '../../util/fields.ts';
 import type { FieldDifference } from './wanted.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
-
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** People scale workloads, and an upgrade changes their images. */
 const FREE: ReadonlySet<string> = new Set(['replicas', 'image']);

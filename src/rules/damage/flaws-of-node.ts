@@ -9,7 +9,7 @@ import {
   KUBELET_CONFIG,
   manifestPath,
 } from '../../facts/kubernetes-paths.ts';
-import { lenientDocument } from '../../facts/lenient-document.ts';
+import { lenientDocument } from '../../facts/read-yaml.ts';
 import { parseManifest } from '../../facts/probes/manifests.ts';
 import { endpointServer } from '../verify/expected-cluster.ts';
 import { expectedServer, kubeconfigsOf } from '../verify/node-credentials.ts';

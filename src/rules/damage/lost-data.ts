@@ -33,16 +33,13 @@ export function adviceWithoutQuorum(links: Links, input: DamageInput): Advice {
   const unreached = others.filter((name) => hostOfNode(input.snapshot, name).state !== 'known');
   if (unreached.length > 0)
     return {
-      text:
-        `start ${unreached.join(' and ')}, or repair its network. ` +
-        'If that is impossible, kubewright recover shows how etcd can go on without it',
+      text: `start ${unreached.join(' and ')}, or repair its network. If that is impossible, kubewright recover shows how etcd can go on without it`,
     };
   return others.length >= majority(controlPlanes.length)
     ? { text: `repair ${others.join(' and ')} first, so that etcd has a quorum. Then run kubewright verify again` }
     : runAdvice(
         `kubewright recover --allow recover=${input.expected.name}`,
-        `which lets etcd go on with the data of ${others.join(' or ')}. The other control planes then join again, ` +
-          'and lose labels and taints that the cluster file does not have',
+        `which lets etcd go on with the data of ${others.join(' or ')}. The other control planes then join again, and lose labels and taints that the cluster file does not have`,
       );
 }
 
@@ -55,15 +52,12 @@ function restoreAdvice(links: Links, { exams, expected }: DamageInput): Advice {
   const newest = snapshots.toSorted((a, b) => a.at - b.at).at(-1);
   if (newest === undefined)
     return {
-      text:
-        'no member has usable data, and no control plane has a snapshot. ' +
-        'Give your newest backup to kubewright restore. Without one, only kubewright reset and a new cluster remain',
+      text: 'no member has usable data, and no control plane has a snapshot. Give your newest backup to kubewright restore. Without one, only kubewright reset and a new cluster remain',
     };
   const time = new Date(newest.at * 1000).toISOString().replace('.000', '');
   return runAdvice(
     `kubewright restore ${newest.node}:${newest.name} ` +
       `--allow restore=${expected.name} --allow replace=${expected.name}`,
-    `because no member has usable data. All changes of objects since ${time} are lost. ` +
-      'All pods restart, and lose their emptyDir volumes',
+    `because no member has usable data. All changes of objects since ${time} are lost. All pods restart, and lose their emptyDir volumes`,
   );
 }

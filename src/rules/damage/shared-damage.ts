@@ -160,9 +160,7 @@ function failureOf(workload: string, input: DamageInput): { title: string; fix: 
       return {
         title: `the pods of ${name} keep ending`,
         fix: {
-          text:
-            `${UNKNOWN_CAUSE}. Read kubectl -n ${namespace} logs ${pod.name}. ` +
-            'kubewright plan shows whether its settings differ from the cluster file',
+          text: `${UNKNOWN_CAUSE}. Read kubectl -n ${namespace} logs ${pod.name}. kubewright plan shows whether its settings differ from the cluster file`,
         },
       };
   }

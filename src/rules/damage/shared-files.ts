@@ -30,9 +30,7 @@ export function sourceOf(path: string, all: readonly Examined[], { exams }: Pick
   if (isRotating(all)) return { advice: `the CAs are being replaced, so copy ${path} from a control plane yourself` };
   if (digests.size > 1)
     return {
-      advice:
-        `${holders.map(({ name }) => name).join(' and ')} have different versions of ${path}. ` +
-        'Finish an interrupted rotation, or find out which version is right. Then copy it yourself',
+      advice: `${holders.map(({ name }) => name).join(' and ')} have different versions of ${path}. Finish an interrupted rotation, or find out which version is right. Then copy it yourself`,
     };
   if (first !== undefined) return { from: first.name };
   const [kept] = controlPlanes.flatMap(({ name }) =>

@@ -60,10 +60,7 @@ function words(node: string, place: DiskRoom | undefined, { withoutInodes }: Tro
   // The disk may have free space again, because programs remove their unfinished files.
   if (!isShort(place, { withoutInodes }))
     return `the disk at ${mountPoint} of ${node} was full: its size is only ${mebibytes(sizeBytes)}`;
-  return (
-    `the disk at ${mountPoint} of ${node} is full: ` +
-    `${mebibytes(availableBytes)} of ${mebibytes(sizeBytes)} are free`
-  );
+  return `the disk at ${mountPoint} of ${node} is full: ${mebibytes(availableBytes)} of ${mebibytes(sizeBytes)} are free`;
 }
 
 /** The kubelet's limits are percentages, so this names the disk with the smallest free part. */
@@ -80,12 +77,9 @@ function explainPressure(node: string, { disks }: TroubleFacts): Explanation {
         `of ${mebibytes(disk.sizeBytes)} (${percent}%)`,
     };
   return {
-    what:
-      `the kubelet of ${node} takes no pods, because it reports DiskPressure, ` +
-      `although each disk now has ${percent}% free or more`,
+    what: `the kubelet of ${node} takes no pods, because it reports DiskPressure, although each disk now has ${percent}% free or more`,
     remedy:
-      'a kubelet keeps this state for five minutes after space was freed: wait, then run the command again. ' +
-      'If it stays, compare df and df -i with its eviction limits',
+      'a kubelet keeps this state for five minutes after space was freed: wait, then run the command again. If it stays, compare df and df -i with its eviction limits',
   };
 }
 

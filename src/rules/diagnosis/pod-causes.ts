@@ -4,8 +4,7 @@ import { wordsOf } from './machine-causes.ts';
 import { findWords, type Source } from './text-causes.ts';
 
 const WHY =
-  'connection refused|i/o timeout|no route to host|network is unreachable|no such host|connection ' +
-  'reset by peer|TLS handshake timeout|context deadline exceeded|server misbehaving';
+  'connection refused|i/o timeout|no route to host|network is unreachable|no such host|connection reset by peer|TLS handshake timeout|context deadline exceeded|server misbehaving';
 const SOURCES: readonly Source[] = ['output', 'runtime', 'kubelet'];
 
 /** containerd names an unreachable mirror only when it tries the next host. Its final error is about the last host. */
@@ -45,16 +44,12 @@ const REJECTIONS: readonly {
   {
     pattern: /failed calling webhook "([^"]+)":\s*(.*)/,
     say: (who, why) => `webhook ${who} does not answer, so the API server rejects %: ${lastPart(why)}`,
-    remedy:
-      'repair the service of the webhook, or delete its configuration ' +
-      `(${LIST_WEBHOOKS}), then run the command again`,
+    remedy: `repair the service of the webhook, or delete its configuration (${LIST_WEBHOOKS}), then run the command again`,
   },
   {
     pattern: /admission webhook "([^"]+)" denied the request:?\s*(.*)/,
     say: (who, why) => `webhook ${who} rejects %: ${why}`,
-    remedy:
-      'exempt the namespace from the webhook, or delete its configuration ' +
-      `(${LIST_WEBHOOKS}), then run the command again`,
+    remedy: `exempt the namespace from the webhook, or delete its configuration (${LIST_WEBHOOKS}), then run the command again`,
   },
   {
     pattern: /exceeded quota: ([^,]+),?\s*(.*)/,

@@ -99,9 +99,7 @@ export const kubeletCauses = [
   defineTextCause({
     code: 'runtime-without-cri',
     meaning: 'containerd runs without the interface that the kubelet needs',
-    remedy:
-      'check containerd.defaultRuntime and containerd.config in the cluster file. ' +
-      `Otherwise, remove cri from disabled_plugins in /etc/containerd/config.toml and restart containerd, ${AGAIN}`,
+    remedy: `check containerd.defaultRuntime and containerd.config in the cluster file. Otherwise, remove cri from disabled_plugins in /etc/containerd/config.toml and restart containerd, ${AGAIN}`,
     in: ['output', 'kubelet'],
     pattern: /unknown service runtime\.v1\.RuntimeService|CRI v1 runtime API is not implemented/,
     say: (node) => `containerd of ${node} runs without its CRI plugin`,
@@ -154,9 +152,7 @@ export const surroundingCauses = [
   defineTextCause({
     code: 'virtual-address-silent',
     meaning: 'the network drops packets for the virtual address, as most clouds do, or no control plane holds it',
-    remedy:
-      'read the lines of keepalived. ' +
-      `In a cloud, use spec.endpoint.external with a load balancer instead, ${AGAIN}`,
+    remedy: `read the lines of keepalived. In a cloud, use spec.endpoint.external with a load balancer instead, ${AGAIN}`,
     in: ['output'],
     pattern: /timed out waiting for: an API server at the virtual address (\S+)/,
     say: (node, address) => `${node} gets no answer at the virtual address ${address}`,
@@ -167,18 +163,14 @@ export const surroundingCauses = [
     remedy: `repair the package sources of the node, ${AGAIN}`,
     in: ['output'],
     pattern: new RegExp(
-      '^(?:E: |Error: )((?:Unable to locate package|Failed to fetch|' +
-        'Package .* has no installation candidate|Unable to find a match|Failed to download|' +
-        'Unable to correct problems|dpkg was interrupted|Could not get lock).*)',
+      '^(?:E: |Error: )((?:Unable to locate package|Failed to fetch|Package .* has no installation candidate|Unable to find a match|Failed to download|Unable to correct problems|dpkg was interrupted|Could not get lock).*)',
     ),
     say: (node, why) => `packages cannot be installed on ${node}: ${why}`,
   }),
   defineTextCause({
     code: 'download-failed',
     meaning: 'the node cannot download a program',
-    remedy:
-      'make sure that the node reaches the address, ' +
-      `set a mirror in spec.distribution, or remove mode: pull, ${AGAIN}`,
+    remedy: `make sure that the node reaches the address, set a mirror in spec.distribution, or remove mode: pull, ${AGAIN}`,
     in: ['output'],
     pattern: /^curl: \(\d+\) (.*)/,
     say: (node, why) => `${node} cannot download a program: ${why}`,
@@ -231,8 +223,7 @@ export const etcdRolledBackCause = defineTextCause({
   meaning:
     'kubeadm put an older copy of the data of an etcd member back, which may lack writes that the member has confirmed',
   remedy:
-    'if the cluster has other control planes, remove this node with kubewright node remove, and add it again. ' +
-    'Otherwise check the cluster with kubewright verify',
+    'if the cluster has other control planes, remove this node with kubewright node remove, and add it again. Otherwise check the cluster with kubewright verify',
   in: ['output'],
   pattern:
     /Rolling back etcd data|Etcd data rollback successful|fatal error (?:rolling back|upgrading) local etcd cluster/,

@@ -13,26 +13,18 @@ export const ALARM_WORDS = {
   code: 'etcd-alarm',
   severity: 'error',
   title: 'etcd has raised an alarm',
-  why:
-    'while there is an alarm, the API rejects changes: ' +
-    'no pod starts, and nodes lose their state Ready after a while',
-  fix:
-    'run etcdctl alarm list. kubewright etcd defrag ends the alarm NOSPACE. ' +
-    'For others, remove the cause, then run etcdctl alarm disarm',
+  why: 'while there is an alarm, the API rejects changes: no pod starts, and nodes lose their state Ready after a while',
+  fix: 'run etcdctl alarm list. kubewright etcd defrag ends the alarm NOSPACE. For others, remove the cause, then run etcdctl alarm disarm',
 } as const;
 
 const NO_SPACE = {
   title: 'etcd accepts no changes, because its database has reached its quota',
-  fix:
-    'run kubewright etcd defrag. Without a cluster file: ' +
-    'etcdctl compact, then etcdctl defrag on each member, the leader last, then etcdctl alarm disarm',
+  fix: 'run kubewright etcd defrag. Without a cluster file: etcdctl compact, then etcdctl defrag on each member, the leader last, then etcdctl alarm disarm',
 };
 
 const CORRUPT = {
   title: 'the data of an etcd member differs from the others',
-  fix:
-    'do not restart the members. Remove this one through another one ' +
-    '(etcdctl member remove), disarm the alarm, clean its machine, and let it join again',
+  fix: 'do not restart the members. Remove this one through another one (etcdctl member remove), disarm the alarm, clean its machine, and let it join again',
 };
 
 /** One complaint for each kind of alarm. */
@@ -53,9 +45,7 @@ export const SPACE_WORDS = {
   grades: 'an error from 95% of the quota on',
   title: 'the database of etcd has almost reached its quota',
   why: 'at the quota, etcd accepts no more changes, and the API rejects them',
-  fix:
-    'delete objects that nobody needs, and run kubewright etcd defrag. ' +
-    'Or raise --quota-backend-bytes of etcd, which recommends at most 8 GiB',
+  fix: 'delete objects that nobody needs, and run kubewright etcd defrag. Or raise --quota-backend-bytes of etcd, which recommends at most 8 GiB',
 } as const;
 
 const DEFRAG = 'run kubewright etcd defrag. Without a cluster file: etcdctl defrag on each member, the leader last';
@@ -76,8 +66,7 @@ export function judgeSpace(
     const share = database.sizeBytes / quota;
     const severity: Severity = share >= ALMOST_FULL_AT ? 'error' : 'warning';
     const evidence = [
-      `the database of member ${name} has ${mebibytes(database.sizeBytes)} of at most ${mebibytes(quota)} ` +
-        `(${Math.floor(100 * share)}%)`,
+      `the database of member ${name} has ${mebibytes(database.sizeBytes)} of at most ${mebibytes(quota)} (${Math.floor(100 * share)}%)`,
       `a defragmentation would give back ${mebibytes(freeBytesOf(database))}`,
     ];
     return [

@@ -2,8 +2,7 @@ import { hostNamesIn } from './tokens.ts';
 
 /** Values that kubeadm and kubewright write into the shared documents of every cluster. */
 const VALUES = [
-  'default systemd iptables nftables ipvs kubernetes registry.k8s.io cluster.local ' +
-    'kubernetes.default.svc.cluster.local enabled disabled true false baseline privileged',
+  'default systemd iptables nftables ipvs kubernetes registry.k8s.io cluster.local kubernetes.default.svc.cluster.local enabled disabled true false baseline privileged',
   '/etc/kubernetes/pki/ca.crt /etc/kubernetes/manifests /etc/kubewright/api-server /var/lib/etcd ' +
     '/var/lib/kubelet /var/lib/kube-proxy/kubeconfig.conf /var/log/kubernetes/audit/audit.log',
   '/etc/resolv.conf /run/systemd/resolve/resolv.conf unix:///var/run/containerd/containerd.sock ' +
@@ -15,12 +14,10 @@ const VALUES = [
 
 /** Names that kubeadm uses in certificates: DNS names, subjects, files. */
 const CERTIFICATES = [
-  'localhost kubernetes kubernetes.default kubernetes.default.svc ' +
-    'kubernetes.default.svc.cluster.local kubernetes-ca kubernetes-admin kubernetes-super-admin',
+  'localhost kubernetes kubernetes.default kubernetes.default.svc kubernetes.default.svc.cluster.local kubernetes-ca kubernetes-admin kubernetes-super-admin',
   'apiserver apiserver-kubelet-client apiserver-etcd-client kube-apiserver ' +
     'kube-apiserver-kubelet-client kube-apiserver-etcd-client kube-etcd-healthcheck-client etcd etcd-ca',
-  'front-proxy-ca front-proxy-client healthcheck-client server peer ca system:node:x ' +
-    'system:nodes system:masters system:kube-controller-manager system:kube-scheduler kubelet pki',
+  'front-proxy-ca front-proxy-client healthcheck-client server peer ca system:node:x system:nodes system:masters system:kube-controller-manager system:kube-scheduler kubelet pki',
 ];
 
 /** Numbers, durations, sizes and versions. */

@@ -16,9 +16,7 @@ export const addressElsewhere = defineMachineRule({
   severity: 'error',
   title: "no interface of the machine has the node's address",
   why: 'etcd and the API server cannot listen there, and the kubelet rejects an address that the machine does not have',
-  fix:
-    'write an address of the machine into spec.nodes[].address. ' +
-    'If SSH needs the present one, move it to ssh.host of the node',
+  fix: 'write an address of the machine into spec.nodes[].address. If SSH needs the present one, move it to ssh.host of the node',
   judgeMachine: ({ node, host: { addresses } }) => {
     const present = addresses.map(({ address }) => address);
     if (present.includes(node.address)) return [];
@@ -30,9 +28,7 @@ export const addressElsewhere = defineMachineRule({
 
 const FROM_BUNDLE = {
   title: 'the control plane lacks keepalived, and a bundle has none',
-  fix:
-    "install your distribution's package keepalived on the control planes, from your own mirror " +
-    'or from package files, and run the command again. Or use spec.endpoint.external with a load balancer',
+  fix: "install your distribution's package keepalived on the control planes, from your own mirror or from package files, and run the command again. Or use spec.endpoint.external with a load balancer",
 };
 
 /** A control plane that becomes a worker may still hold the address. */
@@ -83,12 +79,8 @@ export const virtualAddressUnfit = definePreflightRule({
   code: 'virtual-address-unfit',
   severity: 'error',
   title: 'the control planes cannot hold the virtual address',
-  why:
-    'its holder announces it with ARP, which reaches only its own network. ' +
-    'Each control plane needs keepalived, and no other machine may have the address',
-  fix:
-    'write a free address in a network that all control planes share. ' +
-    'Without such a network, use spec.endpoint.external with a load balancer',
+  why: 'its holder announces it with ARP, which reaches only its own network. Each control plane needs keepalived, and no other machine may have the address',
+  fix: 'write a free address in a network that all control planes share. Without such a network, use spec.endpoint.external with a load balancer',
   judge: (view) => {
     const address = view.wide.virtualAddress;
     return view.nodes.flatMap((node) => {
@@ -141,8 +133,7 @@ export const rangeOverRoute = defineMachineRule({
         ...led,
         ...refused.map(
           (route) =>
-            `${key} ${network[key]} overlaps ${route}, ` +
-            `and a route rejects all packets to it (ip route delete ${route})`,
+            `${key} ${network[key]} overlaps ${route}, and a route rejects all packets to it (ip route delete ${route})`,
         ),
       ];
     }),
@@ -160,8 +151,7 @@ function judgeAddress({ node, host: { addresses } }: FreshMachine, { parts }: Pr
   const isSplit = parts.network.name === 'flannel' && first !== undefined && first !== second;
   return isSplit
     ? [
-        `${node.address} is on ${first} and ${node.ipv6Address} is on ${second}, ` +
-          'but flannel needs both on one interface',
+        `${node.address} is on ${first} and ${node.ipv6Address} is on ${second}, but flannel needs both on one interface`,
       ]
     : [];
 }
@@ -191,8 +181,7 @@ function judgeRoutes({ preflight: { ipv6Routes = [] } }: FreshMachine, ranges: R
       hasWay
         ? []
         : [
-            `no route leads to ${ranges.serviceCIDR}, ` +
-              'so only pods can reach services over IPv6, and not the node itself',
+            `no route leads to ${ranges.serviceCIDR}, so only pods can reach services over IPv6, and not the node itself`,
           ],
       {
         severity: 'warning',
@@ -207,9 +196,7 @@ export const ipv6Unfit = defineMachineRule({
   severity: 'error',
   grades: 'a warning if only a route is missing or would be lost',
   title: 'the IPv6 network of the machine does not fit a dual-stack cluster',
-  why:
-    'the kubelet rejects an address that the machine does not have, ' +
-    'and IPv6 packets of pods and services need their own routes',
+  why: 'the kubelet rejects an address that the machine does not have, and IPv6 packets of pods and services need their own routes',
   fix: 'write an address of the machine into spec.nodes[].ipv6Address',
   judgeMachine: (machine, view) => {
     const { ipv6 } = view.wide.network;
@@ -221,9 +208,7 @@ export const defaultRouteMissing = defineMachineRule({
   code: 'default-route-missing',
   severity: 'error',
   title: 'the node has no default route',
-  why:
-    'the kernel chooses a route before it knows to which pod a service leads. ' +
-    'Without one, the API server cannot call metrics-server or webhooks: "network is unreachable"',
+  why: 'the kernel chooses a route before it knows to which pod a service leads. Without one, the API server cannot call metrics-server or webhooks: "network is unreachable"',
   fix:
     'run ip route add default via GATEWAY, and add the route to the network configuration. ' +
     'If the network has no gateway, use a dummy interface: ip link add dummy0 type dummy && ' +
@@ -242,9 +227,7 @@ export const cloudSetupEnabled = defineMachineRule({
   code: 'cloud-setup-enabled',
   severity: 'warning',
   title: "NetworkManager's nm-cloud-setup is enabled",
-  why:
-    'it adds routing rules that come before the main table. ' +
-    'Packets from the node to pods then go to the gateway of the cloud',
+  why: 'it adds routing rules that come before the main table. Packets from the node to pods then go to the gateway of the cloud',
   fix: 'run systemctl disable --now nm-cloud-setup.service nm-cloud-setup.timer, and reboot',
   judgeMachine: ({ preflight: { cloudSetupUnits } }) => complainOf(cloudSetupUnits.map((unit) => `${unit} is enabled`)),
 });

@@ -63,9 +63,7 @@ export const portUnreachable = definePreflightRule({
   severity: 'error',
   title: 'other nodes do not reach the ports of the machine',
   why: 'etcd, API servers, kubelets and the pod network use these ports, so joins and pods hang',
-  fix:
-    'open these ports between the nodes, in the firewalls of machines and network. ' +
-    'For ufw and firewalld, set spec.machines.firewall: open',
+  fix: 'open these ports between the nodes, in the firewalls of machines and network. For ufw and firewalld, set spec.machines.firewall: open',
   judge: (view) => [...closed(view), ...openedLater(view), ...unseen(view)],
 });
 
@@ -154,9 +152,7 @@ export const mtuTooSmall = definePreflightRule({
   severity: 'error',
   title: 'large packets do not reach the machine',
   why: 'small packets arrive and large ones are lost, so joins, image pulls and connections of pods hang',
-  fix:
-    'set the same MTU on all interfaces (ip link set dev NAME mtu N, and in their configuration), and at least ' +
-    'that on switches and tunnels. If a router between the nodes passes less, write that as spec.network.mtu',
+  fix: 'set the same MTU on all interfaces (ip link set dev NAME mtu N, and in their configuration), and at least that on switches and tunnels. If a router between the nodes passes less, write that as spec.network.mtu',
   judge: (view) => {
     if (view.fresh.length === 0) return [];
     const links = linksOf(view);

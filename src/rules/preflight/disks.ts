@@ -45,9 +45,7 @@ export const notExecutable = defineMachineRule({
     const mounts = complainOf(
       mountPoints.map((mountPoint) => `${mountPoint} is mounted with noexec`),
       {
-        fix:
-          `${mountPoints.map((mountPoint) => `mount -o remount,exec ${mountPoint}`).join('; ')}, ` +
-          'and change /etc/fstab',
+        fix: `${mountPoints.map((mountPoint) => `mount -o remount,exec ${mountPoint}`).join('; ')}, and change /etc/fstab`,
       },
     );
     const denials = complainOf(hasFapolicyd === true ? ['fapolicyd.service is active'] : [], {
@@ -107,9 +105,7 @@ export const diskFull = defineMachineRule({
   code: 'disk-full',
   severity: 'error',
   title: 'there is too little disk space',
-  why:
-    'programs and images do not fit, etcd stops when the disk is full, ' +
-    'and the kubelet evicts pods when it is nearly full',
+  why: 'programs and images do not fit, etcd stops when the disk is full, and the kubelet evicts pods when it is nearly full',
   fix: 'free space, or give these directories a larger disk',
   judgeMachine: shortagesOf,
 });
@@ -152,12 +148,8 @@ export const diskPressure = defineMachineRule({
   code: 'disk-pressure',
   severity: 'warning',
   title: 'the kubelet will take no pods, because too little of the disk is free',
-  why:
-    'the default limits of the kubelet are percentages. ' +
-    'On a large disk, it reports DiskPressure although many gigabytes are free, and the add-ons never start',
-  fix:
-    'free space, or set smaller limits in spec.kubelet.config: evictionHard: ' +
-    '{ nodefs.available: 5Gi, imagefs.available: 5Gi }, with mergeDefaultEvictionSettings: true',
+  why: 'the default limits of the kubelet are percentages. On a large disk, it reports DiskPressure although many gigabytes are free, and the add-ons never start',
+  fix: 'free space, or set smaller limits in spec.kubelet.config: evictionHard: { nodefs.available: 5Gi, imagefs.available: 5Gi }, with mergeDefaultEvictionSettings: true',
   judgeMachine: (machine, { kubeletSettings }) => {
     if (shortagesOf(machine).length > 0) return [];
     const { node, preflight } = machine;
@@ -178,8 +170,7 @@ export const diskPressure = defineMachineRule({
       if (place.availableBytes - comingBytes >= limitBytes) return [];
       const images = comingBytes === 0 ? '' : `, and images take ${gibibytes(comingBytes)}`;
       return [
-        `${place.path} has ${gibibytes(place.availableBytes)} of ${gibibytes(place.sizeBytes)} free. ` +
-          `The limit ${signal} is ${gibibytes(limitBytes)}${images}`,
+        `${place.path} has ${gibibytes(place.availableBytes)} of ${gibibytes(place.sizeBytes)} free. The limit ${signal} is ${gibibytes(limitBytes)}${images}`,
       ];
     });
   },
@@ -195,9 +186,7 @@ export const diskSlow = defineMachineRule({
   code: 'disk-slow',
   severity: 'warning',
   title: 'the disk is too slow for etcd',
-  why:
-    'etcd confirms a write when a majority has it on disk. ' +
-    'A slow disk delays every change and the heartbeats, so the leader changes often and the API stalls',
+  why: 'etcd confirms a write when a majority has it on disk. A slow disk delays every change and the heartbeats, so the leader changes often and the API stalls',
   fix: 'put /var/lib/etcd on a local SSD that nothing else keeps busy',
   judgeMachine: ({ node, preflight: { syncedWriteMs } }) => {
     if (node.role !== 'control-plane') return [];
@@ -206,9 +195,7 @@ export const diskSlow = defineMachineRule({
     return value <= MOST_MS
       ? []
       : [
-          'a small synced write takes ' +
-            `${Number.isFinite(value) ? `${value.toFixed(1)} ms` : `over ${SLOWEST_SYNCED_MS} ms`} on average. ` +
-            `It should nearly always take less than ${MOST_MS} ms`,
+          `a small synced write takes ${Number.isFinite(value) ? `${value.toFixed(1)} ms` : `over ${SLOWEST_SYNCED_MS} ms`} on average. It should nearly always take less than ${MOST_MS} ms`,
         ];
   },
 });
@@ -223,9 +210,7 @@ export const upgradeSpace = definePreflightRule({
   code: 'upgrade-space',
   severity: 'error',
   title: 'there is too little disk space for the upgrade',
-  why:
-    'the new images, a snapshot of etcd and a copy that kubeadm makes of its data do not fit, ' +
-    'and etcd stops when its disk is full',
+  why: 'the new images, a snapshot of etcd and a copy that kubeadm makes of its data do not fit, and etcd stops when its disk is full',
   fix: 'free space on the node',
   judge: ({ upgrade, snapshot: { cluster } }) =>
     Object.entries(upgrade?.facts ?? {}).flatMap(([node, fact]) => {

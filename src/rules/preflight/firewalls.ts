@@ -30,9 +30,7 @@ export const packetsRejected = defineMachineRule({
     const evidence = found.map(({ what, chain, rule }) => `${what}: chain ${chain} has the rule "${rule.text}"`);
     return complainOf(evidence, {
       ...(parts.network.owner === 'user' && { severity: 'warning' as const }),
-      fix:
-        `${[...new Set(found.map(({ rule }) => rule.removal))].join('; ')}. Remove it from the file ` +
-        'that loads it at boot, too: /etc/nftables.conf, /etc/iptables/rules.v4 or /etc/sysconfig/iptables',
+      fix: `${[...new Set(found.map(({ rule }) => rule.removal))].join('; ')}. Remove it from the file that loads it at boot, too: /etc/nftables.conf, /etc/iptables/rules.v4 or /etc/sysconfig/iptables`,
     });
   },
 });
@@ -92,12 +90,8 @@ export const firewallActive = defineMachineRule({
   code: 'firewall-active',
   severity: 'warning',
   title: 'a firewall drops unknown packets',
-  why:
-    'it may drop connections between nodes and the forwarded packets of pods, now or when it loads its rules again. ' +
-    'kubewright reports the ports that it tested separately',
-  fix:
-    'for ufw and firewalld, set spec.machines.firewall: open. For other firewalls, open the ports of the cluster, ' +
-    'allow forwarding for the ranges of pods and services, and continue with --allow',
+  why: 'it may drop connections between nodes and the forwarded packets of pods, now or when it loads its rules again. kubewright reports the ports that it tested separately',
+  fix: 'for ufw and firewalld, set spec.machines.firewall: open. For other firewalls, open the ports of the cluster, allow forwarding for the ranges of pods and services, and continue with --allow',
   judgeMachine: ({ preflight: { firewalls } }, { wide, parts }) => {
     const isExplained = (what: string): boolean =>
       (what === DOCKERS && parts.network.owner === 'kubewright') ||
@@ -106,9 +100,7 @@ export const firewallActive = defineMachineRule({
       (what) => !isExplained(what) && !(isService(what) && wide.machines?.firewall !== undefined),
     );
     const evidence = told.map((what) => `${what}${isService(what) ? ' is active' : ' drops by default'}`);
-    const fix =
-      'set spec.machines.firewall: open, so that kubewright adds the rules. ' +
-      `Or add them yourself and continue with --allow, or run ${told.map((what) => TURN_OFF[what]).join(' and ')}`;
+    const fix = `set spec.machines.firewall: open, so that kubewright adds the rules. Or add them yourself and continue with --allow, or run ${told.map((what) => TURN_OFF[what]).join(' and ')}`;
     return complainOf(evidence, told.every(isService) ? { fix } : {});
   },
 });
@@ -117,12 +109,8 @@ export const publicAddressOpen = defineMachineRule({
   code: 'public-address-open',
   severity: 'notice',
   title: 'the machine has a public address and no firewall',
-  why:
-    'the kubelet, the API server and node ports listen on all addresses. ' +
-    'So does vxlan, which needs no login: everyone who reaches its port can send packets to pods',
-  fix:
-    "limit that address to SSH and your own services in your provider's firewall, which kubewright cannot see. " +
-    'Or enable ufw or firewalld, and set spec.machines.firewall: open',
+  why: 'the kubelet, the API server and node ports listen on all addresses. So does vxlan, which needs no login: everyone who reaches its port can send packets to pods',
+  fix: "limit that address to SSH and your own services in your provider's firewall, which kubewright cannot see. Or enable ufw or firewalld, and set spec.machines.firewall: open",
   judgeMachine: ({ host: { addresses }, preflight: { firewalls } }) => {
     // Docker drops forwarded packets, which protects no port of the machine.
     if (firewalls.some((what) => !/^chain forward /i.test(what))) return [];

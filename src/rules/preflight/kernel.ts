@@ -15,12 +15,8 @@ export const cgroupUnfit = defineMachineRule({
   severity: 'error',
   grades: 'cgroup v1 is a notice: kubewright configures the kubelet to accept it',
   title: 'the control groups do not fit Kubernetes',
-  why:
-    'without a controller, the kubelet does not start or cannot limit pods. ' +
-    'cgroup v1 still works, but Kubernetes will drop it',
-  fix:
-    'boot with cgroup v2 and all controllers: ' +
-    'systemd.unified_cgroup_hierarchy=1, on a Raspberry Pi cgroup_enable=memory',
+  why: 'without a controller, the kubelet does not start or cannot limit pods. cgroup v1 still works, but Kubernetes will drop it',
+  fix: 'boot with cgroup v2 and all controllers: systemd.unified_cgroup_hierarchy=1, on a Raspberry Pi cgroup_enable=memory',
   judgeMachine: ({ host: { platform }, preflight }) => {
     if (platform.cgroup === 'v1')
       return [{ severity: 'notice', title: 'the machine has cgroup v1', evidence: ['cgroup v1 is mounted'] }];
@@ -36,9 +32,7 @@ export const kernelUnsupported = defineMachineRule({
   code: 'kernel-unsupported',
   severity: 'warning',
   title: 'kubeadm does not list this kernel version',
-  why:
-    'kubeadm only prints a warning. ' +
-    'Runtime, kube-proxy and network plugins are tested with maintained kernels, and may fail later on others',
+  why: 'kubeadm only prints a warning. Runtime, kube-proxy and network plugins are tested with maintained kernels, and may fail later on others',
   fix: 'install a kernel 6.x, 5.15, 5.10 or 5.4, or continue with --allow',
   judgeMachine: ({ host: { platform } }) => {
     // With cgroup v1, kubewright lets kubeadm skip this check.
@@ -71,8 +65,7 @@ export const kernelFeatureMissing = defineMachineRule({
     const fix =
       extra === undefined
         ? family?.remedies.fullKernel
-        : `set spec.machines.kernelModules: install, or run dnf install ${extra}. ` +
-          'If the package sources no longer have it, update the kernel and reboot first';
+        : `set spec.machines.kernelModules: install, or run dnf install ${extra}. If the package sources no longer have it, update the kernel and reboot first`;
     const evidence = missing.map(
       (name) => `${name} is neither built in nor available as a module: ${needed[name] ?? ''}`,
     );
@@ -160,9 +153,7 @@ export const moduleBlocked = defineMachineRule({
   severity: 'error',
   grades: "in a container it is a notice: the kernel and its modules are the host's",
   title: 'kernel modules that containers need are blocked',
-  why:
-    'the kernel does not load them, now or after the next restart. ' +
-    'Then containers do not start, or services are unreachable',
+  why: 'the kernel does not load them, now or after the next restart. Then containers do not start, or services are unreachable',
   fix: 'remove the lines',
   judgeMachine: ({ host: { platform }, preflight: { leftovers } }) => {
     const lines = leftovers.modprobeLines.filter(

@@ -98,9 +98,7 @@ export const kubeadmCheck = definePreflightRule({
   severity: 'warning',
   title: 'a check of kubeadm would stop the upgrade',
   why: 'kubeadm runs its checks only in the turn of each node, after other changes',
-  fix:
-    'correct the cause, or continue with --allow, which tells kubeadm to ignore these checks. ' +
-    'For a plugin of CoreDNS, read the release notes first. The Corefile stays as it is',
+  fix: 'correct the cause, or continue with --allow, which tells kubeadm to ignore these checks. For a plugin of CoreDNS, read the release notes first. The Corefile stays as it is',
   judge: (input) => {
     const failed = failedKubeadmChecks(input);
     const complaints = [...new Set(failed.map(({ node }) => node))].map((node): Verdict => ({

@@ -63,9 +63,7 @@ export const kubeletFlagsRemoved = definePreflightRule({
   severity: 'error',
   title: 'the node has kubelet flags that the new release does not know',
   why: 'the new kubelet would not start',
-  fix:
-    'remove the flags, usually from KUBELET_EXTRA_ARGS in /etc/default/kubelet or /etc/sysconfig/kubelet, ' +
-    'and restart the kubelet',
+  fix: 'remove the flags, usually from KUBELET_EXTRA_ARGS in /etc/default/kubelet or /etc/sysconfig/kubelet, and restart the kubelet',
   judge: ({ upgrade, kubeletFlags, snapshot }) =>
     Object.keys(upgrade?.facts ?? {}).flatMap((node) => {
       const host = hostOfNode(snapshot, node);
@@ -113,9 +111,7 @@ export const kubeletSettingOverridden = definePreflightRule({
   severity: 'warning',
   title: 'a flag of the kubelet overrides a setting of the cluster file',
   why: 'flags have precedence over the configuration file, so the setting has no effect on this node',
-  fix:
-    'remove the flag from /etc/default/kubelet, ' +
-    '/var/lib/kubelet/kubeadm-flags.env or the drop-in of the unit, and restart the kubelet',
+  fix: 'remove the flag from /etc/default/kubelet, /var/lib/kubelet/kubeadm-flags.env or the drop-in of the unit, and restart the kubelet',
   judge: ({ nodes, snapshot, kubeletSettings }) =>
     nodes.flatMap((node) => {
       const [host, settings] = [hostOfNode(snapshot, node.name), Object.entries(kubeletSettings?.(node.name) ?? {})];

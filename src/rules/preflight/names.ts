@@ -30,12 +30,8 @@ export const resolverUnfit = defineMachineRule({
   severity: 'error',
   grades: 'an IPv6 nameserver is a notice if pods reach another one',
   title: "pods cannot use the machine's nameservers",
-  why:
-    'CoreDNS asks the nameservers of its node. Without one it does not start. With a loopback address it asks itself ' +
-    'until it is stopped. Pods have only IPv4 addresses and do not reach an IPv6 nameserver',
-  fix:
-    'name a nameserver that pods can reach in /etc/resolv.conf, or run systemd-resolved. ' +
-    'Pods then get the nameservers that it uses',
+  why: 'CoreDNS asks the nameservers of its node. Without one it does not start. With a loopback address it asks itself until it is stopped. Pods have only IPv4 addresses and do not reach an IPv6 nameserver',
+  fix: 'name a nameserver that pods can reach in /etc/resolv.conf, or run systemd-resolved. Pods then get the nameservers that it uses',
   judgeMachine: ({ preflight: { nameservers } }) => {
     if (nameservers.length === 0) return ['the resolver file for pods names no nameserver'];
     const given = nameservers.slice(0, MOST_NAME_SERVERS);
@@ -58,12 +54,8 @@ export const searchDomainWildcard = defineMachineRule({
   code: 'search-domain-wildcard',
   severity: 'warning',
   title: 'a search domain of the machine answers every name',
-  why:
-    'pods try the search domains of their node first. ' +
-    'Their connections to outside names then go to the wrong server',
-  fix:
-    "remove the domain from the machine's search list, " +
-    'or name a file without it in kubelet.config.resolvConf of the node',
+  why: 'pods try the search domains of their node first. Their connections to outside names then go to the wrong server',
+  fix: "remove the domain from the machine's search list, or name a file without it in kubelet.config.resolvConf of the node",
   judgeMachine: ({ node, preflight: { wildcardDomains = [] } }, { kubeletSettings }) =>
     kubeletSettings?.(node.name)['resolvConf'] === undefined
       ? wildcardDomains.map((domain) => `a random name below ${domain} has an address`)
@@ -76,9 +68,7 @@ export const endpointNameTaken = defineMachineRule({
   code: 'endpoint-name-taken',
   severity: 'error',
   title: 'the name of the API endpoint has another address',
-  why:
-    "on every node it must lead to the node's own proxy. " +
-    'Another line in /etc/hosts takes precedence, and without "files" the whole file is ignored',
+  why: 'on every node it must lead to the node\'s own proxy. Another line in /etc/hosts takes precedence, and without "files" the whole file is ignored',
   fix: 'remove the line from /etc/hosts, and write "files" first in the line "hosts" of /etc/nsswitch.conf',
   judgeMachine: ({ host: { files }, preflight: { hostsSources } }, { wide: { endpoint } }) => {
     const file = files[HOSTS_FILE];
@@ -110,9 +100,7 @@ export const hostsFileRewritten = defineMachineRule({
   grades: "a notice where cloud-init has a template for the file: the plan adds the endpoint's name to it",
   title: 'cloud-init overwrites /etc/hosts at each boot',
   why: "after a reboot, the endpoint's name is missing and the node does not find the API",
-  fix:
-    'add a line "127.0.0.1 ENDPOINT" to the template in /etc/cloud/templates, ' +
-    'or set manage_etc_hosts: false in the user data of the instance',
+  fix: 'add a line "127.0.0.1 ENDPOINT" to the template in /etc/cloud/templates, or set manage_etc_hosts: false in the user data of the instance',
   judgeMachine: ({ host: { files }, preflight: { cloudInitHosts } }) => {
     const evidence = cloudInitHosts.slice(-1).filter((line) => REWRITES.test(line.replaceAll(/['"]/g, '')));
     const template = CLOUD_HOSTS_TEMPLATES.find((path) => files[path]?.type === 'file');

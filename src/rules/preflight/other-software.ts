@@ -15,12 +15,8 @@ export const remains = defineMachineRule({
   severity: 'error',
   grades: 'if only a CNI configuration is left, it is a warning: Podman has one too',
   title: 'the machine has files of another cluster, or is a node of one',
-  why:
-    'kubeadm would use the old certificates, addresses and etcd members in the new cluster. ' +
-    'If the other cluster still runs, it would lose a node',
-  fix:
-    'if you do not need them any more, run kubeadm reset, delete /etc/kubernetes, ' +
-    '/var/lib/etcd and /etc/cni/net.d, and reboot. kubewright deletes only its own files',
+  why: 'kubeadm would use the old certificates, addresses and etcd members in the new cluster. If the other cluster still runs, it would lose a node',
+  fix: 'if you do not need them any more, run kubeadm reset, delete /etc/kubernetes, /var/lib/etcd and /etc/cni/net.d, and reboot. kubewright deletes only its own files',
   judgeMachine: ({ preflight, host: { hasEtcdData } }, { parts: { network } }) => {
     // These files are from an interrupted join of kubewright. The next run continues with it.
     if (preflight.isPrepared) return [];
@@ -45,9 +41,7 @@ export const cniConfigFirst = defineMachineRule({
   code: 'cni-config-first',
   severity: 'error',
   title: 'an old network configuration takes precedence over that of the network plugin',
-  why:
-    'containerd reads only the first file of /etc/cni/net.d by name. ' +
-    'With the old one, no pod on the node gets a network',
+  why: 'containerd reads only the first file of /etc/cni/net.d by name. With the old one, no pod on the node gets a network',
   fix: 'remove the file',
   judgeMachine: ({ preflight: { remains } }, { parts: { network } }) => {
     const first = remains.filter((path) => winsOver(network, path));
@@ -89,9 +83,7 @@ export const programShadowed = defineMachineRule({
   code: 'program-shadowed',
   severity: 'error',
   title: "programs of an earlier installation take precedence over kubewright's",
-  why:
-    '/usr/local/sbin comes before /usr/local/bin in the PATH of systemd. ' +
-    'containerd and kubeadm would run the old programs',
+  why: '/usr/local/sbin comes before /usr/local/bin in the PATH of systemd. containerd and kubeadm would run the old programs',
   fix: 'remove the programs',
   judgeMachine: ({ preflight: { leftovers } }) =>
     complainOf(leftovers.shadows, { fix: `rm ${leftovers.shadows.join(' ')}` }),
@@ -135,9 +127,7 @@ export const unitOverridden = defineMachineRule({
   severity: 'error',
   grades: 'a setting that may be harmless is a warning',
   title: "a systemd drop-in file overrides one of kubewright's units",
-  why:
-    "systemd merges these files with kubewright's unit. " +
-    'The kubelet or containerd does not start, or starts with old settings',
+  why: "systemd merges these files with kubewright's unit. The kubelet or containerd does not start, or starts with old settings",
   fix: 'remove the files, then run systemctl daemon-reload',
   judgeMachine: ({ preflight: { leftovers } }) => {
     const files = effective(leftovers.unitFiles);
@@ -201,9 +191,7 @@ export const unitMasked = defineMachineRule({
   code: 'unit-masked',
   severity: 'notice',
   title: "one of kubewright's units is masked or linked. The plan replaces the link",
-  why:
-    'systemd does not start a masked unit. ' +
-    'kubewright writes its own unit file there, and a reset puts the link back',
+  why: 'systemd does not start a masked unit. kubewright writes its own unit file there, and a reset puts the link back',
   fix: 'nothing to do',
   judgeMachine: ({ preflight: { leftovers } }) =>
     leftovers.unitFiles
@@ -218,9 +206,7 @@ export const proxyInherited = defineMachineRule({
   severity: 'warning',
   title: 'the kubelet would use an HTTP proxy that the cluster file does not have',
   why: 'the kubelet would also call the API through the proxy, which cannot reach it, and the node never becomes ready',
-  fix:
-    'name the proxy in spec.proxy, and remove it from the node: ' +
-    'kubewright then excludes the addresses of the cluster',
+  fix: 'name the proxy in spec.proxy, and remove it from the node: kubewright then excludes the addresses of the cluster',
   judgeMachine: ({ preflight: { leftovers } }, { wide }) => {
     if (wide.proxy !== undefined) return [];
     const inherited = leftovers.managerProxies
@@ -238,10 +224,7 @@ export const leftoversCleared = defineMachineRule({
   code: 'leftovers-cleared',
   severity: 'notice',
   title: 'an earlier installation or a new file system left something without data. The plan removes it',
-  why:
-    'kubeadm rejects directories that are not empty, even if they contain only lost+found. ' +
-    'Old interfaces keep the addresses and ports of the old cluster. ' +
-    'A kubelet does not start with the state of one that had other policies',
+  why: 'kubeadm rejects directories that are not empty, even if they contain only lost+found. Old interfaces keep the addresses and ports of the old cluster. A kubelet does not start with the state of one that had other policies',
   fix: 'nothing to do',
   judgeMachine: ({ host: { files }, preflight }) => {
     const { links, directories } = leftoversWithoutData(preflight);

@@ -12,9 +12,7 @@ export const clusterUnhealthy = definePreflightRule({
   code: 'cluster-unhealthy',
   severity: 'notice',
   title: 'the running cluster is not healthy',
-  why:
-    'control planes can join only while every etcd member votes and is healthy, so the run waits for that. ' +
-    'kubeadm upgrades only while all control planes are Ready',
+  why: 'control planes can join only while every etcd member votes and is healthy, so the run waits for that. kubeadm upgrades only while all control planes are Ready',
   fix: 'run kubectl get nodes and etcdctl endpoint health --cluster, repair what is down, then run the command again',
   judge: (view) => {
     const fresh = view.fresh;
@@ -53,12 +51,8 @@ export const etcdMembersDiffer = definePreflightRule({
   code: 'etcd-members-differ',
   severity: 'error',
   title: 'the members of etcd disagree with each other or with the nodes',
-  why:
-    'an upgrade restarts every member. ' +
-    'If they count different voters, or voters that do not exist, etcd can lose its quorum',
-  fix:
-    'compare etcdctl member list on all control planes. Remove a member without a node with etcdctl member remove ' +
-    'ID. If the list of one control plane differs, remove that node and add it again before you raise the version',
+  why: 'an upgrade restarts every member. If they count different voters, or voters that do not exist, etcd can lose its quorum',
+  fix: 'compare etcdctl member list on all control planes. Remove a member without a node with etcdctl member remove ID. If the list of one control plane differs, remove that node and add it again before you raise the version',
   judge: ({ upgrade, nodes, snapshot: { cluster } }) => {
     const asked = Object.entries(upgrade?.facts ?? {}).flatMap(([node, fact]) =>
       fact.state === 'known' && fact.value.controlPlane !== undefined
@@ -86,12 +80,8 @@ export const removedApisUsed = definePreflightRule({
   code: 'removed-apis-used',
   severity: 'warning',
   title: 'clients use APIs that the new release no longer serves',
-  why:
-    'after the upgrade, their requests fail. ' +
-    'API servers remember requests since their last start, so some of these clients may be gone',
-  fix:
-    'change these clients to a newer version of the API. ' +
-    'To find their objects, run kubectl get with the resource that is shown',
+  why: 'after the upgrade, their requests fail. API servers remember requests since their last start, so some of these clients may be gone',
+  fix: 'change these clients to a newer version of the API. To find their objects, run kubectl get with the resource that is shown',
   judge: ({ upgrade }: PreflightView) =>
     upgrade === undefined ? [] : [...complainOf(usesOf(upgrade)), ...unseen(upgrade)],
 });
@@ -159,9 +149,7 @@ const isOfKeys = ({ word }: ManualFlagFact): boolean => word.startsWith(KEYS);
 export const flagsDropped = definePreflightRule({
   code: 'flags-dropped',
   severity: 'warning',
-  grades:
-    `${KEYS} is an error, also without an upgrade: ` +
-    'without its file, an API server cannot read the Secrets that it has encrypted',
+  grades: `${KEYS} is an error, also without an upgrade: without its file, an API server cannot read the Secrets that it has encrypted`,
   title: 'the upgrade drops flags that are not in the cluster file',
   why: 'somebody wrote them into the manifest of a static pod. kubeadm writes the manifest again without them',
   fix: 'write the flags into the cluster file and apply that first, or continue without them',
@@ -181,9 +169,7 @@ export const flagsDropped = definePreflightRule({
                   severity: 'error',
                   title: 'an API server encrypts Secrets with keys that are not in the cluster file',
                 } as const),
-                fix:
-                  'decrypt the Secrets first: on every control plane, put identity first in the file ' +
-                  'that the flag names, restart the API servers, write all Secrets again, and remove the flag',
+                fix: 'decrypt the Secrets first: on every control plane, put identity first in the file that the flag names, restart the API servers, write all Secrets again, and remove the flag',
               },
             ]),
         ...(others.length === 0 ? [] : [{ node, evidence: others.map(wordsOf) }]),

@@ -17,9 +17,7 @@ export const runtimeReplaced = defineMachineRule({
   severity: 'warning',
   title: 'kubewright replaces a containerd that was installed by hand',
   why: 'its settings no longer apply, such as mirrors, logins, other runtimes and the directory for its data',
-  fix:
-    'move mirrors and logins to spec.registries, the rest to spec.containerd, and continue with --allow. ' +
-    'kubewright keeps the old files on the machine, and reset restores them',
+  fix: 'move mirrors and logins to spec.registries, the rest to spec.containerd, and continue with --allow. kubewright keeps the old files on the machine, and reset restores them',
   judgeMachine: ({ preflight: { runtimeFiles } }) => runtimeFiles.map((path) => `the plan replaces ${path}`),
 });
 
@@ -27,12 +25,8 @@ export const runtimeDropped = definePreflightRule({
   code: 'runtime-dropped',
   severity: 'warning',
   title: 'the plan removes runtimes that other software added to containerd',
-  why:
-    `kubewright writes all of ${CONTAINERD_CONFIG}. ` +
-    'New pods that need such a runtime, for a GPU or a sandbox, do not start',
-  fix:
-    'write them under containerd.runtimes in the cluster file, ' +
-    `or move their tables to a file in ${DROP_INS_DIR}, which kubewright leaves as it is`,
+  why: `kubewright writes all of ${CONTAINERD_CONFIG}. New pods that need such a runtime, for a GPU or a sandbox, do not start`,
+  fix: `write them under containerd.runtimes in the cluster file, or move their tables to a file in ${DROP_INS_DIR}, which kubewright leaves as it is`,
   judge: (view) =>
     seenMembers(view).flatMap(({ node, host }) => {
       const wanted = runtimeFile('', (node.system?.containerdConfig ?? '').split('\n'));
@@ -57,9 +51,7 @@ export const runtimeUndefined = definePreflightRule({
   grades: 'another cgroup driver is a notice',
   title: 'the default runtime of containerd is not defined, or a drop-in breaks it',
   why: 'after its next start, containerd does not serve the kubelet as it should. A run may stop at this node',
-  fix:
-    'correct containerd.defaultRuntime in the cluster file, or write the runtime under containerd.runtimes. ' +
-    `Correct or remove a reported file in ${DROP_INS_DIR}`,
+  fix: `correct containerd.defaultRuntime in the cluster file, or write the runtime under containerd.runtimes. Correct or remove a reported file in ${DROP_INS_DIR}`,
   judge: ({ nodes, snapshot }) =>
     nodes.flatMap(({ name: node, system }) => {
       const host = hostOfNode(snapshot, node);
@@ -103,9 +95,7 @@ export const dataFolderChanged = definePreflightRule({
   severity: 'error',
   title: 'a data folder of a node cannot change after its join',
   why: 'containerd and the kubelet would forget their running containers and mounted volumes',
-  fix:
-    "write the node's current folder under the node. " +
-    'To move it, remove the node with kubewright node remove, and add it again',
+  fix: "write the node's current folder under the node. To move it, remove the node with kubewright node remove, and add it again",
   judge: (view) =>
     seenMembers(view).flatMap(({ node, host }) =>
       complainOf(otherDataFolders(node.system ?? PLAIN_SYSTEM, host), { node: node.name }),

@@ -70,8 +70,7 @@ export const packagesOutOfReach = defineMachineRule({
     return osId === from.osId && osVersion === from.osVersion
       ? []
       : [
-          `it lacks ${missing.join(', ')}; ` +
-            `it is ${osName}, and the bundle's packages are for ${from.osId} ${from.osVersion}`,
+          `it lacks ${missing.join(', ')}; it is ${osName}, and the bundle's packages are for ${from.osId} ${from.osVersion}`,
         ];
   },
 });
@@ -81,9 +80,7 @@ export const architectureDiffers = defineMachineRule({
   severity: 'error',
   title: 'the programs are for another processor architecture',
   why: 'no program would start on the machine',
-  fix:
-    'use an amd64 or arm64 machine. ' +
-    'To add its architecture to a bundle, run kubewright artifacts bundle with --arch',
+  fix: 'use an amd64 or arm64 machine. To add its architecture to a bundle, run kubewright artifacts bundle with --arch',
   judgeMachine: ({ host: { platform } }, { architectures }) => {
     const own = architectureNamed(platform.architecture);
     return own !== undefined && architectures.includes(own)
@@ -151,12 +148,8 @@ export const clockSkew = definePreflightRule({
   severity: 'error',
   grades: 'below 30 seconds it is a warning',
   title: "the machine's clock differs from the other clocks",
-  why:
-    'new certificates and tokens are not valid yet on the machine, so joins fail. ' +
-    'Later, leases and leader elections fail',
-  fix:
-    'run chrony or systemd-timesyncd on every machine, ' +
-    'from the same source, and wait until timedatectl says synchronized',
+  why: 'new certificates and tokens are not valid yet on the machine, so joins fail. Later, leases and leader elections fail',
+  fix: 'run chrony or systemd-timesyncd on every machine, from the same source, and wait until timedatectl says synchronized',
   judge: (view) => {
     const offsets = offsetsOf(view);
     const median = [...offsets].sort((a, b) => middle(a) - middle(b))[Math.floor((offsets.length - 1) / 2)];
@@ -182,9 +175,7 @@ function judgeOffset(offset: Offset, median: Offset): readonly Verdict[] {
   const behindMs = median.leastMs - offset.mostMs;
   const skewMs = Math.max(aheadMs, behindMs);
   if (skewMs < WARNING_MS) return [];
-  const words =
-    `its clock is at least ${Math.floor(skewMs / SECOND_MS)} s ` +
-    `${aheadMs > behindMs ? 'ahead of' : 'behind'} that of ${median.name}`;
+  const words = `its clock is at least ${Math.floor(skewMs / SECOND_MS)} s ${aheadMs > behindMs ? 'ahead of' : 'behind'} that of ${median.name}`;
   return [{ node: offset.name, evidence: [words], severity: skewMs < ERROR_MS ? 'warning' : 'error' }];
 }
 
@@ -194,9 +185,7 @@ export const selinuxEnforcing = defineMachineRule({
   grades: 'with spec.machines.selinux: label, it is a notice',
   title: 'SELinux is in enforcing mode',
   why: "systemd may not start kubewright's programs without their label, and HAProxy may use only web ports",
-  fix:
-    'set spec.machines.selinux: label, which keeps the mode. ' +
-    "Or set it to permissive, as kubeadm's documentation recommends",
+  fix: "set spec.machines.selinux: label, which keeps the mode. Or set it to permissive, as kubeadm's documentation recommends",
   judgeMachine: ({ host: { platform }, preflight: { isSelinuxEnforcing } }, { wide: { machines } }) => {
     if (!isSelinuxEnforcing) return [];
     const evidence = ['/sys/fs/selinux/enforce says 1'];
@@ -204,15 +193,12 @@ export const selinuxEnforcing = defineMachineRule({
       return [
         {
           evidence,
-          fix:
-            "use a VM, or change the mode on the container's host. " +
-            'kubewright never changes the kernel from a container',
+          fix: "use a VM, or change the mode on the container's host. kubewright never changes the kernel from a container",
         },
       ];
     if (machines?.selinux === undefined) return [{ evidence }];
     const fix =
-      'nothing to do. No cluster was tested in this mode. ' +
-      'If a step fails, ausearch -m avc shows what the policy denied';
+      'nothing to do. No cluster was tested in this mode. If a step fails, ausearch -m avc shows what the policy denied';
     return machines.selinux === 'label'
       ? [{ evidence, severity: 'notice', title: 'SELinux stays in enforcing mode, and the plan sets labels', fix }]
       : [];
@@ -223,9 +209,7 @@ export const swapOn = defineMachineRule({
   code: 'swap-on',
   severity: 'warning',
   title: 'swap is on',
-  why:
-    'pods do not use swap. But etcd, the API server and the kubelet answer late when they are swapped out, ' +
-    'so the leader changes and nodes seem lost',
+  why: 'pods do not use swap. But etcd, the API server and the kubelet answer late when they are swapped out, so the leader changes and nodes seem lost',
   fix: 'set spec.machines.swap: disable, so that kubewright turns it off. Or continue with --allow, and keep it',
   judgeMachine: ({ host: { platform } }, { wide }) => {
     if (platform.container !== 'none' || wide.machines?.swap === 'disable') return [];

@@ -3,6 +3,7 @@ import { macsAt } from '../evidence/shared-identity.ts';
 import { sameIdentity, sharedByHosts } from './evidence/shared-by-hosts.ts';
 import type { PreflightView } from './preflight-input.ts';
 import { definePreflightRule } from './preflight-rule.ts';
+import { SAME_HOST_KEY, SAME_MAC, SAME_PRODUCT_UUID, SAME_MACHINE_ID } from '../evidence/shared-texts.ts';
 
 export const sameHostname = definePreflightRule({
   code: 'twin-hostname',
@@ -16,20 +17,14 @@ export const sameHostname = definePreflightRule({
 export const sameMachineId = definePreflightRule({
   code: 'twin-machine-id',
   severity: 'error',
-  title: 'two machines have the same machine-id',
-  why: 'DHCP servers and network plugins treat them as one machine',
-  fix: 'on one of them, run rm /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup, and restart it',
+  ...SAME_MACHINE_ID,
   judge: (view) => sameIdentity(view, 'machine-id'),
 });
 
 export const sameProductUuid = definePreflightRule({
   code: 'twin-product-uuid',
   severity: 'error',
-  title: 'two machines have the same product_uuid',
-  why:
-    'they are copies of one virtual machine. ' +
-    'Storage and cloud drivers identify machines by it, and kubeadm requires a unique one',
-  fix: 'give one of them another UUID in its hypervisor',
+  ...SAME_PRODUCT_UUID,
   judge: (view) => [
     ...sameIdentity(view, 'product_uuid'),
     ...view.fresh.flatMap(({ node, host: { identity } }) => {
@@ -42,9 +37,7 @@ export const sameProductUuid = definePreflightRule({
 export const sameMac = definePreflightRule({
   code: 'twin-mac',
   severity: 'error',
-  title: 'two machines have the same MAC address',
-  why: 'packets for one machine reach the other, so connections break at random',
-  fix: 'give the interface of one of them another MAC address in its hypervisor or network configuration',
+  ...SAME_MAC,
   judge: (view) => sharedByHosts(view, 'MAC', (host, { address }) => macsAt([address], host)),
 });
 
@@ -66,10 +59,7 @@ function addressesOfNodes({ nodes }: PreflightView): (host: HostFacts) => readon
 export const sameSshHostKey = definePreflightRule({
   code: 'twin-ssh-host-key',
   severity: 'warning',
-  title: 'two machines have the same SSH host key',
+  ...SAME_HOST_KEY,
   why: 'anyone who has the key of one machine can pretend to be the other',
-  fix:
-    'on one of them, run rm /etc/ssh/ssh_host_* && ssh-keygen -A, and restart sshd. ' +
-    'Then accept its new key on your workstation',
   judge: (view) => sameIdentity(view, 'SSH host key'),
 });

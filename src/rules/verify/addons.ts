@@ -19,9 +19,7 @@ export const addonMissing: VerifyRule = defineRule({
   code: 'addon-missing',
   severity: 'error',
   title: 'CoreDNS or kube-proxy is missing',
-  why:
-    'without CoreDNS, pods do not find each other by name. ' +
-    'Without kube-proxy, services do not work on new nodes and for new pods',
+  why: 'without CoreDNS, pods do not find each other by name. Without kube-proxy, services do not work on new nodes and for new pods',
   fix: 'run kubewright apply, which creates it again',
   command: 'kubewright apply',
   judge: ({ snapshot, parts }: VerifyInput) =>
@@ -92,9 +90,7 @@ export const addonUnhealthy: VerifyRule = defineRule({
   severity: 'error',
   title: 'a chart or a set of manifests does not work',
   why: 'the cluster lacks something that its file asks for',
-  fix:
-    'kubewright apply installs what is absent or unfinished. ' +
-    'For pods that are not ready, read kubectl describe and kubectl logs',
+  fix: 'kubewright apply installs what is absent or unfinished. For pods that are not ready, read kubectl describe and kubectl logs',
   judge: ({ addons }: VerifyInput) =>
     addons === undefined
       ? []
@@ -139,9 +135,7 @@ export const podsRejected: VerifyRule = defineRule({
   severity: 'error',
   title: 'the cluster rejects new pods',
   why: 'running pods stay, but a pod that ends is not replaced, on any node',
-  fix:
-    'the evidence names who rejects them. Repair the service of that webhook, or delete its configuration: ' +
-    'kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
+  fix: 'the evidence names who rejects them. Repair the service of that webhook, or delete its configuration: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
   judge: ({ podView }: VerifyInput) =>
     judgeSeen(podView, { what: 'whether the cluster takes new pods' }, ({ rejection }) =>
       complainOf(rejection === undefined ? [] : [`a probe pod was rejected: ${rejection}`]),
@@ -183,9 +177,7 @@ export const namespaceStuck: VerifyRule = defineRule({
   severity: 'warning',
   title: 'a namespace stays Terminating',
   why: 'its name cannot be used again, and tools that wait for its deletion hang',
-  fix:
-    'the evidence names what keeps it. ' +
-    'Repair that API or the controller of that finalizer, or remove them if their software is gone',
+  fix: 'the evidence names what keeps it. Repair that API or the controller of that finalizer, or remove them if their software is gone',
   judge: ({ podView, now }: VerifyInput) =>
     judgeSeen(podView, { what: 'deleted namespaces' }, (seen) => complainOf(namespaceEvidence(seen, now))),
 });
@@ -197,9 +189,7 @@ const RESTART = 'when two nodes are Ready, run kubectl -n kube-system rollout re
 
 const DOWN = {
   title: 'a service that every node needs does not run',
-  fix:
-    'run kubewright apply, which restores its objects. ' +
-    'If its pods still fail, read kubectl describe and kubectl logs for them',
+  fix: 'run kubewright apply, which restores its objects. If its pods still fail, read kubectl describe and kubectl logs for them',
   command: 'kubewright apply',
 };
 

@@ -87,9 +87,7 @@ export const kubeletLogin: VerifyRule = defineRule({
   severity: 'warning',
   title: 'a kubelet will lose its login to the cluster',
   why: 'nobody renews the copy. When it expires, the node drops out of the cluster',
-  fix:
-    `in ${KUBELET_CONF}, set client-certificate ` +
-    `and client-key to ${KUBELET_CLIENT_CERTIFICATE} in place of the embedded data, and restart the kubelet`,
+  fix: `in ${KUBELET_CONF}, set client-certificate and client-key to ${KUBELET_CLIENT_CERTIFICATE} in place of the embedded data, and restart the kubelet`,
   probes: () => [{ probe: 'kubeconfig', path: KUBELET_CONF }],
   judge: (input: VerifyInput) =>
     input.expected.nodes.flatMap((node) =>
@@ -98,8 +96,7 @@ export const kubeletLogin: VerifyRule = defineRule({
         if (conf?.embedsCertificate !== true) return [];
         return complainOf(
           [
-            `${KUBELET_CONF} contains a copy of the client certificate, ` +
-              `which expires at ${conf.clientCertificate?.notAfter ?? 'a time that cannot be read'}`,
+            `${KUBELET_CONF} contains a copy of the client certificate, which expires at ${conf.clientCertificate?.notAfter ?? 'a time that cannot be read'}`,
           ],
           {
             node: node.name,
@@ -152,9 +149,7 @@ export const certificateExpiry: VerifyRule = defineRule({
   severity: 'error',
   title: 'a certificate expires within 30 days',
   why: 'nobody accepts an expired certificate, so the control plane, etcd or the node stops working',
-  fix:
-    'run kubewright certs renew. ' +
-    'The kubelet renews its own certificate until it expires: if it does not, read journalctl -u kubelet',
+  fix: 'run kubewright certs renew. The kubelet renews its own certificate until it expires: if it does not, read journalctl -u kubelet',
   command: 'kubewright certs renew',
   probes: ({ role }) => [
     ...certificatesOf(role).map((path) => ({ probe: 'certificate', path }) as const),

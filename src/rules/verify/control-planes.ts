@@ -1,4 +1,3 @@
-import { parse } from 'yaml';
 import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
@@ -16,15 +15,14 @@ import { controlPlanesOf, type ExpectedCluster, type ExpectedFile, type Expected
 import { onHost } from './identity-rule.ts';
 import { failsForMost } from './pods.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
+import { readYaml } from '../../facts/read-yaml.ts';
 
 /** All control planes of the cluster file have the same CA. kubewright asks no other nodes about the cluster. */
 export const controlPlaneAuthority: VerifyRule = defineRule({
   code: 'control-plane-authority',
   severity: 'error',
   title: 'the control planes have different CAs',
-  why:
-    'clients and nodes that trust one CA reject the API servers of the other. ' +
-    'An attacker on one machine may also pretend to be the cluster',
+  why: 'clients and nodes that trust one CA reject the API servers of the other. An attacker on one machine may also pretend to be the cluster',
   fix: 'find out which of them was changed, and by whom',
   judge: ({ snapshot, expected: { nodes } }: VerifyInput) => {
     const listed = controlPlaneIds(nodes);
@@ -45,9 +43,7 @@ interface Answer {
 
 const OF_ASKER = {
   title: 'the node does not reach the API server of a control plane that others reach',
-  fix:
-    'check the network and the firewall between the two nodes, ' +
-    'and compare /etc/kubernetes/pki/ca.crt of the node with that of a control plane',
+  fix: 'check the network and the firewall between the two nodes, and compare /etc/kubernetes/pki/ca.crt of the node with that of a control plane',
 };
 
 /**
@@ -100,9 +96,7 @@ export const apiReadyz: VerifyRule = defineRule({
   severity: 'error',
   title: 'the API server of a control plane does not answer at its own address',
   why: 'the cluster runs on the other control planes, and tolerates one failure less',
-  fix:
-    'on the node, check crictl ps -a --name kube-apiserver and its log in /var/log/pods. ' +
-    'Check also that port 6443 is open between the nodes',
+  fix: 'on the node, check crictl ps -a --name kube-apiserver and its log in /var/log/pods. Check also that port 6443 is open between the nodes',
   judge: (input: VerifyInput) =>
     controlPlanesOf(input.expected).flatMap((controlPlane) => judgeApi(controlPlane, input)),
 });
@@ -126,9 +120,7 @@ export const controlPlaneFiles: VerifyRule = defineRule({
   code: 'control-plane-files',
   severity: 'error',
   title: 'the control plane does not use the files of the cluster file',
-  why:
-    'control planes with different files treat the same request in different ways. ' +
-    'A component whose file is missing or broken fails at its next start',
+  why: 'control planes with different files treat the same request in different ways. A component whose file is missing or broken fails at its next start',
   fix: 'run kubewright apply. Change these files only on your workstation',
   command: 'kubewright apply',
   probes: ({ role }) =>
@@ -190,22 +182,20 @@ interface Leaf {
   readonly value: string;
 }
 
-function leavesOf(value: unknown, path: string): readonly Leaf[] {
+function textsIn(value: unknown, path: string): readonly Leaf[] {
   if (value === null || value === undefined || ENCODED.test(path.split('.').at(-1) ?? '') || FLAG_NAME.test(path))
     return [];
   if (typeof value === 'object')
-    return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, path === '' ? key : `${path}.${key}`));
+    return Object.entries(value).flatMap(([key, inner]) => textsIn(inner, path === '' ? key : `${path}.${key}`));
   return typeof value === 'string' ? [{ path, value }] : [];
 }
 
 /** The values of one entry of a ConfigMap. YAML gives each value with its path, any other text is one value. */
 function valuesOf(key: string, text: string): readonly Leaf[] {
   if (ENCODED.test(key)) return [];
-  try {
-    return leavesOf(parse(text), '').map(({ path, value }) => ({ path: path === '' ? key : `${key}: ${path}`, value }));
-  } catch {
-    return [{ path: key, value: text }];
-  }
+  const read = readYaml(text);
+  if (read === undefined) return [{ path: key, value: text }];
+  return textsIn(read, '').map(({ path, value }) => ({ path: path === '' ? key : `${key}: ${path}`, value }));
 }
 
 function leaksIn({ path, value }: Leaf, { nodes, name: clusterName }: ExpectedCluster): readonly string[] {
@@ -237,9 +227,7 @@ export const sharedConfig: VerifyRule = defineRule({
   code: 'shared-config-leak',
   severity: 'error',
   title: 'a ConfigMap for all nodes contains a value of one node',
-  why:
-    'every node that joins or is upgraded uses that value as its own. ' +
-    'It then advertises or uses the address or name of another node',
+  why: 'every node that joins or is upgraded uses that value as its own. It then advertises or uses the address or name of another node',
   fix: 'remove the value from the ConfigMap. Then check whether nodes that joined since have taken it over',
   judge: ({ snapshot, expected }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'shared ConfigMaps' }, ({ configMaps }) =>

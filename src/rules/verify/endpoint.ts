@@ -10,6 +10,7 @@ import { hostsSeen, reachOf } from './evidence/reach-of-hosts.ts';
 import { controlPlanesOf } from './expected-cluster.ts';
 import { onHost } from './identity-rule.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
+import { FOREIGN_ENDPOINT } from '../evidence/shared-texts.ts';
 
 /**
  * Only control planes are endpoints of the service `kubernetes`. `api-endpoint-missing` checks that none is missing.
@@ -17,11 +18,7 @@ import type { VerifyInput, VerifyRule } from './verify-input.ts';
 export const apiEndpoints: VerifyRule = defineRule({
   code: 'api-endpoint-foreign',
   severity: 'error',
-  title: 'the service kubernetes has an endpoint that is not a control plane',
-  why: 'some API requests of pods go to an address without an API server of this cluster, and hang',
-  fix:
-    'find the API server with this --advertise-address. ' +
-    'The address of a removed API server disappears within a minute',
+  ...FOREIGN_ENDPOINT,
   judge: ({ snapshot, expected }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'endpoints of the service kubernetes' }, (cluster) => {
       const own = controlPlanesOf(expected).map(({ address }) => address);
@@ -84,12 +81,8 @@ export const proxyUpstreams: VerifyRule = defineRule({
   code: 'proxy-upstreams',
   severity: 'error',
   title: 'the API proxy of the node does not see every control plane',
-  why:
-    'the node reaches the API only through control planes that its proxy sees. ' +
-    'If they fail, it loses the API although others run',
-  fix:
-    'run kubewright apply, which corrects the settings of the proxy and starts it. ' +
-    'If the finding stays, run systemctl status kubewright-api-proxy on the node',
+  why: 'the node reaches the API only through control planes that its proxy sees. If they fail, it loses the API although others run',
+  fix: 'run kubewright apply, which corrects the settings of the proxy and starts it. If the finding stays, run systemctl status kubewright-api-proxy on the node',
   command: 'kubewright apply',
   judge: (input: VerifyInput) => {
     const names = controlPlanesOf(input.expected).map(({ name }) => name);
@@ -104,16 +97,12 @@ export const proxyUpstreams: VerifyRule = defineRule({
 
 const SEVERAL = {
   title: 'several nodes hold the virtual address',
-  fix:
-    'let VRRP (IP protocol 112) pass between the control planes, in their firewalls and in the network. ' +
-    'Many clouds drop it: use spec.endpoint.external with a load balancer there',
+  fix: 'let VRRP (IP protocol 112) pass between the control planes, in their firewalls and in the network. Many clouds drop it: use spec.endpoint.external with a load balancer there',
 };
 
 const DROPPED = {
   title: 'the network does not deliver packets for the virtual address',
-  fix:
-    "allow the address in your provider's network. " +
-    'Most clouds cannot: use spec.endpoint.external with a load balancer there',
+  fix: "allow the address in your provider's network. Most clouds cannot: use spec.endpoint.external with a load balancer there",
 };
 
 /** The holder always reaches itself. A witness is in the network of the address, and reaches the holder's own one. */
@@ -165,12 +154,8 @@ export const virtualAddress: VerifyRule = defineRule({
   code: 'virtual-address',
   severity: 'error',
   title: 'no control plane holds the virtual address',
-  why:
-    'people and outside programs reach the API at this address. ' +
-    'Their connections break unless exactly one control plane holds it, and another one can take over',
-  fix:
-    'run kubewright apply, which starts keepalived. A control plane holds the address only ' +
-    `while its API server is ready. On the node, journalctl -u ${VIRTUAL_ADDRESS_UNIT} shows more`,
+  why: 'people and outside programs reach the API at this address. Their connections break unless exactly one control plane holds it, and another one can take over',
+  fix: `run kubewright apply, which starts keepalived. A control plane holds the address only while its API server is ready. On the node, journalctl -u ${VIRTUAL_ADDRESS_UNIT} shows more`,
   command: 'kubewright apply',
   probes: ({ role }) => (role === 'worker' ? [] : [{ probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT }]),
   judge: (input: VerifyInput) =>

@@ -36,15 +36,12 @@ function complaintOf(node: string, isSilent: boolean): Complaint {
     `its machine has neither ${NODE_SERVICES.kubelet} nor ${KUBELET_CONF}`,
     `the kubelet of the old node ${isSilent ? 'has stopped reporting' : 'still reports'}`,
   ];
-  const elsewhere =
-    `compare the address of ${node} in the cluster file with kubectl get node ${node} -o wide. ` +
-    'If the machine was just installed again, wait a minute';
+  const elsewhere = `compare the address of ${node} in the cluster file with kubectl get node ${node} -o wide. If the machine was just installed again, wait a minute`;
   return {
     node,
     evidence,
     fix: isSilent
-      ? `if the machine was reinstalled or replaced, run kubewright apply --allow reinstalled=${node}. ` +
-        'Otherwise, correct its address in the cluster file'
+      ? `if the machine was reinstalled or replaced, run kubewright apply --allow reinstalled=${node}. Otherwise, correct its address in the cluster file`
       : elsewhere,
   };
 }
@@ -54,9 +51,7 @@ export const machineBare: VerifyRule = defineRule({
   code: 'machine-bare',
   severity: 'error',
   title: 'a bare machine has the name of a node',
-  why:
-    'the machine was reinstalled or replaced, or its address is wrong. ' +
-    'kubewright does not let it join while the cluster has the old node',
+  why: 'the machine was reinstalled or replaced, or its address is wrong. kubewright does not let it join while the cluster has the old node',
   fix: 'if it is the right machine, run kubewright apply --allow reinstalled=NODE',
   probes: () => [
     { probe: 'unit', unit: NODE_SERVICES.kubelet },
@@ -94,9 +89,7 @@ export const serviceStopped: VerifyRule = defineRule({
   severity: 'error',
   title: 'a service of the node does not run',
   why: 'no pod starts on the node, and after some time Kubernetes moves its pods to other nodes',
-  fix:
-    'run kubewright apply, which starts it again. ' +
-    'On the node, systemctl status and journalctl -u with the name of the service show why it ended',
+  fix: 'run kubewright apply, which starts it again. On the node, systemctl status and journalctl -u with the name of the service show why it ended',
   command: 'kubewright apply',
   probes: () => Object.values(NODE_SERVICES).map((unit) => ({ probe: 'unit', unit }) as const),
   judge: (input: VerifyInput) =>
@@ -111,8 +104,7 @@ const WORDS: Readonly<Record<NodePressure, string>> = {
 };
 
 const fixFor = (node: string): string =>
-  'for DiskPressure: df -h /var/lib/kubelet /var/lib/containerd /var/log on the node, then free or add space. ' +
-  `kubectl describe node ${node} has the times. The condition ends up to five minutes later`;
+  `for DiskPressure: df -h /var/lib/kubelet /var/lib/containerd /var/log on the node, then free or add space. kubectl describe node ${node} has the times. The condition ends up to five minutes later`;
 
 /** No node has a condition that keeps pods away. A node with such a condition can still be Ready. */
 export const nodePressure: VerifyRule = defineRule({

@@ -15,6 +15,7 @@ import { complainOf, type Verdict } from '../rule.ts';
 import { endpointServer, ownServer, type ExpectedCluster, type ExpectedNode } from './expected-cluster.ts';
 import { defineIdentityRule, onHost, othersOf } from './identity-rule.ts';
 import type { IdentityInput } from './verify-input.ts';
+import { SUPER_ADMIN_FILE } from '../evidence/shared-texts.ts';
 
 const API_SERVER = `${PKI_DIR}/apiserver.crt`;
 const ETCD_SERVER = `${PKI_DIR}/etcd/server.crt`;
@@ -65,9 +66,7 @@ export const servingCertificates = defineIdentityRule({
   code: 'serving-certificates',
   severity: 'error',
   title: 'a serving certificate lacks names of the node',
-  why:
-    "clients that use the node's address or the endpoint's name reject the connection. " +
-    "With another node's address in its certificate, this node can pretend to be that one",
+  why: "clients that use the node's address or the endpoint's name reject the connection. With another node's address in its certificate, this node can pretend to be that one",
   fix: 'on the node, remove the reported certificate and its key. Then run kubewright apply, which issues them again',
   probes: ({ role }) => (role === 'worker' ? [] : SERVING.map((path) => ({ probe: 'certificate', path }) as const)),
   judgeNode: (node, input) =>
@@ -159,9 +158,7 @@ export const endpointName = defineIdentityRule({
   code: 'endpoint-name',
   severity: 'error',
   title: "the API endpoint's name does not lead to the node's own proxy",
-  why:
-    'the kubelet, kube-proxy and kubectl on the node reach the API by that name. ' +
-    'Without the name, they lose the API. With the address of one machine, they lose it when that machine fails',
+  why: 'the kubelet, kube-proxy and kubectl on the node reach the API by that name. Without the name, they lose the API. With the address of one machine, they lose it when that machine fails',
   fix: 'run kubewright apply, which corrects /etc/hosts. Then delete the reported pods, so that they get the new file',
   command: 'kubewright apply',
   probes: () => [{ probe: 'file', path: HOSTS_FILE, text: true }, { probe: 'pod-hosts' }],
@@ -174,12 +171,8 @@ export const superAdmin = defineIdentityRule({
   code: 'super-admin-left',
   severity: 'error',
   title: 'super-admin.conf is on the node',
-  why:
-    'its key bypasses all authorisation, and nobody can revoke it without replacing the CA. ' +
-    'It also makes one control plane differ from the others',
-  fix:
-    'run kubewright apply, which deletes it. ' +
-    'If you ever need it, kubeadm init phase kubeconfig super-admin creates it again',
+  ...SUPER_ADMIN_FILE,
+  fix: 'run kubewright apply, which deletes it. If you ever need it, kubeadm init phase kubeconfig super-admin creates it again',
   command: 'kubewright apply',
   probes: () => [{ probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   judgeNode: (node, input) =>

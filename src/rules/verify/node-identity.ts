@@ -48,12 +48,8 @@ export const manifestIdentity = defineIdentityRule({
   code: 'manifest-identity',
   severity: 'error',
   title: "a static pod manifest does not have the node's identity",
-  why:
-    "the component does not start, or it starts with another node's address or name, " +
-    'so clients do not reach its API server or etcd member. If that other node is removed, clients of this one fail',
-  fix:
-    'run kubewright apply, which restores the flags of static pods. ' +
-    'If the finding stays, correct the value in the reported manifest',
+  why: "the component does not start, or it starts with another node's address or name, so clients do not reach its API server or etcd member. If that other node is removed, clients of this one fail",
+  fix: 'run kubewright apply, which restores the flags of static pods. If the finding stays, correct the value in the reported manifest',
   command: 'kubewright apply',
   probes: ({ role }) =>
     role === 'worker'
@@ -96,9 +92,7 @@ export const processIdentity = defineIdentityRule({
   severity: 'error',
   title: "a control plane process does not run with the node's own identity",
   why: 'the running process counts, not its manifest. It uses the address of another node, or does not run at all',
-  fix:
-    'compare the manifest in /etc/kubernetes/manifests with the process. ' +
-    'If the manifest is right, the kubelet has not restarted the pod: read journalctl -u kubelet',
+  fix: 'compare the manifest in /etc/kubernetes/manifests with the process. If the manifest is right, the kubelet has not restarted the pod: read journalctl -u kubelet',
   judgeNode: (node, input) =>
     node.role === 'worker'
       ? []
@@ -130,9 +124,7 @@ export const etcdMemberIdentity = defineIdentityRule({
   code: 'etcd-member-identity',
   severity: 'error',
   title: 'the etcd member of the node has a wrong name or address',
-  why:
-    'the other members connect to the peer URL. With a wrong one, ' +
-    'this member is lost after its next restart, and nobody knows which member belongs to which node',
+  why: 'the other members connect to the peer URL. With a wrong one, this member is lost after its next restart, and nobody knows which member belongs to which node',
   fix: "find the member's ID with etcdctl member list, and give it the node's own URL with etcdctl member update",
   judgeNode: (node, { snapshot }) =>
     node.role === 'worker'
@@ -187,9 +179,7 @@ export const nodeAddress = defineIdentityRule({
   code: 'node-address',
   severity: 'error',
   title: 'the cluster knows the node by an address that is not its own',
-  why:
-    "logs, exec, metrics and the network plugin use the node's InternalIP. " +
-    'With a wrong one, they reach another machine or none',
+  why: "logs, exec, metrics and the network plugin use the node's InternalIP. With a wrong one, they reach another machine or none",
   fix: "set --node-ip in /var/lib/kubelet/kubeadm-flags.env to the node's own address and restart the kubelet",
   judgeNode: (node, input) => [
     ...onHost(node, input, 'arguments of the kubelet', (host) => judgeKubelet(host, node)),
@@ -202,9 +192,7 @@ export const apiEndpointOfNode = defineIdentityRule({
   code: 'api-endpoint-missing',
   severity: 'error',
   title: 'the API server of the node is not an endpoint of the service kubernetes',
-  why:
-    'pods reach the API through that service. ' +
-    'A missing control plane does not serve them, also when all others fail',
+  why: 'pods reach the API through that service. A missing control plane does not serve them, also when all others fail',
   fix: 'on the node, check --advertise-address in the manifest of the API server, and its log in /var/log/pods',
   judgeNode: (node, { snapshot }) =>
     node.role === 'worker'

@@ -68,9 +68,7 @@ function ofLostNode(node: string, { etcdMembers }: ClusterFacts): Complaint {
         ? [`its etcd member does not answer, and ${healthy} of ${members.length} members are healthy${risk}`]
         : []),
     ],
-    fix:
-      'start the machine, or repair its network. ' +
-      `If it will not come back, run kubewright node remove --dead ${node}`,
+    fix: `start the machine, or repair its network. If it will not come back, run kubewright node remove --dead ${node}`,
   };
 }
 

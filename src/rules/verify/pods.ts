@@ -10,9 +10,7 @@ export const podNotStarted: VerifyRule = defineRule({
   severity: 'error',
   title: 'a new pod cannot start on the node',
   why: 'running pods stay, but new ones probably fail there in the same way',
-  fix:
-    'if a change of the cluster file caused it, undo that and run kubewright apply. ' +
-    'Otherwise read journalctl -u containerd -u kubelet on the node',
+  fix: 'if a change of the cluster file caused it, undo that and run kubewright apply. Otherwise read journalctl -u containerd -u kubelet on the node',
   judge: ({ podView }: VerifyInput) =>
     judgeSeen(podView, { what: 'whether the cluster takes new pods' }, ({ probePods }) =>
       probePods.flatMap(({ node, obstacle }) =>
@@ -35,12 +33,8 @@ export const podDns: VerifyRule = defineRule({
   code: 'pod-dns',
   severity: 'error',
   title: 'names do not resolve from pods on the node',
-  why:
-    'most programs in a cluster find each other by name. ' +
-    'Pods on this node fail always, or whenever a broken CoreDNS pod answers',
-  fix:
-    'run kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide, ' +
-    'then check the pods of the network plugin and of kube-proxy on the reported nodes',
+  why: 'most programs in a cluster find each other by name. Pods on this node fail always, or whenever a broken CoreDNS pod answers',
+  fix: 'run kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide, then check the pods of the network plugin and of kube-proxy on the reported nodes',
   judge: (input: VerifyInput) =>
     judgePodView(input, {
       asks: ['name', 'dns'],

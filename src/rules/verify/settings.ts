@@ -25,6 +25,7 @@ import { flagsOf } from './evidence/component-flags.ts';
 import { controlPlanesOf, type ExpectedCluster } from './expected-cluster.ts';
 import { onHost } from './identity-rule.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
+import { POLICIES_NOT_ENFORCED } from '../evidence/shared-texts.ts';
 
 /** The probes of this rule follow from the cluster file. */
 export function nodeSettingsProbes({ nodes, registryCas = {} }: ExpectedCluster): readonly ProbeRequest[] {
@@ -278,12 +279,7 @@ export const networkPolicies: VerifyRule = defineRule({
   code: 'network-policies',
   severity: 'error',
   title: 'network policies are not enforced everywhere',
-  why:
-    'a node without the controller ignores new policies and new pods: ' +
-    'pods there are reachable although a policy forbids it',
-  fix:
-    'run kubectl -n kube-system get pods -l k8s-app=kube-router-netpol -o wide, ' +
-    'and read the logs of pods that are not ready. If the DaemonSet is absent, kubewright apply installs it',
+  ...POLICIES_NOT_ENFORCED,
   judge: ({ snapshot, expected, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'the controller of network policies' }, (cluster) =>
       parts.workloads.flatMap(({ name, check }) =>

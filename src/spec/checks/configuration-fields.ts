@@ -6,7 +6,7 @@ import { repeatedField } from '../repeated-fields.ts';
 import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
 import { inOthers, notClassified, ofVersion, type Check, type FileCheckContext } from './check.ts';
-import { isMap } from './kubelet-fields.ts';
+import { isFields } from '../../util/fields.ts';
 import { placedFields, type PlacedFields } from './placed-settings.ts';
 
 /** Fields of one configuration in the file. */
@@ -35,14 +35,14 @@ function oneField(path: readonly string[], value: unknown, placed: Fields): read
   if (misplaced !== undefined) return [misplaced];
   if (!TYPES[type].holds(value))
     return [{ code: 'field-type', path: place, ...typeWords(`${placed.kind} field ${field}`, value, type) }];
-  return type === 'group' && isMap(value) ? fieldsUnder(value, path, placed) : [];
+  return type === 'group' && isFields(value) ? fieldsUnder(value, path, placed) : [];
 }
 
 /** In a map, it names the entry that is wrong. */
 function typeWords(field: string, value: unknown, type: FieldType): Pick<SpecFinding, 'message' | 'fix'> {
   const ofEntries = type === 'map of text' ? 'text' : type === 'map of booleans' ? 'boolean' : undefined;
   const entry =
-    ofEntries !== undefined && isMap(value)
+    ofEntries !== undefined && isFields(value)
       ? Object.entries(value).find(([, each]) => !TYPES[ofEntries].holds(each))
       : undefined;
   if (entry === undefined || ofEntries === undefined)
@@ -114,7 +114,7 @@ const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
 const mapOf =
   (holds: (value: unknown) => boolean) =>
   (value: unknown): boolean =>
-    isMap(value) && Object.values(value).every(holds);
+    isFields(value) && Object.values(value).every(holds);
 
 const TYPES: Readonly<Record<FieldType, { readonly words: string; readonly holds: (value: unknown) => boolean }>> = {
   text: { words: 'text', holds: isText },
@@ -122,8 +122,8 @@ const TYPES: Readonly<Record<FieldType, { readonly words: string; readonly holds
   boolean: { words: 'true or false', holds: isBoolean },
   list: { words: 'a list', holds: Array.isArray },
   'list of text': { words: 'a list of text', holds: (value) => Array.isArray(value) && value.every(isText) },
-  map: { words: 'a map', holds: isMap },
+  map: { words: 'a map', holds: isFields },
   'map of text': { words: 'a map of text', holds: mapOf(isText) },
   'map of booleans': { words: 'a map of true and false', holds: mapOf(isBoolean) },
-  group: { words: 'a map', holds: isMap },
+  group: { words: 'a map', holds: isFields },
 };

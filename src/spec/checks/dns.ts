@@ -134,8 +134,7 @@ function misplaced({ extraPlugins = '', extraServers = '' }: Dns): readonly Spec
             {
               code,
               path,
-              message:
-                `${JSON.stringify(name)} starts a server block, ` + 'and extraPlugins takes only the lines inside one',
+              message: `${JSON.stringify(name)} starts a server block, and extraPlugins takes only the lines inside one`,
             },
           ]
         : [];

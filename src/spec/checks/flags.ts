@@ -171,9 +171,7 @@ function scopeFinding(
 }
 
 const ALREADY_ENCRYPTED = {
-  fix:
-    'remove it: kubewright encrypts the Secrets of new clusters itself. ' +
-    'For an older cluster, add encrypted-secrets to spec.defaults',
+  fix: 'remove it: kubewright encrypts the Secrets of new clusters itself. For an older cluster, add encrypted-secrets to spec.defaults',
 };
 
 function valueFindings(

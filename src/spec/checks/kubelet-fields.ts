@@ -1,7 +1,4 @@
-export type Fields = Readonly<Record<string, unknown>>;
-
-export const isMap = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+import { isFields, type Fields } from '../../util/fields.ts';
 
 /** The settings of one kubelet: those of the cluster, and over them its own. */
 export const merged = (shared: Fields, own: Fields): Fields => ({
@@ -9,7 +6,7 @@ export const merged = (shared: Fields, own: Fields): Fields => ({
   ...Object.fromEntries(
     Object.entries(own).map(([key, value]) => [
       key,
-      isMap(value) && isMap(shared[key]) ? { ...shared[key], ...value } : value,
+      isFields(value) && isFields(shared[key]) ? { ...shared[key], ...value } : value,
     ]),
   ),
 });

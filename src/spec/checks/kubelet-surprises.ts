@@ -1,6 +1,7 @@
 import type { SpecFinding } from '../problem.ts';
 import type { Check } from './check.ts';
-import { merged, type Fields } from './kubelet-fields.ts';
+import { merged } from './kubelet-fields.ts';
+import { type Fields } from '../../util/fields.ts';
 import { placedFields } from './placed-settings.ts';
 
 /**

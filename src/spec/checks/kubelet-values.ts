@@ -4,7 +4,8 @@ import type { SpecFinding } from '../problem.ts';
 import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
 import { placedNodes, type Check } from './check.ts';
-import { isMap, merged, type Fields } from './kubelet-fields.ts';
+import { merged } from './kubelet-fields.ts';
+import { isFields, type Fields } from '../../util/fields.ts';
 import { placedFields, type PlacedFields } from './placed-settings.ts';
 import { isDuration } from '../../model/flag-type.ts';
 
@@ -52,7 +53,7 @@ const threshold = text(
 /** A map with these keys, whose values follow `rule`. */
 function entries(keys: readonly string[], rule: Rule): Rule {
   return (map, config) => {
-    const faults = Object.entries(isMap(map) ? map : {}).flatMap(([key, value]): readonly Fault[] => {
+    const faults = Object.entries(isFields(map) ? map : {}).flatMap(([key, value]): readonly Fault[] => {
       if (!keys.includes(key))
         return [
           {
@@ -109,7 +110,7 @@ const COUNTS = [
 ];
 const [DEFAULT_GC_LOW, DEFAULT_GC_HIGH] = [80, 85];
 
-const mapAt = (config: Fields, field: string): Fields => (isMap(config[field]) ? config[field] : {});
+const mapAt = (config: Fields, field: string): Fields => (isFields(config[field]) ? config[field] : {});
 
 const staticCpus: Rule = (policy, config) =>
   policy === 'static' &&

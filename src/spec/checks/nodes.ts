@@ -83,9 +83,7 @@ function evenFinding(count: number, path: readonly string[]): SpecFinding {
     path,
     at: 'key',
     message: `there are ${count} control planes`,
-    why:
-      `etcd needs ${majority(count)} of ${count} members, so ${tolerance(count)} may be down. ` +
-      `That is the same as with ${count - 1}`,
+    why: `etcd needs ${majority(count)} of ${count} members, so ${tolerance(count)} may be down. That is the same as with ${count - 1}`,
     fix: `${count - 1} or ${count + 1} control planes`,
   };
 }

@@ -151,8 +151,7 @@ export const checkMaxPods: Check = (file) =>
     const maxPods = kind === 'KubeletConfiguration' ? fields['maxPods'] : undefined;
     if (file.spec?.network?.plugin !== 'flannel') return [];
     if (maxPods === undefined && under[1] === 'kubelet' && podsPerNode(file) < DEFAULT_MAX_PODS) {
-      const message =
-        `a node has ${podsPerNode(file)} addresses for pods, ` + `and maxPods is ${DEFAULT_MAX_PODS} by default`;
+      const message = `a node has ${podsPerNode(file)} addresses for pods, and maxPods is ${DEFAULT_MAX_PODS} by default`;
       return [
         {
           code: 'max-pods-over-range',

@@ -14,10 +14,7 @@ export const checkVersion: Check = (file, { minors, minor }) => {
       code: 'version-unknown',
       path: ['spec', 'kubernetes', 'version'],
       message: `Kubernetes ${version} is not supported`,
-      fix:
-        `${isAhead ? 'update kubewright, or ' : ''}write a release of ` +
-        `${minors.flatMap((each) => (each.isOnlyForAdoption === true ? [] : [each.minor])).join(', ')}. ` +
-        'To see them, run kubewright versions',
+      fix: `${isAhead ? 'update kubewright, or ' : ''}write a release of ${minors.flatMap((each) => (each.isOnlyForAdoption === true ? [] : [each.minor])).join(', ')}. To see them, run kubewright versions`,
     },
   ];
 };

@@ -4,6 +4,7 @@ import { clusterFileSchema, type ClusterFile } from '../schema.ts';
 import { ANY_ITEM, ANY_NAME, schemaAt } from '../schema-walk.ts';
 import { holderOf, isWritten, locate, type LocatedDocument } from '../yaml-document.ts';
 import { shownKey, type FoundKey } from './find-key.ts';
+import { isFields, leavesOf } from '../../util/fields.ts';
 
 export interface Source {
   readonly from: 'node' | 'pool' | 'cluster' | 'derived' | 'default';
@@ -82,20 +83,12 @@ export function layersOf(key: FoundKey, { file, located }: ReadFile, node: numbe
 /** A layer without the keys that another one has. */
 function without(layer: Layer, other: Layer): Layer {
   const strip = (tree: unknown, others: unknown): unknown =>
-    isMap(tree) && isMap(others)
+    isFields(tree) && isFields(others)
       ? Object.fromEntries(Object.entries(tree).map(([name, value]) => [name, strip(value, others[name])]))
       : others === undefined
         ? tree
         : undefined;
   return { ...layer, tree: strip(layer.tree, other.tree) };
-}
-
-const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
-function leavesOf(tree: unknown, path: DocumentPath = []): readonly (readonly [path: DocumentPath, value: unknown])[] {
-  if (isMap(tree)) return Object.entries(tree).flatMap(([name, value]) => leavesOf(value, [...path, name]));
-  return tree === undefined ? [] : [[path, tree]];
 }
 
 /** A list among flags or fields is one value. Other lists of a node, its pool and the cluster add up. */
@@ -110,6 +103,7 @@ export function valuesOf(key: FoundKey, layers: readonly Layer[]): readonly KeyV
   >();
   for (const { tree, sourceOf } of layers)
     for (const [below, value] of leavesOf(tree)) {
+      if (value === undefined) continue;
       if (key.entry !== '' && !`${below.join('.')}.`.startsWith(`${key.entry}.`)) continue;
       const path = [...key.path, ...below];
       const entry = byKey.get(shownKey(path)) ?? { path, given: [] };

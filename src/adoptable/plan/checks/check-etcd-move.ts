@@ -53,8 +53,7 @@ export function moveWarnings(found: FoundCluster): readonly Finding[] {
     ...outsidersOf(found).map((member) => `the member ${wordsOf(member)} is removed`),
     ...unreachedMembers(found).map(
       (member) =>
-        `kubewright does not log in to the machine of ${member}. ` +
-        'Stop etcd there afterwards, and delete its data and keys',
+        `kubewright does not log in to the machine of ${member}. Stop etcd there afterwards, and delete its data and keys`,
     ),
   ];
   return [
@@ -63,9 +62,7 @@ export function moveWarnings(found: FoundCluster): readonly Finding[] {
       severity: 'warning',
       title: 'etcd moves to the control planes, and the adoption cannot be undone then',
       evidence,
-      why:
-        'a removed member cannot come back with its data. The control planes need the disks and the memory for etcd, ' +
-        "and other clients of etcd lose the old members' addresses",
+      why: "a removed member cannot come back with its data. The control planes need the disks and the memory for etcd, and other clients of etcd lose the old members' addresses",
       fix: `take a backup with your old tool, and add --allow ${MOVE_ETCD}`,
     },
   ];
@@ -79,12 +76,9 @@ export function checkMembership(found: FoundCluster, notes: Notes): void {
   if (movesEtcd(found) && length < LEAST_CONTROL_PLANES_FOR_MOVE)
     notes.reject(
       'adopt-etcd',
-      `the members of etcd are ${etcdMembers.value.map(wordsOf).join(', ')}, ` +
-        `and the cluster has ${count(length, 'control plane')}`,
+      `the members of etcd are ${etcdMembers.value.map(wordsOf).join(', ')}, and the cluster has ${count(length, 'control plane')}`,
       {
-        why:
-          'kubewright runs one member on each control plane and no others. ' +
-          `It moves etcd only to ${LEAST_CONTROL_PLANES_FOR_MOVE} or more, so that etcd survives the loss of one`,
+        why: `kubewright runs one member on each control plane and no others. It moves etcd only to ${LEAST_CONTROL_PLANES_FOR_MOVE} or more, so that etcd survives the loss of one`,
         fix: `add control planes with the tool that made the cluster, until there are ${LEAST_CONTROL_PLANES_FOR_MOVE}`,
       },
     );
@@ -140,8 +134,7 @@ export function readUnseenMembers(found: FoundCluster, notes: Notes): void {
   const quota = Math.max(0, ...membersOf(found).map(({ database }) => database?.quotaBytes ?? 0));
   if (quota > DEFAULT_QUOTA_BYTES) notes.set(['spec', 'controlPlane', 'etcd', 'extraArgs', QUOTA_FLAG], String(quota));
   notes.converts(
-    'the new members of etcd get the flags in spec.controlPlane.etcd. ' +
-      'kubewright cannot read those of the old ones, except for the quota, so compare them yourself',
+    'the new members of etcd get the flags in spec.controlPlane.etcd. kubewright cannot read those of the old ones, except for the quota, so compare them yourself',
   );
 }
 
@@ -153,8 +146,6 @@ export function checkQuota(found: FoundCluster, { name }: FoundNode, flags: read
     notes.reject('adopt-etcd', `the database has ${size} bytes, and the new member would have a quota of ${quota}`, {
       node: name,
       why: 'a member whose database exceeds its quota stops the writes of all members',
-      fix:
-        'defragment etcd, or raise its quota. ' +
-        `For members on machines that are not nodes, write ${QUOTA_FLAG} into spec.controlPlane.etcd.extraArgs`,
+      fix: `defragment etcd, or raise its quota. For members on machines that are not nodes, write ${QUOTA_FLAG} into spec.controlPlane.etcd.extraArgs`,
     });
 }

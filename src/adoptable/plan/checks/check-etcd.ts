@@ -47,14 +47,11 @@ export function checkEtcd(found: FoundCluster, release: Release | undefined, not
   const image = release && etcdImageFor(versions, release);
   if (release !== undefined && versions.length > 0) {
     const fits = withoutPod.length > 0 ? image !== undefined : canKeepEtcd(versions, release);
-    const fix =
-      `run etcd ${release.versions.etcd} or ${release.versions['etcd-bridge']}, ` +
-      'or upgrade Kubernetes with the tool that made the cluster. A newer kubewright may know a newer etcd';
+    const fix = `run etcd ${release.versions.etcd} or ${release.versions['etcd-bridge']}, or upgrade Kubernetes with the tool that made the cluster. A newer kubewright may know a newer etcd`;
     if (!fits) notes.reject('adopt-version', `etcd has the version ${versions.join(', ')}`, { fix });
     else if (units.length > 0 && image !== undefined)
       notes.converts(
-        `etcd ${versions.join(', ')} moves from ${ETCD_UNIT} into static pods with ${release.versions[image]}. ` +
-          'Members keep their data and IDs, and get the names of their nodes',
+        `etcd ${versions.join(', ')} moves from ${ETCD_UNIT} into static pods with ${release.versions[image]}. Members keep their data and IDs, and get the names of their nodes`,
       );
   }
   const shared = SHARED_PKI_FILES.filter((name) => !name.startsWith('etcd/') || withoutPod.length === 0).map(
@@ -103,8 +100,7 @@ function checkUnit(node: FoundNode, notes: Notes): void {
   else if (taken !== undefined)
     notes.reject('adopt-etcd', `${taken} exists, but etcd does not use it`, { node: name, fix: 'move the file away' });
   notes.keeps(
-    "/etc/ssl/etcd with Kubespray's certificates, which are valid for 100 years. " +
-      'kubewright certs rotate-ca makes them worthless',
+    "/etc/ssl/etcd with Kubespray's certificates, which are valid for 100 years. kubewright certs rotate-ca makes them worthless",
   );
 }
 

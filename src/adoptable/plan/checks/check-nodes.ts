@@ -81,8 +81,7 @@ function checkStaticPods(node: FoundNode, ofControlPlanes: readonly string[], no
   const own = [...(node.role === 'control-plane' ? ofControlPlanes : []), ...balancersOf(node)];
   for (const path of balancersOf(node))
     notes.converts(
-      `${path} goes, and kubewright's proxy serves 127.0.0.1:${API_SERVER_PORT}. ` +
-        'Open connections to that port end once',
+      `${path} goes, and kubewright's proxy serves 127.0.0.1:${API_SERVER_PORT}. Open connections to that port end once`,
       name,
     );
   for (const [path, text] of survey.texts) {
@@ -91,9 +90,7 @@ function checkStaticPods(node: FoundNode, ofControlPlanes: readonly string[], no
       notes.reject('adopt-setting', `${path} uses ${SUPER_ADMIN_CONF}`, {
         node: name,
         why: 'kubewright deletes that file, because it bypasses RBAC',
-        fix:
-          'replace super-admin.conf by admin.conf in that file. ' +
-          'The pod then restarts, and an address that it holds may move to another node',
+        fix: 'replace super-admin.conf by admin.conf in that file. The pod then restarts, and an address that it holds may move to another node',
       });
     else notes.keeps(`the static pod ${path}. Nodes that join later do not get it`, name);
   }
@@ -105,9 +102,7 @@ function checkBalancerPort(node: FoundNode, notes: Notes): void {
     if (port !== undefined && Number(port) !== API_SERVER_PORT)
       notes.reject('adopt-setting', `${path} serves 127.0.0.1:${port}`, {
         node: node.name,
-        why:
-          `kubewright's proxy takes only the port ${API_SERVER_PORT}, ` +
-          'so clients of the other one would lose the API',
+        why: `kubewright's proxy takes only the port ${API_SERVER_PORT}, so clients of the other one would lose the API`,
         fix: `run Kubespray with loadbalancer_apiserver_port: ${API_SERVER_PORT}`,
       });
   }

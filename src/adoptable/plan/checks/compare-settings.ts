@@ -7,7 +7,7 @@ import { classifyField, type ConfigurationKind } from '../../../model/flag-table
 import { constant } from '../../../model/scope.ts';
 import { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { shownSetting } from '../../../planners/changes/component-changes.ts';
-import { isFields, type Fields } from '../../../planners/documents/read-yaml.ts';
+import { isFields, type Fields } from '../../../util/fields.ts';
 import { kubeProxyConfiguration } from '../../../planners/documents/kubeadm-shared.ts';
 import { differingFields } from '../../../planners/settings/differing-fields.ts';
 import { wantedCommand } from '../../../planners/settings/static-pod-command.ts';
@@ -58,8 +58,7 @@ export function compareSettings(compared: Compared, notes: Notes): void {
   }
   if (alwaysPulls(wide))
     notes.keeps(
-      'AlwaysPullImages. Before anything restarts, ' +
-        "each node proves that it can pull the images of kubewright's pods. So do later joins and upgrades",
+      "AlwaysPullImages. Before anything restarts, each node proves that it can pull the images of kubewright's pods. So do later joins and upgrades",
     );
   const running = runningKubeProxy(found);
   if (running === undefined) return;

@@ -27,9 +27,7 @@ export function dnsLoop(found: FoundCluster): readonly Finding[] {
         `${nameRanges(looping.map(({ name }) => name))}: one of them is the service of CoreDNS`,
       ],
       why: 'CoreDNS ends when it detects the loop, so the next drain or reboot can stop DNS in the cluster',
-      fix:
-        'before adopt --hand-over, run kubectl -n kube-system edit configmap coredns, ' +
-        'and replace /etc/resolv.conf with your nameservers',
+      fix: 'before adopt --hand-over, run kubectl -n kube-system edit configmap coredns, and replace /etc/resolv.conf with your nameservers',
     },
   ];
 }

@@ -1,4 +1,4 @@
-import { isFields, type Fields } from '../../../planners/documents/read-yaml.ts';
+import { isFields, type Fields } from '../../../util/fields.ts';
 import { differingFields, type CountsAsNothing } from '../../../planners/settings/differing-fields.ts';
 
 const nested = (path: readonly string[], value: unknown): Fields =>

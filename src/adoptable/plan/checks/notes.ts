@@ -43,8 +43,7 @@ const REASONS = {
   'adopt-encryption': [
     'Secrets are encrypted in a way that kubewright cannot keep',
     'new control planes and backups need the key, or Secrets cannot be read',
-    'encrypt only Secrets, with one key of the provider secretbox whose name starts with "key". ' +
-      'The page "Encrypting Confidential Data at Rest" of Kubernetes shows how to change keys',
+    'encrypt only Secrets, with one key of the provider secretbox whose name starts with "key". The page "Encrypting Confidential Data at Rest" of Kubernetes shows how to change keys',
   ],
   'adopt-runtime': [
     'the container runtime is not one that kubewright can keep',

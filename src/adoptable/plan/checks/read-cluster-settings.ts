@@ -5,7 +5,7 @@ import { canonicalIPv6, fittingIpv6Prefix, isIPv6Address } from '../../../model/
 import { canonicalRanges } from '../../../model/dual-stack.ts';
 import { RELEASE_PATTERN } from '../../../model/kubernetes-version.ts';
 import { addressInRange, isIPv4Address, NODE_POD_RANGE_PREFIX, parseRange } from '../../../model/ranges.ts';
-import { readYaml } from '../../../planners/documents/read-yaml.ts';
+import { readYaml } from '../../../facts/read-yaml.ts';
 import { plainVersion } from '../../../util/plain-version.ts';
 import { controlPlanesOf, podOf, runningFlag, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
@@ -49,8 +49,7 @@ export function readClusterSettings(found: FoundCluster, held: FoundConfiguratio
     });
   if (held.imageRepository !== 'registry.k8s.io')
     notes.converts(
-      `new nodes and upgrades use images named registry.k8s.io, not ${held.imageRepository}. ` +
-        'kubewright brings them to the nodes',
+      `new nodes and upgrades use images named registry.k8s.io, not ${held.imageRepository}. kubewright brings them to the nodes`,
     );
   const keyType = held.encryptionAlgorithm;
   notes.set(['spec', 'controlPlane', 'keyType'], keyType === USUAL_KEY_TYPE ? undefined : keyType);
@@ -210,12 +209,10 @@ function readNames(found: FoundCluster, { controlPlaneEndpoint, networking }: Fo
     )
   )
     notes.converts(
-      'the certificate of each API server loses the names and addresses of the other control planes. ' +
-        '--undo does not bring them back',
+      'the certificate of each API server loses the names and addresses of the other control planes. --undo does not bring them back',
     );
   notes.converts(
-    'nodes reach the API through a proxy of their own' +
-      `${controlPlaneEndpoint === '' ? '' : `, not through ${controlPlaneEndpoint}`}. Your kubeconfigs keep working`,
+    `nodes reach the API through a proxy of their own${controlPlaneEndpoint === '' ? '' : `, not through ${controlPlaneEndpoint}`}. Your kubeconfigs keep working`,
   );
 }
 

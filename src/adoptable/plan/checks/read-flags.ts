@@ -10,7 +10,7 @@ import {
 import { FILE_FLAGS, controlPlaneFileKeys, keyOfFlag } from '../../../model/control-plane-files.ts';
 import { ENCRYPTION_FLAG } from '../../../model/encryption-config.ts';
 import { classifyFlag } from '../../../model/flag-table.ts';
-import type { Fields } from '../../../planners/documents/read-yaml.ts';
+import type { Fields } from '../../../util/fields.ts';
 import { kubeadmFlags } from '../../../planners/settings/kubeadm-flags.ts';
 import {
   controlPlanesOf,

@@ -21,8 +21,7 @@ export function readHardening(found: FoundCluster, notes: Notes): void {
   notes.set(['spec', 'defaults'], defaults);
   if (isSigned)
     notes.converts(
-      'control planes approve the serving certificates of kubelets. ' +
-        'Remove an approver of your own after adopt --finish, because it may deny those of new nodes',
+      'control planes approve the serving certificates of kubelets. Remove an approver of your own after adopt --finish, because it may deny those of new nodes',
     );
   notes.set(['spec', 'controlPlane', 'clusterInfo'], found.facts.isClusterInfoPrivate === true ? 'private' : undefined);
   notes.set(['spec', 'kubelet', 'allowedAddresses'], allowedAddresses(found, notes));
@@ -63,16 +62,13 @@ function allowedAddresses(found: FoundCluster, notes: Notes): readonly string[] 
     if (listOf(node, 'IPAddressDeny').join(' ') !== 'any' || lost)
       notes.reject('adopt-setting', `${KUBELET_UNIT_PATH} has another packet filter than the cluster file can have`, {
         node: node.name,
-        fix:
-          'give all nodes IPAddressDeny=any and the same list, ' +
-          `or move the lines into a file in ${KUBELET_UNIT_PATH}.d`,
+        fix: `give all nodes IPAddressDeny=any and the same list, or move the lines into a file in ${KUBELET_UNIT_PATH}.d`,
       });
   }
   const hasWorkers = nodes.some(({ role, address }) => role === 'worker' && listed.has(address));
   const entries = [...(hasWorkers ? [ALL_NODES] : []), ...[...listed].filter((entry) => !implied.has(entry))];
   notes.converts(
-    'the packet filter of each kubelet stays. ' +
-      `It admits its own node, the pods and all ${hasWorkers ? 'nodes' : 'control planes'}, also later ones`,
+    `the packet filter of each kubelet stays. It admits its own node, the pods and all ${hasWorkers ? 'nodes' : 'control planes'}, also later ones`,
   );
   // An empty list would remove the key.
   return entries.length === 0 ? ['localhost'] : entries;

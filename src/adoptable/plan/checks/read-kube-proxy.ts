@@ -1,7 +1,8 @@
 import { KUBEADM_ADDONS } from '../../../facts/kubeadm-addons.ts';
 import { classifyField } from '../../../model/flag-table.ts';
 import { canonicalRanges } from '../../../model/dual-stack.ts';
-import { isFields, readYaml, type Fields } from '../../../planners/documents/read-yaml.ts';
+import { readYaml } from '../../../facts/read-yaml.ts';
+import { isFields, type Fields } from '../../../util/fields.ts';
 import { kubeProxyZeros } from '../../../planners/settings/kube-proxy-zeros.ts';
 import type { FoundCluster } from '../found-cluster.ts';
 import { meantFields } from './meant-fields.ts';
@@ -69,7 +70,6 @@ export function readKubeProxy(found: FoundCluster, notes: Notes): void {
   notes.set(['spec', 'kubeProxy', 'mode'], running['mode']);
   notes.set(['spec', 'kubeProxy', 'config'], free(running, ''));
   notes.converts(
-    "kube-proxy uses the node's proxy, and loses a shared hostnameOverride. " +
-      'Its pods restart one after another, and its rules stay meanwhile',
+    "kube-proxy uses the node's proxy, and loses a shared hostnameOverride. Its pods restart one after another, and its rules stay meanwhile",
   );
 }

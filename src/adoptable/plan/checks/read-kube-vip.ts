@@ -3,7 +3,7 @@ import { SETTINGS_VARIABLE } from '../../../actions/kinds/kube-vip.ts';
 import { KUBE_VIP_MANIFESTS, kubeVipEnvIn } from '../../../facts/adoption/kube-vip.ts';
 import { ADMIN_CONF, SUPER_ADMIN_CONF } from '../../../facts/kubernetes-paths.ts';
 import { NODE_ADDRESS, isKubeVipSecret, whyKubeVipStays, type KubeVipEnv } from '../../../model/kube-vip.ts';
-import { readYaml } from '../../../planners/documents/read-yaml.ts';
+import { readYaml } from '../../../facts/read-yaml.ts';
 import { controlPlanesOf, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 import { spread } from './spread.ts';
@@ -93,8 +93,7 @@ export function readKubeVip(
         },
       );
   notes.converts(
-    "kube-vip gets kubewright's manifest, with admin.conf, and later control planes get it too. " +
-      'Its pods restart one after another, and its address may move. --undo keeps that manifest',
+    "kube-vip gets kubewright's manifest, with admin.conf, and later control planes get it too. Its pods restart one after another, and its address may move. --undo keeps that manifest",
   );
   const why = whyKubeVipStays(first.plain);
   notes.keeps(

@@ -4,7 +4,8 @@ import { classifyField, classifyFlag, withValue } from '../../../model/flag-tabl
 import { KERNEL_DEFAULTS } from '../../../model/kernel-settings.ts';
 import { LISTEN_SETTINGS } from '../../../model/listen-on.ts';
 import { sliceOf } from '../../../model/machines.ts';
-import { isFields, readYaml, type Fields } from '../../../planners/documents/read-yaml.ts';
+import { readYaml } from '../../../facts/read-yaml.ts';
+import { isFields, type Fields } from '../../../util/fields.ts';
 import { kubeletZeros } from '../../../planners/settings/kubelet-zeros.ts';
 import { KUBELET_DROP_IN } from '../../../shell/remote-paths.ts';
 import { KUBELET_DROP_INS, KUBELET_ENVIRONMENTS } from '../../facts/survey.ts';
@@ -130,8 +131,7 @@ function checkKubelet(node: FoundNode, notes: Notes): void {
   if (typeof socket === 'string' && socket !== '' && !CONTAINERD.test(socket))
     notes.reject('adopt-runtime', `the kubelet uses ${socket}, not containerd`, { node: name });
   notes.converts(
-    "the kubelet gets kubewright's unit and program, and kubeadm's files. " +
-      'It restarts once, and containers keep running',
+    "the kubelet gets kubewright's unit and program, and kubeadm's files. It restarts once, and containers keep running",
     name,
   );
   if (written['failSwapOn'] !== false) notes.converts('the kubelet also starts if swap is on', name);
@@ -196,8 +196,7 @@ function checkUnit({ name, survey }: FoundNode, reject: (seen: string, fix: stri
   }
   if (args[0]?.startsWith('/usr/bin/') === true)
     notes.keeps(
-      'the packages kubelet, kubeadm and kubectl. Programs in /usr/local/bin take their place. ' +
-        'Keep them installed, because others depend on them',
+      'the packages kubelet, kubeadm and kubectl. Programs in /usr/local/bin take their place. Keep them installed, because others depend on them',
       name,
     );
 }
@@ -261,8 +260,7 @@ function readCloud(nodes: readonly FoundNode[], notes: Notes): void {
   notes.set(['spec', 'cloudProvider'], outside.length === 0 ? 'external' : undefined);
   if (outside.length === 0)
     notes.keeps(
-      'the cloud controller. ' +
-        'For signed kubelet certificates, list the addresses that it adds as extraAddresses of each node',
+      'the cloud controller. For signed kubelet certificates, list the addresses that it adds as extraAddresses of each node',
     );
   else if (outside.length < nodes.length)
     for (const { name } of outside)

@@ -56,8 +56,7 @@ function readResolvers(nodes: readonly FoundNode[], notes: Notes): void {
   if (content !== '' && others.length === 0)
     return notes.set(['spec', 'os', 'files', KUBESPRAYS_RESOLVED], { content, restart: 'systemd-resolved.service' });
   const words =
-    "the node's own lookup of services. " +
-    'Nodes that join later need it in os.files, if they pull images or mount volumes by such names';
+    "the node's own lookup of services. Nodes that join later need it in os.files, if they pull images or mount volumes by such names";
   for (const node of nodes)
     if (dropInOf(node) !== '' || /^search.* svc\./m.test(textOf(node, RESOLV_CONF))) notes.keeps(words, node.name);
 }

@@ -1,15 +1,13 @@
 import { parse, stringify } from 'smol-toml';
 import { isUsualServer } from '../../../model/image-name.ts';
 import { compareVersions, isBefore } from '../../../model/kubernetes-version.ts';
-import { isFields, type Fields } from '../../../planners/documents/read-yaml.ts';
+import { isFields, leavesOf, type Fields, type Leaf } from '../../../util/fields.ts';
 import { REGISTRIES_DIR } from '../../../planners/files/registries.ts';
 import { BASE_SPEC } from '../../facts/survey.ts';
 import type { FoundCluster, FoundNode } from '../found-cluster.ts';
 import { carryFile } from './carry-file.ts';
 import type { Notes } from './notes.ts';
 import { spread } from './spread.ts';
-
-type Leaf = readonly [path: readonly string[], value: unknown];
 
 function tablesIn(text: string): Fields | undefined {
   try {
@@ -19,11 +17,6 @@ function tablesIn(text: string): Fields | undefined {
     return undefined;
   }
 }
-
-const leavesOf = (tables: Fields, above: readonly string[] = []): readonly Leaf[] =>
-  Object.entries(tables).flatMap(([key, value]): readonly Leaf[] =>
-    isFields(value) ? leavesOf(value, [...above, key]) : [[[...above, key], value]],
-  );
 
 function tablesOf(leaves: readonly Leaf[]): Fields {
   const keys = new Set(leaves.map(([[key = '']]) => key));
@@ -92,9 +85,7 @@ export function readRuntimes(found: FoundCluster, notes: Notes): void {
 }
 
 const isBaseSpec = ([path, value]: Leaf): boolean => path.at(-1) === 'base_runtime_spec' && value === BASE_SPEC;
-const BASE_SPEC_ENDS =
-  `after the first upgrade, ${BASE_SPEC} has no effect, and neither have your changes in it. ` +
-  "Containers get the limit of open files from containerd's unit";
+const BASE_SPEC_ENDS = `after the first upgrade, ${BASE_SPEC} has no effect, and neither have your changes in it. Containers get the limit of open files from containerd's unit`;
 
 /** The key `containerd` of the cluster file. */
 function entryOf(leaves: readonly Leaf[]): Fields {

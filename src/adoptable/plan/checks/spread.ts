@@ -1,5 +1,5 @@
 import { canonicalJson } from '../../../util/canonical-json.ts';
-import type { Fields } from '../../../planners/documents/read-yaml.ts';
+import type { Fields } from '../../../util/fields.ts';
 import type { Notes } from './notes.ts';
 import { ON_NODE_ADDRESS } from '../../../model/listen-on.ts';
 import type { FoundNode } from '../found-cluster.ts';

@@ -30,17 +30,12 @@ const UNREACHABLE_CODES = new Set([
 const SECOND_MS = 1000;
 
 export const UNREACHED =
-  'check that your workstation reaches this server. ' +
-  'Behind a proxy, set HTTPS_PROXY. Or select another source with --source';
+  'check that your workstation reaches this server. Behind a proxy, set HTTPS_PROXY. Or select another source with --source';
 export const LOGIN_HINT = "write a login under the server's host in spec.registries, and check its password";
 const STATUS_HINTS: Readonly<Record<number, string>> = {
   401: LOGIN_HINT,
-  403:
-    'check that your firewall or proxy allows this server ' +
-    '(docs/downloads.md lists the servers), or select another source with --source',
-  404:
-    'this server does not have the file. Check the version of Kubernetes, ' +
-    'and your mirror if you use one. Or select another source with --source',
+  403: 'check that your firewall or proxy allows this server (docs/downloads.md lists the servers), or select another source with --source',
+  404: 'this server does not have the file. Check the version of Kubernetes, and your mirror if you use one. Or select another source with --source',
   407: 'the proxy needs a login: write HTTPS_PROXY=http://USER:PASSWORD@HOST:PORT',
 };
 
@@ -69,9 +64,7 @@ export function errorFailure(cause: unknown): Failure {
   if (codes.some((code) => /CERT|UNABLE_TO_VERIFY/.test(code)))
     return {
       words,
-      hint:
-        'if a proxy or mirror has its own CA, name the file with its certificate in NODE_EXTRA_CA_CERTS. ' +
-        "A mirror's CA can also be in spec.registries",
+      hint: "if a proxy or mirror has its own CA, name the file with its certificate in NODE_EXTRA_CA_CERTS. A mirror's CA can also be in spec.registries",
       kind: 'final',
       cause,
     };

@@ -17,7 +17,7 @@ import {
 import { command } from '../../../shell/quote.ts';
 import { USER_FILE_LIST } from '../../../facts/machine/user-file-list.ts';
 import { BACKUP_DIR, BLOB_DIR, INPUTS_DIR, LEDGER, SALT } from '../../../shell/remote-paths.ts';
-import type { Kind } from '../../../actions/kind.ts';
+import { doneIf, type Kind } from '../../../actions/kind.ts';
 import { withFile } from '../../../actions/predict.ts';
 import { UNSHARED_TABLES } from '../../../shell/ledger-shell.ts';
 import { MACHINE_STATES } from '../../../shell/machine-shell.ts';
@@ -128,8 +128,7 @@ const UNDO = [
 export const adoptionClosedKind: Kind<AdoptionClosedAction> = {
   words: ({ how }) =>
     how === 'finished'
-      ? 'delete the old units and the copies for --undo, give the old directories to the cluster, ' +
-        `and update a copy of admin.conf in ${ROOTS_KUBECONFIG}`
+      ? `delete the old units and the copies for --undo, give the old directories to the cluster, and update a copy of admin.conf in ${ROOTS_KUBECONFIG}`
       : 'delete the record of the adoption',
   details: ({ how, hadEtcdUnit, hasLeftEtcd }) => ({
     command: command(
@@ -142,14 +141,9 @@ export const adoptionClosedKind: Kind<AdoptionClosedAction> = {
     ),
   }),
   probes: () => [{ probe: 'file', path: ADOPTION_RECORD, text: true }],
-  progress: (_action, reading) => {
-    const fact = reading.read(fileKey(ADOPTION_RECORD));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.type === 'absent' ? 'done' : 'absent';
-  },
+  progress: (_action, reading) => doneIf(reading.read(fileKey(ADOPTION_RECORD)), (value) => value.type === 'absent'),
   script: (action) => ({
     shell: [`[ -d ${ADOPTION_DIR} ] || exit 0`, ...(action.how === 'finished' ? finishShell(action) : UNDO)].join('\n'),
-    inputs: [],
   }),
   predict: (_action, view) => withFile(view, ADOPTION_RECORD, { type: 'absent' }),
 };

@@ -1,4 +1,4 @@
-import { inputWords, type Kind } from '../../../actions/kind.ts';
+import { doneUnless, inputWords, type Kind } from '../../../actions/kind.ts';
 import { withCluster, withFile } from '../../../actions/predict.ts';
 import {
   adoptionStateKey,
@@ -81,13 +81,12 @@ function mapsAfter(
 export const adoptionStateKind: Kind<AdoptionStateAction> = {
   words: ({ state }) => WORDS[state],
   details: (action) => ({ command: action.state === 'begun' ? kubectl('create', ...NAMES) : commandOf(action) }),
-  probes: () => [],
   progress: ({ state }, reading) => {
     const fact = reading.read(adoptionStateKey);
     if (fact.state !== 'known') return 'unknown';
     return (state === 'begun' ? fact.value !== 'none' : fact.value === state) ? 'done' : 'absent';
   },
-  script: (action) => ({ shell: action.state === 'begun' ? BEGIN : commandOf(action), inputs: [] }),
+  script: (action) => ({ shell: action.state === 'begun' ? BEGIN : commandOf(action) }),
   predict: ({ state }, view) => withCluster(view, ({ configMaps }) => ({ configMaps: mapsAfter(state, configMaps) })),
 };
 
@@ -109,11 +108,8 @@ export const adoptionBegunKind: Kind<AdoptionBegunAction> = {
   words: () => `record the old layout in ${ADOPTION_DIR}`,
   details: ({ record }) => ({ file: { path: ADOPTION_RECORD, mode: '600', owner: 'root:root', content: [record] } }),
   probes: () => [{ probe: 'file', path: ADOPTION_RECORD, text: true }],
-  progress: (_action, reading) => {
-    const fact = reading.read(fileKey(ADOPTION_RECORD));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.type === 'absent' ? 'absent' : 'done';
-  },
+  progress: (_action, reading) =>
+    doneUnless(reading.read(fileKey(ADOPTION_RECORD)), (value) => value.type === 'absent'),
   script: ({ record, manifests }) => ({
     shell: [
       `[ ! -e ${ADOPTION_RECORD} ] || exit 0`,

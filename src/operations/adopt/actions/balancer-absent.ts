@@ -28,7 +28,6 @@ export const balancerAbsentKind: MeansKind<BalancerAbsentAction> = {
       `is_free() { listeners=$(${LISTENERS}) && [ -z "$listeners" ]; }`,
       `kw_pause=0.1 kw_until ${DEADLINE_SECONDS} 'port ${API_SERVER_PORT} to be free' is_free`,
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ path }, view) => (path === undefined ? view : withFile(view, path, { type: 'absent' })),
 };

@@ -1,4 +1,4 @@
-import type { Kind } from '../../../actions/kind.ts';
+import { doneIf, type Kind } from '../../../actions/kind.ts';
 import {
   configMapEntryKey,
   restartDueShell,
@@ -23,7 +23,6 @@ const withServer = (text: string, to: string): string =>
 export const entryServerKind: Kind<EntryServerAction> = {
   words: ({ configMap, key, to }) => `point ${key} of ConfigMap ${configMap} to ${to}`,
   details: ({ to }) => ({ command: `server: ${to}` }),
-  probes: () => [],
   progress: ({ configMap, key, to }, reading) => {
     const fact = reading.read(configMapEntryKey(configMap, key));
     if (fact.state !== 'known') return 'unknown';
@@ -39,7 +38,6 @@ export const entryServerKind: Kind<EntryServerAction> = {
       ...restartDueShell(action),
       patchEntry(action),
     ].join('\n'),
-    inputs: [],
   }),
   predict: (action, view) => {
     const text =
@@ -59,7 +57,6 @@ export interface EntryRestoredAction extends EntryName, Pick<ConfigMapEntryActio
 export const entryRestoredKind: Kind<EntryRestoredAction> = {
   words: ({ configMap, key }) => `restore ${key} of ConfigMap ${configMap}`,
   details: (action) => ({ command: printEntry({ configMap: OWN_CONFIG_MAP, key: keptKey(action) }) }),
-  probes: () => [],
   progress: (action, reading) => {
     const { configMap, key } = action;
     const isRestored = clusterKey(
@@ -68,9 +65,7 @@ export const entryRestoredKind: Kind<EntryRestoredAction> = {
         [undefined, configMaps[configMap]?.[key]].includes(configMaps[OWN_CONFIG_MAP]?.[keptKey(action)]),
       String,
     );
-    const fact = reading.read(isRestored);
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'done' : 'absent';
+    return doneIf(reading.read(isRestored));
   },
   script: (action) => ({
     shell: [
@@ -79,7 +74,6 @@ export const entryRestoredKind: Kind<EntryRestoredAction> = {
       ...restartDueShell(action),
       patchEntry(action),
     ].join('\n'),
-    inputs: [],
   }),
   predict: (action, view) => {
     const text: string | undefined =

@@ -152,7 +152,6 @@ export const etcdJoinedKind: Kind<EtcdJoinedAction> = {
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
   }),
   disrupts: () => ['membership'],
-  probes: () => [],
   progress: ({ peerURL }, reading) => {
     const votes = hasVote(peerURL, reading);
     if (votes === undefined) return 'unknown';
@@ -185,7 +184,7 @@ export const etcdLearnerAbsentKind: Kind<EtcdLearnerAbsentAction> = {
     return votes || mark.value.type === 'absent' ? 'done' : 'absent';
   },
   lasts: () => ({ mostSeconds: POD_SECONDS }),
-  script: (action) => ({ shell: `[ -e ${ETCD_MOVE_MARK} ] || exit 0\n${membersShell(action)}\ngive_up`, inputs: [] }),
+  script: (action) => ({ shell: `[ -e ${ETCD_MOVE_MARK} ] || exit 0\n${membersShell(action)}\ngive_up` }),
   predict: ({ peerURL }, view) =>
     withMember(
       withFile(withFile(view, ETCD_MANIFEST, { type: 'absent' }), ETCD_MOVE_MARK, { type: 'absent' }),
@@ -209,6 +208,5 @@ export interface EtcdLeadTakenAction {
 export const etcdLeadTakenKind: MeansKind<EtcdLeadTakenAction> = {
   words: ({ server }) => `take over the leadership of etcd, if ${server} has it`,
   details: () => ({ command: 'etcdctl move-leader ID' }),
-  probes: () => [],
-  script: ({ member, server }) => ({ shell: takeLeadShell(member, server), inputs: [] }),
+  script: ({ member, server }) => ({ shell: takeLeadShell(member, server) }),
 };

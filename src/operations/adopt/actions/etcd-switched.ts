@@ -1,4 +1,4 @@
-import { inputsOf, type Kind } from '../../../actions/kind.ts';
+import { doneUnless, inputsOf, type Kind } from '../../../actions/kind.ts';
 import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-running.ts';
 import { FREE_ETCD_SHELL } from '../../../actions/kinds/etcd-start-shell.ts';
 import { withFile, withHost } from '../../../actions/predict.ts';
@@ -97,11 +97,7 @@ export const etcdPodKind: Kind<EtcdPodAction> = {
   }),
   disrupts: () => ['etcd'],
   probes: () => probes,
-  progress: (_action, reading) => {
-    const fact = reading.read(fileKey(ETCD_MANIFEST));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.type === 'absent' ? 'absent' : 'done';
-  },
+  progress: (_action, reading) => doneUnless(reading.read(fileKey(ETCD_MANIFEST)), (value) => value.type === 'absent'),
   lasts: () => ({ mostSeconds: 3 * DEADLINE_SECONDS }),
   script: (action) => ({ shell: toPodShell(action), inputs: inputsOf(action.config) }),
   predict: (_action, view) => withUnit(withFile(view, ETCD_MANIFEST, { type: 'later', after: 'kubeadm' }), 'inactive'),
@@ -122,7 +118,6 @@ export const etcdUnitKind: Kind<EtcdUnitAction> = {
     shell: [ETCD_POD_SHELL, TO_UNIT, `systemctl cat ${ETCD_UNIT} > /dev/null`, 'to_unit', awaitServer(health)].join(
       '\n',
     ),
-    inputs: [],
   }),
   predict: (_action, view) => withUnit(withFile(view, ETCD_MANIFEST, { type: 'absent' }), 'active'),
 };

@@ -47,7 +47,6 @@ export const kubeletReportingKind: MeansKind<KubeletReportingAction> = {
   words: ({ node, awaitsPods }) =>
     `wait until the kubelet of ${node} reports that it is Ready${awaitsPods === true ? ', and its pods too' : ''}`,
   details: ({ node }) => ({ command: command('kubectl', 'get', 'node', node) }),
-  probes: () => [],
   lasts: ({ awaitsPods }) => ({ mostSeconds: DEADLINE_SECONDS + (awaitsPods === true ? PODS_SECONDS : 0) }),
   onlyWaits: true,
   script: ({ node, awaitsPods }) => ({
@@ -58,6 +57,5 @@ export const kubeletReportingKind: MeansKind<KubeletReportingAction> = {
         `${UNIT} --no-pager -o cat -n 200 2>&1 | grep -E '^[EF][0-9]{4}|err=' | tail -n 2 | cut -c 1-500; exit 1; }`,
       ...(awaitsPods === true ? [awaitPods(node)] : []),
     ].join('\n'),
-    inputs: [],
   }),
 };

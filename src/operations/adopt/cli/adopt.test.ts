@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import { fileFromMachine } from '../../../adoptable/run/file-from-host.ts';
 import { applyCluster } from '../../../app/run/apply-cluster.ts';
-import type { Verbs } from '../../../app/verbs.ts';
+import type { FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 import { NO_PACKING } from '../../../artifacts/packed-artifacts.ts';
 import { runOnBench, type CliRun } from '../../../cli/testing/cli-bench.ts';
 import type { ReportJson } from '../../../contract/report.ts';
@@ -14,7 +14,7 @@ import type { SimWorld } from '../../../sim/sim-world.ts';
 import { changeShared, draft, foreign, layoutOf, publishedSource, withIptables } from '../testing/adopting.ts';
 import { placeEtcd } from '../testing/etcd-elsewhere.ts';
 import { encryptLikeKubespray } from '../testing/foreign-world.ts';
-import { verbs } from '../../../main/verbs.ts';
+import { verbs } from '../../../app/verbs.ts';
 import { planCluster } from '../../../app/deploy/plan-cluster.ts';
 import { imported } from '../../import/testing/import-bench.ts';
 import { installedNamesScript } from '../facts/installed-objects.ts';
@@ -30,7 +30,7 @@ async function adopt(world: SimWorld, ...words: readonly string[]): Promise<CliR
   const operator = new SimOperator(world);
   const { fleet } = operator;
   const real = await verbs.adopt();
-  const own: Partial<Verbs> = {
+  const own: FakeVerbs = {
     openFleet: async () => ({
       openFleet: () => ({ fleet, reach: () => fleet, [Symbol.asyncDispose]: async () => operator.kill() }),
     }),

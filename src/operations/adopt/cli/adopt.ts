@@ -62,9 +62,7 @@ export async function adopt(this: CliContext, flags: AdoptFlags): Promise<void> 
     if (!(cause instanceof AppError) || cause.code !== 'cluster-file-missing') throw cause;
     // The usual hint names init, which is for new clusters.
     throw new AppError(cause.code, cause.message, {
-      hint:
-        'name one with -f FILE, write one with kubewright import INVENTORY, ' +
-        'or name a control plane with --host USER@ADDRESS',
+      hint: 'name one with -f FILE, write one with kubewright import INVENTORY, or name a control plane with --host USER@ADDRESS',
       cause,
     });
   });
@@ -185,8 +183,7 @@ function wordingOf(flags: AdoptFlags): Wording<PlannedAdoption> {
     closing: ({ hasWayBack, unreachedMembers }, { verification }) => ({
       goal: GOAL,
       next: [
-        `kubewright adopt --finish${own}, ` +
-          `when your workloads are well${hasWayBack ? `. Until then, kubewright adopt --undo${own} goes back` : ''}`,
+        `kubewright adopt --finish${own}, when your workloads are well${hasWayBack ? `. Until then, kubewright adopt --undo${own} goes back` : ''}`,
         ...unreachedMembers.map((member) => `stop etcd on the machine of ${member}, and delete its data and keys`),
         'do not run Kubespray or kubeadm upgrade on this cluster any more',
       ],

@@ -1,4 +1,4 @@
-import type { Kind } from '../../../actions/kind.ts';
+import { doneIf, type Kind } from '../../../actions/kind.ts';
 import { resourceOf } from '../../../actions/kinds/wait.ts';
 import { withCluster } from '../../../actions/predict.ts';
 import { clusterKey } from '../../../facts/keys.ts';
@@ -17,19 +17,18 @@ const tokenRemoval = ({ ids }: TokensAbsentAction): string =>
 export const tokensAbsentKind: Kind<TokensAbsentAction> = {
   words: ({ ids }) => `delete bootstrap ${ids.length === 1 ? 'token' : 'tokens'} ${ids.join(', ')}`,
   details: (action) => ({ command: tokenRemoval(action) }),
-  probes: () => [],
-  progress: ({ ids }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `bootstrap tokens ${ids.join(' ')}`,
-        ({ bootstrapTokens }) => bootstrapTokens.filter(({ id }) => ids.includes(id)).length,
-        (count) => `${count} of them`,
+  progress: ({ ids }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          `bootstrap tokens ${ids.join(' ')}`,
+          ({ bootstrapTokens }) => bootstrapTokens.filter(({ id }) => ids.includes(id)).length,
+          (count) => `${count} of them`,
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value === 0 ? 'done' : 'absent';
-  },
-  script: (action) => ({ shell: tokenRemoval(action), inputs: [] }),
+      (value) => value === 0,
+    ),
+  script: (action) => ({ shell: tokenRemoval(action) }),
   predict: ({ ids }, view) =>
     withCluster(view, ({ bootstrapTokens }) => ({
       bootstrapTokens: bootstrapTokens.filter(({ id }) => !ids.includes(id)),
@@ -55,19 +54,18 @@ export const workloadVariablesAbsentKind: Kind<WorkloadVariablesAbsentAction> = 
     command: variableRemoval(action),
     restarts: `the pods of ${action.workload}, one after another`,
   }),
-  probes: () => [],
-  progress: ({ workload, variables }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `proxy variables of ${workload}`,
-        ({ workloads }) => variables.filter((name) => workloads[workload]?.proxyVariables?.includes(name) === true),
-        (names) => names.join(' ') || 'none',
+  progress: ({ workload, variables }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(
+          `proxy variables of ${workload}`,
+          ({ workloads }) => variables.filter((name) => workloads[workload]?.proxyVariables?.includes(name) === true),
+          (names) => names.join(' ') || 'none',
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.length === 0 ? 'done' : 'absent';
-  },
-  script: (action) => ({ shell: variableRemoval(action), inputs: [] }),
+      (value) => value.length === 0,
+    ),
+  script: (action) => ({ shell: variableRemoval(action) }),
   startsPods: true,
   predict: ({ workload, variables }, view) =>
     withCluster(view, ({ workloads }) => {

@@ -104,13 +104,10 @@ export const auditCommand = buildCommand<AuditFlags, []>({
   docs: describeCommand({
     brief: 'find faults that will break a cluster later, in any kubeadm cluster',
     text: [
-      'Finds settings that let a cluster fail when one node goes. ' +
-        'It works on clusters of kubeadm, Kubespray and kubewright, and needs no cluster file.',
+      'Finds settings that let a cluster fail when one node goes. It works on clusters of kubeadm, Kubespray and kubewright, and needs no cluster file.',
       'It changes nothing. It also reports what it could not see, which does not change the exit code.',
-      '--upgrade reports what would stop an upgrade or be lost in it, and whether adopt would accept the cluster. ' +
-        'It downloads nothing. -o markdown prints a report to pass on.',
-      '--fix repairs what it can while the cluster serves, one control plane after another, ' +
-        'and keeps what it replaces. For the rest, it prints the manual steps.',
+      '--upgrade reports what would stop an upgrade or be lost in it, and whether adopt would accept the cluster. It downloads nothing. -o markdown prints a report to pass on.',
+      '--fix repairs what it can while the cluster serves, one control plane after another, and keeps what it replaces. For the rest, it prints the manual steps.',
     ].join('\n'),
     usage: [
       '--host USER@ADDRESS... [--identity-file FILE] [--known-hosts FILE] [--fail-on error|warning|notice]',

@@ -4,7 +4,7 @@ import { planJson } from '../../../contract/plan.ts';
 import { auditReportJson, type ReportJson } from '../../../contract/report.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../../../cli/testing/planned-cluster.ts';
-import type { Verbs } from '../../../app/verbs.ts';
+import type { FakeVerb, FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 
 const finding = {
   code: 'shared-advertise-address',
@@ -23,7 +23,7 @@ interface World {
 }
 
 function repairing({ steps = twoSteps, refused = [], left = auditReportJson([], []) }: World = {}): {
-  readonly verbs: Partial<Verbs>;
+  readonly verbs: FakeVerbs;
   readonly log: unknown[];
 } {
   const log: unknown[] = [];
@@ -39,7 +39,7 @@ function repairing({ steps = twoSteps, refused = [], left = auditReportJson([], 
     fleet: new Map(),
     snapshot: { cluster: { state: 'unknown' } },
   } as unknown as PlannedRepair;
-  const audit: Verbs['audit'] = async () => ({
+  const audit: FakeVerb<'audit'> = async () => ({
     auditCluster: async ({ only }) => {
       log.push(['audit', only]);
       return left;
@@ -58,7 +58,7 @@ function repairing({ steps = twoSteps, refused = [], left = auditReportJson([], 
       throw new Error('no file was given');
     },
   });
-  const apply: Verbs['apply'] = async () => {
+  const apply: FakeVerb<'apply'> = async () => {
     log.push('apply');
     const verb = await world.verbs.apply?.();
     if (verb === undefined) throw new Error('nobody applies');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NamedHost, OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
 import { parseNamedHost } from '../../../app/fleet/parse-named-host.ts';
-import type { Verbs } from '../../../app/verbs.ts';
+import type { FakeVerb, FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld } from '../../../cli/testing/planned-cluster.ts';
 import {
@@ -34,13 +34,13 @@ const rule = ruleJson({
   isRepaired: true,
 });
 
-function auditing(report: ReportJson): { readonly verbs: Partial<Verbs>; readonly opened: unknown[] } {
+function auditing(report: ReportJson): { readonly verbs: FakeVerbs; readonly opened: unknown[] } {
   const opened: unknown[] = [];
   const open: OpenAudit = {
     reach: { given: [], more: () => [] },
     [Symbol.asyncDispose]: async () => void opened.push('closed'),
   };
-  const audit: Verbs['audit'] = async () => ({
+  const audit: FakeVerb<'audit'> = async () => ({
     auditCluster: async ({ onProgress }) => {
       onProgress?.('looking');
       return report;

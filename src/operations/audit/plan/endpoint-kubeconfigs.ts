@@ -79,10 +79,8 @@ function leftToHand(
   if (isServed && view.server !== to) return false;
   if (!isServed || staysAsItIs) {
     const why = isServed
-      ? `${path} on ${machine.name} correctly uses ${to}, but that name means only one control plane there. ` +
-        `Make ${to} lead to every API server`
-      : `${machine.name} is not a node, so kubewright sets up no proxy there. ` +
-        `In ${path}, use an address that leads to every API server`;
+      ? `${path} on ${machine.name} correctly uses ${to}, but that name means only one control plane there. Make ${to} lead to every API server`
+      : `${machine.name} is not a node, so kubewright sets up no proxy there. In ${path}, use an address that leads to every API server`;
     const codes = repairsOf(planning, 'stable-endpoint').flatMap(({ code, nodes }) =>
       nodes.some(({ node, where }) => node === machine.name && where === whereOf(file)) ? [code] : [],
     );

@@ -90,11 +90,7 @@ function obstacleOn(
     return `kubewright could not read ${HOSTS_FILE}, which it only edits and never replaces`;
   // The comment in cloud-init's templates shows this (cloud-init documentation, module Update Etc Hosts).
   if (/manage_etc_hosts' as (true|localhost)/i.test(hosts.text))
-    return (
-      `cloud-init replaces ${HOSTS_FILE} at each boot, and would remove the name. ` +
-      'Write manage_etc_hosts: false into /etc/cloud/cloud.cfg.d/99-hosts.cfg, ' +
-      `and remove the setting from the user data and from the comment in ${HOSTS_FILE}. Then run the command again`
-    );
+    return `cloud-init replaces ${HOSTS_FILE} at each boot, and would remove the name. Write manage_etc_hosts: false into /etc/cloud/cloud.cfg.d/99-hosts.cfg, and remove the setting from the user data and from the comment in ${HOSTS_FILE}. Then run the command again`;
   return undefined;
 }
 

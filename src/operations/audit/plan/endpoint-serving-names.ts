@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { parse } from 'yaml';
+import {} from 'yaml';
 import { certificateKey, fileKey } from '../../../facts/keys.ts';
 import { configMapEntryKey } from '../../../actions/kinds/config-map-entry.ts';
 import { SERVING_WORK_DIR } from '../../../actions/kinds/serving-names.ts';
@@ -24,6 +24,7 @@ import {
   servingMachines,
   type RepairPlanning,
 } from './repair-planning.ts';
+import { lenientDocument } from '../../../facts/read-yaml.ts';
 
 const servingNamesStep = (node: string): string => `${node}/serving-certificate`;
 
@@ -130,7 +131,7 @@ interface ClusterConfiguration {
  * Undefined if the configuration is something else.
  */
 function kubeadmConfig(shared: Foreign, machine: Machine, names: readonly string[]): string | undefined {
-  const cluster = parse(shared, { logLevel: 'silent', uniqueKeys: false }) as ClusterConfiguration | null;
+  const cluster = lenientDocument(shared)?.toJS() as ClusterConfiguration | undefined;
   if (cluster?.kind !== 'ClusterConfiguration' || cluster.apiVersion === undefined) return undefined;
   const certSANs = [...new Set([...(cluster.apiServer?.certSANs ?? []), ...names])];
   const init = {
@@ -156,8 +157,7 @@ function leaveCredential(planning: RepairPlanning, machine: Machine, host: strin
     machine,
     `${SHARED} contains a password, a token or a key, which kubewright writes into no plan or journal`,
     [
-      `on ${machine.name}, add ${host} to the names of the API server's certificate ` +
-        '(kubeadm init phase certs apiserver), or remove the credential',
+      `on ${machine.name}, add ${host} to the names of the API server's certificate (kubeadm init phase certs apiserver), or remove the credential`,
     ],
   );
 }

@@ -1,6 +1,6 @@
-import { parse } from 'yaml';
 import type { Reported } from '../../../model/reported.ts';
 import { withoutPaths } from '../../../planners/documents/yaml-edit.ts';
+import { lenientDocument } from '../../../facts/read-yaml.ts';
 
 /** A new value for a flag of a static pod. */
 export interface FlagEdit {
@@ -40,7 +40,7 @@ interface Pod {
  * Undefined if the manifest cannot be read or has none of them.
  */
 export function withoutVariables(manifest: string, variables: readonly string[]): string | undefined {
-  const pod = parse(manifest, { logLevel: 'silent' }) as Pod | null;
+  const pod = lenientDocument(manifest)?.toJS() as Pod | undefined;
   const paths = (pod?.spec?.containers ?? []).flatMap(({ env = [] }, container) =>
     env.flatMap(({ name }, index) =>
       name !== undefined && variables.includes(name) ? [`spec.containers.${container}.env.${index}`] : [],

@@ -252,8 +252,7 @@ function killReason({ view }: RepairPlanning, machine: Machine, flags: readonly 
         );
   return sharing.length === 0
     ? undefined
-    : `a normal stop would remove ${from} from the service kubernetes, ` +
-        `and ${sharing.map(({ name }) => name).join(', ')} also advertise${sharing.length === 1 ? 's' : ''} it`;
+    : `a normal stop would remove ${from} from the service kubernetes, and ${sharing.map(({ name }) => name).join(', ')} also advertise${sharing.length === 1 ? 's' : ''} it`;
 }
 
 /** Leaves machines to a person if their own value is not known. */

@@ -9,8 +9,5 @@ export function rolloutObstacle({ view }: Pick<RepairPlanning, 'view'>, workload
   const away = Object.values(view.cluster?.nodes ?? {}).filter(({ isReady }) => !isReady);
   if (away.length === 0 || !workload.includes('/DaemonSet/')) return undefined;
   const names = away.map(({ name }) => name).join(', ');
-  return (
-    `${names} ${away.length === 1 ? 'is' : 'are'} not Ready, so the pods of ${workload} cannot restart there. ` +
-    `Repair or remove the ${away.length === 1 ? 'node' : 'nodes'}, then run the command again`
-  );
+  return `${names} ${away.length === 1 ? 'is' : 'are'} not Ready, so the pods of ${workload} cannot restart there. Repair or remove the ${away.length === 1 ? 'node' : 'nodes'}, then run the command again`;
 }

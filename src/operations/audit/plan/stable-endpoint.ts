@@ -64,8 +64,7 @@ function sayUnchanged(planning: RepairPlanning, target: EndpointTarget): void {
     const same = shared.filter(({ configMap, value }) => value === targetIn(configMap, target));
     const steps = same.map(
       ({ configMap, key, path }) =>
-        `${path} in ${key} of ConfigMap ${configMap} is correctly ${targetIn(configMap, target)}, ` +
-        'but that name means only one control plane',
+        `${path} in ${key} of ConfigMap ${configMap} is correctly ${targetIn(configMap, target)}, but that name means only one control plane`,
     );
     if (steps.length > 0)
       planning.byHand.push({

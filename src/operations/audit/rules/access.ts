@@ -4,15 +4,14 @@ import { defineAuditRule } from './audit-view.ts';
 import { componentOn, seenMachines } from './evidence/machine.ts';
 import { severityOfNamed, whomServerNames } from './evidence/servers.ts';
 import { superAdminFiles, superAdminMounts } from './evidence/super-admin-files.ts';
+import { SUPER_ADMIN_FILE } from '../../../rules/evidence/shared-texts.ts';
 
 export const apiServerInsecure = defineAuditRule({
   code: 'api-server-insecure',
   severity: 'warning',
   title: 'an API server does not check what clients may do',
   why: 'every node and pod that reaches it can do everything in the cluster',
-  fix:
-    'set --authorization-mode of the API server to Node,RBAC in its manifest ' +
-    'and in extraArgs of the ConfigMap kube-system/kubeadm-config',
+  fix: 'set --authorization-mode of the API server to Node,RBAC in its manifest and in extraArgs of the ConfigMap kube-system/kubeadm-config',
   judge: (view) =>
     view.controlPlanes.flatMap((machine) => {
       const apiServer = componentOn(machine, 'kube-apiserver');
@@ -36,12 +35,8 @@ export const joinInsecure = defineAuditRule({
   code: 'join-insecure',
   severity: 'warning',
   title: 'a machine does not verify the API server',
-  why:
-    'an attacker who pretends to be the API server gets the credentials of the node or the administrator, ' +
-    'and can run any pod there',
-  fix:
-    "join with the hash of the cluster's CA (--discovery-token-ca-cert-hash), " +
-    'and put certificate-authority-data into the kubeconfig in place of insecure-skip-tls-verify',
+  why: 'an attacker who pretends to be the API server gets the credentials of the node or the administrator, and can run any pod there',
+  fix: "join with the hash of the cluster's CA (--discovery-token-ca-cert-hash), and put certificate-authority-data into the kubeconfig in place of insecure-skip-tls-verify",
   judge: (view) =>
     seenMachines(view).flatMap(({ name, facts }) =>
       complainOf(
@@ -83,9 +78,7 @@ export const tokenExpired = defineAuditRule({
   code: 'token-expired',
   severity: 'warning',
   title: 'expired bootstrap tokens still exist',
-  why:
-    'the controller manager deletes expired tokens. ' +
-    'If they still exist, its token cleaner does not run, and other tokens will stay too',
+  why: 'the controller manager deletes expired tokens. If they still exist, its token cleaner does not run, and other tokens will stay too',
   fix: 'delete it with kubeadm token delete. Check that --controllers of kube-controller-manager has tokencleaner',
   isRepaired: true,
   judge: ({ cluster, now }) => {
@@ -111,12 +104,8 @@ export const superAdminInPod = defineAuditRule({
   code: 'super-admin-in-pod',
   severity: 'warning',
   title: 'a static pod uses super-admin.conf',
-  why:
-    'an attacker in that pod can do everything in the cluster, without any authorisation check. ' +
-    'On control planes without the file, the pod does not start',
-  fix:
-    'give the pod a kubeconfig with the rights that it needs, ' +
-    'at a path that every control plane has, and delete super-admin.conf',
+  why: 'an attacker in that pod can do everything in the cluster, without any authorisation check. On control planes without the file, the pod does not start',
+  fix: 'give the pod a kubeconfig with the rights that it needs, at a path that every control plane has, and delete super-admin.conf',
   judge: (view) =>
     seenMachines(view).flatMap((machine) =>
       complainOf(
@@ -131,9 +120,7 @@ export const superAdminConf = defineAuditRule({
   code: 'super-admin-conf',
   severity: 'warning',
   title: 'super-admin.conf is on a machine',
-  why:
-    'its key bypasses all authorisation, and nobody can revoke it without replacing the CA. ' +
-    'It also makes one control plane differ from the others',
+  ...SUPER_ADMIN_FILE,
   fix: 'delete the file. If you ever need it, kubeadm init phase kubeconfig super-admin creates it again',
   isRepaired: true,
   judge: (view) => {

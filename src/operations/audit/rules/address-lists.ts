@@ -11,12 +11,8 @@ export const proxyEnvironment = defineAuditRule({
   code: 'proxy-environment',
   severity: 'warning',
   title: "components of the cluster have the proxy variables of someone's shell",
-  why:
-    'kube-proxy and the control plane send traffic inside the cluster through that proxy, and fail if it fails. ' +
-    'They do not reach nodes and services that were missing in NO_PROXY at that time',
-  fix:
-    'remove the variables from the DaemonSet kube-system/kube-proxy and from the reported manifests. ' +
-    'From now on, run kubeadm with an empty environment (env -i)',
+  why: 'kube-proxy and the control plane send traffic inside the cluster through that proxy, and fail if it fails. They do not reach nodes and services that were missing in NO_PROXY at that time',
+  fix: 'remove the variables from the DaemonSet kube-system/kube-proxy and from the reported manifests. From now on, run kubeadm with an empty environment (env -i)',
   isRepaired: true,
   judge: (view) => {
     const workloads = Object.entries(view.cluster?.workloads ?? {}).filter(
@@ -61,12 +57,8 @@ export const unitAllowListStale = defineAuditRule({
   code: 'unit-allow-list-stale',
   severity: 'error',
   title: 'a unit accepts only listed machines, and a control plane is missing',
-  why:
-    'the API server on that control plane does not reach the kubelet. ' +
-    'Logs, exec, port-forward and metrics fail whenever that API server answers',
-  fix:
-    'add the network of the machines as one range to IPAddressAllow of the reported unit. ' +
-    'Then reload systemd and restart the unit',
+  why: 'the API server on that control plane does not reach the kubelet. Logs, exec, port-forward and metrics fail whenever that API server answers',
+  fix: 'add the network of the machines as one range to IPAddressAllow of the reported unit. Then reload systemd and restart the unit',
   judge: (view) =>
     seenMachines(view).flatMap(({ name, facts }) =>
       complainOf(
@@ -87,8 +79,7 @@ function missing({ controlPlanes }: AuditView, unit: string, allowed: readonly s
   const out = controlPlanes.filter(({ addresses }) => addresses.length > 0 && !addresses.some(isLetIn));
   return out.map(
     ({ name, addresses }) =>
-      `IPAddressAllow of ${unit} lists ${allowed.filter((entry) => !isNeutralHost(entry)).join(' ')} ` +
-      `and not ${addresses[0] ?? ''}, the address of ${name}`,
+      `IPAddressAllow of ${unit} lists ${allowed.filter((entry) => !isNeutralHost(entry)).join(' ')} and not ${addresses[0] ?? ''}, the address of ${name}`,
   );
 }
 
@@ -97,9 +88,7 @@ export const manualEndpointsStale = defineAuditRule({
   code: 'manual-endpoints-stale',
   severity: 'warning',
   title: 'a service in kube-system has an outdated list of machines',
-  why:
-    'clients of that service, mostly monitoring, ' +
-    'wait for a machine that is gone, or miss machines that joined later',
+  why: 'clients of that service, mostly monitoring, wait for a machine that is gone, or miss machines that joined later',
   fix: 'correct the endpoints of the reported service, or give the service a selector',
   judge: (view) => {
     const { departed } = view;
@@ -156,9 +145,7 @@ export const runtimeNoProxyList = defineAuditRule({
   code: 'runtime-no-proxy-list',
   severity: 'warning',
   title: "a container runtime's NO_PROXY has an outdated list of machines",
-  why:
-    'the runtime sends traffic for machines that are missing in the list through the proxy. ' +
-    'Each change of the list requires a restart of the runtime on every machine',
+  why: 'the runtime sends traffic for machines that are missing in the list through the proxy. Each change of the list requires a restart of the runtime on every machine',
   fix: "add the network of the machines as one range to NO_PROXY in the runtime's unit, and restart the runtime",
   judge: (view) =>
     seenMachines(view).flatMap(({ name, facts }) =>

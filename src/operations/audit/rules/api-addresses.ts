@@ -5,6 +5,7 @@ import { defineAuditRule, type AuditView } from './audit-view.ts';
 import { apiAddress, componentOn, seenMachines, type Machine } from './evidence/machine.ts';
 import { complainOfLeak, leakedArgs } from './evidence/shared-args-of-one-node.ts';
 import { extraArgsIn, type SharedArg } from './evidence/shared-documents.ts';
+import { FOREIGN_ENDPOINT } from '../../../rules/evidence/shared-texts.ts';
 
 const FLAG = 'advertise-address';
 
@@ -18,14 +19,8 @@ export const sharedAdvertiseAddressRule = defineAuditRule({
   code: 'shared-advertise-address',
   severity: 'error',
   title: "kubeadm-config gives one machine's advertise-address to every API server",
-  why:
-    'kubeadm gives extraArgs to each control plane that joins or is upgraded, ' +
-    "and they override the node's own address. The service kubernetes then leads to only one machine. " +
-    'If that machine fails, CoreDNS, metrics-server and all other pods lose the API',
-  fix:
-    'first remove advertise-address from apiServer.extraArgs in the ConfigMap kube-system/kubeadm-config. ' +
-    "Then write each control plane's own address into its kube-apiserver manifest, one after another. " +
-    'Each time, wait for /readyz and for the endpoint of the service kubernetes',
+  why: "kubeadm gives extraArgs to each control plane that joins or is upgraded, and they override the node's own address. The service kubernetes then leads to only one machine. If that machine fails, CoreDNS, metrics-server and all other pods lose the API",
+  fix: "first remove advertise-address from apiServer.extraArgs in the ConfigMap kube-system/kubeadm-config. Then write each control plane's own address into its kube-apiserver manifest, one after another. Each time, wait for /readyz and for the endpoint of the service kubernetes",
   isRepaired: true,
   judge: (view) => {
     const shared = sharedAdvertiseAddress(view);
@@ -112,12 +107,8 @@ export const advertiseAddressForeign = defineAuditRule({
   code: 'advertise-address-foreign',
   severity: 'error',
   title: 'an API server advertises an address that its machine does not have',
-  why:
-    'the service kubernetes sends pods to that address, where another API server or none answers. ' +
-    'Pods never reach this API server',
-  fix:
-    "set --advertise-address in the reported manifest to the machine's own address, " +
-    'and wait until it is an endpoint of the service kubernetes',
+  why: 'the service kubernetes sends pods to that address, where another API server or none answers. Pods never reach this API server',
+  fix: "set --advertise-address in the reported manifest to the machine's own address, and wait until it is an endpoint of the service kubernetes",
   isRepaired: true,
   judge: (view) => {
     const shared = sharedAdvertiseAddress(view)?.value;
@@ -151,10 +142,7 @@ function evidenceOf(view: AuditView, machine: Machine, { where, value }: Setting
  */
 function fixOf(machine: Machine, { where, value }: Setting): string {
   const own = apiAddress(machine);
-  return (
-    `${machine.name}: replace ${value} by ${own.state === 'disputed' ? 'its own address' : own.address} in --${FLAG} ` +
-    `(${where}), before the kubelet applies the manifest`
-  );
+  return `${machine.name}: replace ${value} by ${own.state === 'disputed' ? 'its own address' : own.address} in --${FLAG} (${where}), before the kubelet applies the manifest`;
 }
 
 function remedyOf(machine: Machine, { where, value }: Setting): Pick<Complaint, 'repair' | 'fix'> {
@@ -176,11 +164,7 @@ function ownerWords({ machines }: AuditView, address: string): string {
 export const kubernetesEndpointsForeign = defineAuditRule({
   code: 'kubernetes-endpoints-foreign',
   severity: 'error',
-  title: 'the service kubernetes has an endpoint that is not a control plane',
-  why: 'some API requests of pods go to an address without an API server of this cluster, and hang',
-  fix:
-    'find the API server that advertises the address. The address of a removed API server ' +
-    'disappears within a minute, unless --endpoint-reconciler-type is something else than lease',
+  ...FOREIGN_ENDPOINT,
   judge: (view) => {
     if (
       view.cluster === undefined ||
@@ -202,9 +186,7 @@ export const kubernetesEndpointsMissing = defineAuditRule({
   severity: 'error',
   title: 'a running API server is missing from the service kubernetes',
   why: 'pods do not reach it. If the others fail, pods lose the API although this one runs',
-  fix:
-    'check in its log (crictl logs of kube-apiserver) whether it hangs, and whether it reaches etcd. ' +
-    'Check also its --advertise-address and --endpoint-reconciler-type',
+  fix: 'check in its log (crictl logs of kube-apiserver) whether it hangs, and whether it reaches etcd. Check also its --advertise-address and --endpoint-reconciler-type',
   judge: (view) => {
     const { cluster } = view;
     if (cluster === undefined || sharedAdvertiseAddress(view) !== undefined) return [];
@@ -217,8 +199,7 @@ export const kubernetesEndpointsMissing = defineAuditRule({
         ? []
         : complainOf(
             [
-              `endpoints of default/kubernetes are ${cluster.apiEndpoints.join(', ') || 'none'}, ` +
-                `without ${expected.join(', ')}`,
+              `endpoints of default/kubernetes are ${cluster.apiEndpoints.join(', ') || 'none'}, without ${expected.join(', ')}`,
             ],
             { node: machine.name },
           );
@@ -231,12 +212,8 @@ export const sharedBindAddress = defineAuditRule({
   code: 'shared-bind-address',
   severity: 'warning',
   title: "kubeadm-config gives one machine's bind-address to every control plane",
-  why:
-    'other machines cannot bind that address. ' +
-    'On the next control plane that joins or is upgraded, the component with this flag does not start',
-  fix:
-    'remove the flag from extraArgs in the ConfigMap kube-system/kubeadm-config. ' +
-    'If one node needs it, set it only there, with a kubeadm patch',
+  why: 'other machines cannot bind that address. On the next control plane that joins or is upgraded, the component with this flag does not start',
+  fix: 'remove the flag from extraArgs in the ConfigMap kube-system/kubeadm-config. If one node needs it, set it only there, with a kubeadm patch',
   isRepaired: true,
   grades: 'an error if no machine has the address',
   judge: (view) => leakedArgs(view, ({ flag }) => flag === 'bind-address').map((leak) => complainOfLeak(view, leak)),

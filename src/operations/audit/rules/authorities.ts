@@ -85,12 +85,8 @@ export const authorityDiffers = defineAuditRule({
   code: 'authority-differs',
   severity: 'error',
   title: 'machines of the cluster trust different CAs',
-  why:
-    'machines reject certificates from a CA that they do not trust. ' +
-    'Nodes, etcd members and control planes fail one after another as their certificates are renewed',
-  fix:
-    'find out which CA is right: openssl x509 -in FILE -noout -fingerprint -sha256. ' +
-    'Put it on every machine, and reissue all certificates that the other CA signed',
+  why: 'machines reject certificates from a CA that they do not trust. Nodes, etcd members and control planes fail one after another as their certificates are renewed',
+  fix: 'find out which CA is right: openssl x509 -in FILE -noout -fingerprint -sha256. Put it on every machine, and reissue all certificates that the other CA signed',
   judge: (view) => [
     ...judgeAgreement('the CA of the cluster', [...seenBy(view, OF_CLUSTER), ...ofKubelets(view)]),
     ...judgeAgreement('the CA of etcd', seenBy(view, OF_ETCD)),
@@ -158,9 +154,7 @@ export const serviceAccountKeyDiffers = defineAuditRule({
   severity: 'error',
   title: 'control planes sign the tokens of pods with different keys',
   why: 'an API server rejects tokens that another one issued, so pods lose the API at random',
-  fix:
-    'if kubewright certs rotate-sa-key was interrupted, run it again. Otherwise put the same sa.key ' +
-    'and sa.pub on every control plane, and restart API servers and controller managers one after another',
+  fix: 'if kubewright certs rotate-sa-key was interrupted, run it again. Otherwise put the same sa.key and sa.pub on every control plane, and restart API servers and controller managers one after another',
   judge: (view) => {
     const keys = view.controlPlanes.flatMap((machine) => keysOf(machine));
     return complainOf(
@@ -196,9 +190,7 @@ export const caKeyOnOneNode = defineAuditRule({
   code: 'ca-key-on-one-node',
   severity: 'warning',
   title: 'a CA key exists on only one control plane',
-  why:
-    'only that machine can sign certificates. ' +
-    'Without it, you cannot add a control plane or renew certificates, unless you replace the CA everywhere',
+  why: 'only that machine can sign certificates. Without it, you cannot add a control plane or renew certificates, unless you replace the CA everywhere',
   fix: 'copy the key of the CA to the other control planes, or keep it outside the cluster in a safe place',
   judge: (view) => AUTHORITIES.flatMap(([words, component, flag]) => judgeCaKey(view, words, component, flag)),
 });
@@ -215,8 +207,7 @@ function judgeCaKey(
   if (only?.key === undefined || others.length > 0 || all.length < 2) return [];
   const lacking = all.filter(({ key }) => key === undefined).map(({ node }) => node);
   return complainOf([
-    `${only.node} has the key of ${words}, ${only.key}; ` +
-      `${lacking.join(', ')} ${lacking.length === 1 ? 'has' : 'have'} only its certificate`,
+    `${only.node} has the key of ${words}, ${only.key}; ${lacking.join(', ')} ${lacking.length === 1 ? 'has' : 'have'} only its certificate`,
   ]);
 }
 

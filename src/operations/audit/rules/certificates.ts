@@ -19,12 +19,8 @@ export const auditedCertificateExpiry = defineAuditRule({
   code: 'certificate-expiry',
   severity: 'warning',
   title: 'a certificate in use expires within 30 days',
-  why:
-    'nobody accepts an expired certificate, so the control plane, etcd or the node stops working. ' +
-    'On machines that were set up together, this happens at the same time',
-  fix:
-    'run kubewright certs renew. In clusters of other tools, run kubeadm certs renew all on the machine, ' +
-    'and restart its static pods. The kubelet renews its own certificate: if it does not, read journalctl -u kubelet',
+  why: 'nobody accepts an expired certificate, so the control plane, etcd or the node stops working. On machines that were set up together, this happens at the same time',
+  fix: 'run kubewright certs renew. In clusters of other tools, run kubeadm certs renew all on the machine, and restart its static pods. The kubelet renews its own certificate: if it does not, read journalctl -u kubelet',
   grades: 'an error if it has expired',
   judge: (view) =>
     seenMachines(view).flatMap((machine) => {
@@ -41,9 +37,7 @@ export const auditedCertificateExpiry = defineAuditRule({
 
 export const auditedEarlyCertificate = defineAuditRule({
   ...EARLY_CERTIFICATE,
-  fix:
-    'check the clocks of the control planes and of your workstation. Then run kubewright certs renew, ' +
-    'or renew the certificate with the tool that made the cluster',
+  fix: 'check the clocks of the control planes and of your workstation. Then run kubewright certs renew, or renew the certificate with the tool that made the cluster',
   judge: (view) =>
     seenMachines(view).flatMap((machine) => {
       const evidence = certificatesInUse(machine)
@@ -62,9 +56,7 @@ export const certificateNamesMissing = defineAuditRule({
   severity: 'error',
   title: 'a serving certificate lacks a name that clients use',
   why: 'clients that use that name or address reject the connection',
-  fix:
-    'move the certificate and its key away, ' +
-    "issue them again with kubeadm init phase certs and the machine's own configuration, and restart the static pod",
+  fix: "move the certificate and its key away, issue them again with kubeadm init phase certs and the machine's own configuration, and restart the static pod",
   judge: (view) =>
     seenMachines(view).flatMap((machine) =>
       complainOf([...ofApiServer(view, machine), ...ofEtcd(machine)], { node: machine.name }),
@@ -156,12 +148,8 @@ export const certificateOfDeparted = defineAuditRule({
   code: 'certificate-of-departed',
   severity: 'warning',
   title: 'certificates contain a removed machine',
-  why:
-    'a machine that gets that name or address can pretend to be an API server or etcd member. ' +
-    'The old client keys of the removed machine still give access to etcd',
-  fix:
-    'delete the certificates and keys of that machine, ' +
-    'and reissue the serving certificates without its name and address',
+  why: 'a machine that gets that name or address can pretend to be an API server or etcd member. The old client keys of the removed machine still give access to etcd',
+  fix: 'delete the certificates and keys of that machine, and reissue the serving certificates without its name and address',
   judge: (view) => {
     const { departed } = view;
     return seenMachines(view).flatMap((machine) =>
@@ -198,12 +186,8 @@ export const certificateEndless = defineAuditRule({
   code: 'certificate-endless',
   severity: 'warning',
   title: 'certificates are valid for decades',
-  why:
-    'etcd and kubeadm cannot revoke certificates. ' +
-    'A key from an old disk or a backup gives access for decades, and nobody practises the renewal',
-  fix:
-    'reissue them with the tool that made them: for one year, and their CA for ten years. ' +
-    'In a cluster that kubewright has adopted, run kubewright certs rotate-ca',
+  why: 'etcd and kubeadm cannot revoke certificates. A key from an old disk or a backup gives access for decades, and nobody practises the renewal',
+  fix: 'reissue them with the tool that made them: for one year, and their CA for ten years. In a cluster that kubewright has adopted, run kubewright certs rotate-ca',
   judge: (view) => {
     const evidence = seenMachines(view).flatMap(({ name, facts }) => {
       const long = Object.entries(facts.certificates).filter(
@@ -213,8 +197,7 @@ export const certificateEndless = defineAuditRule({
       return first === undefined
         ? []
         : [
-            `${name}: ${count(long.length, 'certificate')}, such as ${first[0]} (${first[1].subject}), ` +
-              `valid for ${Math.round(yearsOf(first[1]))} years, until ${first[1].notAfter}`,
+            `${name}: ${count(long.length, 'certificate')}, such as ${first[0]} (${first[1].subject}), valid for ${Math.round(yearsOf(first[1]))} years, until ${first[1].notAfter}`,
           ];
     });
     return complainOf(evidence);

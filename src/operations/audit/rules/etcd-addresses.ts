@@ -17,13 +17,8 @@ export const sameEtcdIdentity = defineAuditRule({
   code: 'same-etcd-identity',
   severity: 'error',
   title: 'two etcd members have the same name or peer URL',
-  why:
-    'etcd identifies members by these values. ' +
-    'It mistakes one member for the other, and one of them does not start after its next restart',
-  fix:
-    'give each member its own --name and --initial-advertise-peer-urls, and restart only one at a time. ' +
-    'If etcd lists a wrong peer URL, correct it with etcdctl member update. ' +
-    "Replace a member only if its data is a copy of another member's",
+  why: 'etcd identifies members by these values. It mistakes one member for the other, and one of them does not start after its next restart',
+  fix: "give each member its own --name and --initial-advertise-peer-urls, and restart only one at a time. If etcd lists a wrong peer URL, correct it with etcdctl member update. Replace a member only if its data is a copy of another member's",
   judge: (view) => {
     const listed = listedTwice(view);
     // Do not report the same problem a second time from the processes.
@@ -60,12 +55,8 @@ export const etcdUrlForeign = defineAuditRule({
   code: 'etcd-url-foreign',
   severity: 'error',
   title: 'an etcd member has an address that its machine does not have',
-  why:
-    'the other members and the API servers connect to that address and do not reach this member. ' +
-    'It counts as lost although it runs',
-  fix:
-    'give the member a peer URL with the address of its machine, with etcdctl member update. ' +
-    'Correct the flags in the reported manifest or environment file, and restart the member',
+  why: 'the other members and the API servers connect to that address and do not reach this member. It counts as lost although it runs',
+  fix: 'give the member a peer URL with the address of its machine, with etcdctl member update. Correct the flags in the reported manifest or environment file, and restart the member',
   judge: (view) => {
     const shared = new Set(extraArgsIn(view, 'etcd.local').map(({ flag }) => flag));
     return seenMachines(view).flatMap((machine) => {
@@ -112,12 +103,8 @@ export const etcdServersStale = defineAuditRule({
   code: 'etcd-servers-stale',
   severity: 'error',
   title: 'an API server uses etcd members that do not exist, or only one of several',
-  why:
-    'requests to a removed member time out, and the API server does not start if no member in its list works. ' +
-    'With only one member in the list, the API server fails when that member fails',
-  fix:
-    'set --etcd-servers in the reported kube-apiserver manifests to the client URLs of all members, ' +
-    'one control plane after another. Write them into etcd.external.endpoints of kubeadm-config too',
+  why: 'requests to a removed member time out, and the API server does not start if no member in its list works. With only one member in the list, the API server fails when that member fails',
+  fix: 'set --etcd-servers in the reported kube-apiserver manifests to the client URLs of all members, one control plane after another. Write them into etcd.external.endpoints of kubeadm-config too',
   isRepaired: true,
   grades: 'a warning if it uses only one member, on another machine',
   judge: (view) => {
@@ -150,9 +137,7 @@ function judgeServers(machine: Machine, clientUrls: readonly string[], memberCou
       {
         ...base,
         severity: 'error',
-        line:
-          `${machine.name}: ${setting.where}: ` +
-          `--etcd-servers=${setting.value} contains ${dead.join(', ')}, where etcd has no member`,
+        line: `${machine.name}: ${setting.where}: --etcd-servers=${setting.value} contains ${dead.join(', ')}, where etcd has no member`,
       },
     ];
   if (asked.length === 1 && !isLocal && memberCount > 1)
@@ -160,9 +145,7 @@ function judgeServers(machine: Machine, clientUrls: readonly string[], memberCou
       {
         ...base,
         severity: 'warning',
-        line:
-          `${machine.name}: ${setting.where}: ` +
-          `--etcd-servers=${setting.value} names only one of ${memberCount} members, on another machine`,
+        line: `${machine.name}: ${setting.where}: --etcd-servers=${setting.value} names only one of ${memberCount} members, on another machine`,
       },
     ];
   return [];
@@ -202,12 +185,8 @@ export const sharedEtcdEndpoints = defineAuditRule({
   code: 'shared-etcd-endpoints',
   severity: 'error',
   title: 'kubeadm-config has an outdated list of etcd members',
-  why:
-    'every control plane that joins or is upgraded gets this list for its API server. ' +
-    'Requests wait for removed members. If members are missing, the API server fails when the listed ones fail',
-  fix:
-    'write the client URLs of the current members into ' +
-    'etcd.external.endpoints in the ConfigMap kube-system/kubeadm-config',
+  why: 'every control plane that joins or is upgraded gets this list for its API server. Requests wait for removed members. If members are missing, the API server fails when the listed ones fail',
+  fix: 'write the client URLs of the current members into etcd.external.endpoints in the ConfigMap kube-system/kubeadm-config',
   isRepaired: true,
   grades: 'a warning if the list only lacks members',
   judge: (view) => {
@@ -241,12 +220,8 @@ export const sharedEtcdIdentity = defineAuditRule({
   code: 'shared-etcd-identity',
   severity: 'warning',
   title: "kubeadm-config gives one etcd member's name or address to every member",
-  why:
-    'every member that joins uses that name or address as its own, and every API server uses only that one member. ' +
-    'If it fails, all API servers fail',
-  fix:
-    'remove the flag from etcd.local.extraArgs in the ConfigMap kube-system/kubeadm-config. ' +
-    'kubeadm sets it itself on each control plane',
+  why: 'every member that joins uses that name or address as its own, and every API server uses only that one member. If it fails, all API servers fail',
+  fix: 'remove the flag from etcd.local.extraArgs in the ConfigMap kube-system/kubeadm-config. kubeadm sets it itself on each control plane',
   isRepaired: true,
   grades: 'an error if no machine has the address',
   judge: (view) => leakedArgs(view, ({ component }) => component === 'etcd').map((leak) => complainOfLeak(view, leak)),
@@ -257,12 +232,8 @@ export const etcdInitialClusterStale = defineAuditRule({
   code: 'etcd-initial-cluster-stale',
   severity: 'notice',
   title: 'the initial cluster of an etcd member contains removed members',
-  why:
-    'etcd ignores this list while the member has its data. ' +
-    'If the data is lost, the member does not start with this list, or waits for the removed one',
-  fix:
-    'nothing to do while the member has its data. ' +
-    'If you add the member again, use the list that etcdctl member add prints',
+  why: 'etcd ignores this list while the member has its data. If the data is lost, the member does not start with this list, or waits for the removed one',
+  fix: 'nothing to do while the member has its data. If you add the member again, use the list that etcdctl member add prints',
   judge: (view) => {
     const { members } = view;
     if (members === undefined) return [];
@@ -279,8 +250,7 @@ export const etcdInitialClusterStale = defineAuditRule({
       return setting === undefined || gone.length === 0
         ? []
         : [
-            `${machine.name}: ${setting.where}: ` +
-              `contains ${gone.map(({ name, url }) => `${name}=${url}`).join(', ')}, where etcd has no member`,
+            `${machine.name}: ${setting.where}: contains ${gone.map(({ name, url }) => `${name}=${url}`).join(', ')}, where etcd has no member`,
           ];
     });
     return complainOf(evidence);

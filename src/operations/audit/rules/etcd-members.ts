@@ -34,16 +34,13 @@ function strangers(view: AuditView): readonly EtcdMemberFact[] {
 }
 
 const STILL_RUNS =
-  'find the machine of this member. If its Node object was deleted by mistake, restart the kubelet there. ' +
-  'The member still votes, so take it out of etcd only if the machine must leave';
+  'find the machine of this member. If its Node object was deleted by mistake, restart the kubelet there. The member still votes, so take it out of etcd only if the machine must leave';
 
 export const etcdMemberWithoutNode = defineAuditRule({
   code: 'etcd-member-without-node',
   severity: 'error',
   title: 'etcd has a member whose machine is not a node',
-  why:
-    'a member that does not run still counts for the quorum. ' +
-    'Fewer machines may fail than it seems, and the next member that joins waits for it',
+  why: 'a member that does not run still counts for the quorum. Fewer machines may fail than it seems, and the next member that joins waits for it',
   fix: 'if its machine will not come back, remove it with etcdctl member remove, through a healthy member',
   grades: 'a warning if the member is healthy',
   judge: (view) =>
@@ -51,8 +48,7 @@ export const etcdMemberWithoutNode = defineAuditRule({
       ? strangers(view).flatMap(({ id, name, peerURLs, isHealthy }) =>
           complainOf(
             [
-              `member ${name || 'without a name'} (${id}) at ${peerURLs.join(', ')} runs on no node; ` +
-                `it is ${isHealthy ? 'healthy' : 'not healthy'}`,
+              `member ${name || 'without a name'} (${id}) at ${peerURLs.join(', ')} runs on no node; it is ${isHealthy ? 'healthy' : 'not healthy'}`,
             ],
             {
               severity: isHealthy ? 'warning' : 'error',
@@ -104,9 +100,7 @@ export const controlPlaneWithoutMember = defineAuditRule({
   code: 'control-plane-without-member',
   severity: 'error',
   title: 'a control plane has no member in etcd',
-  why:
-    'its API server depends on the etcd members of other control planes, ' +
-    'and etcd tolerates fewer failures than the number of control planes suggests',
+  why: 'its API server depends on the etcd members of other control planes, and etcd tolerates fewer failures than the number of control planes suggests',
   fix: 'drain the node, remove it from the cluster, wipe /var/lib/etcd there, and join it again as a control plane',
   judge: (view) => {
     const { members } = view;
@@ -118,8 +112,7 @@ export const controlPlaneWithoutMember = defineAuditRule({
         ? []
         : complainOf(
             [
-              `etcd has no member named ${name} and none at ${addresses.join(', ')}; ` +
-                `its members are ${members.map((member) => member.name || member.id).join(', ')}`,
+              `etcd has no member named ${name} and none at ${addresses.join(', ')}; its members are ${members.map((member) => member.name || member.id).join(', ')}`,
             ],
             {
               node: machine.name,
@@ -134,12 +127,8 @@ export const etcdLearner = defineAuditRule({
   code: 'etcd-learner',
   severity: 'warning',
   title: 'an etcd member is a learner',
-  why:
-    'a learner does not vote, and etcd allows only one. No control plane can join until it is promoted or removed. ' +
-    'A learner that stays is left from an interrupted join',
-  fix:
-    'wait if a join is still running. If its machine is healthy, promote it with etcdctl member promote. ' +
-    'Otherwise remove it with etcdctl member remove, and join the machine again',
+  why: 'a learner does not vote, and etcd allows only one. No control plane can join until it is promoted or removed. A learner that stays is left from an interrupted join',
+  fix: 'wait if a join is still running. If its machine is healthy, promote it with etcdctl member promote. Otherwise remove it with etcdctl member remove, and join the machine again',
   judge: ({ members = [] }) =>
     members.flatMap(({ name, id, peerURLs, isLearner }) =>
       complainOf(
@@ -170,9 +159,7 @@ export const etcdEvenMembers = defineAuditRule({
   code: 'etcd-even-members',
   severity: 'warning',
   title: 'etcd has an even number of members',
-  why:
-    'an even member adds no failure tolerance, but can fail itself. ' +
-    'Of two members, the loss of one stops the cluster',
+  why: 'an even member adds no failure tolerance, but can fail itself. Of two members, the loss of one stops the cluster',
   fix: 'add a control plane, or remove one, so that etcd has an odd number of members',
   judge: ({ members = [] }) => {
     const voting = members.filter(({ isLearner }) => !isLearner);
@@ -180,8 +167,7 @@ export const etcdEvenMembers = defineAuditRule({
     return complainOf(
       voting.length > 0 && voting.length === members.length && voting.length % 2 === 0
         ? [
-            `${voting.length} members (${names.join(', ')}): ` +
-              `${majority(voting.length)} must be there, ${tolerance(voting.length) || 'none'} may fail`,
+            `${voting.length} members (${names.join(', ')}): ${majority(voting.length)} must be there, ${tolerance(voting.length) || 'none'} may fail`,
           ]
         : [],
     );
@@ -195,12 +181,8 @@ export const etcdMembersByPosition = defineAuditRule({
   code: 'etcd-members-by-position',
   severity: 'notice',
   title: 'etcd members are named by their position in a list',
-  why:
-    'the deployment tool numbers members by the order of its inventory. ' +
-    'If that order changes, a new member may get the name of an existing one',
-  fix:
-    'nothing to do while the order of the inventory stays. ' +
-    'Before you add or remove a machine, set the name of each member there',
+  why: 'the deployment tool numbers members by the order of its inventory. If that order changes, a new member may get the name of an existing one',
+  fix: 'nothing to do while the order of the inventory stays. Before you add or remove a machine, set the name of each member there',
   judge: ({ members, machines }) => {
     const named = (members ?? []).flatMap(({ name, peerURLs }) => {
       const machine = machines.find(({ addresses }) => peerURLs.some((url) => addresses.includes(hostOfServer(url))));

@@ -14,9 +14,7 @@ export const kubeletCertificatePending = defineAuditRule({
   severity: 'error',
   title: 'a kubelet waits for its serving certificate',
   why: WHY_CERTIFICATE,
-  fix:
-    `${FIX_REQUEST}. Each renewal needs an approval too: ` +
-    "run an approver in the cluster, or remove serverTLSBootstrap from the kubelet's configuration",
+  fix: `${FIX_REQUEST}. Each renewal needs an approval too: run an approver in the cluster, or remove serverTLSBootstrap from the kubelet's configuration`,
   judge: ({ cluster, now }) =>
     Object.values(cluster?.nodes ?? {}).flatMap((node) => {
       const request = openRequest(node, now);
@@ -49,9 +47,7 @@ export const kubeletCertificateNotRenewed = defineAuditRule({
   severity: 'warning',
   title: 'a kubelet will lose its login to the cluster',
   why: 'the kubelet uses a certificate that nobody renews. When it expires, the node drops out of the cluster',
-  fix:
-    `in the kubelet's kubeconfig, set client-certificate and client-key to ${KUBELET_CLIENT_CERTIFICATE} ` +
-    'in place of the embedded data. Set rotateCertificates to true in its configuration, and restart it',
+  fix: `in the kubelet's kubeconfig, set client-certificate and client-key to ${KUBELET_CLIENT_CERTIFICATE} in place of the embedded data. Set rotateCertificates to true in its configuration, and restart it`,
   judge: (view) =>
     seenMachines(view).flatMap((machine) => {
       const kubelet = componentOn(machine, 'kubelet');
@@ -88,9 +84,7 @@ export const kubeletInsecure = defineAuditRule({
   severity: 'warning',
   title: 'a kubelet accepts unknown clients',
   why: 'everyone who reaches port 10250 or 10255 can read from its pods and run commands in them',
-  fix:
-    'set authentication.anonymous.enabled to false, ' +
-    "authorization.mode to Webhook and readOnlyPort to 0 in the kubelet's configuration, and restart it",
+  fix: "set authentication.anonymous.enabled to false, authorization.mode to Webhook and readOnlyPort to 0 in the kubelet's configuration, and restart it",
   judge: (view) =>
     seenMachines(view).flatMap((machine) => {
       const of = (field: string): { readonly value: string; readonly where: string } | undefined =>

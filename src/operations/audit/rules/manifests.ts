@@ -16,9 +16,7 @@ export const manifestBroken = defineAuditRule({
   code: 'manifest-broken',
   severity: 'error',
   title: 'a file in the static pod directory is not a pod',
-  why:
-    'the kubelet cannot read it. Its pod does not run, or stops at the next restart of the kubelet. ' +
-    'A copy that an editor left may start an old pod instead of the right one',
+  why: 'the kubelet cannot read it. Its pod does not run, or stops at the next restart of the kubelet. A copy that an editor left may start an old pod instead of the right one',
   fix: 'correct the file, or move it out of the directory',
   judge: (view) =>
     seenMachines(view).flatMap(({ name, facts }) =>
@@ -35,9 +33,7 @@ export const manifestTwice = defineAuditRule({
   code: 'manifest-twice',
   severity: 'error',
   title: 'two files describe one static pod',
-  why:
-    'the kubelet reads every file in the directory whose name does not start with a dot, ' +
-    'and runs only one of the two. Changes and upgrades of the other have no lasting effect',
+  why: 'the kubelet reads every file in the directory whose name does not start with a dot, and runs only one of the two. Changes and upgrades of the other have no lasting effect',
   fix: 'move the copy out of the directory',
   judge: (view) =>
     seenMachines(view).flatMap(({ name, facts }) =>
@@ -49,17 +45,14 @@ export const manifestTwice = defineAuditRule({
 });
 
 const READ_KUBELET_LOG =
-  'read the log of the kubelet: journalctl -u kubelet. ' +
-  'If the manifest is right, move it out of its directory and back, so that the kubelet applies it again';
+  'read the log of the kubelet: journalctl -u kubelet. If the manifest is right, move it out of its directory and back, so that the kubelet applies it again';
 
 /** The running process counts. The manifest shows what will run after the next restart. */
 export const manifestNotRunning = defineAuditRule({
   code: 'manifest-not-running',
   severity: 'warning',
   title: 'a process does not match its manifest',
-  why:
-    'the manifest has a fault, or the kubelet has not applied it. ' +
-    'The component fails now, or starts with other flags or not at all after the next restart of the machine',
+  why: 'the manifest has a fault, or the kubelet has not applied it. The component fails now, or starts with other flags or not at all after the next restart of the machine',
   fix: READ_KUBELET_LOG,
   grades: 'an error if the component does not run at all, or if its probes cannot reach it',
   judge: (view) =>
@@ -133,21 +126,16 @@ const COMPONENTS: readonly StaticComponent[] = ['kube-apiserver', 'kube-controll
 const TOLD_ELSEWHERE: ReadonlySet<string> = new Set(['etcd-servers', 'initial-cluster', 'initial-cluster-state']);
 
 const CHOOSE_VALUE =
-  'decide which value is right. ' +
-  'Write it into extraArgs of the ConfigMap kube-system/kubeadm-config and into the manifests that lack it';
+  'decide which value is right. Write it into extraArgs of the ConfigMap kube-system/kubeadm-config and into the manifests that lack it';
 
 /** `apply` would undo manual edits. */
-const IN_THE_FILE =
-  `run kubewright apply, which ${RESTORES_FLAGS}. To keep a value, write it into that file first. ` +
-  'If the file gives the nodes different values, make them equal there';
+const IN_THE_FILE = `run kubewright apply, which ${RESTORES_FLAGS}. To keep a value, write it into that file first. If the file gives the nodes different values, make them equal there`;
 
 export const manifestsDiffer = defineAuditRule({
   code: 'manifests-differ',
   severity: 'warning',
   title: 'control planes run one component with different flags',
-  why:
-    'the cluster behaves differently, depending on the control plane that answers or leads. ' +
-    'Faults come and go with the leader, and an upgrade overwrites manual changes',
+  why: 'the cluster behaves differently, depending on the control plane that answers or leads. Faults come and go with the leader, and an upgrade overwrites manual changes',
   fix: CHOOSE_VALUE,
   judge: (view) => {
     const fix = isManaged(view) ? IN_THE_FILE : CHOOSE_VALUE;
@@ -198,12 +186,8 @@ export const controlPlaneFilesDiffer = defineAuditRule({
   code: 'control-plane-files-differ',
   severity: 'warning',
   title: 'a file that must be the same on all control planes differs',
-  why:
-    'the API allows, logs or encrypts different things, depending on the API server that answers. ' +
-    'With different encryption keys, an API server cannot read objects that another one wrote',
-  fix:
-    'if kubewright rotate encryption-key was interrupted, run it again. ' +
-    'Otherwise compare the reported files, and put the right one on every control plane',
+  why: 'the API allows, logs or encrypts different things, depending on the API server that answers. With different encryption keys, an API server cannot read objects that another one wrote',
+  fix: 'if kubewright rotate encryption-key was interrupted, run it again. Otherwise compare the reported files, and put the right one on every control plane',
   grades: 'an error for encryption keys',
   judge: (view) => {
     const files = filesOf(view);

@@ -16,9 +16,7 @@ export const nodeIpForeign = defineAuditRule({
   code: 'node-ip-foreign',
   severity: 'error',
   title: 'the cluster knows a node by an address that is not its own',
-  why:
-    "the API server, metrics and the network plugin use the node's InternalIP. " +
-    'With a wrong one, they reach another machine or none, and pods on the node have no network',
+  why: "the API server, metrics and the network plugin use the node's InternalIP. With a wrong one, they reach another machine or none, and pods on the node have no network",
   fix: "correct --node-ip in the kubelet's arguments, and restart the kubelet. It then corrects the Node object",
   judge: (view) =>
     seenMachines(view).flatMap((machine) =>
@@ -47,8 +45,7 @@ function judgeNodeIp(machine: Machine, onInterfaces: readonly string[]): readonl
   const foreign = known.filter((address) => !onInterfaces.includes(address));
   if (foreign.length > 0)
     return [
-      `the InternalIP of the Node object is ${foreign.join(', ')}, ` +
-        `which is on no interface of the machine; it has ${own}`,
+      `the InternalIP of the Node object is ${foreign.join(', ')}, which is on no interface of the machine; it has ${own}`,
     ];
   const unlike = given.filter((address) => known.length > 0 && !known.includes(address));
   return unlike.map(
@@ -61,12 +58,8 @@ export const nodeNotReady = defineAuditRule({
   code: 'node-not-ready',
   severity: 'error',
   title: 'a node is not Ready',
-  why:
-    'Kubernetes evicts its pods. If it is a control plane, its etcd member does not help to keep the quorum. ' +
-    'Settings that name this node do not work until it is back',
-  fix:
-    'check whether the machine runs, and read journalctl -u kubelet. ' +
-    'If the machine will not come back, remove it from the cluster, with its etcd member',
+  why: 'Kubernetes evicts its pods. If it is a control plane, its etcd member does not help to keep the quorum. Settings that name this node do not work until it is back',
+  fix: 'check whether the machine runs, and read journalctl -u kubelet. If the machine will not come back, remove it from the cluster, with its etcd member',
   judge: (view) =>
     Object.values(view.cluster?.nodes ?? {}).flatMap(({ name, isReady }) => {
       // The kubelet needs containerd, so only the first error counts.
@@ -83,13 +76,8 @@ export const halfJoinedNode = defineAuditRule({
   code: 'half-joined-node',
   severity: 'error',
   title: 'a machine joined or left the cluster only halfway',
-  why:
-    'the machine and the cluster disagree about whether it is a node or a control plane. ' +
-    'It does not do the work that the cluster expects, and a new join fails because of its files',
-  fix:
-    'if the machine has only lost a manifest, a label or its Node object, restore that. ' +
-    'Only if its join or removal was interrupted: remove its etcd member if it has one, then the Node object. ' +
-    'Run kubeadm reset on the machine with --skip-phases=remove-etcd-member, and join it again',
+  why: 'the machine and the cluster disagree about whether it is a node or a control plane. It does not do the work that the cluster expects, and a new join fails because of its files',
+  fix: 'if the machine has only lost a manifest, a label or its Node object, restore that. Only if its join or removal was interrupted: remove its etcd member if it has one, then the Node object. Run kubeadm reset on the machine with --skip-phases=remove-etcd-member, and join it again',
   judge: (view) =>
     view.cluster === undefined
       ? []
@@ -127,9 +115,7 @@ function withoutLabel(view: AuditView, machine: Machine): Complaint {
   return {
     evidence,
     title: 'a control plane does not have its label',
-    fix:
-      `if it is a control plane, run kubectl label node ${machine.name} ${CONTROL_PLANE_LABEL}= ` +
-      'and check its taints',
+    fix: `if it is a control plane, run kubectl label node ${machine.name} ${CONTROL_PLANE_LABEL}= and check its taints`,
   };
 }
 
@@ -139,11 +125,7 @@ function withoutApiServer(view: AuditView, machine: Machine & { readonly facts: 
     return { evidence, title: 'a node has only the label of a control plane', fix: labelOfWorkerFix(machine) };
   if (lacksVote(view, machine)) return { evidence };
   const directory = manifestsPath(machine.facts);
-  const byHand =
-    `put kube-apiserver.yaml back into ${directory}. ` +
-    'Without a copy, run kubeadm init phase control-plane apiserver --config FILE on the machine. ' +
-    "FILE needs the ClusterConfiguration of kubeadm-config, and an InitConfiguration with this node's address " +
-    'and patches';
+  const byHand = `put kube-apiserver.yaml back into ${directory}. Without a copy, run kubeadm init phase control-plane apiserver --config FILE on the machine. FILE needs the ClusterConfiguration of kubeadm-config, and an InitConfiguration with this node's address and patches`;
   return {
     evidence: [...evidence, `${directory} has no valid manifest of kube-apiserver`],
     title: 'a control plane has lost the manifest of its API server',
@@ -161,8 +143,6 @@ function bootstrapLeft(view: AuditView, machine: Machine): readonly Complaint[] 
   if (hasOwn || !all.some((each) => each.path === path)) return [];
   const evidence = [`${path ?? ''} exists, but the kubelet has no kubeconfig of its own`];
   if (memberOn(view, machine)?.isLearner !== false) return [{ evidence }];
-  const fix =
-    'read journalctl -u kubelet. Restore the kubeconfig of the kubelet, ' +
-    `or write a valid token from kubeadm token create into ${path ?? ''}`;
+  const fix = `read journalctl -u kubelet. Restore the kubeconfig of the kubelet, or write a valid token from kubeadm token create into ${path ?? ''}`;
   return [{ evidence, fix }];
 }

@@ -26,8 +26,7 @@ export function passForeign(view: AuditView, name: SharedName, text: Foreign): P
     return refused([`${name.key} of ConfigMap ${name.configMap} cannot be read: ${document.why}`]);
   if (holdsCredential(text))
     return refused([
-      `${name.key} of ConfigMap ${name.configMap} holds a password, ` +
-        'a token or a key, which must not be in a plan or a journal',
+      `${name.key} of ConfigMap ${name.configMap} holds a password, a token or a key, which must not be in a plan or a journal`,
     ]);
   const leaks = valuesOfOneNode({ ...view, shared: [document] });
   return leaks.length === 0 ? { state: 'passed', text: clusterScoped<string>(text) } : refused(leaks);

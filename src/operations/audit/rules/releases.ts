@@ -70,9 +70,7 @@ export const kubeadmConfigVersion = defineAuditRule({
   severity: 'warning',
   title: 'kubeadm-config has another version than the API servers',
   why: 'the next control plane that joins gets that other version, and its kubelet may not work with it',
-  fix:
-    'finish the upgrade with kubeadm upgrade apply, ' +
-    'or correct kubernetesVersion in the ConfigMap kube-system/kubeadm-config',
+  fix: 'finish the upgrade with kubeadm upgrade apply, or correct kubernetesVersion in the ConfigMap kube-system/kubeadm-config',
   judge: (view) => {
     const said = sharedValueAt(view, KUBEADM, 'kubernetesVersion');
     const version = plainVersion(said?.value ?? '');
@@ -88,9 +86,7 @@ export const makerUnproven = defineAuditRule({
   code: 'maker-unproven',
   severity: 'notice',
   title: 'this audit was never tested on clusters of this kind',
-  why:
-    'each finding is correct as far as the audit saw the cluster. ' +
-    'But the audit may miss problems that only this deployment tool causes, or report what the tool does on purpose',
+  why: 'each finding is correct as far as the audit saw the cluster. But the audit may miss problems that only this deployment tool causes, or report what the tool does on purpose',
   fix: 'read each finding before you act on it',
   judge: (view) => {
     const { name, isProven, why } = makerOf(view);

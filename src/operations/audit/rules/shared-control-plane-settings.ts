@@ -21,12 +21,8 @@ export const sharedNodeFlag = defineAuditRule({
   code: 'shared-node-flag',
   severity: 'warning',
   title: "every control plane gets a flag with one machine's value",
-  why:
-    'each control plane that joins or is upgraded uses this value as its own. ' +
-    'It pretends to be another machine, or does not start',
-  fix:
-    'remove the flag from extraArgs in the ConfigMap kube-system/kubeadm-config. ' +
-    'If one node needs it, set it only there, with a kubeadm patch',
+  why: 'each control plane that joins or is upgraded uses this value as its own. It pretends to be another machine, or does not start',
+  fix: 'remove the flag from extraArgs in the ConfigMap kube-system/kubeadm-config. If one node needs it, set it only there, with a kubeadm patch',
   isRepaired: true,
   grades: 'an error if no machine has the address',
   judge: (view) =>
@@ -53,12 +49,8 @@ export const sharedNameOfOneNode = defineAuditRule({
   code: 'shared-name-of-one-node',
   severity: 'warning',
   title: 'kubeadm-config gives every control plane a variable or path that names single machines',
-  why:
-    'each control plane that joins or is upgraded gets this value. It may use a proxy to reach machines ' +
-    'that the value does not name, or mount a directory that only another machine has',
-  fix:
-    'remove the value from the ConfigMap kube-system/kubeadm-config, ' +
-    'or use one that fits every control plane: address ranges, and paths without machine names',
+  why: 'each control plane that joins or is upgraded gets this value. It may use a proxy to reach machines that the value does not name, or mount a directory that only another machine has',
+  fix: 'remove the value from the ConfigMap kube-system/kubeadm-config, or use one that fits every control plane: address ranges, and paths without machine names',
   judge: (view) => namesOfSingleMachines(view).map((leak) => complain(view, leak)),
 });
 
@@ -88,9 +80,7 @@ export function namesOfSingleMachines(view: AuditView): readonly NamingValue[] {
         field,
         program,
         variable,
-        words:
-          `${where} is ${field.value}, ` +
-          `which names ${named.map(({ name }) => name).join(', ')} and not every control plane`,
+        words: `${where} is ${field.value}, which names ${named.map(({ name }) => name).join(', ')} and not every control plane`,
       },
     ];
   });
@@ -101,10 +91,8 @@ function complain(view: AuditView, { field, program, variable, words }: NamingVa
   return {
     evidence: [words],
     fix: [
-      `kubectl -n kube-system edit configmap kubeadm-config: in ${KUBEADM.key}, ` +
-        `remove ${field.path.replace(/\.(?:value|hostPath)$/, '')}, or make it fit every control plane`,
-      `then change ${what} in the manifest of ${program} in the same way on ` +
-        `${view.controlPlanes.map(({ name }) => name).join(', ')}, one after another. Wait until each is healthy`,
+      `kubectl -n kube-system edit configmap kubeadm-config: in ${KUBEADM.key}, remove ${field.path.replace(/\.(?:value|hostPath)$/, '')}, or make it fit every control plane`,
+      `then change ${what} in the manifest of ${program} in the same way on ${view.controlPlanes.map(({ name }) => name).join(', ')}, one after another. Wait until each is healthy`,
     ].join('; '),
   };
 }
@@ -124,12 +112,8 @@ export const sharedEtcdClientCertificate = defineAuditRule({
   code: 'shared-etcd-client-certificate',
   severity: 'warning',
   title: "kubeadm-config gives one machine's etcd client certificate to every API server",
-  why:
-    'without the file, a control plane does not start its API server. If the file was copied everywhere, ' +
-    'one key gives access to etcd from all machines. Nobody then dares to delete it when its machine is removed',
-  fix:
-    'give each control plane its own client certificate, at the same path without a machine name. ' +
-    'Write that path into etcd.external of kubeadm-config and into the kube-apiserver manifests',
+  why: 'without the file, a control plane does not start its API server. If the file was copied everywhere, one key gives access to etcd from all machines. Nobody then dares to delete it when its machine is removed',
+  fix: 'give each control plane its own client certificate, at the same path without a machine name. Write that path into etcd.external of kubeadm-config and into the kube-apiserver manifests',
   grades: 'an error if a control plane lacks the file, or if the machine is no longer in the cluster',
   judge: (view) => {
     const named = PLACES.flatMap((path) => leak(view, sharedValueAt(view, KUBEADM, path)));
@@ -187,12 +171,8 @@ export const hostPathMissing = defineAuditRule({
   code: 'host-path-missing',
   severity: 'error',
   title: 'a component uses a path that does not exist on its machine',
-  why:
-    'the static pod does not start there. ' +
-    'If the path is in extraArgs or extraVolumes of kubeadm-config, every control plane that joins needs it too',
-  fix:
-    'put the file on every control plane, ' +
-    'or remove the flag or volume from the manifest and from the ConfigMap kube-system/kubeadm-config',
+  why: 'the static pod does not start there. If the path is in extraArgs or extraVolumes of kubeadm-config, every control plane that joins needs it too',
+  fix: 'put the file on every control plane, or remove the flag or volume from the manifest and from the ConfigMap kube-system/kubeadm-config',
   judge: (view) =>
     seenMachines(view).flatMap((machine) =>
       complainOf([...missingVolumes(machine), ...missingFiles(machine)], { node: machine.name }),
@@ -237,12 +217,8 @@ export const certSansStale = defineAuditRule({
   code: 'cert-sans-stale',
   severity: 'warning',
   title: 'kubeadm-config has an outdated list of machine names for certificates',
-  why:
-    'new certificates of API servers and etcd members are also valid for a machine that is gone, or for the next one ' +
-    'with its address. Names of newer machines are missing, so clients reject a server that they reach by such a name',
-  fix:
-    'in kubeadm-config, keep only names of the whole cluster in apiServer.certSANs, etcd.local.serverCertSANs ' +
-    'and etcd.local.peerCertSANs. kubeadm adds the name and address of each control plane itself',
+  why: 'new certificates of API servers and etcd members are also valid for a machine that is gone, or for the next one with its address. Names of newer machines are missing, so clients reject a server that they reach by such a name',
+  fix: 'in kubeadm-config, keep only names of the whole cluster in apiServer.certSANs, etcd.local.serverCertSANs and etcd.local.peerCertSANs. kubeadm adds the name and address of each control plane itself',
   isRepaired: true,
   judge: (view) => LISTS.flatMap((path) => judge(view, path)),
 });
@@ -276,9 +252,7 @@ export const sharedObjectBroken = defineAuditRule({
   severity: 'error',
   title: 'an object that kubeadm needs is missing or cannot be read',
   why: 'kubeadm reads this object first. Without it, no machine can join and no control plane can be upgraded',
-  fix:
-    'restore the object: kubeadm config print init-defaults shows its form, ' +
-    'and kubeadm init phase upload-config and bootstrap-token write it again',
+  fix: 'restore the object: kubeadm config print init-defaults shows its form, and kubeadm init phase upload-config and bootstrap-token write it again',
   grades: 'a warning if it is missing, unless it is kubeadm-config',
   judge: (view) => {
     // The rule maker-unproven reports clusters that kubeadm did not make.

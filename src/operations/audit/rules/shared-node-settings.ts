@@ -16,9 +16,7 @@ export const hostnameOverrideShared = defineAuditRule({
   code: 'hostname-override-shared',
   severity: 'warning',
   title: 'the shared kube-proxy configuration contains the name of one node',
-  why:
-    'a kube-proxy with the name of another node sends traffic for local endpoints to the wrong place and reports ' +
-    "the health of that node. A flag in kubeadm's DaemonSet hides this, until someone changes the DaemonSet",
+  why: "a kube-proxy with the name of another node sends traffic for local endpoints to the wrong place and reports the health of that node. A flag in kubeadm's DaemonSet hides this, until someone changes the DaemonSet",
   fix: 'set hostnameOverride to an empty text in config.conf of the ConfigMap kube-system/kube-proxy',
   isRepaired: true,
   grades: 'an error if the DaemonSet does not give each kube-proxy its own name',
@@ -69,12 +67,8 @@ export const sharedKubeletField = defineAuditRule({
   code: 'shared-kubelet-field',
   severity: 'warning',
   title: "the shared kubelet configuration contains one machine's value",
-  why:
-    'each node that joins or is upgraded uses this value. ' +
-    'It pretends to be that machine, or its kubelet does not start, because it lacks that address or those processors',
-  fix:
-    'remove the field from the ConfigMap kube-system/kubelet-config. ' +
-    "Set it only on that machine, with a kubeadm patch of the kubelet's configuration",
+  why: 'each node that joins or is upgraded uses this value. It pretends to be that machine, or its kubelet does not start, because it lacks that address or those processors',
+  fix: "remove the field from the ConfigMap kube-system/kubelet-config. Set it only on that machine, with a kubeadm patch of the kubelet's configuration",
   isRepaired: true,
   grades: 'an error if no machine has the address',
   judge: (view) =>
@@ -132,12 +126,8 @@ export const sharedResolver = defineAuditRule({
   code: 'shared-resolver',
   severity: 'warning',
   title: "the shared kubelet configuration names one machine's resolver file",
-  why:
-    'machines without systemd-resolved do not have that file. ' +
-    'If such a machine joins, its kubelet cannot create pods, or pods cannot resolve names outside the cluster',
-  fix:
-    'set resolvConf in the ConfigMap kube-system/kubelet-config to /etc/resolv.conf. Set the file of ' +
-    "systemd-resolved only on machines that have it, with a kubeadm patch of the kubelet's configuration",
+  why: 'machines without systemd-resolved do not have that file. If such a machine joins, its kubelet cannot create pods, or pods cannot resolve names outside the cluster',
+  fix: "set resolvConf in the ConfigMap kube-system/kubelet-config to /etc/resolv.conf. Set the file of systemd-resolved only on machines that have it, with a kubeadm patch of the kubelet's configuration",
   isRepaired: true,
   grades: 'an error if a kubelet uses a file that its machine lacks, a notice if all machines have it',
   judge: (view) => {
@@ -208,12 +198,8 @@ export const sharedKubeProxyField = defineAuditRule({
   code: 'shared-kube-proxy-field',
   severity: 'warning',
   title: "the shared kube-proxy configuration contains one machine's value",
-  why:
-    'all nodes use this configuration. On other nodes, ' +
-    'kube-proxy uses an address or an interface that does not exist there, and node ports or masquerading do not work',
-  fix:
-    'clear the field in config.conf of the ConfigMap kube-system/kube-proxy ' +
-    '(for detectLocal, choose a detectLocalMode that fits every machine), then restart the DaemonSet kube-proxy',
+  why: 'all nodes use this configuration. On other nodes, kube-proxy uses an address or an interface that does not exist there, and node ports or masquerading do not work',
+  fix: 'clear the field in config.conf of the ConfigMap kube-system/kube-proxy (for detectLocal, choose a detectLocalMode that fits every machine), then restart the DaemonSet kube-proxy',
   isRepaired: true,
   judge: (view) =>
     valuesOf(view, KUBE_PROXY).flatMap((field) => {

@@ -14,12 +14,8 @@ export const endpointOfOneNode = defineAuditRule({
   code: 'endpoint-of-one-node',
   severity: 'warning',
   title: 'the endpoint of the control plane is one machine',
-  why:
-    'kubeadm writes controlPlaneEndpoint into cluster-info, kube-proxy, every admin.conf and the kubelets of all ' +
-    'workers. If that machine is down or removed, they all lose the API, although other control planes serve it',
-  fix:
-    'choose a name that each machine resolves to a load balancer or to its own proxy. Add it to the certificates ' +
-    'of all API servers, and let all machines use it. Change controlPlaneEndpoint in kubeadm-config last',
+  why: 'kubeadm writes controlPlaneEndpoint into cluster-info, kube-proxy, every admin.conf and the kubelets of all workers. If that machine is down or removed, they all lose the API, although other control planes serve it',
+  fix: 'choose a name that each machine resolves to a load balancer or to its own proxy. Add it to the certificates of all API servers, and let all machines use it. Change controlPlaneEndpoint in kubeadm-config last',
   isRepaired: true,
   grades: GRADES_OF_SERVERS,
   judge: (view) => judgeSharedServer(view, sharedValueAt(view, KUBEADM, 'controlPlaneEndpoint')),
@@ -30,12 +26,8 @@ export const clusterInfoOfOneNode = defineAuditRule({
   code: 'cluster-info-of-one-node',
   severity: 'warning',
   title: 'new nodes can join through only one control plane',
-  why:
-    'kubeadm join reads the server from kube-public/cluster-info. ' +
-    'If that machine is down or removed, no node can join',
-  fix:
-    'change the server in the ConfigMap kube-public/cluster-info to a name that all control planes serve. ' +
-    'The controller manager renews the signatures for tokens',
+  why: 'kubeadm join reads the server from kube-public/cluster-info. If that machine is down or removed, no node can join',
+  fix: 'change the server in the ConfigMap kube-public/cluster-info to a name that all control planes serve. The controller manager renews the signatures for tokens',
   isRepaired: true,
   grades: GRADES_OF_SERVERS,
   judge: (view) => serversIn(view, CLUSTER_INFO).flatMap((server) => judgeSharedServer(view, server)),
@@ -46,12 +38,8 @@ export const kubeProxyOfOneNode = defineAuditRule({
   code: 'kube-proxy-of-one-node',
   severity: 'warning',
   title: 'kube-proxy of every node depends on one control plane',
-  why:
-    'when that machine is gone, kube-proxy no longer learns about changes, ' +
-    'so services lead to pods that no longer exist',
-  fix:
-    'change the server in kubeconfig.conf of the ConfigMap kube-system/kube-proxy to a name ' +
-    'that all control planes serve, then restart the DaemonSet kube-proxy',
+  why: 'when that machine is gone, kube-proxy no longer learns about changes, so services lead to pods that no longer exist',
+  fix: 'change the server in kubeconfig.conf of the ConfigMap kube-system/kube-proxy to a name that all control planes serve, then restart the DaemonSet kube-proxy',
   isRepaired: true,
   grades: GRADES_OF_SERVERS,
   judge: (view) => serversIn(view, KUBE_PROXY_KUBECONFIG).flatMap((server) => judgeSharedServer(view, server)),
@@ -63,9 +51,7 @@ export const kubeletOfOneNode = defineAuditRule({
   severity: 'warning',
   title: 'a kubelet reaches the API through one other machine',
   why: 'when that machine is down, the healthy node becomes NotReady and Kubernetes evicts its pods',
-  fix:
-    'in the reported file, change the server to a name that all control planes serve. ' +
-    'On a control plane, use its own API server. Then restart the kubelet',
+  fix: 'in the reported file, change the server to a name that all control planes serve. On a control plane, use its own API server. Then restart the kubelet',
   isRepaired: true,
   grades: GRADES_OF_SERVERS,
   judge: (view) => judgeKubeconfigs(view, 'kubelet'),
@@ -88,12 +74,8 @@ export const adminConfOfOneNode = defineAuditRule({
   code: 'admin-conf-of-one-node',
   severity: 'warning',
   title: "an administrator's kubeconfig names another machine",
-  why:
-    'if that other machine fails, ' +
-    'kubectl and kubeadm stop working on this control plane too, just when you need them',
-  fix:
-    'in the reported file, change the server to a name that all control planes serve, ' +
-    "or to the node's own API server",
+  why: 'if that other machine fails, kubectl and kubeadm stop working on this control plane too, just when you need them',
+  fix: "in the reported file, change the server to a name that all control planes serve, or to the node's own API server",
   isRepaired: true,
   grades: GRADES_OF_SERVERS,
   judge: (view) => judgeKubeconfigs(view, 'people'),
@@ -106,9 +88,7 @@ export const objectOfOneNode = defineAuditRule({
   severity: 'warning',
   title: 'objects in the cluster contain the address of a control plane',
   why: 'their users fail when that node is down, leaves or moves. If the network plugin is one, no new pod starts',
-  fix:
-    'use an address that outlives the node: kubernetes.default.svc in pods, ' +
-    `or the endpoint of the API in the network plugin (${PLUGIN_REPAIR})`,
+  fix: `use an address that outlives the node: kubernetes.default.svc in pods, or the endpoint of the API in the network plugin (${PLUGIN_REPAIR})`,
   judge: ({ search, controlPlanes, cluster }) => {
     if (search === undefined) return [];
     // Lists of several machines have the rule `manual-endpoints-stale`.
@@ -132,9 +112,7 @@ export const balancerUpstreamsStale = defineAuditRule({
   code: 'balancer-upstreams-stale',
   severity: 'error',
   title: "a machine's load balancer has an outdated list of control planes",
-  why:
-    'connections to an upstream that no longer exists fail or hang, or reach another machine that got its address. ' +
-    'If a control plane is missing, the node loses the API when the listed ones are down',
+  why: 'connections to an upstream that no longer exists fail or hang, or reach another machine that got its address. If a control plane is missing, the node loses the API when the listed ones are down',
   fix: 'list the addresses of all control planes as upstreams in the reported file, and reload the load balancer',
   grades: 'a warning if the list only lacks control planes',
   judge: (view) => {

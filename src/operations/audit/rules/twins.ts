@@ -5,6 +5,7 @@ import type { AuditFacts } from '../facts/audit-facts.ts';
 import { defineAuditRule, type AuditView } from './audit-view.ts';
 import { isManaged } from './evidence/apply-first.ts';
 import { seenMachines, type Machine } from './evidence/machine.ts';
+import { SAME_HOST_KEY, SAME_MAC, SAME_PRODUCT_UUID, SAME_MACHINE_ID } from '../../../rules/evidence/shared-texts.ts';
 
 interface Holder {
   readonly name: string;
@@ -19,9 +20,7 @@ export const sameHostname = defineAuditRule({
   code: 'same-hostname',
   severity: 'error',
   title: 'two machines have the same host name',
-  why:
-    'a kubelet without --hostname-override registers its machine under the host name, ' +
-    'so both machines would use one Node object',
+  why: 'a kubelet without --hostname-override registers its machine under the host name, so both machines would use one Node object',
   fix: 'give one of them another host name with hostnamectl, then reset it and join it again',
   grades: 'a notice if each kubelet still registers under the name of its own node',
   judge: (view) => {
@@ -62,9 +61,7 @@ function adviceFor(group: readonly Holder[]): Pick<Complaint, 'severity' | 'fix'
 export const sameMachineId = defineAuditRule({
   code: 'same-machine-id',
   severity: 'error',
-  title: 'two machines have the same machine-id',
-  why: 'DHCP servers and network plugins treat them as one machine',
-  fix: 'on one of them, run rm /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup, and restart it',
+  ...SAME_MACHINE_ID,
   judge: (view) => sameIdentity(view, 'machine-id'),
 });
 
@@ -72,22 +69,14 @@ export const sameMachineId = defineAuditRule({
 export const sameProductUuid = defineAuditRule({
   code: 'same-product-uuid',
   severity: 'error',
-  title: 'two machines have the same product_uuid',
-  why:
-    'kubeadm requires a unique one, because network plugins and cloud controllers identify machines by it. ' +
-    'The cluster may work until such software uses it',
-  fix: 'give one of the virtual machines another UUID in its hypervisor, and restart it',
+  ...SAME_PRODUCT_UUID,
   judge: (view) => sameIdentity(view, 'product_uuid'),
 });
 
 export const sameMac = defineAuditRule({
   code: 'same-mac',
   severity: 'error',
-  title: 'two machines have the same MAC address',
-  why:
-    'packets for one machine reach the other, so connections break at random. ' +
-    'Overlay networks drop the packets of one of them',
-  fix: 'give the interface of one of them another MAC address in its hypervisor or network configuration',
+  ...SAME_MAC,
   judge: (view) =>
     sharedByMachines(view, 'MAC', ({ facts, node, addresses }) => macsAt(node?.internalIPs ?? addresses, facts)),
 });
@@ -96,11 +85,8 @@ export const sameMac = defineAuditRule({
 export const sameSshHostKey = defineAuditRule({
   code: 'same-ssh-host-key',
   severity: 'error',
-  title: 'two machines have the same SSH host key',
+  ...SAME_HOST_KEY,
   why: 'nobody can distinguish the two machines, so commands may run on the wrong one',
-  fix:
-    'on one of them, run rm /etc/ssh/ssh_host_* && ssh-keygen -A, and restart sshd. ' +
-    'Then accept its new key on your workstation',
   judge: (view) => sameIdentity(view, 'SSH host key'),
 });
 

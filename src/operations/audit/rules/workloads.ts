@@ -1,6 +1,6 @@
 import { DAMAGE_TEXTS } from '../../../rules/damage/damage-findings.ts';
 import { missingLeaders } from '../../../rules/damage/shared-damage.ts';
-import { apiUnservedTexts } from '../../../rules/evidence/shared-texts.ts';
+import { POLICIES_NOT_ENFORCED, apiUnservedTexts } from '../../../rules/evidence/shared-texts.ts';
 import { complainOf, judgeSeen, type Complaint } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-view.ts';
 
@@ -27,12 +27,8 @@ export const webhookUnserved = defineAuditRule({
   code: 'webhook-unserved',
   severity: 'error',
   title: 'a webhook that must approve new pods does not answer',
-  why:
-    'the API server rejects every request that the webhook would judge. ' +
-    'If it judges pods, running pods stay, but a pod that ends is not replaced',
-  fix:
-    'repair the service of the webhook. ' +
-    'If its software was removed, delete the reported configuration with kubectl delete',
+  why: 'the API server rejects every request that the webhook would judge. If it judges pods, running pods stay, but a pod that ends is not replaced',
+  fix: 'repair the service of the webhook. If its software was removed, delete the reported configuration with kubectl delete',
   grades: 'a warning if the webhook judges other objects than pods',
   judge: ({ cluster }) =>
     (cluster?.webhooks ?? [])
@@ -40,8 +36,7 @@ export const webhookUnserved = defineAuditRule({
       .flatMap(({ configuration, name, service, judgesPods }): readonly Complaint[] =>
         complainOf(
           [
-            `${configuration}: webhook ${name} has failurePolicy Fail, ` +
-              `and its service ${service} has no ready endpoint`,
+            `${configuration}: webhook ${name} has failurePolicy Fail, and its service ${service} has no ready endpoint`,
           ],
           judgesPods ? {} : { severity: 'warning', title: 'a webhook that must approve changes does not answer' },
         ),
@@ -56,9 +51,7 @@ export const webhookAuthorityExpired = defineAuditRule({
   severity: 'warning',
   title: 'the CA of a webhook expires within two weeks',
   why: 'from then on the API server cannot verify the webhook, and rejects every object that the webhook would judge',
-  fix:
-    'renew the certificate of the webhook and the caBundle in its configuration, ' +
-    'as the documentation of its software describes',
+  fix: 'renew the certificate of the webhook and the caBundle in its configuration, as the documentation of its software describes',
   grades: 'an error if it has expired',
   judge: ({ cluster, now }) =>
     (cluster?.webhooks ?? []).flatMap(({ configuration, name, authorityEnds }) => {
@@ -85,9 +78,7 @@ export const corednsOnOneNode = defineAuditRule({
   severity: 'warning',
   title: "the cluster's DNS depends on one machine",
   why: 'when that machine fails, no name resolves in the whole cluster for five minutes or more',
-  fix:
-    'when two nodes are Ready, restart the reported Deployment with kubectl rollout restart. ' +
-    'If it has only one replica, scale it to two first',
+  fix: 'when two nodes are Ready, restart the reported Deployment with kubectl rollout restart. If it has only one replica, scale it to two first',
   isRepaired: true,
   grades: 'an error if no pod is ready',
   judge: ({ cluster }) => {
@@ -124,12 +115,7 @@ export const networkPoliciesNotEnforced = defineAuditRule({
   code: 'network-policies-not-enforced',
   severity: 'error',
   title: 'network policies are not enforced on every node',
-  why:
-    'a node without the controller ignores new policies and new pods: ' +
-    'pods there are reachable although a policy forbids it',
-  fix:
-    'run kubectl -n kube-system get pods -l k8s-app=kube-router-netpol -o wide, ' +
-    'and read the logs of pods that are not ready. If the DaemonSet is absent, kubewright apply installs it',
+  ...POLICIES_NOT_ENFORCED,
   judge: ({ cluster }) => {
     if (cluster === undefined) return [];
     const controller = cluster.workloads[CONTROLLER];
@@ -146,9 +132,7 @@ export const workloadRestartDue = defineAuditRule({
   code: 'workload-restart-due',
   severity: 'warning',
   title: 'a workload may still use an old configuration',
-  why:
-    'a repair changed a ConfigMap, but ended before it restarted the pods that read it. ' +
-    'They still use the old content',
+  why: 'a repair changed a ConfigMap, but ended before it restarted the pods that read it. They still use the old content',
   fix: 'restart it with kubectl rollout restart, then remove the annotation kubewright.dev/restart-due',
   isRepaired: true,
   judge: ({ cluster }) =>

@@ -97,8 +97,7 @@ function trustWords({ given, controlPlanes }: AuditReach, cluster: AuditSnapshot
   return [
     isNamed
       ? `${via} reports the state of the cluster. kubewright trusts it because you named it`
-      : `${via} reports the state of the cluster. kubewright trusts it because its certificate ` +
-        `is from the CA of ${given.map(({ target }) => target.name).join(', ')}, which you named`,
+      : `${via} reports the state of the cluster. kubewright trusts it because its certificate is from the CA of ${given.map(({ target }) => target.name).join(', ')}, which you named`,
   ];
 }
 

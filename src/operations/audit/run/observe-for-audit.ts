@@ -59,8 +59,7 @@ export async function lookForAudit(
     if (confirmed.length > 0) cluster = await readCluster(confirmed, signal);
     else if (leads.found.length > 0)
       cluster = unknown(
-        `no API server at ${leads.found.map(({ host }) => host.target.address).join(', ')} ` +
-          'has a certificate from the CA of the named machines. Name a control plane',
+        `no API server at ${leads.found.map(({ host }) => host.target.address).join(', ')} has a certificate from the CA of the named machines. Name a control plane`,
       );
     machines = [...seen, ...(await leads.machines)];
   }
@@ -121,8 +120,7 @@ async function believed(first: Fact<ClusterView>, speakers: readonly Looked[], s
   if (split.length > 0) return { cluster: unknown(splitWords(split)), doubts: [splitWords(split)] };
   const doubts = [...differing, ...partial].map(
     (name) =>
-      `kubewright ignores what ${name} reports about the cluster: ` +
-      `its kubeconfigs trust another CA than those of ${agreed.join(', ')}`,
+      `kubewright ignores what ${name} reports about the cluster: its kubeconfigs trust another CA than those of ${agreed.join(', ')}`,
   );
   if (first.state !== 'known' || votes.length === 0 || agreed.includes(first.value.via))
     return { cluster: first, doubts };

@@ -6,7 +6,7 @@ import { toHostId } from '../../../plan/plan.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { STILL_CONTROL_PLANE } from '../../../shell/still-control-plane.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
-import type { Kind } from '../../../actions/kind.ts';
+import { doneIf, type Kind } from '../../../actions/kind.ts';
 import { predictedNode, withHost } from '../../../actions/predict.ts';
 
 /**
@@ -89,22 +89,17 @@ fi`;
 
 export const etcdAloneKind: Kind<EtcdAloneAction> = {
   words: ({ node, others, directory }) =>
-    `make the etcd member of ${node} the only one, ` +
-    `without ${others.join(', ') || 'others'}, and keep a copy of its data in ${directory}`,
+    `make the etcd member of ${node} the only one, without ${others.join(', ') || 'others'}, and keep a copy of its data in ${directory}`,
   details: ({ node, directory }) => ({
     command: `${command('cp', '-a', MEMBER, directory)}\netcd --force-new-cluster`,
     restarts: `the control plane of ${node}`,
   }),
   probes: () => [{ probe: 'own-etcd' }],
-  progress: (_action, reading) => {
-    const fact = reading.read(ownEtcdKey);
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.hasLeader && fact.value.members.length === 1 ? 'done' : 'absent';
-  },
+  progress: (_action, reading) =>
+    doneIf(reading.read(ownEtcdKey), (value) => value.hasLeader && value.members.length === 1),
   lasts: () => ({ usualSeconds: 15, mostSeconds: ALONE_SECONDS }),
   script: ({ directory }) => ({
     shell: [STILL_CONTROL_PLANE, TIDY, 'kw_still', copyTo(directory), FORCE].join('\n'),
-    inputs: [],
   }),
   predict: ({ node, others }, view) => {
     const { host } = withHost(view, ({ ownEtcd }) =>

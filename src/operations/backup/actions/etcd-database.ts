@@ -23,7 +23,6 @@ export const etcdDefragmentedKind: Kind<EtcdDefragmentedAction> = {
   words: ({ node }) => `defragment the etcd database of ${node}`,
   details: () => ({ command: 'etcdctl defrag' }),
   disrupts: () => ['etcd'],
-  probes: () => [],
   progress: ({ node }, reading) => {
     const fact = reading.read(
       clusterKey(
@@ -40,7 +39,7 @@ export const etcdDefragmentedKind: Kind<EtcdDefragmentedAction> = {
     return fact.value === 'yes' ? 'absent' : 'done';
   },
   lasts: () => ({ mostSeconds: WHOLE_DATABASE_SECONDS + MORE_SECONDS }),
-  script: ({ node }) => ({ shell: defragShell(node), inputs: [] }),
+  script: ({ node }) => ({ shell: defragShell(node) }),
   predict: ({ node }, view) =>
     withMembers(view, (member) =>
       member.name === node && member.database !== undefined
@@ -52,9 +51,8 @@ export const etcdDefragmentedKind: Kind<EtcdDefragmentedAction> = {
 export const etcdCompactedKind: MeansKind<EtcdCompactedAction> = {
   words: () => 'remove old revisions from etcd',
   details: () => ({ command: 'etcdctl compact REVISION' }),
-  probes: () => [],
   lasts: () => ({ mostSeconds: WHOLE_DATABASE_SECONDS + MORE_SECONDS }),
-  script: () => ({ shell: COMPACT_SHELL, inputs: [] }),
+  script: () => ({ shell: COMPACT_SHELL }),
   // How much is left is not known before, so every member is defragmented afterwards.
   predict: (_action, view) =>
     withMembers(view, (member) =>

@@ -51,12 +51,9 @@ const create = buildCommand<BackupFlags, []>({
   docs: describeCommand({
     brief: 'write an encrypted backup of the cluster',
     text: [
-      'Writes one encrypted file with a snapshot of etcd, the keys of the cluster, ' +
-        'the cluster file and its lock file. It changes nothing on the nodes, and needs no API server.',
-      'For S3, the login and the address come from AWS_ACCESS_KEY_ID, ' +
-        'AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.',
-      'Only the secret key of a recipient can decrypt it. age-keygen -o backup.key makes a pair of keys ' +
-        'and prints the recipient. Keep the secret key elsewhere than the backups.',
+      'Writes one encrypted file with a snapshot of etcd, the keys of the cluster, the cluster file and its lock file. It changes nothing on the nodes, and needs no API server.',
+      'For S3, the login and the address come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.',
+      'Only the secret key of a recipient can decrypt it. age-keygen -o backup.key makes a pair of keys and prints the recipient. Keep the secret key elsewhere than the backups.',
     ].join('\n'),
     usage: ['--out DIR --recipient age1... [--file FILE]', '--out DIR --recipients-file FILE [--file FILE]'],
     examples: [
@@ -94,10 +91,8 @@ const verify = buildCommand<VerifyBackupFlags, [string]>({
   docs: describeCommand({
     brief: 'check that a backup can be restored',
     text: [
-      'Decrypts a backup and compares every file with its digest. Then it restores the snapshot ' +
-        'into a new etcd on this workstation, and compares the keys with those that the cluster had.',
-      'It needs no cluster. It downloads etcd if this workstation uses source upstream. Without etcd, ' +
-        'it reports what it could not check. Damaged, incomplete and foreign files end with exit code 5.',
+      'Decrypts a backup and compares every file with its digest. Then it restores the snapshot into a new etcd on this workstation, and compares the keys with those that the cluster had.',
+      'It needs no cluster. It downloads etcd if this workstation uses source upstream. Without etcd, it reports what it could not check. Damaged, incomplete and foreign files end with exit code 5.',
     ].join('\n'),
     examples: ['kubewright backup verify backups/demo-2026-01-31T120000Z.tar.age --identity backup.key'],
   }),
@@ -108,9 +103,7 @@ const list = buildCommand<CommonFlags & FileFlag & SudoFlags, []>({
   parameters: { flags: { ...fileFlag, ...sudoFlags, ...commonFlags }, aliases: fileAliases },
   docs: describeCommand({
     brief: 'list the snapshots of etcd on the control planes',
-    text:
-      'Lists what spec.backup, upgrades and restores have saved on the control planes, the oldest first. ' +
-      'kubewright restore accepts these names.',
+    text: 'Lists what spec.backup, upgrades and restores have saved on the control planes, the oldest first. kubewright restore accepts these names.',
     examples: ['kubewright backup list'],
   }),
 });
@@ -120,9 +113,7 @@ export const backupCommands = buildRouteMap<string, CliContext>({
   defaultCommand: 'create',
   docs: describeCommand({
     brief: 'write and check encrypted backups of the cluster',
-    text:
-      'Writes an encrypted backup of the cluster, and checks backups. ' +
-      'kubewright backup is short for kubewright backup create.',
+    text: 'Writes an encrypted backup of the cluster, and checks backups. kubewright backup is short for kubewright backup create.',
     examples: [
       'kubewright backup -o backups --recipients-file backup.pub',
       'kubewright backup verify BACKUP --identity backup.key',
@@ -136,11 +127,8 @@ const defrag = buildCommand<CarryOutFlags, []>({
   docs: describeCommand({
     brief: "give back free space in etcd's database, and end the alarm NOSPACE",
     text: [
-      'Defragments the database of one etcd member after another, the leader last. ' +
-        'A member does not answer meanwhile, for about 5 seconds per GB, so the others must have a quorum. ' +
-        'Members that would gain little are left out.',
-      'If etcd has reached its quota and accepts no changes, ' +
-        'the command also removes old revisions first, and disarms the alarm at the end.',
+      'Defragments the database of one etcd member after another, the leader last. A member does not answer meanwhile, for about 5 seconds per GB, so the others must have a quorum. Members that would gain little are left out.',
+      'If etcd has reached its quota and accepts no changes, the command also removes old revisions first, and disarms the alarm at the end.',
     ].join('\n'),
     examples: ['kubewright etcd defrag --dry-run', 'kubewright etcd defrag'],
   }),

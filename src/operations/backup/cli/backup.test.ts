@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { backupCheckJson, backupJson, snapshotListJson } from '../../../contract/backup.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld } from '../../../cli/testing/planned-cluster.ts';
-import type { Verbs } from '../../../app/verbs.ts';
+import type { FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 
 const facts = {
   cluster: 'demo',
@@ -13,7 +13,7 @@ const facts = {
 };
 
 /** Fake verbs that record their arguments. */
-function worldOf(asked: unknown[]): Partial<Verbs> {
+function worldOf(asked: unknown[]): FakeVerbs {
   return {
     ...plannedWorld().verbs,
     backup: async () => ({

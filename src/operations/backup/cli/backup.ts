@@ -74,8 +74,7 @@ export async function verifyBackupFile(
 
 function renderBackup({ path, sizeBytes, etcd }: BackupJson): string {
   return [
-    `${path}: ${megabytes(sizeBytes)}, ` +
-      `${count(etcd.keys, 'key')} of etcd at revision ${etcd.revision}, from ${etcd.node}`,
+    `${path}: ${megabytes(sizeBytes)}, ${count(etcd.keys, 'key')} of etcd at revision ${etcd.revision}, from ${etcd.node}`,
     'next:',
     `  kubewright backup verify ${quote(path)} --identity KEYFILE`,
     '',
@@ -92,8 +91,7 @@ function renderList({ snapshots, silent }: SnapshotListJson): string {
 
 function renderCheck({ path, cluster, time, kubernetes, etcd, checked, unchecked }: BackupCheckJson): string {
   return [
-    `${path}: cluster ${cluster} with Kubernetes ${kubernetes} at ${time}, ` +
-      `${count(etcd.keys, 'key')} of etcd at revision ${etcd.revision}`,
+    `${path}: cluster ${cluster} with Kubernetes ${kubernetes} at ${time}, ${count(etcd.keys, 'key')} of etcd at revision ${etcd.revision}`,
     ...checked.map((what) => `  ok           ${what}`),
     ...unchecked.map(({ what, why }) => `  not checked  ${what}: ${why}`),
     '',

@@ -4,22 +4,22 @@ import type { PlannedRecovery, RecoveryContext } from '../run/plan-cluster-recov
 import { planJson } from '../../../contract/plan.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../../../cli/testing/planned-cluster.ts';
-import type { Verbs } from '../../../app/verbs.ts';
+import type { FakeVerb, FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 
 const loaded = { cluster: { wide: { name: 'demo' }, nodes: [] }, warnings: [] } as unknown as LoadedCluster;
 const survival = { survivor: { name: 'cp-1' }, others: ['cp-4'], lost: ['cp-2', 'cp-3'] };
 
-function recovering(): { readonly verbs: Partial<Verbs>; readonly log: unknown[] } {
+function recovering(): { readonly verbs: FakeVerbs; readonly log: unknown[] } {
   const log: unknown[] = [];
   const { verbs } = plannedWorld({ steps: twoSteps });
   const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps: twoSteps, texts: {} });
-  const recover: Verbs['recover'] = async () => ({
+  const recover: FakeVerb<'recover'> = async () => ({
     planClusterRecovery: async (_loaded: LoadedCluster, { purpose, dead }: RecoveryContext) => {
       log.push(['plan', purpose.kind === 'run', ...dead]);
       return { json, refused: [], survival, snapshot: { cluster: { state: 'unknown' } } } as unknown as PlannedRecovery;
     },
   });
-  const apply: Verbs['apply'] = async () => {
+  const apply: FakeVerb<'apply'> = async () => {
     log.push('apply');
     return (await verbs.apply?.()) ?? Promise.reject(new Error('nobody applies'));
   };

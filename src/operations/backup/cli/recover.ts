@@ -41,8 +41,7 @@ function nextLines({ survival }: PlannedRecovery, option: string): readonly stri
     ...(survival === undefined
       ? []
       : [
-          `etcd's old data is in ${KEPT_DIR} on ${[survival.survivor.name, ...survival.others].join(', ')}. ` +
-            'Delete it when kubewright verify finds nothing',
+          `etcd's old data is in ${KEPT_DIR} on ${[survival.survivor.name, ...survival.others].join(', ')}. Delete it when kubewright verify finds nothing`,
         ]),
   ];
 }

@@ -57,8 +57,7 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
           parse: String,
           placeholder: 'BACKUP',
           brief:
-            'file that kubewright backup has written, its address s3://BUCKET/FILE, ' +
-            'or the NODE:NAME of a snapshot in kubewright backup list',
+            'file that kubewright backup has written, its address s3://BUCKET/FILE, or the NODE:NAME of a snapshot in kubewright backup list',
         },
       ],
     },
@@ -66,14 +65,10 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
   docs: describeCommand({
     brief: 'create the cluster again from a backup',
     text: [
-      'Creates the cluster of the cluster file with the objects and keys of a backup. ' +
-        'The machines may be new ones with other names and addresses, or those of the old cluster.',
-      'It checks the whole backup before it connects to any machine. ' +
-        'Then it shows the plan and asks. If something fails, run it again.',
-      'If the old cluster still runs on the machines, or parts of it, --allow replace=CLUSTER stops it first. ' +
-        'Its data stays on the machines.',
-      'Nodes, their pods, leases and events are not restored. ' +
-        'Controllers create their pods again. Data in volumes is not part of a backup.',
+      'Creates the cluster of the cluster file with the objects and keys of a backup. The machines may be new ones with other names and addresses, or those of the old cluster.',
+      'It checks the whole backup before it connects to any machine. Then it shows the plan and asks. If something fails, run it again.',
+      'If the old cluster still runs on the machines, or parts of it, --allow replace=CLUSTER stops it first. Its data stays on the machines.',
+      'Nodes, their pods, leases and events are not restored. Controllers create their pods again. Data in volumes is not part of a backup.',
       'The file must ask for the version of Kubernetes in the backup. You can upgrade afterwards.',
     ].join('\n'),
     examples: [
@@ -110,12 +105,9 @@ export const recoverCommand = buildCommand<RecoverFlags, []>({
   docs: describeCommand({
     brief: 'bring the API back after most control planes were lost',
     text: [
-      'Finds out which members of etcd are alive and how recent their data is. ' +
-        'If it is enough to start a machine, it reports that and changes nothing.',
-      'Otherwise etcd continues with one member: the reachable one with the most recent data. Clients reach ' +
-        'only its control plane, and the others stop. The old data of all of them is kept on their machines.',
-      'Writes that only lost members had are gone. Name each control plane that will never come back with --dead. ' +
-        'Afterwards, kubewright apply joins new control planes.',
+      'Finds out which members of etcd are alive and how recent their data is. If it is enough to start a machine, it reports that and changes nothing.',
+      'Otherwise etcd continues with one member: the reachable one with the most recent data. Clients reach only its control plane, and the others stop. The old data of all of them is kept on their machines.',
+      'Writes that only lost members had are gone. Name each control plane that will never come back with --dead. Afterwards, kubewright apply joins new control planes.',
     ].join('\n'),
     examples: [
       'kubewright recover',

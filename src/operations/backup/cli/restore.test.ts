@@ -41,20 +41,20 @@ async function restore(...words: readonly string[]) {
         `plan with ${JSON.stringify(purpose.kind === 'run' ? purpose.consents.allowed : undefined)}` +
           (mayReplace ? ' and replace' : ''),
       );
-      return (await world.verbs.plan!()).planCluster({} as never, {} as never);
+      return (await world.verbs.plan!()).planCluster!({} as never, {} as never);
     },
   });
   const files = await world.verbs.clusterFile!();
   const readers: unknown[] = [];
   const readClusterFile: typeof files.readClusterFile = (path, signal, options) => {
     readers.push(options?.readFile);
-    return files.readClusterFile(path, signal, options);
+    return files.readClusterFile!(path, signal, options);
   };
   const fleets = await world.verbs.openFleet!();
   const accepting: unknown[] = [];
   const openFleet: typeof fleets.openFleet = (cluster, access) => {
     accepting.push(access.accepting);
-    return fleets.openFleet(cluster, access);
+    return fleets.openFleet!(cluster, access);
   };
   const verbs = {
     ...world.verbs,

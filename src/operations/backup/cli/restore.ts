@@ -36,9 +36,7 @@ export async function restore(
   await using backup = await open(this, path, { ...flags, identity });
   const { cluster } = backup.manifest;
   const mayReplace = allow.some(({ code, node }) => code === 'replace' && node === cluster);
-  const again =
-    `kubewright restore ${quote(path)}${identity === undefined ? '' : ` --identity ${quote(identity)}`}` +
-    `${optionsOf(flags)}${consentWords(allow.filter(({ code }) => code !== 'restore'))}`;
+  const again = `kubewright restore ${quote(path)}${identity === undefined ? '' : ` --identity ${quote(identity)}`}${optionsOf(flags)}${consentWords(allow.filter(({ code }) => code !== 'restore'))}`;
   const named = { code: 'restore', names: [cluster], deed: `the restore of cluster ${cluster}` };
   if (isUnattended(invocation)) expectNamed(named, allow, again);
   const uploaded = uploadedFiles(backup);

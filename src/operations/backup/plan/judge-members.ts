@@ -70,8 +70,7 @@ export function judgeMembers(
   const [survivor] = current.toSorted(moreRecent);
   if (survivor === undefined)
     return obstacle(
-      `none of ${listOf(holders.map(namesOf), 'and')} has data from which etcd can continue: ` +
-        'they were removed from it, or never got a vote',
+      `none of ${listOf(holders.map(namesOf), 'and')} has data from which etcd can continue: they were removed from it, or never got a vote`,
       RESTORE,
     );
   const { names: members, count } = votersOf(survivor, planes);
@@ -184,8 +183,7 @@ function whyTooEarly({ count, current, missing }: Count): { readonly obstacle: R
     const what =
       short === missing.length ? listOf(missing, 'and') : `${short === 1 ? 'one' : short} of ${listOf(missing, 'and')}`;
     return obstacle(
-      `${rule}, and only ${listOf(current, 'and')} can be reached. ` +
-        `It is enough to start ${what}, and nothing is lost then`,
+      `${rule}, and only ${listOf(current, 'and')} can be reached. It is enough to start ${what}, and nothing is lost then`,
       'if that is impossible, because they will never come back',
     );
   }

@@ -79,9 +79,7 @@ function obstacleIn(members: readonly EtcdMemberFact[]): { readonly why: string;
   const corrupt = members.filter(({ alarms = [] }) => alarms.includes('CORRUPT'));
   if (corrupt.length > 0)
     return {
-      why:
-        `the data of etcd on ${corrupt.map(({ name }) => name).join(', ')} is corrupt, ` +
-        'and a defragmentation does not repair it',
+      why: `the data of etcd on ${corrupt.map(({ name }) => name).join(', ')} is corrupt, and a defragmentation does not repair it`,
       hint: 'run kubewright verify, which shows what to do',
     };
   for (const own of members.filter(({ isHealthy }) => isHealthy)) {

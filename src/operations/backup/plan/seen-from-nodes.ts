@@ -67,8 +67,7 @@ export function newerThan(survivor: string, unreachable: readonly string[], snap
     if (most <= CHECKS_SECONDS) return [];
     const long = most < 2 * MINUTE_SECONDS ? `${most} seconds` : `${Math.round(most / MINUTE_SECONDS)} minutes`;
     return [
-      `${name} has more recent data than ${survivor}: ` +
-        `its API server worked for ${long} after the one of ${survivor} had stopped`,
+      `${name} has more recent data than ${survivor}: its API server worked for ${long} after the one of ${survivor} had stopped`,
     ];
   });
 }
@@ -82,9 +81,6 @@ export function memberLines(names: readonly string[], { hosts }: Snapshot): read
     if (ownEtcd?.log === undefined) return `${name}: has no data of etcd`;
     const { term, committed } = ownEtcd.log;
     const running = ownEtcd.hasLeader ? 'runs, and has a leader' : 'runs, but has no leader';
-    return (
-      `${name}: has data of etcd up to term ${term}, index ${committed}. ` +
-      `etcd ${ownEtcd.isAnswering ? running : 'does not answer'}`
-    );
+    return `${name}: has data of etcd up to term ${term}, index ${committed}. etcd ${ownEtcd.isAnswering ? running : 'does not answer'}`;
   });
 }

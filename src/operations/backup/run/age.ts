@@ -64,9 +64,7 @@ export async function readIdentities(path: string, signal: AbortSignal): Promise
 
 function notIdentity(path: string): AppError {
   return new AppError('local-file', `${path} is no identity file of age`, {
-    hint:
-      'name the file that age-keygen has written. ' +
-      'Its key begins with AGE-SECRET-KEY-. If it has a passphrase, decrypt it first',
+    hint: 'name the file that age-keygen has written. Its key begins with AGE-SECRET-KEY-. If it has a passphrase, decrypt it first',
   });
 }
 

@@ -81,8 +81,7 @@ export async function backUpCluster({
   await expectSameKeys(host, keys, signal);
   if (loaded.cluster.fileSources === 'unread')
     onProgress(
-      'the backup lacks the files of spec.controlPlane.files, because they are missing or wrong. ' +
-        'kubewright plan shows why',
+      'the backup lacks the files of spec.controlPlane.files, because they are missing or wrong. kubewright plan shows why',
     );
   const ofAddons = [...(await backedUpFiles(loaded.cluster.addonSpecs ?? [], loaded.path, onProgress))].map(
     ([path, bytes]) => ({ path, bytes }),
@@ -272,9 +271,7 @@ async function agreeingMembers(members: readonly SeenMember[], comparison: Compa
   if (!divergence.hasMajority || kept.length === 0)
     throw new AppError('refused', 'the members of etcd have different data, and no majority agrees', {
       details: hashes.map((member) => `the data of ${nameOf(member)} has the hash ${member.hash}`),
-      hint:
-        'decide which member has the right data, by comparing objects through the API server of each. ' +
-        'Save it with etcdctl snapshot save on its node. Then remove the others with kubewright node remove',
+      hint: 'decide which member has the right data, by comparing objects through the API server of each. Save it with etcdctl snapshot save on its node. Then remove the others with kubewright node remove',
     });
   for (const name of divergence.differing.map(nameOf))
     onProgress(`${name} gives no snapshot, because its etcd has other data than the majority. Run kubewright verify`);

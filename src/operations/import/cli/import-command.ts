@@ -38,12 +38,8 @@ export const importCommand = buildCommand<ImportFlags, [string]>({
   docs: describeCommand({
     brief: 'write a cluster file from a Kubespray inventory',
     text: [
-      'Reads a Kubespray inventory with its group_vars and host_vars, and writes a cluster file with comments. ' +
-        'It needs no Ansible, connects to no machine, and replaces no file.',
-      'It reports the variables that are not in the file, those that will block adopt, ' +
-        'and each --allow that adopt needs. ' +
-        'Comments with TODO mark missing values. adopt fills in those that the cluster knows. ' +
-        'Use the file for kubewright adopt or audit, or as the start for a new cluster.',
+      'Reads a Kubespray inventory with its group_vars and host_vars, and writes a cluster file with comments. It needs no Ansible, connects to no machine, and replaces no file.',
+      'It reports the variables that are not in the file, those that will block adopt, and each --allow that adopt needs. Comments with TODO mark missing values. adopt fills in those that the cluster knows. Use the file for kubewright adopt or audit, or as the start for a new cluster.',
     ].join('\n'),
     examples: [
       'kubewright import inventory/prod/hosts.yaml',

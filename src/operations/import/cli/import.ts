@@ -35,8 +35,7 @@ export async function runImport(this: CliContext, { out, ...flags }: ImportFlags
   if (isFile)
     say(
       terminal,
-      `wrote ${out} with ${count(nodeCount, 'node')}; ` +
-        `next: ${todos.length === 0 ? check : `resolve ${count(todos.length, 'TODO')}, then run ${check}`}`,
+      `wrote ${out} with ${count(nodeCount, 'node')}; next: ${todos.length === 0 ? check : `resolve ${count(todos.length, 'TODO')}, then run ${check}`}`,
     );
   for (const line of verdictLines(imported)) say(terminal, line);
 }

@@ -45,8 +45,7 @@ export async function importInventory(path: string, { signal, name, playbookDir 
     });
   if (files.skipped.length > 0)
     inventory.notes.push(
-      `skipped ${files.skipped.join(', ')}, as Ansible does: ` +
-        'no group or host has this name, or another file or folder for it comes first',
+      `skipped ${files.skipped.join(', ')}, as Ansible does: no group or host has this name, or another file or folder for it comes first`,
     );
   return convertInventory(inventory, variables, { path, folder: resolve(folder), name, minors, home: homedir() });
 }

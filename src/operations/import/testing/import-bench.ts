@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import type { Verbs } from '../../../app/verbs.ts';
+import type { FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 
 export type Files = Readonly<Record<string, string>>;
 
-export const verbs: Partial<Verbs> = { import: () => import('../run/import-inventory.ts') };
+export const verbs: FakeVerbs = { import: () => import('../run/import-inventory.ts') };
 export const HOSTS =
   '[kube_control_plane]\ncp-1 ip=192.0.2.1 ansible_host=192.0.2.1\n[etcd]\ncp-1\n' +
   '[kube_node]\nw-1 ip=192.0.2.2 ansible_host=192.0.2.2\n[all:vars]\nkube_version=v1.36.3\n';

@@ -61,7 +61,6 @@ export const apiClientsRestartedKind: MeansKind<ApiClientsRestartedAction> = {
   words: ({ workloads }) =>
     `restart the pods of ${count(workloads.length, 'workload')} that may use the API: ${workloads.join(', ')}`,
   details: ({ workloads }) => ({ restarts: `the pods of ${workloads.join(', ')}, one after another in each workload` }),
-  probes: () => [],
   lasts: ({ workloads }) => ({ mostSeconds: workloads.length * ROLLED_OUT_SECONDS }),
   startsPods: true,
   needsPodsOf: ({ workloads }) => workloads,
@@ -73,6 +72,5 @@ export const apiClientsRestartedKind: MeansKind<ApiClientsRestartedAction> = {
       `[ ! -s "$KW_IN/failed" ] || { printf 'these workloads did not restart, and their programs may lose the API. ` +
         `Repair or delete them, then run the command again: %s\\n' "$(cat "$KW_IN/failed")"; exit 1; }`,
     ].join('\n'),
-    inputs: [],
   }),
 };

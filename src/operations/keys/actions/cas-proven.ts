@@ -85,10 +85,9 @@ export const casProvenKind: MeansKind<CasProvenAction> = {
       ? 'check that every node accepts certificates of the new CA'
       : 'check that every node shows a certificate of the new CA',
   details: () => ({}),
-  probes: () => [],
   lasts: ({ apiServers, kubelets }) => ({
     mostSeconds: (apiServers.length + 1) * (kubelets.length + 1) * PROVEN_SECONDS,
   }),
   onlyWaits: true,
-  script: (action) => ({ shell: scriptOf(action).join('\n'), inputs: [] }),
+  script: (action) => ({ shell: scriptOf(action).join('\n') }),
 };

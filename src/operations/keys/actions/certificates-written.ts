@@ -44,7 +44,6 @@ export const certificatesWrittenKind: Kind<CertificatesWrittenAction> = {
       STOP,
       ...KUBECONFIG_CLIENTS.map((name) => `stop ${name}`),
     ].join('\n'),
-    inputs: [],
   }),
   predict: (_action, view) =>
     withFile(withHost(view, withWrittenCertificates), RENEWAL_MARK, {
@@ -71,7 +70,6 @@ const RENEW = `kubeadm certs renew admin.conf --cert-dir ${CA_ROTATION_DIR}/new`
 export const adminLoginKind: MeansKind<AdminLoginAction> = {
   words: ({ node }) => `issue ${ADMIN_CONF} of ${node} with the new CA`,
   details: () => ({ command: RENEW }),
-  probes: () => [],
   script: ({ terms }) => ({
     shell: [
       issueShell(terms),
@@ -82,6 +80,5 @@ export const adminLoginKind: MeansKind<AdminLoginAction> = {
       `openssl verify -no_check_time -CAfile ${newCaFile('ca.crt')} "$KW_IN/admin.crt" > /dev/null`,
       `replace_certificates ${ADMIN_CONF}`,
     ].join('\n'),
-    inputs: [],
   }),
 };

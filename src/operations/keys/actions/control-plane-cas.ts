@@ -105,7 +105,6 @@ export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
     restarts: components.map(({ name }) => name).join(', '),
   }),
   disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)),
-  probes: () => [],
   lasts: ({ components }) => ({ mostSeconds: components.length * 2 * COMPONENT_READY_SECONDS }),
   script: ({ state, terms, components, given }) => ({
     shell: [
@@ -164,10 +163,8 @@ make() {
 export const newCasKind: MeansKind<NewCasAction> = {
   words: () => 'make new CAs for the cluster, for etcd and for the front proxy',
   details: () => ({}),
-  probes: () => [],
   script: () => ({
     shell: [MAKE, ...Object.entries(CLUSTER_CAS).map(([file, name]) => `make ${file} ${name}`)].join('\n'),
-    inputs: [],
   }),
 };
 
@@ -188,7 +185,7 @@ function endedKind(directory: string, what: string): MeansKind<{ readonly node: 
     words: ({ node }) => `remove ${what} from ${node}`,
     details: () => ({}),
     probes: () => [],
-    script: () => ({ shell: `rm -rf ${directory}`, inputs: [] }),
+    script: () => ({ shell: `rm -rf ${directory}` }),
   };
 }
 

@@ -47,7 +47,6 @@ const WORDS: Readonly<Record<KubeletCasAction['state'], (node: string) => string
 export const kubeletCasKind: MeansKind<KubeletCasAction> = {
   words: ({ node, state }) => WORDS[state](node),
   details: ({ proxy }) => ({ restarts: `kubelet, ${proxy.unit}` }),
-  probes: () => [],
   script: (action) => {
     const { node, state, given, certificates, proxy } = action;
     return {

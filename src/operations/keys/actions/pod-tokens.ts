@@ -67,11 +67,9 @@ const isOld = (keys: readonly string[]): string =>
 export const podTokensKind: MeansKind<PodTokensAction> = {
   words: ({ node }) => `restart the kubelet of ${node}, so that its pods get new tokens`,
   details: () => ({ restarts: 'kubelet' }),
-  probes: () => [],
   lasts: () => ({ mostSeconds: UPDATED_SECONDS }),
   script: ({ node, oldKeys }) => ({
     shell: [TOKEN_KEY_SHELL, isOld(oldKeys), restartKubelet(node), lateTokens(node)].join('\n'),
-    inputs: [],
   }),
 };
 
@@ -84,14 +82,12 @@ const READ_SECONDS = 300;
 export const tokensReadKind: MeansKind<TokensReadAction> = {
   words: () => `wait ${count(READ_SECONDS / 60, 'minute')}, until programs have read their new tokens`,
   details: () => ({}),
-  probes: () => [],
   lasts: () => ({ usualSeconds: READ_SECONDS, mostSeconds: READ_SECONDS }),
   onlyWaits: true,
   script: () => ({
     shell:
       `over=$(($(date +%s) + ${READ_SECONDS})); is_over() { [ "$(date +%s)" -ge "$over" ]; }\n` +
       `kw_until ${2 * READ_SECONDS} 'programs to read their new tokens' is_over`,
-    inputs: [],
   }),
 };
 
@@ -135,7 +131,6 @@ are_written() { late > "$KW_IN/late" && [ ! -s "$KW_IN/late" ]; }
 export const secretTokensKind: MeansKind<SecretTokensAction> = {
   words: () => 'replace the tokens in Secrets',
   details: () => ({ command: 'kubectl patch secret' }),
-  probes: () => [],
   lasts: () => ({ mostSeconds: WRITTEN_SECONDS }),
-  script: ({ oldKeys }) => ({ shell: [TOKEN_KEY_SHELL, isOld(oldKeys), RENEW_SECRETS].join('\n'), inputs: [] }),
+  script: ({ oldKeys }) => ({ shell: [TOKEN_KEY_SHELL, isOld(oldKeys), RENEW_SECRETS].join('\n') }),
 };

@@ -65,7 +65,6 @@ kw_until ${PUBLISHED_SECONDS} 'the ConfigMaps kube-root-ca.crt to have the CAs' 
 export const publishedCasKind: MeansKind<PublishedCasAction> = {
   words: ({ isLast }) => `publish ${isLast ? 'only the new CAs' : 'the old and the new CA'} in the cluster`,
   details: () => ({ command: 'kubectl patch -n kube-public configmap cluster-info' }),
-  probes: () => [],
   lasts: () => ({ mostSeconds: PUBLISHED_SECONDS }),
   script: ({ isLast }) => ({
     shell: [
@@ -82,7 +81,6 @@ export const publishedCasKind: MeansKind<PublishedCasAction> = {
           ]
         : []),
     ].join('\n'),
-    inputs: [],
   }),
 };
 
@@ -104,7 +102,6 @@ const UPDATED_SECONDS = 150;
 export const podCasKind: MeansKind<PodCasAction> = {
   words: ({ node }) => `wait until the pods on ${node} have the new CA`,
   details: () => ({}),
-  probes: () => [],
   lasts: () => ({ mostSeconds: UPDATED_SECONDS }),
   onlyWaits: true,
   script: () => ({
@@ -117,6 +114,5 @@ export const podCasKind: MeansKind<PodCasAction> = {
       '}',
       `kw_until ${UPDATED_SECONDS} 'the files of all pods' are_updated || :`,
     ].join('\n'),
-    inputs: [],
   }),
 };

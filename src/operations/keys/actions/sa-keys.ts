@@ -61,8 +61,7 @@ fi`.trim();
 export const newSaKeyKind: MeansKind<NewSaKeyAction> = {
   words: () => 'make a new key for service account tokens',
   details: () => ({}),
-  probes: () => [],
-  script: () => ({ shell: MAKE, inputs: [] }),
+  script: () => ({ shell: MAKE }),
 };
 
 const WORDS: Readonly<Record<SaKeysAction['state'], (node: string) => string>> = {
@@ -82,7 +81,6 @@ export const saKeysKind: MeansKind<SaKeysAction> = {
   words: ({ node, state }) => WORDS[state](node),
   details: () => ({ restarts: 'kube-apiserver' }),
   disrupts: () => ['kube-apiserver'],
-  probes: () => [],
   lasts: () => ({ mostSeconds: 2 * COMPONENT_READY_SECONDS }),
   script: ({ state, accepted, next, health }) => ({
     shell: [
@@ -109,11 +107,9 @@ export const controllersRestartedKind: MeansKind<ControllersRestartedAction> = {
   words: ({ node }) => `let the controller manager of ${node} sign tokens with the new key`,
   details: () => ({ restarts: 'kube-controller-manager' }),
   disrupts: () => ['kube-controller-manager'],
-  probes: () => [],
   lasts: () => ({ mostSeconds: 2 * COMPONENT_READY_SECONDS }),
   script: ({ health }) => ({
     shell: [RESTART, ...restartAs('kube-controller-manager', health, SA_ROTATION_MARKS.controllers)].join('\n'),
-    inputs: [],
   }),
 };
 
@@ -191,7 +187,6 @@ const PROVEN_WORDS: Readonly<Record<SaKeysProvenAction['state'], string>> = {
 export const saKeysProvenKind: MeansKind<SaKeysProvenAction> = {
   words: ({ state }) => PROVEN_WORDS[state],
   details: () => ({}),
-  probes: () => [],
   lasts: ({ apiServers }) => ({ mostSeconds: apiServers.length * (apiServers.length + 2) * PROVEN_SECONDS }),
   onlyWaits: true,
   script: (action) => ({ shell: scriptOf(action).join('\n'), inputs: action.next === undefined ? [] : [action.next] }),

@@ -22,13 +22,9 @@ const list = buildCommand<CertsFlags, []>({
   docs: describeCommand({
     brief: 'list the certificates of every node',
     text: [
-      'Lists every certificate of every node with its file, the days left and its expiry date. The first to ' +
-        'expire comes first. The list includes certificates in kubeconfigs and the serving certificates of kubelets.',
-      'It only reads files, so it also works after all have expired. ' +
-        'It exits with 4 if a node is unreachable, 7 if a file is damaged.',
-      'A timer on each control plane, and kubewright apply, renew its certificates if they expire within 60 days, ' +
-        'or within spec.controlPlane.certificateRenewalDays. ' +
-        'kubewright certs renew renews them at once. Kubelets renew their own.',
+      'Lists every certificate of every node with its file, the days left and its expiry date. The first to expire comes first. The list includes certificates in kubeconfigs and the serving certificates of kubelets.',
+      'It only reads files, so it also works after all have expired. It exits with 4 if a node is unreachable, 7 if a file is damaged.',
+      'A timer on each control plane, and kubewright apply, renew its certificates if they expire within 60 days, or within spec.controlPlane.certificateRenewalDays. kubewright certs renew renews them at once. Kubelets renew their own.',
     ].join('\n'),
     examples: ['kubewright certs', "kubewright certs -o json | jq '.certificates[] | select(.daysLeft < 30)'"],
   }),
@@ -52,12 +48,9 @@ const renew = buildCommand<RenewFlags, []>({
   docs: describeCommand({
     brief: 'renew the certificates now, also after they have expired',
     text: [
-      'Renews the certificates of all control planes, one after another, behind the quorum check. ' +
-        'It restarts the components that use them, and checks which certificates the ports show.',
-      'It also works after everything has expired and no API server answers. Then it uses only SSH ' +
-        'and the files on the nodes, and gives new certificates to kubelets whose own have expired.',
-      'Kubelets with a valid certificate renew it themselves. ' +
-        'CAs stay as they are. If the command is interrupted, run it again.',
+      'Renews the certificates of all control planes, one after another, behind the quorum check. It restarts the components that use them, and checks which certificates the ports show.',
+      'It also works after everything has expired and no API server answers. Then it uses only SSH and the files on the nodes, and gives new certificates to kubelets whose own have expired.',
+      'Kubelets with a valid certificate renew it themselves. CAs stay as they are. If the command is interrupted, run it again.',
     ].join('\n'),
     examples: [
       'kubewright certs renew --dry-run',
@@ -89,14 +82,9 @@ const rotate = buildCommand<RotateCaFlags, []>({
   docs: describeCommand({
     brief: 'replace the CAs of a running cluster',
     text: [
-      'Makes new CAs for the cluster, for etcd and for the front proxy, and issues all certificates again, ' +
-        'also those of kubelets. kubewright certs rotate-sa-key replaces the key for service account tokens.',
-      'The cluster keeps working. First every node trusts the old and the new CAs, then all certificates change, ' +
-        'and then the old CAs are removed. Each round starts when all nodes have passed the one before. ' +
-        'It takes about 10 minutes for three control planes.',
-      'Workloads whose service accounts have permissions in the API restart, one pod after another. ' +
-        'Kubeconfigs of people stop working. To replace them first, run the command with --prepare. ' +
-        'New kubeconfigs then work before and after the rest.',
+      'Makes new CAs for the cluster, for etcd and for the front proxy, and issues all certificates again, also those of kubelets. kubewright certs rotate-sa-key replaces the key for service account tokens.',
+      'The cluster keeps working. First every node trusts the old and the new CAs, then all certificates change, and then the old CAs are removed. Each round starts when all nodes have passed the one before. It takes about 10 minutes for three control planes.',
+      'Workloads whose service accounts have permissions in the API restart, one pod after another. Kubeconfigs of people stop working. To replace them first, run the command with --prepare. New kubeconfigs then work before and after the rest.',
       'All nodes must be reachable. If the command is interrupted, run it again: it continues.',
     ].join('\n'),
     examples: [
@@ -123,14 +111,9 @@ const rotateSa = buildCommand<RotateSaKeyFlags, []>({
   docs: describeCommand({
     brief: 'replace the key that signs service account tokens',
     text: [
-      'Makes a new key for the tokens with which pods log in to the API, ' +
-        'and gives all pods new tokens. Pods keep running.',
-      'First every API server accepts the new key too, then all of them sign with it, ' +
-        'and then the old key is removed. Each round starts when all API servers have passed the one before. ' +
-        'It takes about 12 minutes for three control planes. ' +
-        'Five of them are for programs that read their token only from time to time.',
-      'Tokens that people made stop working, and so do copies of tokens in Secrets. ' +
-        'To replace them first, run the command with --keep-old, and later without it.',
+      'Makes a new key for the tokens with which pods log in to the API, and gives all pods new tokens. Pods keep running.',
+      'First every API server accepts the new key too, then all of them sign with it, and then the old key is removed. Each round starts when all API servers have passed the one before. It takes about 12 minutes for three control planes. Five of them are for programs that read their token only from time to time.',
+      'Tokens that people made stop working, and so do copies of tokens in Secrets. To replace them first, run the command with --keep-old, and later without it.',
       'All nodes must be reachable. If the command is interrupted, run it again: it continues.',
     ].join('\n'),
     examples: [
@@ -146,9 +129,7 @@ export const certsCommands = buildRouteMap<string, CliContext>({
   defaultCommand: 'list',
   docs: describeCommand({
     brief: 'list and renew the certificates of every node, and replace the CAs and the service account key',
-    text:
-      'Lists the certificates of every node, renews them, and replaces the CAs ' +
-      'and the key for service account tokens. kubewright certs is short for kubewright certs list.',
+    text: 'Lists the certificates of every node, renews them, and replaces the CAs and the key for service account tokens. kubewright certs is short for kubewright certs list.',
     examples: [
       'kubewright certs',
       'kubewright certs renew',
@@ -167,12 +148,9 @@ const encryptionKey = buildCommand<CarryOutFlags, []>({
   docs: describeCommand({
     brief: 'replace the key with which API servers encrypt Secrets in etcd',
     text: [
-      'Adds a new key on every control plane, encrypts all Secrets with it, and removes the old key. ' +
-        'The API servers keep running, and Secrets stay readable. ' +
-        'It takes about three minutes, because API servers look for new keys once a minute.',
+      'Adds a new key on every control plane, encrypts all Secrets with it, and removes the old key. The API servers keep running, and Secrets stay readable. It takes about three minutes, because API servers look for new keys once a minute.',
       'All control planes must be reachable. If the command is interrupted, run it again: it finishes the replacement.',
-      'Older backups of etcd need the old key. ' +
-        'Keep a copy of /etc/kubewright/api-server/encryption.json with each backup.',
+      'Older backups of etcd need the old key. Keep a copy of /etc/kubewright/api-server/encryption.json with each backup.',
     ].join('\n'),
     examples: [
       'kubewright rotate encryption-key --dry-run',

@@ -4,12 +4,12 @@ import type { PlannedCaRotation } from '../run/plan-cluster-ca-rotation.ts';
 import { planJson } from '../../../contract/plan.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../../../cli/testing/planned-cluster.ts';
-import type { Verbs } from '../../../app/verbs.ts';
+import type { FakeVerb, FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 
 const loaded = { cluster: { wide: { name: 'demo' }, nodes: [] }, warnings: [] } as unknown as LoadedCluster;
 
 function worldWith(isPrepared = false): {
-  readonly verbs: Partial<Verbs>;
+  readonly verbs: FakeVerbs;
   readonly calls: readonly string[];
   readonly prepares: boolean[];
 } {
@@ -23,7 +23,7 @@ function worldWith(isPrepared = false): {
     copies: [{ node: 'cp-1', path: '/root/.kube/config', notAfter: '' }],
     snapshot: { cluster: { state: 'unknown' } },
   } as unknown as PlannedCaRotation;
-  const rotateCa: Verbs['rotateCa'] = async () => ({
+  const rotateCa: FakeVerb<'rotateCa'> = async () => ({
     planClusterCaRotation: async (_loaded, { onlyPrepares }) => {
       prepares.push(onlyPrepares);
       return planned;

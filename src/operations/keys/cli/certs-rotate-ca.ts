@@ -37,15 +37,13 @@ export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<
 function notesOf({ unmanaged, copies, isPrepared }: PlannedCaRotation, onlyPrepares: boolean): readonly string[] {
   const loss = isPrepared
     ? 'kubeconfigs and client certificates from before the preparation stop working'
-    : 'kubeconfigs and client certificates from before stop working. ' +
-      'To replace them first, run the command with --prepare';
+    : 'kubeconfigs and client certificates from before stop working. To replace them first, run the command with --prepare';
   return [
     'the key that signs service account tokens stays. kubewright certs rotate-sa-key replaces it',
     ...(unmanaged.length === 0
       ? []
       : [
-          'these pods may use the API, and kubewright cannot restart them. ' +
-            `If their programs read the CA only once, restart them after the run: ${unmanaged.join(', ')}`,
+          `these pods may use the API, and kubewright cannot restart them. If their programs read the CA only once, restart them after the run: ${unmanaged.join(', ')}`,
         ]),
     ...(onlyPrepares ? [] : [loss]),
     ...(onlyPrepares

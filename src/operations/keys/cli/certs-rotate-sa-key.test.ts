@@ -4,7 +4,7 @@ import type { PlannedSaKeyRotation } from '../run/plan-cluster-sa-key-rotation.t
 import { planJson } from '../../../contract/plan.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../../../cli/testing/planned-cluster.ts';
-import type { Verbs } from '../../../app/verbs.ts';
+import type { FakeVerb } from '../../../app/testing/fake-verbs.ts';
 
 const loaded = { cluster: { wide: { name: 'demo' }, nodes: [] }, warnings: [] } as unknown as LoadedCluster;
 const ALLOWED = ['--yes', '--allow', 'rotate-sa-key=demo'];
@@ -19,7 +19,7 @@ async function run(...words: readonly string[]) {
     secrets: [{ name: 'ci/build', lastUsed: '2026-12-01' }, { name: 'ci/unused' }],
     snapshot: { cluster: { state: 'unknown' } },
   } as unknown as PlannedSaKeyRotation;
-  const rotateSaKey: Verbs['rotateSaKey'] = async () => ({
+  const rotateSaKey: FakeVerb<'rotateSaKey'> = async () => ({
     planClusterSaKeyRotation: async (_loaded, { until }) => (ends.push(until), planned),
   });
   const ended = await runOnBench(['certs', 'rotate-sa-key', ...words], {

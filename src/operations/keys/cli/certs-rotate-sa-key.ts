@@ -37,8 +37,7 @@ export async function rotateSaKey(this: CliContext, flags: RotateSaKeyFlags): Pr
     goal,
     next: {
       both: [
-        'next: give the new key to programs outside of the cluster that check tokens: ' +
-          'kubectl get --raw /openid/v1/jwks',
+        'next: give the new key to programs outside of the cluster that check tokens: kubectl get --raw /openid/v1/jwks',
         `then sign tokens with it: ${command}`,
       ],
       signing: [
@@ -61,16 +60,14 @@ function notesOf({ unmanaged, secrets }: PlannedSaKeyRotation, isWhole: boolean)
     lastUsed === undefined ? name : `${name} (last used on ${lastUsed})`,
   );
   return [
-    'tokens that people made, such as with kubectl create token, stop working. ' +
-      'To replace them first, run the command with --keep-old',
+    'tokens that people made, such as with kubectl create token, stop working. To replace them first, run the command with --keep-old',
     ...(names.length === 0
       ? []
       : [`these Secrets get new tokens, and copies of the old ones stop working at once: ${names.join(', ')}`]),
     ...(unmanaged.length === 0
       ? []
       : [
-          'these pods may use the API, and kubewright cannot restart them. ' +
-            `If their programs read their token only once, restart them first: ${unmanaged.join(', ')}`,
+          `these pods may use the API, and kubewright cannot restart them. If their programs read their token only once, restart them first: ${unmanaged.join(', ')}`,
         ]),
   ];
 }

@@ -4,7 +4,7 @@ import { certificateListJson } from '../../../contract/certificate-list.ts';
 import { planJson, planSchema } from '../../../contract/plan.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../../../cli/testing/planned-cluster.ts';
-import type { Verbs } from '../../../app/verbs.ts';
+import type { FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 
 const seen = certificateListJson({
   cluster: 'demo',
@@ -29,7 +29,7 @@ const planned = {
   snapshot: { cluster: { state: 'unknown' } },
 } as unknown as PlannedRenewal;
 
-function worldWith(list = seen, renewal = planned): Partial<Verbs> & { readonly calls: readonly string[] } {
+function worldWith(list = seen, renewal = planned): FakeVerbs & { readonly calls: readonly string[] } {
   const { verbs, calls } = plannedWorld();
   return {
     ...verbs,

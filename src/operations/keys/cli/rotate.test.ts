@@ -6,20 +6,20 @@ import { planJson } from '../../../contract/plan.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../../../cli/testing/planned-cluster.ts';
-import type { Verbs } from '../../../app/verbs.ts';
+import type { FakeVerb, FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 
-function rotating(refusal?: AppError): { readonly verbs: Partial<Verbs>; readonly log: unknown[] } {
+function rotating(refusal?: AppError): { readonly verbs: FakeVerbs; readonly log: unknown[] } {
   const log: unknown[] = [];
   const { verbs } = plannedWorld({ steps: twoSteps });
   const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps: twoSteps, texts: {} });
-  const rotate: Verbs['rotate'] = async () => ({
+  const rotate: FakeVerb<'rotate'> = async () => ({
     planEncryptionKeyRotation: async (_loaded: LoadedCluster, { purpose }: SettleContext) => {
       log.push(['plan', purpose.kind === 'run']);
       if (refusal !== undefined) throw refusal;
       return { json, refused: [], snapshot: { cluster: { state: 'unknown' } } } as unknown as RunnablePlan;
     },
   });
-  const apply: Verbs['apply'] = async () => {
+  const apply: FakeVerb<'apply'> = async () => {
     log.push('apply');
     return (await verbs.apply?.()) ?? Promise.reject(new Error('nobody applies'));
   };

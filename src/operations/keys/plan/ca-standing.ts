@@ -46,8 +46,7 @@ export function caStandings(
     .find(({ file }) => file !== undefined);
   if (keyless !== undefined)
     return obstacle(
-      `${keyless.context.node.name} has no ${keyless.file}. ` +
-        'kubewright replaces only CAs whose keys are on every control plane',
+      `${keyless.context.node.name} has no ${keyless.file}. kubewright replaces only CAs whose keys are on every control plane`,
       EXTERNAL_HINT,
     );
   const members = contexts.map((context): Member => ({

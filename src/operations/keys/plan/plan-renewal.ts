@@ -110,8 +110,7 @@ function expiredAuthority(board: DraftBoard, controlPlanes: readonly NodeContext
 }
 
 const NEW_CA_HINT =
-  'kubewright cannot replace a CA that has expired. ' +
-  'See https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/';
+  'kubewright cannot replace a CA that has expired. See https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/';
 
 interface Members {
   readonly controlPlanes: readonly NodeContext[];
@@ -137,9 +136,7 @@ function obstacleTo(
     };
   if (controlPlanes.length * 2 > listed) return undefined;
   return {
-    why:
-      `no API server answers, and only ${controlPlanes.length} of ${listed} control planes can be renewed. ` +
-      'etcd needs more than half of them',
+    why: `no API server answers, and only ${controlPlanes.length} of ${listed} control planes can be renewed. etcd needs more than half of them`,
     hint: 'start the other control planes, then run the command again',
   };
 }

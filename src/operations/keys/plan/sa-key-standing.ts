@@ -80,8 +80,7 @@ export function saKeyStandings(
 }
 
 const OTHER_HINT =
-  'kubewright replaces only the key of clusters that kubeadm made. ' +
-  'Replace it by hand: let all API servers accept both keys before one of them signs with the new one';
+  'kubewright replaces only the key of clusters that kubeadm made. Replace it by hand: let all API servers accept both keys before one of them signs with the new one';
 
 function usesFiles(board: DraftBoard, context: NodeContext): boolean {
   return (['kube-apiserver', 'kube-controller-manager'] as const).every((program) => {

@@ -57,8 +57,7 @@ function refuseUnseen(hosts: RunnablePlan['snapshot']['hosts']): void {
   if (unseen.length === 0) return;
   throw new AppError(
     'host-unreachable',
-    `${unseen.map(({ name }) => name).join(', ')} could not be checked, ` +
-      'and every control plane needs the new key; nothing was changed',
+    `${unseen.map(({ name }) => name).join(', ')} could not be checked, and every control plane needs the new key; nothing was changed`,
     {
       details: unseenLines(unseen.map(({ fact }) => fact)),
       hint: 'make these control planes reachable, or remove them from the cluster. Then run the command again',

@@ -39,21 +39,19 @@ function listed(packages: readonly PackageUpdate[]): string {
 export const updatesDownloadedKind: MeansKind<UpdatesDownloadedAction> = {
   words: ({ packages }) => `download ${count(packages.length, 'package')}`,
   details: () => ({}),
-  probes: () => [],
   lasts: () => ({ mostSeconds: MOST_SECONDS }),
-  script: ({ manager, packages }) => ({ shell: packageManagers[manager].download(packages).join('\n'), inputs: [] }),
+  script: ({ manager, packages }) => ({ shell: packageManagers[manager].download(packages).join('\n') }),
 };
 
 export const updatesInstalledKind: MeansKind<UpdatesInstalledAction> = {
   words: ({ packages }) => `install ${listed(packages)}`,
   details: ({ manager, packages }) => ({ command: packageManagers[manager].updateCommand(packages) }),
   disrupts: () => ['runtime'],
-  probes: () => [],
   lasts: () => ({ mostSeconds: MOST_SECONDS }),
   script: ({ manager, packages }) => {
     const core = packages.map(({ name }) => name).filter(needsReboot);
     // First, because the next run finds no update once they are installed.
     const note = core.length === 0 ? [] : [`${command('printf', '%s\\n', ...core)} >> ${REBOOT_WANTED}`];
-    return { shell: [...note, ...guardSshd(packageManagers[manager].update(packages))].join('\n'), inputs: [] };
+    return { shell: [...note, ...guardSshd(packageManagers[manager].update(packages))].join('\n') };
   },
 };

@@ -1,4 +1,4 @@
-import type { Kind, MeansKind } from '../../../actions/kind.ts';
+import { doneUnless, type Kind, type MeansKind } from '../../../actions/kind.ts';
 import { TELL } from '../../../actions/kinds/node-pods-shell.ts';
 import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
 import { withNode } from '../../../actions/predict.ts';
@@ -28,7 +28,6 @@ const REBOOT = `systemctl reboot || rm -f ${REBOOTING}`;
 export const rebootKind: MeansKind<RebootAction> = {
   words: ({ isOptional }) => `reboot${isOptional === true ? ', if the system asks for it after the update' : ''}`,
   details: () => ({ command: 'systemctl reboot', restarts: 'the machine' }),
-  probes: () => [],
   script: ({ bootId, isOptional }) => ({
     shell: [
       `[ "$(cat ${BOOT_ID})" = ${quote(bootId)} ] || { echo '${OWN_WORDS}the machine has rebooted already'; exit 0; }`,
@@ -50,7 +49,6 @@ export const rebootKind: MeansKind<RebootAction> = {
       ),
       `: > ${REBOOTING}`,
     ].join('\n'),
-    inputs: [],
   }),
 };
 
@@ -95,10 +93,9 @@ kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready after its rebo
 export const kubeletBackKind: MeansKind<KubeletBackAction> = {
   words: ({ node }) => `wait until the kubelet of this boot reports ${node} as Ready`,
   details: ({ node }) => ({ command: command('kubectl', 'get', 'node', node) }),
-  probes: () => [],
   lasts: () => ({ mostSeconds: READY_SECONDS }),
   onlyWaits: true,
-  script: ({ node }) => ({ shell: backShell(node), inputs: [] }),
+  script: ({ node }) => ({ shell: backShell(node) }),
 };
 
 /**
@@ -115,7 +112,6 @@ export const rebootsNotedKind: MeansKind<RebootsNotedAction> = {
     `${nodes.some(({ bootId }) => bootId !== undefined) ? 'record the boot IDs of' : 'remove the boot IDs from'} ` +
     nameRanges(nodes.map(({ node }) => node)),
   details: () => ({}),
-  probes: () => [],
   lasts: ({ nodes }) => ({ mostSeconds: nodes.length }),
   script: ({ nodes }) => ({
     shell: [
@@ -126,7 +122,6 @@ export const rebootsNotedKind: MeansKind<RebootsNotedAction> = {
         return `${kubectl('annotate', 'node', node, '--overwrite')} ${change} > /dev/null`;
       }),
     ].join('\n'),
-    inputs: [],
   }),
   predict: ({ nodes }, view) =>
     nodes.reduce((before, { node, bootId }) => withNode(before, node, (now) => withBootId(now, bootId)), view),
@@ -149,19 +144,18 @@ const commandOf = ({ node, isCordoned }: NodeCordonAction): string => kubectl(is
 export const nodeCordonKind: Kind<NodeCordonAction> = {
   words: ({ node, isCordoned }) => (isCordoned ? `keep new pods away from ${node}` : `let ${node} accept pods again`),
   details: (action) => ({ command: commandOf(action) }),
-  probes: () => [],
-  progress: ({ node, isCordoned }, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        `${node} is cordoned`,
-        ({ nodes }) => (nodes[node] === undefined ? 'absent' : nodes[node].isCordoned === true),
-        String,
+  progress: ({ node, isCordoned }, reading) =>
+    doneUnless(
+      reading.read(
+        clusterKey(
+          `${node} is cordoned`,
+          ({ nodes }) => (nodes[node] === undefined ? 'absent' : nodes[node].isCordoned === true),
+          String,
+        ),
       ),
-    );
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value === !isCordoned ? 'absent' : 'done';
-  },
-  script: (action) => ({ shell: commandOf(action), inputs: [] }),
+      (value) => value === !isCordoned,
+    ),
+  script: (action) => ({ shell: commandOf(action) }),
   predict: ({ node, isCordoned }, view) =>
     withNode(view, node, ({ isCordoned: _earlier, ...open }) => ({ ...open, ...(isCordoned && { isCordoned }) })),
 };

@@ -46,8 +46,7 @@ const rebootFlags = {
 const positional = { kind: 'array', parameter: nodeParameter } as const;
 
 const IN_TURNS =
-  'Control planes go one after another, and only while etcd can spare them. Workers follow in the batches of ' +
-  'spec.rollout. A node that does not come back stops the run. The same command continues an interrupted run.';
+  'Control planes go one after another, and only while etcd can spare them. Workers follow in the batches of spec.rollout. A node that does not come back stops the run. The same command continues an interrupted run.';
 
 const reboot = buildCommand<RebootFlags, string[]>({
   loader: async () => (await import('./maintenance.ts')).reboot,
@@ -81,9 +80,7 @@ const drain = buildCommand<DrainFlags, string[]>({
   parameters: { flags: { ...choiceFlags, ...allowFlag(maintenanceAllows), ...carryOutFlags }, aliases, positional },
   docs: describeCommand({
     brief: 'move the pods of nodes away, and keep new ones away',
-    text:
-      'Cordons the nodes, and moves their pods within their disruption budgets. ' +
-      'The plan names pods that cannot move. The nodes stay cordoned until kubewright node uncordon.',
+    text: 'Cordons the nodes, and moves their pods within their disruption budgets. The plan names pods that cannot move. The nodes stay cordoned until kubewright node uncordon.',
     examples: ['kubewright node drain w-1', 'kubewright node drain --pool storage --dry-run'],
   }),
 });
@@ -115,9 +112,7 @@ const update = buildCommand<UpdateFlags, string[]>({
   },
   docs: describeCommand({
     brief: "update the distribution's packages, and reboot where needed",
-    text:
-      'Updates the packages of all nodes, or of the named ones, with apt or dnf. The plan lists the versions, and ' +
-      `exactly those are installed. Each node is drained first, and reboots if its system asks for it. ${IN_TURNS}`,
+    text: `Updates the packages of all nodes, or of the named ones, with apt or dnf. The plan lists the versions, and exactly those are installed. Each node is drained first, and reboots if its system asks for it. ${IN_TURNS}`,
     examples: [
       'kubewright os update --dry-run',
       'kubewright os update',

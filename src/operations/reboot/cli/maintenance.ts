@@ -66,8 +66,7 @@ export async function update(this: CliContext, flags: UpdateFlags, ...names: rea
   const next = flags.reboot
     ? []
     : [
-        `kubewright node reboot${choiceWords(chosen, names)} ` +
-          `--if-needed${fileWords(flags.file)} reboots the nodes that wait for it`,
+        `kubewright node reboot${choiceWords(chosen, names)} --if-needed${fileWords(flags.file)} reboots the nodes that wait for it`,
       ];
   const choice = choiceOf(chosen, names);
   await takeTurns(

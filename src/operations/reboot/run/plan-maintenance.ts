@@ -91,8 +91,7 @@ function memoryRisks({ cluster }: LoadedCluster, work: ReadonlyMap<string, NodeW
   return nodes.length === 0
     ? []
     : [
-        `warning: memoryManagerPolicy is Static on ${nameRanges(nodes)}. ` +
-          `With several NUMA nodes, the kubelet may not start after a reboot. ${fix}`,
+        `warning: memoryManagerPolicy is Static on ${nameRanges(nodes)}. With several NUMA nodes, the kubelet may not start after a reboot. ${fix}`,
       ];
 }
 
@@ -237,8 +236,7 @@ async function lookAfterReboots(
   });
   if (away.length === 0 || context.purpose.kind === 'preview') return snapshot;
   context.onProgress(
-    `waiting up to ${Math.round(scaled(context.deadlineMs) / 60_000)} min for ${nameRanges(away)}, ` +
-      'which an earlier run has drained or rebooted',
+    `waiting up to ${Math.round(scaled(context.deadlineMs) / 60_000)} min for ${nameRanges(away)}, which an earlier run has drained or rebooted`,
   );
   for (const name of away) await awaitMachine(name, context);
   return lookForMaintenance(cluster, context);
@@ -261,9 +259,7 @@ async function awaitMachine(name: string, { fleet, signal, deadlineMs, clock }: 
     ...(clock !== undefined && { clock }),
   }).catch((cause: unknown) => {
     if (!(cause instanceof AppError) || cause.code !== 'gate-closed') throw cause;
-    const hint =
-      'look at its console. To continue without it, ' +
-      `name the other nodes, or run kubewright node remove --dead ${name}`;
+    const hint = `look at its console. To continue without it, name the other nodes, or run kubewright node remove --dead ${name}`;
     throw new AppError('host-unreachable', `${name} has not come back from its reboot; nothing was changed`, {
       details: [why],
       hint,

@@ -101,8 +101,7 @@ export function disarmEtcd(
   }
   if (board.read(undefined, roomKey(controlPlanes)) !== true) {
     notes.risks.push(
-      `${FULL}, and steps that need one fail. First run kubewright etcd defrag, ` +
-        `or raise spec.controlPlane.etcd.extraArgs.${QUOTA_FLAG} while all members work`,
+      `${FULL}, and steps that need one fail. First run kubewright etcd defrag, or raise spec.controlPlane.etcd.extraArgs.${QUOTA_FLAG} while all members work`,
     );
     return {};
   }

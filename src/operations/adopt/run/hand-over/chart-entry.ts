@@ -5,7 +5,8 @@ import { below, isMap, itemsOf, textOf, type ApiObject } from '../../../../model
 import type { Installed } from './find-installed.ts';
 import { folderOf, yamlOf, type NewEntry, type NewFile } from './new-entry.ts';
 import { secretLeaves } from './secret-leaves.ts';
-import { leavesOf, withoutPath, type Leaf } from './value-paths.ts';
+import { withoutPath } from './value-paths.ts';
+import { leavesOf, type Leaf } from '../../../../util/fields.ts';
 
 /** The entry for a release, with the values that its user gave. Secrets go below `secretsFolder`. Pure. */
 export function chartEntry({ name, known, workload, revision }: Installed, secretsFolder: string): NewEntry {
@@ -13,11 +14,11 @@ export function chartEntry({ name, known, workload, revision }: Installed, secre
   const config = below(revision, 'config');
   const given = isMap(config) ? config : {};
   // Kubespray repeats the tags of the chart. They would keep the old images in every later version.
-  const tags = leavesOf(given).filter(({ path }) => /(^|\.)image\.(tag|digest)$/.test(path.join('.')));
-  const repeated = tags.filter(({ path, value }) => value === below(revision, 'chart', 'values', ...path));
-  const ownTags = tags.filter((tag) => !repeated.includes(tag)).map(({ path }) => dottedPath(path));
+  const tags = leavesOf(given).filter(([path]) => /(^|\.)image\.(tag|digest)$/.test(path.join('.')));
+  const repeated = tags.filter(([path, value]) => value === below(revision, 'chart', 'values', ...path));
+  const ownTags = tags.filter((tag) => !repeated.includes(tag)).map(([path]) => dottedPath(path));
   const secrets = secretLeaves(name, revision);
-  const open = [...repeated, ...secrets].map(({ path }) => path).reduce(withoutPath, given);
+  const open = [...repeated, ...secrets].map(([path]) => path).reduce(withoutPath, given);
   const values = known.name === 'cilium' ? ciliumValues(open, version, workload) : open;
   const valuesFiles = [
     { path: `${folderOf(name)}/values.yaml`, text: yamlOf([values]) },
@@ -26,7 +27,7 @@ export function chartEntry({ name, known, workload, revision }: Installed, secre
       `${secretsFolder}/${name}.yaml`,
     ),
   ];
-  const singles = secrets.filter(fitsOwnFile).map(({ path, value }) => {
+  const singles = secrets.filter(fitsOwnFile).map(([path, value]) => {
     const key = dottedPath(path);
     return { key, path: `${secretsFolder}/${name}/${key}`, text: textOf(value), isSecret: true as const };
   });
@@ -47,11 +48,11 @@ export function chartEntry({ name, known, workload, revision }: Installed, secre
 }
 
 /** A value of `secretValues` is a text, which loses its last line break. Its keys become the name of a file. */
-const fitsOwnFile = ({ path, value }: Leaf): boolean =>
+const fitsOwnFile = ([path, value]: Leaf): boolean =>
   typeof value === 'string' && !/[\r\n]$/.test(value) && path.every((key) => /^[\w-]+$/.test(key));
 
 function privateValues(leaves: readonly Leaf[], file: string): readonly NewFile[] {
-  const trees = leaves.map(({ path, value }) => path.reduceRight((inner, key) => ({ [key]: inner }), value) as Values);
+  const trees = leaves.map(([path, value]) => path.reduceRight((inner, key) => ({ [key]: inner }), value) as Values);
   return trees.length === 0 ? [] : [{ path: file, text: yamlOf([trees.reduce(merged)]), isSecret: true }];
 }
 

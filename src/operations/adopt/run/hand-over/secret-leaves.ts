@@ -4,7 +4,7 @@ import { parseObjects } from '../../../../addons/run/parse-objects.ts';
 import { below, isMap, itemsOf, textOf } from '../../../../model/api-object.ts';
 import { withoutSecrets } from '../../../../facts/diagnosis/plain-line.ts';
 import { withoutLogin } from '../../../../util/without-login.ts';
-import { leavesOf, type Leaf } from './value-paths.ts';
+import { leavesOf, type Leaf } from '../../../../util/fields.ts';
 
 /** A chart may hash these, or use them only while a feature is on. */
 const SECRET_NAME = /(passw(or)?d|passphrase|token|(?<!existing)secret|(secret|private|access|api)[-_]?key)$/i;
@@ -50,11 +50,11 @@ export function secretLeaves(addon: string, revision: unknown): readonly Leaf[] 
       text.trim().length >= SHORTEST_PART && lines.every((line) => whole.includes(line));
     return contents.some(({ plain, encoded }) => plain === text || encoded === lines.join('') || isPartOf(plain));
   };
-  const isInSecret = ({ value }: Leaf): boolean => {
+  const isInSecret = ([, value]: Leaf): boolean => {
     if (Array.isArray(value)) return value.flatMap((item) => leavesOf(item)).some(isInSecret);
     return plainText(value) !== '' && reachesSecret(plainText(value));
   };
   return leavesOf(below(revision, 'config') ?? {})
-    .filter(({ path, value }) => value !== below(revision, 'chart', 'values', ...path))
-    .filter((leaf) => hasCredential(leaf.value, leaf.path.at(-1)) || isInSecret(leaf));
+    .filter(([path, value]) => value !== below(revision, 'chart', 'values', ...path))
+    .filter(([path, value]) => hasCredential(value, path.at(-1)) || isInSecret([path, value]));
 }

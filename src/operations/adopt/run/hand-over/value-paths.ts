@@ -1,17 +1,6 @@
-import { below, isMap } from '../../../../model/api-object.ts';
+import { below } from '../../../../model/api-object.ts';
 
 export type Path = readonly string[];
-
-export interface Leaf {
-  readonly path: Path;
-  readonly value: unknown;
-}
-
-/** A list is one value. */
-export function leavesOf(value: unknown, path: Path = []): readonly Leaf[] {
-  if (!isMap(value)) return [{ path, value }];
-  return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, [...path, key]));
-}
 
 /** Also drops the maps that become empty. */
 export function withoutPath<T extends object>(tree: T, path: Path): T {

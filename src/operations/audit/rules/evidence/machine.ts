@@ -92,9 +92,7 @@ export function apiAddress(machine: Machine): OwnAddress {
     if (machine.addresses.includes(noted)) return { state: 'told', address: noted };
     return {
       state: 'disputed',
-      why:
-        `the manifest of its API server contains ${noted} as the node's address, ` +
-        `but the machine does not have it${known === '' ? '' : `; other machines use ${known}`}`,
+      why: `the manifest of its API server contains ${noted} as the node's address, but the machine does not have it${known === '' ? '' : `; other machines use ${known}`}`,
     };
   }
   return known === '' ? { state: 'disputed', why: 'its address is unknown' } : { state: 'told', address: known };

@@ -38,8 +38,5 @@ export function looksLikeWorker(view: AuditView, machine: Machine): boolean {
 }
 
 export function labelOfWorkerFix({ name }: Machine): string {
-  return (
-    `if ${name} is a worker, remove the label: kubectl label node ${name} ${CONTROL_PLANE_LABEL}-. ` +
-    'Otherwise look for its manifests, or add it as a control plane'
-  );
+  return `if ${name} is a worker, remove the label: kubectl label node ${name} ${CONTROL_PLANE_LABEL}-. Otherwise look for its manifests, or add it as a control plane`;
 }

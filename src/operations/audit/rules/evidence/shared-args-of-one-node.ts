@@ -66,14 +66,10 @@ function manualFix({ component, flag, value, place }: SharedLeak, running: reado
     `Remove the whole entry ${flag} from ${list} in ${place.key} of the ConfigMap ${place.configMap}`,
     ...running.map(
       ({ node, where }) =>
-        `remove --${flag}=${value} from ${component} on ${node} (${where}), ` +
-        'and wait until it is healthy before the next machine',
+        `remove --${flag}=${value} from ${component} on ${node} (${where}), and wait until it is healthy before the next machine`,
     ),
   ];
-  return (
-    `audit --fix cannot repair this, because ${nodes} already ${running.length === 1 ? 'has' : 'have'} the value ` +
-    `and the right one is unknown. ${steps.join('; ')}`
-  );
+  return `audit --fix cannot repair this, because ${nodes} already ${running.length === 1 ? 'has' : 'have'} the value and the right one is unknown. ${steps.join('; ')}`;
 }
 
 interface UsedValue {

@@ -43,9 +43,7 @@ export function fitToFile({ path, cluster }: LoadedCluster, backup: OpenedBackup
       'refused',
       `the backup has Kubernetes ${version}, and ${path} asks for ${kubernetesVersion}; nothing was changed`,
       {
-        hint:
-          `write spec.kubernetes.version: ${version} into the file. ` +
-          'After the restore, you can upgrade with kubewright apply',
+        hint: `write spec.kubernetes.version: ${version} into the file. After the restore, you can upgrade with kubewright apply`,
       },
     );
   const contradictions = listChanges(cluster, board, { isRunning: true }).flatMap((change) =>

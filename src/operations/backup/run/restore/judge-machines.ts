@@ -60,12 +60,9 @@ export function judgeMachines(
   if (strangers.length > 0)
     throw new AppError(
       'refused',
-      `${nameRanges(strangers)} ${strangers.length === 1 ? 'is a node' : 'are nodes'} ` +
-        'of another cluster than the one in the backup; nothing was changed',
+      `${nameRanges(strangers)} ${strangers.length === 1 ? 'is a node' : 'are nodes'} of another cluster than the one in the backup; nothing was changed`,
       {
-        hint:
-          'check the addresses in the cluster file. ' +
-          `If nobody needs that cluster: kubewright reset -f ${quote(path)}`,
+        hint: `check the addresses in the cluster file. If nobody needs that cluster: kubewright reset -f ${quote(path)}`,
       },
     );
   const members = membersIn(snapshot, used);
@@ -76,9 +73,7 @@ export function judgeMachines(
       'refused',
       `${nameRanges(away)} could continue the old cluster without these machines; nothing was changed`,
       {
-        hint:
-          `turn ${away.length === 1 ? 'it' : 'them'} off for good, ` +
-          `and run the command again with ${away.map((name) => `--dead ${name}`).join(' ')}`,
+        hint: `turn ${away.length === 1 ? 'it' : 'them'} off for good, and run the command again with ${away.map((name) => `--dead ${name}`).join(' ')}`,
       },
     );
   const nodes = snapshot.cluster.state === 'known' ? Object.keys(snapshot.cluster.value.nodes) : members;

@@ -90,24 +90,20 @@ function expectNamed(
   if (purpose.kind === 'run' && !mayReplace)
     throw new AppError(
       'refused',
-      `${nameRanges(nodes)} ${nodes.length === 1 ? 'is a node' : 'are nodes'} of cluster ${name}, ` +
-        'and the restore would replace it; nothing was changed',
+      `${nameRanges(nodes)} ${nodes.length === 1 ? 'is a node' : 'are nodes'} of cluster ${name}, and the restore would replace it; nothing was changed`,
       {
         details: [
-          'All pods there end. Everything that was written since the backup is lost for the new cluster, ' +
-            'and stays only in copies on the machines',
+          'All pods there end. Everything that was written since the backup is lost for the new cluster, and stays only in copies on the machines',
         ],
         hint: `to continue, add ${flag}`,
       },
     );
   onProgress(
-    `cluster ${name} on ${nameRanges(nodes)} stops, ` +
-      `and the backup replaces it${mayReplace ? '' : `; restore needs ${flag}`}`,
+    `cluster ${name} on ${nameRanges(nodes)} stops, and the backup replaces it${mayReplace ? '' : `; restore needs ${flag}`}`,
   );
   if (outside.length > 0)
     onProgress(
-      `${nameRanges(outside)} ${outside.length === 1 ? 'belongs' : 'belong'} to the old cluster too, ` +
-        `and not to the file. Turn ${outside.length === 1 ? 'it' : 'them'} off first`,
+      `${nameRanges(outside)} ${outside.length === 1 ? 'belongs' : 'belong'} to the old cluster too, and not to the file. Turn ${outside.length === 1 ? 'it' : 'them'} off first`,
     );
 }
 
@@ -130,8 +126,7 @@ function lostSettings({ cluster }: LoadedCluster, { objects }: OpenedBackup): re
   return gone.length === 0
     ? []
     : [
-        `the file has no node ${nameRanges(gone.map(([name]) => name))}, ` +
-          `so these labels and taints of the backup do not come back: ${shown(keys)}`,
+        `the file has no node ${nameRanges(gone.map(([name]) => name))}, so these labels and taints of the backup do not come back: ${shown(keys)}`,
       ];
 }
 

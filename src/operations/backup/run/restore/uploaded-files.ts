@@ -50,8 +50,7 @@ export function uploadedFiles(backup: OpenedBackup): UploadedFiles {
       for (const [path, text] of taken) {
         if (purpose.kind === 'run') await write(path, text);
         onProgress(
-          `${path} is missing, ` +
-            `so the restore ${purpose.kind === 'run' ? 'has unpacked' : 'will unpack'} it from the backup`,
+          `${path} is missing, so the restore ${purpose.kind === 'run' ? 'has unpacked' : 'will unpack'} it from the backup`,
         );
       }
       taken.clear();

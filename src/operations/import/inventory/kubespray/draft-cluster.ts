@@ -19,8 +19,7 @@ export function draftCluster(draft: Draft, first: Machine): void {
   if (version === undefined)
     draft.ask(
       versionPath,
-      'The inventory has no kube_version, and the default depends on the release of Kubespray. ' +
-        'kubectl version shows it',
+      'The inventory has no kube_version, and the default depends on the release of Kubespray. kubectl version shows it',
     );
   else draft.set(versionPath, withText(version, plainVersion), 'needed');
   draftNetwork(draft, first);

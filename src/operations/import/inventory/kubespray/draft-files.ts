@@ -69,8 +69,7 @@ function draftOidcCa(draft: Draft, first: Machine): void {
   if (first.take('kube_oidc_ca_file', 'kube_oidc_ca_cert') === undefined) return;
   draft.ask(
     [...FILES, 'oidcCA'],
-    'Copy the CA of the identity provider from a control plane ' +
-      '(kube_oidc_ca_file) to your workstation, and write its path',
+    'Copy the CA of the identity provider from a control plane (kube_oidc_ca_file) to your workstation, and write its path',
   );
 }
 

@@ -26,18 +26,15 @@ export function draftMirrors(draft: Draft, first: Machine): void {
   draft.set(['spec', 'distribution', 'fileMirror'], files);
   if (hasImages)
     draft.notes.push(
-      'the image repositories are now mirrors in spec.registries. Images keep their upstream names, ' +
-        'and all pods use these mirrors',
+      'the image repositories are now mirrors in spec.registries. Images keep their upstream names, and all pods use these mirrors',
     );
   if (hasImages || files !== undefined) draft.notes.push(files === undefined ? WITHOUT_FILES : WITH_FILES);
 }
 
 const WITH_FILES =
-  'your workstation downloads programs below spec.distribution.fileMirror, in folders such as dl.k8s.io and ' +
-  'github.com. It needs other files and images than Kubespray: kubewright artifacts lock lists those that are missing';
+  'your workstation downloads programs below spec.distribution.fileMirror, in folders such as dl.k8s.io and github.com. It needs other files and images than Kubespray: kubewright artifacts lock lists those that are missing';
 const WITHOUT_FILES =
-  'your workstation downloads programs from dl.k8s.io and github.com. ' +
-  'If it does not reach them, write spec.distribution.fileMirror';
+  'your workstation downloads programs from dl.k8s.io and github.com. If it does not reach them, write spec.distribution.fileMirror';
 
 function draftRepository(draft: Draft, registry: string, found: Found | undefined): void {
   if (found === undefined || found.value === registry) return;

@@ -48,8 +48,7 @@ function draftAddress(draft: Draft, path: DocumentPath, node: Machine, sshHost: 
   if (ip !== undefined) draft.leave(ip, why);
   draft.ask(
     path,
-    `${ip === undefined ? 'The host has no ip' : `ip was left out, because ${why}`}. ` +
-      'kubectl get nodes -o wide shows the address',
+    `${ip === undefined ? 'The host has no ip' : `ip was left out, because ${why}`}. kubectl get nodes -o wide shows the address`,
   );
   return undefined;
 }

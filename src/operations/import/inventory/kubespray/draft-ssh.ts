@@ -28,8 +28,7 @@ export function draftSsh(draft: Draft, nodes: readonly Machine[], bastion: Machi
   );
   if (settings.some((ofNode) => !ofNode.some(({ path }) => path.at(-1) === 'user')))
     draft.notes.push(
-      'not every node has an ansible_user. ' +
-        'kubewright logs in as root, unless you set spec.ssh.user or spec.ssh.userFromConfig',
+      'not every node has an ansible_user. kubewright logs in as root, unless you set spec.ssh.user or spec.ssh.userFromConfig',
     );
   if (
     settings

@@ -94,8 +94,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
         '(kube(adm|ctl|let)|cni|crictl|etcd|runc|containerd|nerdctl|helm|' +
         'calicoctl|calico_crds|ciliumcli)_download_url)$',
     ),
-    'kubewright takes mirrors of images in spec.registries. spec.distribution.fileMirror names one mirror for ' +
-      'programs, with folders such as dl.k8s.io and github.com. Nodes take packages from their own sources',
+    'kubewright takes mirrors of images in spec.registries. spec.distribution.fileMirror names one mirror for programs, with folders such as dl.k8s.io and github.com. Nodes take packages from their own sources',
   ],
   [/^(helm|krew)_/, 'kubewright installs no tools for users on the nodes'],
   [/^(calico|cilium)_version$/, 'write it as the version of its chart, under spec.addons.charts'],
@@ -128,8 +127,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /^(enable_)?(core|nodelocal|sky)?dns_|^(enable_nodelocaldns|searchdomains|nameservers|ndots|resolvconf_mode)$/,
-    'spec.dns has no such setting. ' +
-      'kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are',
+    'spec.dns has no such setting. kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are',
   ],
   [
     /^(container_manager$|containerd_|docker_|crio_|kata_|gvisor_)/,
@@ -142,8 +140,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^kube_oidc_/, 'it has no effect without kube_oidc_auth, a URL and a client ID, or with an authentication file'],
   [
     /^(kubernetes_)?audit_webhook|^kube_webhook_/,
-    'the address of a webhook may be a secret. ' +
-      'Write its kubeconfig into a file, and name that in spec.controlPlane.files',
+    'the address of a webhook may be a secret. Write its kubeconfig into a file, and name that in spec.controlPlane.files',
   ],
   [/^etcd_/, 'kubewright runs etcd as a static pod on each control plane. Set further flags in spec.controlPlane.etcd'],
   [/^ntp_/, 'the files of a time service depend on the distribution. Write them under spec.os.files'],

@@ -81,9 +81,7 @@ function ofEtcdLayout(machines: readonly Machine[]): readonly Seen[] {
   const group = { name: 'the group etcd', place: odd.place };
   const { length } = machines.filter(isControlPlane);
   if (length < LEAST_CONTROL_PLANES_FOR_MOVE) {
-    const why =
-      `adopt moves etcd only to ${LEAST_CONTROL_PLANES_FOR_MOVE} or more control planes, ` +
-      `and the inventory has ${length}. Add control planes with Kubespray first`;
+    const why = `adopt moves etcd only to ${LEAST_CONTROL_PLANES_FOR_MOVE} or more control planes, and the inventory has ${length}. Add control planes with Kubespray first`;
     return [{ ...group, why, isCertain: true }];
   }
   const why = 'copy /etc/ssl/etcd/ssl/ca-key.pem from a host of etcd to the same path on one control plane';

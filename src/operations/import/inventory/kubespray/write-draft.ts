@@ -63,10 +63,7 @@ export function writeDraft(draft: Draft, options: LoadOptions): WrittenDraft {
 
 function wordsOf(problem: Problem): string {
   if (problem.code === 'version-unknown')
-    return (
-      `${problem.message}. To audit the running cluster, use kubewright audit --host. ` +
-      `For a new cluster, ${problem.fix}`
-    );
+    return `${problem.message}. To audit the running cluster, use kubewright audit --host. For a new cluster, ${problem.fix}`;
   return `${LABELS[problem.severity]}${problem.message}. Fix: ${problem.fix}`;
 }
 

@@ -1,7 +1,5 @@
-import { parse } from 'yaml';
-import { keepRecent } from '../../util/keep-results.ts';
-
-export type Fields = Readonly<Record<string, unknown>>;
+import { isMap, parse, parseAllDocuments, type Document } from 'yaml';
+import { keepRecent } from '../util/keep-results.ts';
 
 /** A plan reads the same few texts many times, and parsing is most of its work. */
 const recent = keepRecent<unknown>(100);
@@ -29,11 +27,16 @@ function parsed(text: string): unknown {
   }
 }
 
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 /** Whether the value is absent, or a list of such items. */
 export function isListOf<T>(value: unknown, isOne: (each: unknown) => each is T): boolean {
   return value === undefined || value === null || (Array.isArray(value) && value.every(isOne));
+}
+
+/**
+ * The configuration in a text, as kubeadm and kube-proxy read it. They only warn of a repeated key.
+ * Undefined if they cannot read it either.
+ */
+export function lenientDocument(text: string): Document | undefined {
+  const [first] = parseAllDocuments(text, { uniqueKeys: false, logLevel: 'silent' });
+  return first?.errors.length === 0 && isMap(first.contents) ? first : undefined;
 }
