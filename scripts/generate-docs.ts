@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { allowPage } from './docs/allow-page.ts';
 import { clusterFilePage } from './docs/cluster-file-page.ts';
 import { commandsPage } from './docs/commands-page.ts';
+import { countsPage } from './docs/counts-page.ts';
 import { errorsPage } from './docs/errors-page.ts';
 import { performancePage, withHeadlineFigures } from './docs/performance-page.ts';
 import { RULE_FOLDERS, rulePages } from './docs/rule-pages.ts';
@@ -18,6 +19,7 @@ const documents: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/allow.md': allowPage,
   'docs/cluster-file.md': clusterFilePage,
   'docs/commands.md': commandsPage,
+  'docs/design/counts.md': countsPage,
   'docs/errors.md': errorsPage,
   'docs/performance.md': performancePage,
   'docs/support.md': supportPage,

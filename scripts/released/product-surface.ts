@@ -23,19 +23,29 @@ const LIBRARY = join(ROOT, 'src/main/library.ts');
 export async function productSurface(): Promise<Surface> {
   const { clusterFileSchemaJson } = await verbs.schema();
   return [
-    ...commandSurface('kubewright', buildCli({ name: 'kubewright', version: '', text: text_en }).root),
+    ...commandsOfProduct(),
     ...schemaSurface('file', [clusterFileSchemaJson()], 'input'),
     ...(await jsonSurface()),
     ...Object.entries(errorCodes).map(([code, { exitCode }]): Place => [`error ${code}`, `exit ${exitCode}`]),
-    ...auditRules.map(({ code }): Place => [`audit ${code}`]),
-    ...causeRules.map(({ code }): Place => [`cause ${code}`]),
-    ...preflightRules.map(({ code }): Place => [`preflight ${code}`]),
-    ...[...verifyRules, ...damageCodes].map(({ code }): Place => [`verify ${code}`]),
+    ...ruleSurface(),
     ...librarySurface(LIBRARY, readFileSync(LIBRARY, 'utf8')),
   ];
 }
 
 /** Every schema of the contract that has a header, by its `kind`. */
+export function commandsOfProduct(): Surface {
+  return commandSurface('kubewright', buildCli({ name: 'kubewright', version: '', text: text_en }).root);
+}
+
+export function ruleSurface(): Surface {
+  return [
+    ...auditRules.map(({ code }): Place => [`audit ${code}`]),
+    ...causeRules.map(({ code }): Place => [`cause ${code}`]),
+    ...preflightRules.map(({ code }): Place => [`preflight ${code}`]),
+    ...[...verifyRules, ...damageCodes].map(({ code }): Place => [`verify ${code}`]),
+  ];
+}
+
 async function jsonSurface(): Promise<Surface> {
   const files = readdirSync(CONTRACT, { recursive: true, encoding: 'utf8' }).toSorted();
   const sources = files.filter((file) => /(?<!\.test)\.ts$/.test(file));

@@ -58,7 +58,7 @@ export function renderSummary(plan: PlanJson, { paint, ...view }: SummaryView): 
   );
 }
 
-/** One line for each round of a rotation, in their order. `--dry-run` has the details. */
+/** One line for each kind of step, in their order. `--dry-run` has the details. */
 export function renderOutline({ cluster, steps, workloads = [] }: PlanJson, paint: Paint): string {
   if (steps.length === 0) return '';
   const nodesOf = new Map<string, string[]>();

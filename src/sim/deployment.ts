@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { PREVIEW, TRIAL } from '../app/consents/consents.ts';
-import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
+import { planWithArtifacts } from './plan-with-artifacts.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import type { Restoring } from '../app/deploy/restoring.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';

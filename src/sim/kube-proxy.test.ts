@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { TRIAL } from '../app/consents/consents.ts';
-import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
+import { planWithArtifacts } from './plan-with-artifacts.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { SWITCH_DUE_ANNOTATION } from '../facts/kube-proxy-state.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Consent } from '../app/consents/consents.ts';
-import { planWithArtifacts, type MadeFor } from '../app/deploy/plan-cluster.ts';
+import { planWithArtifacts, type MadeFor } from './plan-with-artifacts.ts';
 import { releaseWith } from '../app/releases/settle-release.ts';
 import { acceptedMinors, releases } from '../catalogue/catalogue.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';

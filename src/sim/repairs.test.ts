@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { parseConsent } from '../app/consents/consent-words.ts';
 import { PREVIEW, type Purpose } from '../app/consents/consents.ts';
-import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
+import { planWithArtifacts } from './plan-with-artifacts.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { FileHealth } from '../facts/damage/flaws.ts';

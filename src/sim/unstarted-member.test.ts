@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
-import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
+import { planWithArtifacts } from './plan-with-artifacts.ts';
 import type { Consent } from '../app/consents/consents.ts';
 import { clusterStatus } from '../app/inspect/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';

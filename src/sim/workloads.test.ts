@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { parseConsent } from '../app/consents/consent-words.ts';
 import { PREVIEW } from '../app/consents/consents.ts';
-import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
+import { planWithArtifacts } from './plan-with-artifacts.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { DRAINED_ANNOTATION } from '../facts/cluster-facts.ts';
@@ -286,4 +286,15 @@ describe('what depends on a node that leaves', () => {
       /depends on w-1 +Secret shop\/db has 10.0.0.21 in data.host/,
     );
   });
+});
+
+it('lists every flag that a run lacks in one refusal, and runs with them', async () => {
+  const [world, loaded] = [running(database), fileWith(WITHOUT)];
+  await expect(planToRun(world, loaded)).rejects.toMatchObject({
+    code: 'refused',
+    message: 'apply would remove w-1 from the cluster, and data would be lost on w-1; nothing was changed',
+    details: expect.arrayContaining([expect.stringContaining('w-1: worker'), expect.stringContaining('db')]),
+    hint: 'fix what is listed, or add --allow remove=w-1 --allow data-loss=w-1',
+  });
+  expect((await planToRun(world, loaded, 'remove=w-1', 'data-loss=w-1')).plan.steps).not.toEqual([]);
 });

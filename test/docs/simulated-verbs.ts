@@ -3,7 +3,7 @@ import * as clusterFile from '../../src/app/files/cluster-file.ts';
 import * as editedFile from '../../src/app/files/save-edited-file.ts';
 import type { Reach } from '../../src/app/fleet/fleet.ts';
 import * as reset from '../../src/app/reset/plan-cluster-reset.ts';
-import { planWithArtifacts } from '../../src/app/deploy/plan-cluster.ts';
+import { planWithArtifacts } from '../../src/sim/plan-with-artifacts.ts';
 import type { FakeVerbs } from '../../src/app/testing/fake-verbs.ts';
 import { reportJson } from '../../src/contract/report.ts';
 import { toHostId } from '../../src/plan/plan.ts';

@@ -1,6 +1,6 @@
-import { AppError } from '../../errors/app-error.ts';
 import type { addonWords } from './allow.ts';
 import type { Purpose } from './consents.ts';
+import { requireFlags } from './missing-consents.ts';
 
 export interface AddonConsent {
   readonly code: (typeof addonWords)[number]['code'];
@@ -33,9 +33,13 @@ export function checkAddonConsents(
   const missing = needed.filter(
     ({ code, addon }) => !purpose.consents.allowed.some((given) => given.code === code && given.node === addon),
   );
-  if (missing.length === 0) return [];
-  throw new AppError('refused', 'apply would delete or take over objects of add-ons; nothing was changed', {
-    details: missing.map(({ addon, why }) => `${addon}: ${why}`),
-    hint: `to continue, add ${[...new Set(missing.map(flagOf))].join(' ')}`,
-  });
+  const flags = [...new Set(missing.map(flagOf))];
+  if (flags.length > 0)
+    requireFlags(purpose, {
+      what: 'apply would delete or take over objects of add-ons',
+      details: missing.map(({ addon, why }) => `${addon}: ${why}`),
+      flags,
+      hint: `to continue, add ${flags.join(' ')}`,
+    });
+  return [];
 }

@@ -13,6 +13,18 @@ export interface Consents {
   readonly ask?: (report: ReportJson) => Promise<boolean>;
 }
 
+/** A harm that the user has not allowed. */
+export interface MissingConsent {
+  /** What the run would do, as a sentence. */
+  readonly what: string;
+  readonly details?: readonly string[];
+  readonly flags: readonly string[];
+  /** The advice if no other consent is missing. It has the flags. */
+  readonly hint: string;
+  /** The report of preflight. */
+  readonly answer?: object;
+}
+
 /** Why a plan is made. */
 export type Purpose =
   /**
@@ -26,7 +38,13 @@ export type Purpose =
    * The plan will run. `takeOver`: ID of a run that the user wants to end.
    * Its locks are taken as soon as they are seen, even if the run is alive.
    */
-  | { readonly kind: 'run'; readonly consents: Consents; readonly takeOver?: string | undefined };
+  | {
+      readonly kind: 'run';
+      readonly consents: Consents;
+      readonly takeOver?: string | undefined;
+      /** Only `withOneRefusal` sets it. */
+      readonly missing?: MissingConsent[];
+    };
 
 export const PREVIEW: Purpose = { kind: 'preview' };
 export const TRIAL: Purpose = { kind: 'trial' };

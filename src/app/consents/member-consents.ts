@@ -1,6 +1,6 @@
-import { AppError } from '../../errors/app-error.ts';
 import type { UnstartedMember } from '../../planners/nodes/unstarted-members.ts';
 import type { Purpose } from './consents.ts';
+import { requireFlags } from './missing-consents.ts';
 
 /** As in `--allow unstarted-member=10.0.0.14`. The member has no name, so its address stands for it. */
 const UNSTARTED_MEMBER = 'unstarted-member';
@@ -26,12 +26,10 @@ export function checkMemberConsents(
   if (consents === undefined)
     for (const member of missing) onProgress(`${wordsOf(member)}; apply needs ${flagOf(member)}`);
   else if (missing.length > 0)
-    throw new AppError(
-      'refused',
-      'apply would remove a member from etcd, because it blocks the join of a control plane; nothing was changed',
-      {
-        details: missing.map(wordsOf),
-        hint: `if nobody is adding that machine now, add ${missing.map(flagOf).join(' ')}`,
-      },
-    );
+    requireFlags(purpose, {
+      what: 'apply would remove a member from etcd, because it blocks the join of a control plane',
+      details: missing.map(wordsOf),
+      flags: missing.map(flagOf),
+      hint: `if nobody is adding that machine now, add ${missing.map(flagOf).join(' ')}`,
+    });
 }

@@ -1,9 +1,9 @@
 import type { Minor } from '../../catalogue/release.ts';
-import { AppError } from '../../errors/app-error.ts';
 import { configuredVersion } from '../../facts/node-versions.ts';
 import { isBefore } from '../../model/kubernetes-version.ts';
 import { plansInit } from '../../planners/deploy/plan-deploy.ts';
 import type { Purpose } from './consents.ts';
+import { requireFlags } from './missing-consents.ts';
 
 type Seen = Parameters<typeof plansInit>[0];
 
@@ -31,7 +31,10 @@ export function checkNextMinorConsent(
     return [nextMinorFlag(minor)];
   }
   if (purpose.consents.allowed.some(({ code, node }) => code === NEXT_MINOR && node === minor.minor)) return [];
-  throw new AppError('refused', `${words}; nothing was changed`, {
+  requireFlags(purpose, {
+    what: words,
+    flags: [nextMinorFlag(minor)],
     hint: `update kubewright. To continue with this one, add ${nextMinorFlag(minor)}`,
   });
+  return [];
 }

@@ -1,8 +1,8 @@
-import { AppError } from '../../errors/app-error.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
 import { membershipWords } from './allow.ts';
 import { wordsOfConsent } from './consent-words.ts';
 import type { Consent, Consents, Purpose } from './consents.ts';
+import { requireFlags } from './missing-consents.ts';
 
 export const isOfMembership = ({ code }: Consent): boolean => membershipWords.some((word) => word.code === code);
 
@@ -43,7 +43,9 @@ export function checkRemovalConsents(
       );
   if (consents === undefined || missing.length === 0) return;
   const names = missing.map(({ node }) => node).join(', ');
-  throw new AppError('refused', `apply would remove ${names} from the cluster; nothing was changed`, {
+  requireFlags(purpose, {
+    what: `apply would remove ${names} from the cluster`,
+    flags: missing.map(flagOf),
     details: [
       ...missing.map(
         ({ node, role, what }) =>

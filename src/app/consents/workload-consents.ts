@@ -1,9 +1,9 @@
 import type { NodeWorkloadsJson } from '../../contract/workloads.ts';
-import { AppError } from '../../errors/app-error.ts';
 import { WORKLOAD_CODES } from '../../facts/workloads/concern.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { parseConsent, wordsOfConsent } from './consent-words.ts';
-import type { Consent, Consents } from './consents.ts';
+import type { Consent, Consents, Purpose } from './consents.ts';
+import { requireFlags } from './missing-consents.ts';
 
 const SHOWN = 30;
 /** For more nodes, the flag without a node is easier to type. */
@@ -48,9 +48,9 @@ export function unknownNodeLines({ allowed }: Consents, nodes: readonly string[]
     );
 }
 
-/** Throws `refused` with every pod and volume whose fate the user has not allowed. */
-export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], { allowed }: Consents): void {
-  const open = unallowedOf(workloads, allowed);
+/** Rejects a run with every pod and volume whose fate the user has not allowed. */
+export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], purpose: Purpose): void {
+  const open = purpose.kind === 'run' ? unallowedOf(workloads, purpose.consents.allowed) : [];
   if (open.length === 0) return;
   const effects = new Set(open.flatMap(({ concerns }) => concerns.map(({ effect }) => effect)));
   const what = effects.has('loses-data')
@@ -62,7 +62,9 @@ export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], {
   const tries = effects.has('cannot-move')
     ? '. With blocked-drain, kubewright cordons the node, waits for the pods, and uncordons it if they stay'
     : '';
-  throw new AppError('refused', `${what} ${nameRanges(open.map(({ node }) => node))}; nothing was changed`, {
+  requireFlags(purpose, {
+    what: `${what} ${nameRanges(open.map(({ node }) => node))}`,
+    flags: workloadFlags(open),
     details:
       lines.length > SHOWN
         ? [...lines.slice(0, SHOWN), `and ${lines.length - SHOWN} more, which the plan lists`]

@@ -2,8 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { builtInChanges } from '../../addons/run/built-in-changes.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { bytesToSend } from '../../artifacts/packed-artifacts.ts';
-import { everyRelease } from '../../catalogue/catalogue.ts';
-import type { Release } from '../../catalogue/release.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
 import { planDeploy, type DeployAnswer, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { quote } from '../../shell/quote.ts';
@@ -15,6 +13,7 @@ import { checkAddonConsents } from '../consents/addon-consents.ts';
 import { checkConsents, checkDead, checkUntil, consentsForNext } from '../consents/check-consents.ts';
 import { TRIAL } from '../consents/consents.ts';
 import { memberFlags } from '../consents/member-consents.ts';
+import { refuseMissingFlags, withOneRefusal } from '../consents/missing-consents.ts';
 import { checkNextMinorConsent } from '../consents/next-minor-consent.ts';
 import { removalFlags } from '../consents/removal-consents.ts';
 import { unknownNodeLines } from '../consents/workload-consents.ts';
@@ -29,77 +28,145 @@ import { doubtLines } from '../refusals/refuse-disputed.ts';
 import { refuseWhatCannotBe, unseenMachines } from '../refusals/refuse-plan.ts';
 import { refuseUnallowed } from '../refusals/refuse-unallowed.ts';
 import { refuseOlderRelease, refuseUnknownEtcd } from '../refusals/refuse-versions.ts';
-import { sourceAtHand, type ArtifactSource } from '../releases/artifact-source.ts';
+import type { ArtifactSource } from '../releases/artifact-source.ts';
 import { lockedSources } from './locked-sources.ts';
 import { firstLook, lookAgain, type Look } from './look-for-plan.ts';
 import { oldPluginNotice } from './old-plugin-notice.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
-import { planStage, type Between, type Sources } from './plan-stage.ts';
+import { planStage, type Sources } from './plan-stage.ts';
 import { withAddons } from './plan-with-addons.ts';
 import { preflight, type Passed } from './preflight.ts';
 import { diagnoseForPlan, LeftDamage, planRepairStage } from './repair-stage.ts';
 
-/**
- * Looks at every machine and plans the changes to reach the state in the cluster file. Changes nothing. Errors that do
- * not depend on artifacts are thrown at the first look, before anything is built.
- * These are the report of preflight and the errors of `refuseWhatCannotBe`.
- */
+/** Looks at every machine and plans the changes to reach the state in the cluster file. Changes nothing. */
 export async function planCluster(loaded: LoadedCluster, given: PlanContext): Promise<PlannedCluster> {
   const context = checkedContext(loaded, given);
   sayWhatIsLeft(loaded.cluster.wide.name, context);
-  if (context.artifacts !== undefined) return planVersion(loaded, context.artifacts, context);
+  if (context.artifacts !== undefined) return planWithSources(loaded, { last: context.artifacts }, context);
   const sources = await lockedSources(loaded, context, (presumed) => refuseEarly(loaded, presumed, context));
-  return withTransferSize(
-    sources.withNewLock(
-      await planNextVersion(loaded, sources, {
-        ...context,
-        lockedAddons: sources.lockedAddons,
-        lastVersion: loaded.cluster.wide.kubernetesVersion,
-      }),
-    ),
-  );
+  const lastVersion = loaded.cluster.wide.kubernetesVersion;
+  const planned = await planWithSources(loaded, sources, {
+    ...context,
+    lockedAddons: sources.lockedAddons,
+    lastVersion,
+  });
+  return withTransferSize(sources.withNewLock(planned));
+}
+
+/** The first half of the way of a plan. It decides what to plan: a repair, a version on the way, or the file. */
+export function planWithSources(loaded: LoadedCluster, sources: Sources, given: PlanContext): Promise<PlannedCluster> {
+  return withOneRefusal(given.purpose, async (purpose) => {
+    const context = { ...given, purpose };
+
+    // 1. Look.
+    const first = await firstLook(loaded, sources.last, context);
+
+    // 2. Repair before all else. A restore replaces what is broken, and a command that edits the file has its own task.
+    const isPlain = context.restoring === undefined && loaded.edited === undefined && context.takenOver === undefined;
+    const diagnosed = isPlain ? await diagnoseForPlan(loaded, first, context) : undefined;
+    const repair = diagnosed && (await planRepairStage(loaded, sources.last, diagnosed, context));
+    if (repair !== undefined) return repair;
+    const look = diagnosed?.look ?? first;
+    const left = new LeftDamage({ look, damages: diagnosed?.damages ?? [] }, context);
+
+    // 3. Choose the version: the next minor version on the way, or else the one in the file.
+    try {
+      refuseUnknownEtcd(sources.last.release);
+      const flags = checkNextMinorConsent(loaded.minor, look.input, context);
+      const planOnTheWay = async (at: LoadedCluster, source: ArtifactSource, isTrial: boolean) => {
+        const own = isTrial ? { ...context, ...SILENT_TRIAL } : context;
+        return planVersion(at, source, await firstLook(at, source, own), { ...own, left });
+      };
+      const planned =
+        (await planStage(loaded, look.input.snapshot, { ...context, ...sources, plan: planOnTheWay })) ??
+        (await planVersion(loaded, sources.last, look, { ...context, left }));
+      await sources.refuseUnfit?.(look.input, planned.json.changes ?? []);
+      return { ...withFlagsAndFaults(planned, flags, left), repaired: context.repaired };
+    } catch (error) {
+      throw left.explain(error, ` -f ${quote(loaded.path)}`);
+    }
+  });
+}
+
+/** The second half. It plans for exactly the version in `loaded`. */
+async function planVersion(
+  loaded: LoadedCluster,
+  source: ArtifactSource,
+  first: Look,
+  { left, ...context }: PlanContext & { readonly left: LeftDamage },
+): Promise<PlannedCluster> {
+  const { cluster } = loaded;
+
+  // 4. Judge the machines, before anything is built.
+  refuseOlderRelease(loaded, first.input);
+  const { flags: warningFlags, ignoredChecks } = await judgeMachines(loaded, source, first, context);
+
+  // 5. Get programs, images and charts.
+  const { obtained, look } = await obtainArtifacts(loaded, source, first, context);
+  const { aside, published, fleet } = look;
+  const addons = await withAddons(loaded, look, { ...context, source, obtained, fleet });
+  const { snapshot } = addons.input;
+
+  // 6. Plan. Earlier runs of the planner only decide what to observe or fetch, so they lack these inputs.
+  const artifacts = artifactRefsOf(addons.obtained, published);
+  const answer = planDespite(left, { ...addons.input, aside, ignoredChecks, artifacts });
+  refuseWhatCannotBe(loaded, snapshot, answer);
+  checkWellFormed(answer.plan, new Set(addons.given.keys()));
+
+  // 7. Find the harm that needs `--allow`.
+  const addonFlags = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
+  const notice = oldPluginNotice(addons.input, context.lastVersion ?? cluster.wide.kubernetesVersion);
+  if (notice !== undefined) context.onProgress(notice);
+  sayUnknownNodes(look.input, answer.removals, context);
+  const judged = await refuseUnallowed(answer, cluster, snapshot, { ...context, fleet });
+  const { plan, workloads, dependents } = judged;
+  const ofMembers = [...removalFlags(answer.removals), ...memberFlags(answer.unstarted)];
+  const consentsNeeded =
+    context.purpose.kind === 'run' ? [] : [...warningFlags, ...ofMembers, ...addonFlags, ...judged.allow];
+
+  const addonChanges = [...builtInChanges(answer.plan, snapshot), ...addons.changes];
+  const json = {
+    ...toJson(cluster.wide.name, plan),
+    changes: changesJson(answer.changes),
+    ...(answer.keys.length > 0 && { settings: settingsJson(answer.keys) }),
+    ...(addonChanges.length > 0 && { addons: addonChanges }),
+    allow: consentsNeeded.map(wordOf),
+    ...(workloads !== undefined && { workloads }),
+    ...(dependents.length > 0 && { dependents }),
+  };
+  return {
+    ...runnableFor(cluster, snapshot),
+    ...{ fleet, loaded, consentsNeeded, plan, json, snapshot, obtained },
+    given: addons.given,
+    refused: answer.refused,
+    addonPins: addons.pins,
+    artifacts: filesOf(addons.obtained),
+  };
+}
+
+const SILENT_TRIAL = { purpose: TRIAL, onProgress: (): void => undefined };
+
+const wordOf = (flag: string): string => flag.replace('--allow ', '');
+
+function withFlagsAndFaults(planned: PlannedCluster, flags: readonly string[], { faults }: LeftDamage): PlannedCluster {
+  const allow = [...flags.map(wordOf), ...(planned.json.allow ?? [])];
+  return {
+    ...planned,
+    consentsNeeded: [...flags, ...planned.consentsNeeded],
+    json: { ...planned.json, allow, ...(faults.length > 0 && { faults }) },
+  };
 }
 
 /** Throws what needs no exact release. Asking its kubeadm may take a build of some minutes. */
 async function refuseEarly(loaded: LoadedCluster, presumed: ArtifactSource, context: PlanContext): Promise<void> {
-  // The look of a restore may ask questions.
+  // When a restore looks at the machines, it may ask the user questions. So it must look only once.
   if (context.restoring !== undefined) return;
   const look = await firstLook(loaded, presumed, context);
   refuseOlderRelease(loaded, look.input);
   checkNextMinorConsent(loaded.minor, look.input, { ...context, onProgress: () => undefined });
   // Preflight judges a running cluster for the next version on its way.
   if (look.input.snapshot.cluster.state === 'known') return;
-  await judgeMachines(loaded, presumed, look, { ...context, purpose: TRIAL, onProgress: () => undefined });
-}
-
-/** Artifacts that already exist, for each version. */
-export type MadeFor = (version: string) => {
-  readonly release: Release;
-  readonly artifacts: PlannedCluster['artifacts'];
-};
-
-/** Like `planCluster`, with artifacts that already exist. */
-export function planWithArtifacts(
-  loaded: LoadedCluster,
-  madeFor: MadeFor,
-  context: PlanContext,
-): Promise<PlannedCluster> {
-  const sourceOf = (version: string): ArtifactSource => {
-    const { release, artifacts } = madeFor(version);
-    return sourceAtHand(release, artifacts);
-  };
-  const choose: Between['choose'] = async (minor) => {
-    const version = everyRelease.findLast((each) => each.minor === minor)?.kubernetes;
-    return version && { version, why: 'the newest one that is known' };
-  };
-  return planNextVersion(
-    loaded,
-    {
-      last: sourceOf(loaded.cluster.wide.kubernetesVersion),
-      between: { choose, sourceOf: async (version) => sourceOf(version) },
-    },
-    context,
-  );
+  await judgeMachines(loaded, presumed, look, { ...context, ...SILENT_TRIAL });
 }
 
 /**
@@ -116,118 +183,8 @@ function checkedContext({ cluster }: LoadedCluster, context: PlanContext): PlanC
     : context;
 }
 
-/** Plans for the version in the file, or for the next minor version on the way to it. */
-async function planNextVersion(loaded: LoadedCluster, sources: Sources, context: PlanContext): Promise<PlannedCluster> {
-  const first = await firstLook(loaded, sources.last, context);
-  // A restore replaces what is broken, and a command that edits the file has its own task.
-  const isPlain = context.restoring === undefined && loaded.edited === undefined && context.takenOver === undefined;
-  const diagnosed = isPlain ? await diagnoseForPlan(loaded, first, context) : undefined;
-  const repair = diagnosed && (await planRepairStage(loaded, sources.last, diagnosed, context));
-  if (repair !== undefined) return repair;
-  const look = diagnosed?.look ?? first;
-  const left = new LeftDamage({ look, damages: diagnosed?.damages ?? [] }, context);
-  const planned = await planPastRepairs(loaded, sources, look, { ...context, left }).catch((error: unknown) =>
-    Promise.reject(left.explain(error, ` -f ${quote(loaded.path)}`)),
-  );
-  const json = left.faults.length === 0 ? planned.json : { ...planned.json, faults: left.faults };
-  return { ...planned, json, repaired: context.repaired };
-}
-
-type AfterRepairs = PlanContext & { readonly left?: LeftDamage };
-
-async function planPastRepairs(
-  loaded: LoadedCluster,
-  sources: Sources,
-  look: Look,
-  context: AfterRepairs,
-): Promise<PlannedCluster> {
-  const trial: PlanContext = { ...context, purpose: TRIAL, onProgress: () => undefined };
-  refuseUnknownEtcd(sources.last.release);
-  const flags = checkNextMinorConsent(loaded.minor, look.input, context);
-  const stage = await planStage(loaded, look.input.snapshot, {
-    ...context,
-    ...sources,
-    plan: (at, source, isTrial) => planVersion(at, source, isTrial ? trial : context),
-  });
-  const planned = stage ?? (await planAfterLook(loaded, sources.last, look, context));
-  await sources.refuseUnfit?.(look.input, planned.json.changes ?? []);
-  if (flags.length === 0) return planned;
-  const allow = [...flags.map((flag) => flag.replace('--allow ', '')), ...(planned.json.allow ?? [])];
-  return { ...planned, consentsNeeded: [...flags, ...planned.consentsNeeded], json: { ...planned.json, allow } };
-}
-
-/** Plans for exactly the version in the file. */
-async function planVersion(
-  loaded: LoadedCluster,
-  source: ArtifactSource,
-  context: PlanContext,
-): Promise<PlannedCluster> {
-  return planAfterLook(loaded, source, await firstLook(loaded, source, context), context);
-}
-
-async function planAfterLook(
-  loaded: LoadedCluster,
-  source: ArtifactSource,
-  first: Look,
-  context: AfterRepairs,
-): Promise<PlannedCluster> {
-  const { cluster } = loaded;
-  refuseOlderRelease(loaded, first.input);
-  const { flags: warningFlags, ignoredChecks } = await judgeMachines(loaded, source, first, context);
-  const { obtained, look } = await obtainArtifacts(loaded, source, first, context);
-  const { aside, published, fleet } = look;
-  const addons = await withAddons(loaded, look, { ...context, source, obtained, fleet });
-  const { input, given: secrets } = addons;
-  const { snapshot } = input;
-
-  // This run makes the plan. Earlier runs of the planner decide what to observe or fetch, so they lack these inputs.
-  const artifacts = artifactRefsOf(addons.obtained, published);
-  const answer = planDespite(context.left, { ...input, aside, ignoredChecks, artifacts });
-  const { refused, removals, unstarted, changes } = answer;
-  refuseWhatCannotBe(loaded, snapshot, answer);
-  checkWellFormed(answer.plan, new Set(secrets.keys()));
-  const addonFlags = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
-  const addonChanges = [...builtInChanges(answer.plan, snapshot), ...addons.changes];
-  const notice = oldPluginNotice(input, context.lastVersion ?? cluster.wide.kubernetesVersion);
-  if (notice !== undefined) context.onProgress(notice);
-  sayUnknownNodes(look.input, removals, context);
-  const { plan, workloads, dependents, allow } = await refuseUnallowed(answer, cluster, snapshot, {
-    ...context,
-    fleet,
-  });
-
-  const consentsNeeded =
-    context.purpose.kind === 'run'
-      ? []
-      : [...warningFlags, ...removalFlags(removals), ...memberFlags(unstarted), ...addonFlags, ...allow];
-  const json = {
-    ...toJson(cluster.wide.name, plan),
-    changes: changesJson(changes),
-    ...(answer.keys.length > 0 && { settings: settingsJson(answer.keys) }),
-    ...(addonChanges.length > 0 && { addons: addonChanges }),
-    allow: consentsNeeded.map((flag) => flag.replace('--allow ', '')),
-    ...(workloads !== undefined && { workloads }),
-    ...(dependents.length > 0 && { dependents }),
-  };
-  return {
-    ...runnableFor(cluster, snapshot),
-    fleet,
-    loaded,
-    consentsNeeded,
-    given: secrets,
-    plan,
-    json,
-    refused,
-    snapshot,
-    obtained,
-    addonPins: addons.pins,
-    artifacts: filesOf(addons.obtained),
-  };
-}
-
-function planDespite(left: LeftDamage | undefined, input: DeployInput): DeployAnswer {
+function planDespite(left: LeftDamage, input: DeployInput): DeployAnswer {
   const answer = planDeploy(input);
-  if (left === undefined) return answer;
   const damaged = left.hopelessNodes(answer.plan);
   return left.limit(damaged.size === 0 ? answer : planDeploy({ ...input, damaged }));
 }
@@ -291,6 +248,7 @@ async function obtainArtifacts(
   if (missing === 0) return { obtained: await source.obtain(wanted), look };
   // This run of the planner only gives refusals. Its plan lacks the artifacts, and is old after the download.
   refuseWhatCannotBe(loaded, look.input.snapshot, planDeploy({ ...look.input, aside: look.aside }));
+  refuseMissingFlags(context.purpose);
   context.onProgress(gettingWords(missing, source, wanted));
   const obtained = await source.obtain(wanted);
   context.onProgress('looking at the machines again, because the first look is old');

@@ -11,6 +11,7 @@ import { loadedAt } from '../files/loaded-at.ts';
 import type { ArtifactSource } from '../releases/artifact-source.ts';
 import type { ChosenRelease } from '../releases/release-between.ts';
 import type { Seen } from './given-settings.ts';
+import { refuseMissingFlags } from '../consents/missing-consents.ts';
 
 /** Where an upgrade over several minor versions gets the releases between. */
 export interface Between {
@@ -22,7 +23,8 @@ export interface Between {
 export interface Sources {
   /** The source for the version in the file. */
   readonly last: ArtifactSource;
-  readonly between: Between;
+  /** Without it, there is no upgrade over several minor versions. */
+  readonly between?: Between;
   /** Asks the programs of the last version about a plan with these changes. Absent if they are no real programs. */
   readonly refuseUnfit?: (seen: Seen, changes: readonly ChangeJson[]) => Promise<void>;
 }
@@ -52,7 +54,8 @@ export async function planStage<P extends AnyPlanned>(
 ): Promise<P | undefined> {
   const { between, last, purpose, until, onProgress, plan } = context;
   const stage = nextStage(loaded.cluster, seen);
-  if (stage === undefined) return undefined;
+  if (stage === undefined || between === undefined) return undefined;
+  refuseMissingFlags(purpose);
   const { begun, from, minor, isOfWorkers } = stage;
   const chosen =
     begun === undefined ? await between.choose(minor) : { version: begun, why: 'the upgrade to it has begun' };

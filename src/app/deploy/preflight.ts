@@ -39,6 +39,7 @@ import { tryNetwork } from '../look/try-network.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 import { fromMirror } from '../releases/artifact-source.ts';
 import { kubeletSettingsOf } from './kubelet-settings-of.ts';
+import { requireFlags } from '../consents/missing-consents.ts';
 
 export interface PreflightContext {
   readonly fleet: Fleet;
@@ -169,7 +170,12 @@ export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, conte
   const judged = await judgePreflight(loaded, snapshot, context, consents?.allowed ?? []);
   const { report, errors, warnings } = judged;
   if (errors.length > 0) throw refusal(judged);
-  if (warnings.length > 0 && consents !== undefined && (await consents.ask?.(report)) !== true) throw refusal(judged);
+  if (warnings.length > 0 && consents !== undefined && consents.ask === undefined) {
+    const what = `preflight found ${count(warnings.length, 'warning')}`;
+    requireFlags(purpose, { what, flags: flagsFor(warnings), hint: howToGoOn(judged), answer: report });
+    return { flags: [], ignoredChecks: judged.ignoredChecks };
+  }
+  if (warnings.length > 0 && (await consents?.ask?.(report)) === false) throw refusal(judged);
   const given = purpose.kind === 'preview' ? (purpose.allowed ?? []) : [];
   for (const line of passedWords({ ...judged, warnings: warnings.filter((warning) => !isAllowed(warning, given)) }))
     onProgress(line);

@@ -1,8 +1,7 @@
-import type { Consents } from '../consents/consents.ts';
+import type { Purpose } from '../consents/consents.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { searchAddresses } from '../look/search-addresses.ts';
 import type { DependentJson } from '../../contract/plan.ts';
-import { AppError } from '../../errors/app-error.ts';
 import { type Dependent, dependentsOf, lastStaticPods, PLUGIN_REPAIR } from '../../facts/dependents/dependents-of.ts';
 import type { AddressSearch } from '../../facts/dependents/parse-search.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
@@ -11,6 +10,7 @@ import type { Fact } from '../../plan/fact.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { networkAgentsOf } from '../../facts/network-agents.ts';
+import { requireFlags } from '../consents/missing-consents.ts';
 
 /** As in `--allow dependents=cp-1`. */
 const DEPENDENTS = 'dependents';
@@ -43,7 +43,7 @@ export async function judgeDependents(planned: Planned, context: SettleContext):
       ...(isVital && !isGone && { allow: `${DEPENDENTS}=${node}` }),
     }));
   });
-  if (purpose.kind === 'run') checkAllowed(dependents, purpose.consents);
+  checkAllowed(dependents, purpose);
   return dependents;
 }
 
@@ -77,13 +77,16 @@ function foundFor(removal: Removal, search: Fact<AddressSearch>, planned: Planne
   ];
 }
 
-function checkAllowed(dependents: readonly DependentJson[], { allowed }: Consents): void {
+function checkAllowed(dependents: readonly DependentJson[], purpose: Purpose): void {
+  if (purpose.kind !== 'run') return;
   const isAllowed = (name: string): boolean =>
-    allowed.some(({ code, node = name }) => code === DEPENDENTS && node === name);
+    purpose.consents.allowed.some(({ code, node = name }) => code === DEPENDENTS && node === name);
   const open = dependents.filter(({ node, allow }) => allow !== undefined && !isAllowed(node));
   if (open.length === 0) return;
   const nodes = nameRanges([...new Set(open.map(({ node }) => node))]);
-  throw new AppError('refused', `the cluster may depend on ${nodes}; nothing was changed`, {
+  requireFlags(purpose, {
+    what: `the cluster may depend on ${nodes}`,
+    flags: dependentFlags(open),
     details: open.map(({ node, object, why }) => `${node}: ${object} ${why}`),
     hint: `fix what is listed (for the network plugin, see ${PLUGIN_REPAIR}), or add ${dependentFlags(open).join(' ')}`,
   });

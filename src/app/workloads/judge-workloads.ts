@@ -73,7 +73,7 @@ export async function judgeWorkloads(
   const finishes = new Set([...returned, ...removals.map(({ node }) => node)]);
   const verdicts = judgeMaintenance({ nodes, arrivals, finishes, policy: cluster.wide.drain ?? DEFAULT_DRAIN }, facts);
   const workloads = verdicts.map(workloadsJson);
-  if (purpose.kind === 'run') checkWorkloadConsents(workloads, purpose.consents);
+  checkWorkloadConsents(workloads, purpose);
   return {
     plan: withExpectedLosses(withUnmanaged(plan, verdicts), verdicts),
     workloads: workloads.length === 0 ? undefined : workloads,

@@ -1,32 +1,21 @@
 import { applyAllows } from '../../app/consents/allow.ts';
-import { allowFlag, yesAliases, yesFlag } from '../flags/consent-flags.ts';
-import {
-  commonFlags,
-  deadFlag,
-  fileAliases,
-  fileFlag,
-  sourceFlag,
-  statsFlag,
-  takeOverFlag,
-  untilFlag,
-  verifyFlag,
-} from '../flags/flags.ts';
+import { allowFlag, yesAliases } from '../flags/consent-flags.ts';
+import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, untilFlag } from '../flags/flags.ts';
 import { bootTimeoutFlag, hostKeysFlag, sudoFlags } from '../flags/login-flags.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import type { ApplyFlags } from './apply.ts';
 import type { PlanFlags } from './plan.ts';
+import { carryOutFlags } from '../flags/carry-out-flags.ts';
 
 export const applyCommand = buildCommand<ApplyFlags, []>({
   loader: async () => (await import('./apply.ts')).apply,
   parameters: {
     flags: {
-      ...fileFlag,
+      ...carryOutFlags,
       ...sourceFlag,
-      ...sudoFlags,
       ...hostKeysFlag,
       ...bootTimeoutFlag,
-      ...commonFlags,
       check: { kind: 'boolean', optional: true, withNegated: false, brief: 'only check the machines' },
       ...allowFlag(applyAllows),
       plan: {
@@ -38,10 +27,6 @@ export const applyCommand = buildCommand<ApplyFlags, []>({
       },
       ...deadFlag,
       ...untilFlag,
-      ...takeOverFlag,
-      ...statsFlag,
-      ...verifyFlag,
-      ...yesFlag,
     },
     aliases: yesAliases,
   },

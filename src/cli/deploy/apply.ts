@@ -10,7 +10,7 @@ import { answer, say } from '../terminal.ts';
 import { applyWording } from './apply-wording.ts';
 import { withDeployment, type DeployFlags, type DeployWish } from './with-deployment.ts';
 
-export interface ApplyFlags extends BootTimeoutFlag, CommonFlags, DeployFlags, Omit<RunFlags, 'dryRun'> {
+export interface ApplyFlags extends BootTimeoutFlag, CommonFlags, DeployFlags, RunFlags {
   readonly check?: boolean;
   /** A reviewed plan. */
   readonly plan?: string;

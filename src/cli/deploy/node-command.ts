@@ -2,27 +2,22 @@ import { buildRouteMap } from '@stricli/core';
 import { applyAllows } from '../../app/consents/allow.ts';
 import { maintenanceRoutes } from '../../operations/reboot/cli/maintenance-commands.ts';
 import type { CliContext } from '../context.ts';
-import { allowFlag, yesAliases as aliases, yesFlag } from '../flags/consent-flags.ts';
-import { commonFlags, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
-import { bootTimeoutFlag, hostKeysFlag, sudoFlags } from '../flags/login-flags.ts';
+import { allowFlag, yesAliases as aliases } from '../flags/consent-flags.ts';
+import { sourceFlag } from '../flags/flags.ts';
+import { bootTimeoutFlag, hostKeysFlag } from '../flags/login-flags.ts';
 import { nodeParameter } from '../flags/node-parameter.ts';
 import { parsePlaced, type Placed } from '../flags/parse-placed.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import type { AddFlags, NodeFlags, RemoveFlags, ReplaceFlags } from './node.ts';
+import { carryOutFlags } from '../flags/carry-out-flags.ts';
 
 const applyFlags = {
-  ...fileFlag,
+  ...carryOutFlags,
   ...sourceFlag,
-  ...sudoFlags,
   ...hostKeysFlag,
   ...bootTimeoutFlag,
-  ...commonFlags,
   ...allowFlag(applyAllows),
-  ...takeOverFlag,
-  ...statsFlag,
-  ...verifyFlag,
-  ...yesFlag,
 } as const;
 
 const LIKE_APPLY =

@@ -3,9 +3,12 @@ import { yesFlag } from './consent-flags.ts';
 import { commonFlags, fileFlag, statsFlag, takeOverFlag, type CommonFlags, type FileFlag } from './flags.ts';
 import { sudoFlags, type SudoFlags } from './login-flags.ts';
 
-export interface CarryOutFlags extends CommonFlags, FileFlag, SudoFlags, Omit<RunFlags, 'allow'> {}
+export interface CarryOutFlags extends CommonFlags, FileFlag, SudoFlags, Omit<RunFlags, 'allow'> {
+  /** Whether the checks of `verify` follow a run that changed something. */
+  readonly verify: boolean;
+}
 
-/** Flags of commands that plan one kind of change and carry it out. */
+/** The flags of every command that changes a cluster. */
 export const carryOutFlags = {
   ...fileFlag,
   ...sudoFlags,
@@ -13,5 +16,9 @@ export const carryOutFlags = {
   dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the plan' },
   ...takeOverFlag,
   ...statsFlag,
+  verify: { kind: 'boolean', default: true, brief: 'run the checks of verify after a run that changed something' },
   ...yesFlag,
 } as const;
+
+/** For commands whose exit code does not depend on `verify`, unless the user asks for that. */
+export const unverifiedFlags = { ...carryOutFlags, verify: { ...carryOutFlags.verify, default: false } } as const;

@@ -30,15 +30,13 @@ export const allowFlag = (list: AllowList) =>
     },
   }) as const;
 
-/** The help explains the first words of a list, and only names the others. */
+/** The help explains a short list. For a longer one, the plan reports the words that it needs. */
 const MOST_EXPLAINED = 4;
 
 function briefOf({ words, hasPreflight }: AllowList): string {
-  const parts = words.slice(0, MOST_EXPLAINED).map((word) => `${formOf(word)}: ${word.meaning}`);
-  if (hasPreflight === true) parts.unshift('CODE[=NODE]: continue despite this warning');
-  const others = words.slice(MOST_EXPLAINED).map(formOf);
-  if (others.length > 0) parts.push(`also ${others.join(', ')}`);
-  return parts.join('; ');
+  if (words.length > MOST_EXPLAINED || hasPreflight === true)
+    return 'permit a risk that the plan reports; docs/allow.md lists all codes';
+  return words.map((word) => `${formOf(word)}: ${word.meaning}`).join('; ');
 }
 
 export const yesFlag = {

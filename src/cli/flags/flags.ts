@@ -115,11 +115,6 @@ export const untilFlag = {
 /** The flag as part of a command line. */
 export const untilWords = (until: string | undefined): string => (until === undefined ? '' : ` --until ${until}`);
 
-/** For commands that apply a cluster file. */
-export const verifyFlag = {
-  verify: { kind: 'boolean', default: true, brief: 'run the checks of verify after a run that changed something' },
-} as const;
-
 export const fileAliases = { ...commonAliases, f: 'file' } as const;
 
 function parseNodeName(input: string): string {

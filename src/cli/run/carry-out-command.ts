@@ -13,6 +13,7 @@ import { carryOut, previewFirst, type Wording } from './carry-out.ts';
 import { completeCommand } from './complete-commands.ts';
 import { invocationOf, isUnattended } from './invocation.ts';
 import { settleContextOf, withFleet } from './with-fleet.ts';
+import { renderOutline } from '../../render/summary.ts';
 
 /** A command that plans one kind of change and carries it out. */
 export interface PlannedCommand<P extends RunnablePlan = RunnablePlan>
@@ -33,8 +34,6 @@ export interface PlannedCommand<P extends RunnablePlan = RunnablePlan>
    * `deed`: what the command does with the cluster, as a noun.
    */
   readonly consent?: { readonly code: string; readonly allowed: readonly Consent[]; readonly deed: string };
-  /** Whether the checks of `verify` follow the run. */
-  readonly verify?: boolean;
 }
 
 /** Carries out a command on the machines of the cluster file. */
@@ -43,7 +42,7 @@ export async function carryOutCommand<P extends RunnablePlan>(
   flags: CarryOutFlags,
   wish: PlannedCommand<P>,
 ): Promise<void> {
-  const { command, plan, words = '', consent, verify = false, runsDuringAdoption = false } = wish;
+  const { command, plan, words = '', consent, runsDuringAdoption = false } = wish;
   const invocation = await invocationOf(context, flags);
   if (invocation === undefined) return;
   await withFleet(
@@ -67,7 +66,7 @@ export async function carryOutCommand<P extends RunnablePlan>(
         runsDuringAdoption,
         plan: () => plan(loaded, settle),
         verify: () =>
-          verify
+          flags.verify
             ? async (onProgress) =>
                 (await context.verbs.verifyApplied()).verifyApplied({
                   cluster,
@@ -91,7 +90,7 @@ function wordingOf<P extends RunnablePlan>(
   flags: CarryOutFlags,
   { again, hint }: { readonly again: string; readonly hint: string },
 ): Wording<P> {
-  const { command, goal, next, notes, proposal } = wish;
+  const { command, goal, next, notes, proposal = () => renderOutline } = wish;
   return {
     again,
     proposal,

@@ -23,10 +23,12 @@ export class Turns {
   readonly #board: DraftBoard;
   readonly #order: Order;
   #last: readonly StepHandle[] = [];
+  #needs: readonly DraftNeed[];
 
   constructor(board: DraftBoard, order: Order = {}) {
     this.#board = board;
     this.#order = order;
+    this.#needs = order.needs ?? [];
   }
 
   /** Adds a step if it has something to do. Later steps go on without it if it is refused. */
@@ -57,7 +59,13 @@ export class Turns {
    */
   waitFor(...steps: readonly SomeStep[]): void {
     const open = present(steps).filter((step) => isPlanned(step) || isRefused(step));
-    if (open.length > 0) this.#last = open;
+    if (open.length > 0) [this.#last, this.#needs] = [open, after(...open)];
+  }
+
+  /** Lets the next step wait for these too. They may run together with the earlier ones. */
+  alsoWaitFor(...steps: readonly SomeStep[]): void {
+    this.#last = [...this.#last, ...present(steps)];
+    this.#needs = [...this.#needs, ...after(...steps)];
   }
 
   /**
@@ -87,11 +95,11 @@ export class Turns {
 
   /** What the next step waits for. */
   needs(): readonly DraftNeed[] {
-    return this.#last.length === 0 ? (this.#order.needs ?? []) : after(...this.#last);
+    return this.#needs;
   }
 
   #follow(step: StepHandle): StepHandle {
-    this.#last = [step];
+    [this.#last, this.#needs] = [[step], after(step)];
     return step;
   }
 

@@ -8,7 +8,6 @@ import {
   after,
   isPlanned,
   ofNodes,
-  present,
   unrefused,
   type DraftNeed,
   type SomeStep,
@@ -63,25 +62,21 @@ export function planUpgrade(
   const controlPlanes = members.filter(isControlPlane);
   const refused = refuseUnseen(planning, contexts, controlPlanes);
   if (refused !== undefined) return refused;
-  const preparations = [
-    ...before,
-    ...after(...unrefused(ofNodes(prepared, contexts).flatMap(({ machine, images }) => [machine, images]))),
-  ];
-  const needs = [...preparations, ...after(...planEarlierTrials(planning, members, preparations))];
-  const upgraded = upgradeControlPlanes(planning, controlPlanes, needs);
-  const ends = [...upgraded, ...present(retire(upgraded))];
-  const turns = new Turns(planning.board, { needs: [...(upgraded.length === 0 ? needs : []), ...after(...ends)] });
-  upgradeBuiltIns(
-    planning,
-    contexts,
-    turns,
-    controlPlanes.length === 0 ? [] : [agreementGate(planning, controlPlanes)],
-  );
   const workers = members.filter(
     (context) => !isControlPlane(context) && (until === undefined || context.node.name === until),
   );
+  const gates = (): readonly Gate[] => (controlPlanes.length === 0 ? [] : [agreementGate(planning, controlPlanes)]);
+
+  const start = new Turns(planning.board, { needs: before });
+  start.alsoWaitFor(...unrefused(ofNodes(prepared, contexts).flatMap(({ machine, images }) => [machine, images])));
+  start.alsoWaitFor(...planEarlierTrials(planning, members, start.needs()));
+
+  const turns = new Turns(planning.board, { needs: start.needs() });
+  turns.waitFor(...upgradeControlPlanes(planning, controlPlanes, turns.needs()));
+  turns.alsoWaitFor(...retire(turns.last()));
+  upgradeBuiltIns(planning, contexts, turns, gates());
   rollOut(planning, { ...kubeletUpgrade(planning), contexts: workers, groups: rollout, turns });
-  return turns.last().length > 0 ? turns.last() : ends;
+  return turns.last();
 }
 
 /**

@@ -5,7 +5,7 @@ import { addonRecordsSection } from '../../../src/addons/facts/addon-records.ts'
 import { writeLock } from '../../../src/app/artifacts/artifact-lock.ts';
 import type { Purpose } from '../../../src/app/consents/consents.ts';
 import type { DeployVerbs, PlanWith } from '../../../src/app/deploy/deploy-operation.ts';
-import { planWithArtifacts, type MadeFor } from '../../../src/app/deploy/plan-cluster.ts';
+import { planWithArtifacts, type MadeFor } from '../../../src/sim/plan-with-artifacts.ts';
 import type { PlanContext, PlannedCluster } from '../../../src/app/deploy/plan-context.ts';
 import { verifyApplied } from '../../../src/app/deploy/verify-applied.ts';
 import { readClusterFile, type LoadedCluster } from '../../../src/app/files/cluster-file.ts';

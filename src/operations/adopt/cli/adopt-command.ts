@@ -1,5 +1,5 @@
 import { parseNamedHost } from '../../../app/fleet/parse-named-host.ts';
-import { fileAliases, sourceFlag, verifyFlag } from '../../../cli/flags/flags.ts';
+import { fileAliases, sourceFlag } from '../../../cli/flags/flags.ts';
 import { buildCommand } from '../../../cli/help/build-command.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
 import { carryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
@@ -60,7 +60,6 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
       },
       ...allowFlag(adoptAllows),
       ...sourceFlag,
-      ...verifyFlag,
     },
     aliases: { ...fileAliases, y: 'yes' },
   },

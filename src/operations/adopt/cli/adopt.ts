@@ -37,7 +37,6 @@ export interface AdoptFlags extends CarryOutFlags, SourceFlag {
   readonly handOver?: boolean;
   readonly writeOnly?: boolean;
   readonly allow?: readonly Consent[];
-  readonly verify: boolean;
 }
 
 const DEFAULT_PATH = 'cluster.yaml';

@@ -12,7 +12,6 @@ import type { PlannedHandOver } from '../run/hand-over/hand-over-operation.ts';
 
 interface HandOverFlags extends CarryOutFlags, SourceFlag, Pick<RunFlags, 'allow'> {
   readonly writeOnly?: boolean;
-  readonly verify: boolean;
 }
 
 export async function handOver(context: CliContext, flags: HandOverFlags): Promise<void> {

@@ -1,25 +1,18 @@
 import { allowFlag } from '../../../cli/flags/consent-flags.ts';
-import {
-  commonFlags,
-  deadFlag,
-  fileAliases,
-  fileFlag,
-  sourceFlag,
-  statsFlag,
-  takeOverFlag,
-  verifyFlag,
-} from '../../../cli/flags/flags.ts';
-import { bootTimeoutFlag, hostKeysFlag, sudoFlags } from '../../../cli/flags/login-flags.ts';
+import { deadFlag, fileAliases, sourceFlag } from '../../../cli/flags/flags.ts';
+import { bootTimeoutFlag, hostKeysFlag } from '../../../cli/flags/login-flags.ts';
 import { buildCommand } from '../../../cli/help/build-command.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
 import { recoverAllows, restoreAllows } from '../allow.ts';
 import type { RecoverFlags } from './recover.ts';
 import type { RestoreFlags } from './restore.ts';
+import { carryOutFlags, unverifiedFlags } from '../../../cli/flags/carry-out-flags.ts';
 
 export const restoreCommand = buildCommand<RestoreFlags, [string]>({
   loader: async () => (await import('./restore.ts')).restore,
   parameters: {
     flags: {
+      ...carryOutFlags,
       identity: {
         kind: 'parsed',
         parse: String,
@@ -27,21 +20,14 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
         placeholder: 'KEYFILE',
         brief: 'file with the secret key of a recipient, as age-keygen writes it',
       },
-      ...fileFlag,
       ...sourceFlag,
-      ...sudoFlags,
       ...hostKeysFlag,
       ...bootTimeoutFlag,
-      ...commonFlags,
-      dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the plan' },
       ...allowFlag(restoreAllows),
       dead: {
         ...deadFlag.dead,
         brief: 'this control plane of the old cluster, which is no longer in the file, will not come back',
       },
-      ...takeOverFlag,
-      ...statsFlag,
-      ...verifyFlag,
       yes: {
         kind: 'boolean',
         optional: true,
@@ -85,14 +71,10 @@ export const recoverCommand = buildCommand<RecoverFlags, []>({
   loader: async () => (await import('./recover.ts')).recover,
   parameters: {
     flags: {
-      ...fileFlag,
-      ...sudoFlags,
-      ...commonFlags,
+      ...unverifiedFlags,
       dead: { ...deadFlag.dead, brief: 'this control plane will never come back with its data' },
       dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the members and the plan' },
       ...allowFlag(recoverAllows),
-      ...takeOverFlag,
-      ...statsFlag,
       yes: {
         kind: 'boolean',
         optional: true,

@@ -17,7 +17,6 @@ import type { OpenedBackup } from '../run/restore/open-backup.ts';
 
 export interface RestoreFlags extends Omit<ApplyFlags, 'check' | 'plan' | 'until'> {
   readonly identity?: string | undefined;
-  readonly dryRun?: boolean;
 }
 
 const GOAL = 'the cluster has the contents of the backup';

@@ -1,14 +1,13 @@
 import { buildRouteMap } from '@stricli/core';
 import type { AllowList } from '../../../app/consents/allow.ts';
 import type { CliContext } from '../../../cli/context.ts';
-import { carryOutFlags, type CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
+import { unverifiedFlags, carryOutFlags, type CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import { allowFlag } from '../../../cli/flags/consent-flags.ts';
-import { commonFlags, fileAliases, fileFlag, statsFlag, takeOverFlag, verifyFlag } from '../../../cli/flags/flags.ts';
+import { commonFlags, fileAliases, fileFlag } from '../../../cli/flags/flags.ts';
 import { sudoFlags } from '../../../cli/flags/login-flags.ts';
 import { buildCommand } from '../../../cli/help/build-command.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
 import { rotateCaAllows, rotateSaKeyAllows } from '../allow.ts';
-import type { RenewFlags } from './certs-renew.ts';
 import type { RotateCaFlags } from './certs-rotate-ca.ts';
 import type { RotateSaKeyFlags } from './certs-rotate-sa-key.ts';
 import type { CertsFlags } from './certs.ts';
@@ -30,18 +29,11 @@ const list = buildCommand<CertsFlags, []>({
   }),
 });
 
-const renew = buildCommand<RenewFlags, []>({
+const renew = buildCommand<CarryOutFlags, []>({
   loader: async () => (await import('./certs-renew.ts')).renewCertificates,
   parameters: {
     flags: {
-      ...fileFlag,
-      ...sudoFlags,
-      ...commonFlags,
-      dryRun: wish('only show the plan'),
-      ...takeOverFlag,
-      ...statsFlag,
-      ...verifyFlag,
-      yes: wish('do not ask before changing nodes'),
+      ...carryOutFlags,
     },
     aliases: { ...fileAliases, y: 'yes' },
   },
@@ -71,7 +63,7 @@ const rotate = buildCommand<RotateCaFlags, []>({
   loader: async () => (await import('./certs-rotate-ca.ts')).rotateCa,
   parameters: {
     flags: {
-      ...carryOutFlags,
+      ...unverifiedFlags,
       prepare: wish(
         'only let all nodes trust the new CAs, so that people can get new kubeconfigs before the old ones end',
       ),
@@ -99,7 +91,7 @@ const rotateSa = buildCommand<RotateSaKeyFlags, []>({
   loader: async () => (await import('./certs-rotate-sa-key.ts')).rotateSaKey,
   parameters: {
     flags: {
-      ...carryOutFlags,
+      ...unverifiedFlags,
       prepare: wish(
         'only let API servers accept the new key, so that programs outside of the cluster can learn it first',
       ),
@@ -142,7 +134,7 @@ export const certsCommands = buildRouteMap<string, CliContext>({
 const encryptionKey = buildCommand<CarryOutFlags, []>({
   loader: async () => (await import('./rotate.ts')).rotateEncryptionKey,
   parameters: {
-    flags: carryOutFlags,
+    flags: unverifiedFlags,
     aliases: { ...fileAliases, y: 'yes' },
   },
   docs: describeCommand({

@@ -3,21 +3,12 @@ import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import { fileWords } from '../../../cli/flags/flags.ts';
 import { sudoWords } from '../../../cli/flags/login-flags.ts';
 import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
-import { renderPlan } from '../../../render/plan.ts';
 import type { PlannedRenewal } from '../run/plan-certs-renewal.ts';
 
-export interface RenewFlags extends CarryOutFlags {
-  readonly verify: boolean;
-}
-
-const GOAL = 'the certificates are renewed';
-
-export async function renewCertificates(this: CliContext, flags: RenewFlags): Promise<void> {
+export async function renewCertificates(this: CliContext, flags: CarryOutFlags): Promise<void> {
   await carryOutCommand<PlannedRenewal>(this, flags, {
     command: 'certs renew',
-    goal: GOAL,
-    verify: flags.verify,
-    proposal: () => (plan, paint) => renderPlan(plan, { paint, nothing: GOAL }),
+    goal: 'the certificates are renewed',
     next: (planned) => copyLines(planned, `${fileWords(flags.file)}${sudoWords(flags)}`),
     plan: async (loaded, context) => (await this.verbs.renewCerts()).planCertsRenewal(loaded, context),
   });

@@ -4,7 +4,6 @@ import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import { fileWords } from '../../../cli/flags/flags.ts';
 import { sudoWords } from '../../../cli/flags/login-flags.ts';
 import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
-import { renderOutline } from '../../../render/summary.ts';
 import type { PlannedCaRotation } from '../run/plan-cluster-ca-rotation.ts';
 
 export interface RotateCaFlags extends CarryOutFlags {
@@ -26,7 +25,6 @@ export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<
           `then replace the CAs: kubewright certs rotate-ca${option}`,
         ]
       : [`next: older kubeconfigs no longer work. Get a new one: ${login}`],
-    proposal: () => renderOutline,
     notes: (planned) => notesOf(planned, prepare),
     consent: { code: 'rotate-ca', allowed: allow, deed: 'a replacement of the CAs' },
     plan: async (loaded, context) =>

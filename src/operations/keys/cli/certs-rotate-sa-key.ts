@@ -5,7 +5,6 @@ import { fileWords } from '../../../cli/flags/flags.ts';
 import { sudoWords } from '../../../cli/flags/login-flags.ts';
 import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
 import { AppError } from '../../../errors/app-error.ts';
-import { renderOutline } from '../../../render/summary.ts';
 import type { PlannedSaKeyRotation } from '../run/plan-cluster-sa-key-rotation.ts';
 
 export interface RotateSaKeyFlags extends CarryOutFlags {
@@ -46,7 +45,6 @@ export async function rotateSaKey(this: CliContext, flags: RotateSaKeyFlags): Pr
       ],
       new: ['next: older tokens no longer work. Make a new backup, because older ones contain the old key'],
     }[until],
-    proposal: () => renderOutline,
     notes: (planned) => notesOf(planned, until === 'new'),
     consent: { code: 'rotate-sa-key', allowed: allow, deed: 'a replacement of the service account key' },
     plan: async (loaded, context) =>

@@ -1,11 +1,10 @@
 import { buildRouteMap } from '@stricli/core';
 import type { CliContext } from '../../../cli/context.ts';
 import { allowFlag, yesAliases as aliases } from '../../../cli/flags/consent-flags.ts';
-import { verifyFlag } from '../../../cli/flags/flags.ts';
 import { nodeParameter } from '../../../cli/flags/node-parameter.ts';
 import { buildCommand } from '../../../cli/help/build-command.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
-import { carryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
+import { unverifiedFlags, carryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import { REBOOT_MINUTES } from './reboot-minutes.ts';
 import type { ChoiceFlags, DrainFlags, RebootFlags, UpdateFlags } from './maintenance.ts';
 import { maintenanceAllows } from '../allow.ts';
@@ -39,7 +38,6 @@ const rebootFlags = {
     brief: 'time for a machine to come back from its reboot',
   },
   ...allowFlag(maintenanceAllows),
-  ...verifyFlag,
   ...carryOutFlags,
 } as const;
 
@@ -77,7 +75,7 @@ const reboot = buildCommand<RebootFlags, string[]>({
 
 const drain = buildCommand<DrainFlags, string[]>({
   loader: async () => (await import('./maintenance.ts')).drain,
-  parameters: { flags: { ...choiceFlags, ...allowFlag(maintenanceAllows), ...carryOutFlags }, aliases, positional },
+  parameters: { flags: { ...choiceFlags, ...allowFlag(maintenanceAllows), ...unverifiedFlags }, aliases, positional },
   docs: describeCommand({
     brief: 'move the pods of nodes away, and keep new ones away',
     text: 'Cordons the nodes, and moves their pods within their disruption budgets. The plan names pods that cannot move. The nodes stay cordoned until kubewright node uncordon.',
@@ -87,7 +85,7 @@ const drain = buildCommand<DrainFlags, string[]>({
 
 const uncordon = buildCommand<ChoiceFlags, string[]>({
   loader: async () => (await import('./maintenance.ts')).uncordon,
-  parameters: { flags: { ...choiceFlags, ...carryOutFlags }, aliases, positional },
+  parameters: { flags: { ...choiceFlags, ...unverifiedFlags }, aliases, positional },
   docs: describeCommand({
     brief: 'let nodes take pods again',
     text: 'Lets cordoned nodes take pods again. Pods that have moved away do not come back by themselves.',

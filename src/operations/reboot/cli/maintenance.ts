@@ -21,7 +21,6 @@ export interface DrainFlags extends ChoiceFlags {
 
 interface TurnFlags extends DrainFlags {
   readonly timeout: number;
-  readonly verify: boolean;
 }
 
 export interface RebootFlags extends TurnFlags {
@@ -86,7 +85,6 @@ function takeTurns(
   return carryOutCommand<PlannedMaintenance>(context, flags, {
     ...wish,
     words: `${flags.timeout === REBOOT_MINUTES ? '' : ` --timeout ${flags.timeout}`}${consentWords(flags.allow ?? [])}`,
-    verify: flags.verify,
     notes: ({ notes }) => notes,
     plan: async (loaded, settle) => {
       checkConsentedNodes(loaded.cluster, flags.allow ?? []);

@@ -23,7 +23,7 @@ export function judgeRestoredWorkloads(
       workloadsJson({ node, operation: 'restore', moves: [], concerns }),
     );
   // A bare machine adds only a warning, so the flags are known before any machine is asked.
-  if (purpose.kind === 'run') checkWorkloadConsents(judge([]), purpose.consents);
+  if (purpose.kind === 'run') checkWorkloadConsents(judge([]), purpose);
   return (planned) => {
     const workloads = judge(bareAmong([...addresses.keys()], planned.snapshot));
     if (workloads.length === 0) return planned;

@@ -1,0 +1,40 @@
+import { AppError } from '../../errors/app-error.ts';
+import type { MissingConsent, Purpose } from './consents.ts';
+
+/**
+ * Rejects a run that lacks these flags. Within `withOneRefusal`, planning continues first,
+ * so that the user gets all flags at once.
+ */
+export function requireFlags(purpose: Purpose, missing: MissingConsent): void {
+  if (purpose.kind !== 'run' || purpose.missing === undefined) throw refusalOf(missing, []);
+  purpose.missing.push(missing);
+}
+
+/** Throws `refused` if flags are missing so far. Call it before work that takes minutes. */
+export function refuseMissingFlags(purpose: Purpose): void {
+  const [first, ...others] = (purpose.kind === 'run' && purpose.missing) || [];
+  if (first !== undefined) throw refusalOf(first, others);
+}
+
+/** Plans, and throws one `refused` with every flag that the run lacks. That error replaces any later one. */
+export async function withOneRefusal<T>(given: Purpose, plan: (purpose: Purpose) => Promise<T>): Promise<T> {
+  const purpose: Purpose = given.kind === 'run' ? { ...given, missing: [] } : given;
+  const planned = await plan(purpose).catch((error: unknown) => {
+    if (error instanceof AppError && error.code !== 'interrupted') refuseMissingFlags(purpose);
+    throw error;
+  });
+  refuseMissingFlags(purpose);
+  return planned;
+}
+
+function refusalOf(first: MissingConsent, later: readonly MissingConsent[]): AppError {
+  const { what, hint, details = [], answer } = first;
+  // An upgrade over several minor versions may plan twice.
+  const others = [...new Map(later.map((each) => [each.what, each])).values()].filter((each) => each.what !== what);
+  const flags = new Set([first, ...others].flatMap((each) => each.flags));
+  return new AppError('refused', `${[what, ...others.map((each) => each.what)].join(', and ')}; nothing was changed`, {
+    details: [...details, ...others.flatMap((each) => each.details ?? [])],
+    hint: others.length === 0 ? hint : `fix what is listed, or add ${[...flags].join(' ')}`,
+    ...(answer !== undefined && { answer }),
+  });
+}

@@ -1,0 +1,31 @@
+import { planWithSources } from '../app/deploy/plan-cluster.ts';
+import type { PlanContext, PlannedCluster } from '../app/deploy/plan-context.ts';
+import type { Between } from '../app/deploy/plan-stage.ts';
+import type { LoadedCluster } from '../app/files/cluster-file.ts';
+import { sourceAtHand, type ArtifactSource } from '../app/releases/artifact-source.ts';
+import { everyRelease } from '../catalogue/catalogue.ts';
+import type { Release } from '../catalogue/release.ts';
+
+/** Artifacts that already exist, for each version. */
+export type MadeFor = (version: string) => {
+  readonly release: Release;
+  readonly artifacts: PlannedCluster['artifacts'];
+};
+
+/** Like `planCluster`, with artifacts that already exist. */
+export function planWithArtifacts(
+  loaded: LoadedCluster,
+  madeFor: MadeFor,
+  context: PlanContext,
+): Promise<PlannedCluster> {
+  const sourceOf = (version: string): ArtifactSource => {
+    const { release, artifacts } = madeFor(version);
+    return sourceAtHand(release, artifacts);
+  };
+  const choose: Between['choose'] = async (minor) => {
+    const version = everyRelease.findLast((each) => each.minor === minor)?.kubernetes;
+    return version && { version, why: 'the newest one that is known' };
+  };
+  const between = { choose, sourceOf: async (version: string) => sourceOf(version) };
+  return planWithSources(loaded, { last: sourceOf(loaded.cluster.wide.kubernetesVersion), between }, context);
+}
