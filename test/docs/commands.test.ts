@@ -47,7 +47,6 @@ describe('pages name only what there is', () => {
     const programs = unique(pages().flatMap(runnableLines).map(programOf));
     expect(programs).toEqual([
       'apt-get',
-      'dpkg',
       'kubectl',
       'kubewright',
       'make',

@@ -92,7 +92,7 @@ export function anchorsOf({ text }: Page): ReadonlySet<string> {
   return new Set(headingsOf(text).map(([, heading = '']) => anchorOf(heading)));
 }
 
-/** Blocks of this language in a section such as `docs/apply.md#check-the-machines`, up to the next heading. */
+/** Blocks of this language in a section such as `docs/apply.md#see-what-would-change`, up to the next heading. */
 export function blocksUnder(section: string, language: string): readonly string[] {
   const [path = '', anchor] = section.split('#');
   const text = readRepository(path);

@@ -62,8 +62,8 @@ const situations: Readonly<Record<string, Situation>> = {
   },
   'remove-node.md#remove-a-node': {},
   'remove-node.md#remove-it-in-the-cluster-file': { file: FILE.replace(/.*w-2.*\n/, '') },
-  'remove-dead-node.md#remove-a-dead-node': { happens: (world) => world.machine('w-2').cut() },
-  'remove-dead-node.md#free-a-machine-that-is-back': {
+  'remove-node.md#remove-a-dead-node': { happens: (world) => world.machine('w-2').cut() },
+  'remove-node.md#free-a-machine-that-is-back': {
     happens: async (world) => {
       world.machine('cp-2').cut();
       settleWorld(world);
@@ -71,14 +71,14 @@ const situations: Readonly<Record<string, Situation>> = {
       world.machine('cp-2').boot();
     },
   },
-  'move-node.md#change-the-address-role-or-name-of-a-node': {
+  'replace-node.md#change-the-address-role-or-name-of-a-node': {
     file: FILE.replace('10.0.0.11', '10.0.0.81'),
     happens: (world) => world.machine('cp-1').setAddresses('10.0.0.11', '10.0.0.81'),
   },
-  'move-node.md#move-a-node-with-one-command': {
+  'replace-node.md#move-a-node-with-one-command': {
     happens: (world) => world.machine('w-1').setAddresses('10.0.0.21', '10.0.0.91'),
   },
-  'move-node.md#change-a-role-or-a-name': {
+  'replace-node.md#change-a-role-or-a-name': {
     file: FILE.replace('10.0.0.21, role: worker', '10.0.0.21, role: control-plane').replace('w-2', 'db-1'),
     // The simulation finds the machine of a node by its name.
     happens: (world) => {
@@ -86,11 +86,11 @@ const situations: Readonly<Record<string, Situation>> = {
       world.machines.delete(toHostId('w-2'));
     },
   },
-  'replace-node.md#put-another-machine-in-its-place': {
+  'replace-node.md#replace-or-move-a-node': {
     happens: ({ machines }) => machines.set(toHostId('w-9'), new SimMachine('w-9', '10.0.0.39')),
   },
-  'replace-node.md#reinstall-or-replace-a-machine': { happens: (world) => world.machine('w-1').reinstall() },
-  'control-plane-down.md#work-with-a-control-plane-that-is-down': {
+  'replace-node.md#reinstall-a-machine': { happens: (world) => world.machine('w-1').reinstall() },
+  'recover.md#one-control-plane-is-down': {
     happens: (world) => world.machine('cp-2').cut(),
     exitCodes: [5, 0],
   },
@@ -134,7 +134,7 @@ it.each(Object.entries(situations))(
 it('rejects --dead for a node whose machine answers under a new name', async () => {
   const world = copyWorld(deployed, loaded.cluster);
   writeFileSync(path, FILE);
-  await situations['move-node.md#change-a-role-or-a-name']?.happens?.(world);
+  await situations['replace-node.md#change-a-role-or-a-name']?.happens?.(world);
   const { exitCode, printed } = await run(world, 'kubewright node replace w-2 --with db-1=10.0.0.22 --dead');
   expect(printed).toContain('its machine answers, although --dead names it');
   expect(exitCode).toBe(5);
