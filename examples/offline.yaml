@@ -1,4 +1,4 @@
-# A cluster without internet access. Programs, images and charts come from a bundle: docs/offline.md shows how to make and use one.
+# A cluster without internet access. Programs, images and charts come from a bundle: docs/downloads.md shows how to make and use one.
 apiVersion: kubewright.dev/v1alpha1
 kind: Cluster
 metadata:

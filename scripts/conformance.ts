@@ -1,6 +1,6 @@
 // Builds upstream's test program and runs its cases, on a lab of its own or on the cluster in `--cluster FILE`.
 // With `--lab NAME`, that cluster runs on this lab, whose machines get the images of the cases.
-// `--check` builds and runs nothing. See docs/conformance.md.
+// `--check` builds and runs nothing. See docs/design/conformance.md.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';

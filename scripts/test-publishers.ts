@@ -1,4 +1,5 @@
-// Takes a cluster through its life on a publisher's cloud image, with upstream's downloads. See docs/publishers.md.
+// Takes a cluster through its life on a publisher's cloud image, with upstream's downloads.
+// See docs/design/publishers.md.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

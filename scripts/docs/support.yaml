@@ -24,7 +24,7 @@ Systems:
     note: Imitations of Rocky Linux, without its kernel and packages.
   - what: The cloud images of Ubuntu
     publishers: ^ubuntu-
-    note: '`make test-publishers` [tries these images](publishers.md).'
+    note: '`make test-publishers` [tries these images](design/publishers.md).'
   - what: The cloud images of Rocky Linux
     publishers: ^rocky-
   - what: The cloud images of AlmaLinux
@@ -150,7 +150,7 @@ Network:
     long: [access/api-access]
     note: Without the installation of keepalived from a mirror.
   - what: Upstream's network tests
-    note: '`make conformance` runs 90 [selected cases](conformance.md#cases), and keeps no record.'
+    note: '`make conformance` runs 90 [selected cases](design/conformance.md#cases), and keeps no record.'
   - what: Upstream's whole conformance suite
     publishers: -all$
 
@@ -291,7 +291,7 @@ Programs and images:
     note: A local server with the publishers' layout serves programs built from Go modules.
   - what: The publishers' own servers and images
     publishers: '.'
-    note: '`make test-publishers` [tries them](downloads.md#test-the-publishers-servers).'
+    note: '`make test-publishers` [tries them](design/publishers.md#test-only-the-downloads).'
   - what: Mirrors of files and images
     long: [downloads/mirrors]
     simulated: [test/protocol/mirrors.test.ts]

@@ -14,7 +14,7 @@ const MAY_CHANGE = ['agent-health-port', 'disable-cnp-status-updates', 'kube-pro
 
 /** The entry that the manual tells users to write. */
 function entryOfManual(): unknown {
-  const page = readFileSync(new URL('../../../docs/hand-over.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../docs/upgrade-plugin.md', import.meta.url), 'utf8');
   const [, example] = /### Cilium as manifests.*?```yaml\n(.*?)```/s.exec(page)!;
   return below(parse(example!), ...CHART.split('.'));
 }

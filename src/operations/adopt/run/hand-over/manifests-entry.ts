@@ -60,7 +60,7 @@ export function manifestsEntry({ name, objects }: Installed, { kubernetes, hasDn
       ? ['its image has no known name or tag, so it gets no version']
       : []),
     ...(name === 'cilium'
-      ? ["it is no release of Helm. To upgrade it, change to upstream's chart as in docs/hand-over.md"]
+      ? ["it is no release of Helm. To upgrade it, change to upstream's chart as in docs/upgrade-plugin.md"]
       : []),
   ];
   return { group: 'manifests', keys, files, notes };
