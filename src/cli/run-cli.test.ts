@@ -75,7 +75,7 @@ describe('help', () => {
 
       Bring a cluster over:
         import      write a cluster file from a Kubespray inventory
-        adopt       take over a running cluster that Kubespray or kubeadm made
+        adopt       adopt a running cluster that Kubespray or kubeadm made
 
       Tools:
         artifacts   manage the programs and images for nodes

@@ -33,7 +33,7 @@ export const statusCommand = buildCommand<StatusFlags, []>({
     text: [
       'Shows nodes with their versions and stopped services, etcd members with their leader, days until certificates expire, the endpoint, the last run, and who holds a lock.',
       'It answers within ten seconds, also while nodes are down. If it could not see something, it reports that and exits with 4.',
-      'It does not check whether anything is wrong. kubewright verify does. With --watch and -o json, each line is one JSON value.',
+      'A fault does not change its exit code, so use kubewright verify for alerts. With --watch and -o json, each line is one JSON value.',
     ].join('\n'),
     examples: [
       'kubewright status',

@@ -57,7 +57,8 @@ export const ADOPTION: Life = {
   stages: [
     ...[[adoption.auditKubespray], [adoption.fixFindings], [adoption.adopt], [adoption.undoAdoption]],
     ...[[adoption.adoptWithEtcdElsewhere], [adoption.finishAdoption], [nodes.add('control-plane')]],
-    [adoption.removeFirst, repairs.repairFiles, patchUpgrade],
+    // With four control planes, the upgrade would take a third of the life.
+    [adoption.removeFirst, repairs.repairFiles, { ...patchUpgrade, after: [adoption.removeFirst] }],
   ],
 };
 

@@ -64,12 +64,12 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
     aliases: { ...fileAliases, y: 'yes' },
   },
   docs: describeCommand({
-    brief: 'take over a running cluster that Kubespray or kubeadm made',
+    brief: 'adopt a running cluster that Kubespray or kubeadm made',
     text: [
       "Converts the control planes and the kubelets to kubewright's layout, one node after another. It drains nothing, and containers keep running. The network plugin and other add-ons stay yours until --hand-over.",
       'Some parts, such as ipvs, a DNS cache or Cilium, were adopted only in a simulation. They need --allow adopt-untried, and --check names them.',
       'It first writes every running setting into the cluster file, and stops if one has no place there. After an interruption, run it again.',
-      'Until --finish, --undo restores the old layout, and other commands that change the cluster are rejected.',
+      'Until --finish, --undo restores the old layout, and kubewright rejects other commands that change the cluster, except etcd defrag.',
       'etcd on other machines moves to the control planes if there are at least three. That needs --allow move-etcd, and --undo is not possible afterwards.',
     ].join('\n'),
     examples: [

@@ -63,6 +63,12 @@ function auditing(report: ReportJson): { readonly verbs: FakeVerbs; readonly ope
 }
 
 describe('audit', () => {
+  it('advises --fix for a finding that it can repair', async () => {
+    const { verbs } = auditing(auditReportJson([{ ...finding('error'), repair: { kind: 'any' } }], []));
+    const { stdout } = await runOnBench(['audit', '--host', 'root@10.0.0.1'], { verbs });
+    expect(stdout).toContain('next: kubewright audit --fix --host root@10.0.0.1\n');
+  });
+
   it.each([
     ['audit', auditReportJson([], []), 0],
     ['audit', auditReportJson([], [{ what: 'w-1', why: 'no answer' }]), 0],

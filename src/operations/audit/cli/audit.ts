@@ -43,8 +43,16 @@ export async function audit(this: CliContext, flags: AuditFlags): Promise<void> 
       ? await (await this.verbs.audit()).auditCluster(request)
       : await (await this.verbs.auditUpgrade()).auditUpgrade(flags.upgrade, request);
   if (flags.output === 'markdown') this.terminal.stdout.write(renderReportMarkdown(report));
-  else answer(this.terminal, withNext(report), renderAudit);
+  else answer(this.terminal, withRepairAsNext(report, flags), renderAudit);
   exitWith(this, exitCodeOfFindings(report, flags.failOn));
+}
+
+/** If `--fix` repairs the finding that comes next, its command replaces the manual steps. */
+function withRepairAsNext(given: ReportJson, flags: AuditFlags): ReportJson {
+  const report = withNext(given);
+  const finding = report.findings.find(({ fix }) => fix === report.next?.text);
+  if (finding?.repair === undefined || finding.command !== undefined) return report;
+  return { ...report, next: { text: 'let kubewright repair it', command: againOf(flags) } };
 }
 
 /** The command for the same repair of the same machines. */
