@@ -4,7 +4,6 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Planned } from '../plan/plan.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { Action } from './action.ts';
-import {} from './compile.ts';
 import { FakeRoot } from './testing/run-compiled.ts';
 
 vi.setConfig({ testTimeout: 30_000 });

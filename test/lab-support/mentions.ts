@@ -52,7 +52,8 @@ export async function mentionsOf(words: readonly string[], nodes: readonly Machi
     const { items } = JSON.parse(
       await read(controlPlane, `kubectl --kubeconfig /etc/kubernetes/admin.conf get ${kind} --all-namespaces -o json`),
     ) as Listed;
-    for (const item of items)
+    // These are copies of earlier settings, which nothing reads.
+    for (const item of items.filter((each) => !JSON.stringify(each).includes('"kubewright.dev/kept-from":')))
       found.push(
         ...excerpts(
           `${kind} ${item.metadata.namespace ?? ''}/${item.metadata.name}`,

@@ -28,13 +28,14 @@ export async function withOneRefusal<T>(given: Purpose, plan: (purpose: Purpose)
 }
 
 function refusalOf(first: MissingConsent, later: readonly MissingConsent[]): AppError {
-  const { what, hint, details = [], answer } = first;
   // An upgrade over several minor versions may plan twice.
-  const others = [...new Map(later.map((each) => [each.what, each])).values()].filter((each) => each.what !== what);
-  const flags = new Set([first, ...others].flatMap((each) => each.flags));
-  return new AppError('refused', `${[what, ...others.map((each) => each.what)].join(', and ')}; nothing was changed`, {
-    details: [...details, ...others.flatMap((each) => each.details ?? [])],
-    hint: others.length === 0 ? hint : `fix what is listed, or add ${[...flags].join(' ')}`,
+  const all = [...new Map([first, ...later].map((each) => [each.what, each])).values()];
+  const answer = all.find((each) => each.answer !== undefined)?.answer;
+  const isAlone = all.length === 1;
+  return new AppError('refused', `${all.map(({ what }) => what).join(', and ')}; nothing was changed`, {
+    // A hint may have the condition under which its flag is safe.
+    details: all.flatMap(({ details = [], hint }) => (isAlone ? details : [...details, hint])),
+    hint: isAlone ? first.hint : `fix what is listed, or add ${all.flatMap(({ flags }) => flags).join(' ')}`,
     ...(answer !== undefined && { answer }),
   });
 }

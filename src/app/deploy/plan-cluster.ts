@@ -80,6 +80,7 @@ export function planWithSources(loaded: LoadedCluster, sources: Sources, given: 
       const planned =
         (await planStage(loaded, look.input.snapshot, { ...context, ...sources, plan: planOnTheWay })) ??
         (await planVersion(loaded, sources.last, look, { ...context, left }));
+      refuseMissingFlags(purpose);
       await sources.refuseUnfit?.(look.input, planned.json.changes ?? []);
       return { ...withFlagsAndFaults(planned, flags, left), repaired: context.repaired };
     } catch (error) {

@@ -16,6 +16,7 @@ import { hostKeysWords, sudoWords } from '../flags/login-flags.ts';
 import type { Wording } from '../run/carry-out.ts';
 import { completeCommand } from '../run/complete-commands.ts';
 import { ownValuesOf, summaryViewOf, type DeployFlags } from './with-deployment.ts';
+import type { Paint } from '../../render/paint.ts';
 
 interface Flags extends DeployFlags {
   readonly plan?: string;
@@ -34,15 +35,12 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
     preview:
       ({ loaded, refused }) =>
       (json, paint) =>
+        fileEditOf(loaded, paint) +
         renderPlan(json, { paint, nothing: goal, ownValues: ownValuesOf(loaded), isPartial: refused.length > 0 }),
-    proposal: (planned) => (json, paint) => {
-      const { path, edited } = planned.loaded;
-      return (
-        `${edited === undefined ? '' : renderFileEdit(harmlessValue({ path, edited }), paint)}` +
-        renderFaults(json.faults ?? [], paint) +
-        renderSummary(json, { paint, ...summaryViewOf(planned) })
-      );
-    },
+    proposal: (planned) => (json, paint) =>
+      fileEditOf(planned.loaded, paint) +
+      renderFaults(json.faults ?? [], paint) +
+      renderSummary(json, { paint, ...summaryViewOf(planned) }),
     unasked: ({ loaded }) => (loaded.edited === undefined ? UNASKED : UNASKED_OF_EDIT),
     closing: ({ json, refused, snapshot }, { verification }) => ({
       namesResult: true,
@@ -62,6 +60,9 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
     }),
   };
 }
+
+const fileEditOf = ({ path, edited }: PlannedCluster['loaded'], paint: Paint): string =>
+  edited === undefined ? '' : renderFileEdit(harmlessValue({ path, edited }), paint);
 
 /** The checks after the run know more than the plan. They must not advise the command that has just run. */
 export function adviceOf(flags: Flags, { faults = [] }: PlanJson, verification?: Verification): NextJson | undefined {

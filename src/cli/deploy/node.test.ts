@@ -30,6 +30,13 @@ it('leaves the file as it is when nobody agrees', async () => {
   expect(stdout).toContain('nothing was changed');
 });
 
+it('shows the edit with --dry-run, and writes nothing', async () => {
+  const { verbs, calls } = plannedWorld();
+  const { exitCode, stdout } = await runOnBench(['node', 'remove', 'w-1', '--dry-run', '--yes'], { verbs });
+  expect({ exitCode, calls }).toEqual({ exitCode: 0, calls: ['read default', 'open', 'plan', 'close'] });
+  expect(stdout).toContain('"edit":"remove"');
+});
+
 it('does not point to apply while the edit is not in the file', async () => {
   const { exitCode, stderr } = await runOnBench(['node', 'remove', 'w-1'], plannedWorld());
   expect(exitCode).toBe(2);

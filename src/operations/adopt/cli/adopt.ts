@@ -198,7 +198,9 @@ async function end(context: CliContext, flags: AdoptFlags, mode: 'undo' | 'finis
       hint: 'name it with -f FILE',
     });
   if (mode === 'hand-over') return handOver(context, flags);
-  await carryOutCommand(context, flags, {
+  // The old layout does not pass `verify`, and `--finish` changes nothing that runs.
+  const unverified = { ...flags, verify: false };
+  await carryOutCommand(context, unverified, {
     command: `adopt --${mode}`,
     runsDuringAdoption: true,
     goal: mode === 'undo' ? 'the cluster has its old layout' : 'the adoption is finished',

@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import {} from 'yaml';
 import { certificateKey, fileKey } from '../../../facts/keys.ts';
 import { configMapEntryKey } from '../../../actions/kinds/config-map-entry.ts';
 import { SERVING_WORK_DIR } from '../../../actions/kinds/serving-names.ts';
