@@ -5,7 +5,7 @@ const NAMESPACE = 'shared';
 
 /** Code for reading a cluster file and looking at its nodes. */
 const LOOKING = [
-  'app/files/cluster-file.ts',
+  'app/journal/continued-edit.ts',
   'app/fleet/open-fleet.ts',
   'app/fleet/open-named-hosts.ts',
   'app/look/recorded-addresses.ts',

@@ -95,7 +95,7 @@ describe('help', () => {
   it('describes a command', async () => {
     expect((await runOnBench(['apply', '--help'])).stdout).toMatchInlineSnapshot(`
       "USAGE
-        kubewright apply [--file FILE] [--source SOURCE] [--accept-host-keys] [--boot-timeout SECONDS] [--check] [--allow CODE[=NAME]]... [--plan FILE] [--dead NODE]... [--until NODE] [--no-verify] [--yes]
+        kubewright apply [--file FILE] [--dry-run] [--no-verify] [--yes] [--source SOURCE] [--accept-host-keys] [--boot-timeout SECONDS] [--check] [--allow CODE[=NAME]]... [--plan FILE] [--dead NODE]... [--until NODE]
         kubewright apply --help
 
       Checks all machines, shows the plan, asks, and carries it out. An error of the check stops it. To continue despite a warning, pass --allow.
@@ -122,23 +122,24 @@ describe('help', () => {
 
       FLAGS
         -f --file FILE                cluster file, or - for standard input [default = cluster.yaml]
-           --source SOURCE            where programs and images come from: go, upstream or bundle:DIR; by default kubewright chooses one and reports it
            --ask-sudo-password        ask once for the sudo password of users other than root
            --sudo-password-file FILE  read the sudo password from the first line of this file or pipe
            --sudo-password-env NAME   read the sudo password from this environment variable
-           --accept-host-keys         accept unknown SSH host keys of new machines; a run pins them in the lock
-           --boot-timeout SECONDS     how long to wait for new machines; by default 180 for SSH and 900 for cloud-init
         -o --output text|json         output format [default = text]
            --no-color                 print no colours, like NO_COLOR
-           --check                    only check the machines
-           --allow CODE[=NAME]...     CODE[=NODE]: continue despite this warning; remove=NODE: remove a node that is no longer in the cluster file; rejoin=NODE: let a node leave the cluster and join again; reinstalled=NODE: join a machine that was installed again in place of the node; rebuild=NODE: rebuild the broken part of a node; also admin-binding=CLUSTER, unstarted-member=ADDRESS, next-minor=VERSION, dependents[=NODE], blocked-drain[=NODE], pod-loss[=NODE], data-loss[=NODE], remove-addon=ADDON, take-over=ADDON, replace=ADDON, delete-crds=ADDON, delete-namespaces=ADDON, delete-claims=ADDON, skip-hooks=ADDON, digest=NAME.SHA256 [several times, or with ","]
-           --plan FILE                carry out only what this reviewed plan contains; plan -o json writes it
-           --dead NODE...             remove this node, which is no longer in the cluster file, without its machine: it will not come back [several times, or with ","]
-           --until NODE               upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run
+           --dry-run                  only show the plan
            --take-over RUN            end this run, which may still be active, and take its locks; the error about the lock shows its ID
            --stats                    after the run, show round trips and bytes for each machine
            --verify/--no-verify       run the checks of verify after a run that changed something [default = true]
         -y --yes                      do not ask before changing nodes
+           --source SOURCE            where programs and images come from: go, upstream or bundle:DIR; by default kubewright chooses one and reports it
+           --accept-host-keys         accept unknown SSH host keys of new machines; a run pins them in the lock
+           --boot-timeout SECONDS     how long to wait for new machines; by default 180 for SSH and 900 for cloud-init
+           --check                    only check the machines
+           --allow CODE[=NAME]...     permit a risk that the plan reports; docs/allow.md lists all codes [several times, or with ","]
+           --plan FILE                carry out only what this reviewed plan contains; plan -o json writes it
+           --dead NODE...             remove this node, which is no longer in the cluster file, without its machine: it will not come back [several times, or with ","]
+           --until NODE               upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run
         -h --help                     print this help
            --                         end of the flags
       "
@@ -281,7 +282,6 @@ describe('a wrong command line', () => {
       'remove it. A drain always leaves the pods of DaemonSets, and deletes emptyDir volumes',
     ],
     ['node remove --pool storage', 'unknown flag --pool', 'name each node that leaves'],
-    ['apply --dry-run', 'unknown flag --dry-run', 'run kubewright plan'],
     ['ps', 'unknown command kubewright ps', 'see kubewright --help'],
     ['destroy', 'unknown command kubewright destroy', 'see kubewright --help'],
     ['plan --outptu text', 'unknown flag --outptu', 'did you mean --output? see kubewright plan --help'],

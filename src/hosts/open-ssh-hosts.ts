@@ -2,8 +2,7 @@ import { lstatSync, mkdtempSync, readdirSync, rmdirSync, unlinkSync } from 'node
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import pLimit from 'p-limit';
-import type { LimitFunction } from 'p-limit';
+import pLimit, { type LimitFunction } from 'p-limit';
 import { hostLayout, type HostLayout } from '../shell/remote-paths.ts';
 import { connectionLimit, ConnectionPool } from './connection-pool.ts';
 import { hostPrograms } from './host-programs.ts';

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { Duplex } from 'node:stream';
-import pLimit from 'p-limit';
-import type { LimitFunction } from 'p-limit';
+import pLimit, { type LimitFunction } from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
 import type { Connection, ConnectionPool } from './connection-pool.ts';
 import { HostKeys } from './host-keys.ts';

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { OpenFleet } from '../app/fleet/open-fleet.ts';
-import type { Verbs } from '../app/verbs.ts';
-import { verbs as realVerbs } from '../app/verbs.ts';
+import { verbs as realVerbs, type Verbs } from '../app/verbs.ts';
 import { clusterText, controlPlane } from '../spec/testing/cluster-texts.ts';
 import type { Cluster } from './api.ts';
 import { validate } from './clusters.ts';

@@ -227,7 +227,8 @@ it.each([
     command: 'kubewright apply --allow rebuild=w-1',
     evidence: ['containerd says: missing parent'],
   };
-  expect(json.faults).toEqual(title && [expect.objectContaining(advice)]);
+  const faults = [expect.objectContaining(advice)];
+  expect(json.faults).toEqual(title && faults);
 });
 
 it('rebuilds no healthy node', async () => {

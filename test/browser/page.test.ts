@@ -68,7 +68,9 @@ it('shows the cause of a fault first, and the next step', async () => {
     ...verbs,
     status: async () => ({
       clusterStatus: async (request) => ({
-        ...(await (await verbs.status!()).clusterStatus!(request)),
+        ...(await (
+          await verbs.status!()
+        ).clusterStatus!(request)),
         faults: [fault],
       }),
     }),

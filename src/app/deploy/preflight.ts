@@ -170,16 +170,21 @@ export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, conte
   const judged = await judgePreflight(loaded, snapshot, context, consents?.allowed ?? []);
   const { report, errors, warnings } = judged;
   if (errors.length > 0) throw refusal(judged);
-  if (warnings.length > 0 && consents !== undefined && consents.ask === undefined) {
-    const what = `preflight found ${count(warnings.length, 'warning')}`;
-    requireFlags(purpose, { what, flags: flagsFor(warnings), hint: howToGoOn(judged), answer: report });
-    return { flags: [], ignoredChecks: judged.ignoredChecks };
+  if (warnings.length > 0 && consents !== undefined) {
+    if (consents.ask === undefined) return withMissingFlags(judged, purpose);
+    if (!(await consents.ask(report))) throw refusal(judged);
   }
-  if (warnings.length > 0 && (await consents?.ask?.(report)) === false) throw refusal(judged);
   const given = purpose.kind === 'preview' ? (purpose.allowed ?? []) : [];
   for (const line of passedWords({ ...judged, warnings: warnings.filter((warning) => !isAllowed(warning, given)) }))
     onProgress(line);
   return { flags: consents === undefined ? flagsFor(warnings) : [], ignoredChecks: judged.ignoredChecks };
+}
+
+function withMissingFlags(judged: Judged, purpose: Purpose): Passed {
+  const { report, warnings, ignoredChecks } = judged;
+  const what = `preflight found ${count(warnings.length, 'warning')}`;
+  requireFlags(purpose, { what, flags: flagsFor(warnings), hint: howToGoOn(judged), answer: report });
+  return { flags: [], ignoredChecks };
 }
 
 /** Lines about a preflight that lets the plan continue. */

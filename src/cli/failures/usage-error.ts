@@ -175,11 +175,6 @@ const GUESSES: readonly (readonly [RegExp, string])[] = [
     'write the names of the nodes after the command, without a flag',
   ],
   [/^node remove --(pool|all)$/, 'name each node that leaves'],
-  [
-    /^node (add|move|remove|replace) --dry-run$/,
-    'without --yes, the command shows its plan and asks before it changes anything',
-  ],
-  [/^apply --dry-run$/, 'run kubewright plan'],
 ];
 
 /** `command`: the part that was understood, such as `kubewright node`. `word`: the unknown command or flag after it. */

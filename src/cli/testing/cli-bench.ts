@@ -1,8 +1,7 @@
 import type { Interruption } from '../context.ts';
 import { runCli } from '../run-cli.ts';
 import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
-import type { Verbs } from '../../app/verbs.ts';
-import { verbs as realVerbs } from '../../app/verbs.ts';
+import { verbs as realVerbs, type Verbs } from '../../app/verbs.ts';
 
 /** The result and the output of a command line that ran in this process. */
 export interface CliRun {

@@ -1,7 +1,7 @@
 import { decideConntrack } from '../../facts/decisions/conntrack.ts';
 import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import { CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
-import { lenientDocument } from '../../facts/read-yaml.ts';
+import { lenientDocument, readYaml } from '../../facts/read-yaml.ts';
 import { foundNetworkOf } from '../../facts/found-network.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { CLUSTER_INFO, KUBEADM, KUBELET, KUBE_PROXY, KUBE_PROXY_KUBECONFIG } from '../../facts/shared-names.ts';
@@ -28,7 +28,6 @@ import { partContext } from '../built-ins/part-actions.ts';
 import { defaultsOfCluster } from '../changes/cluster-record.ts';
 import { APPLIED_ENTRY, APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
 import { clusterConfiguration, kubeProxyConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
-import { readYaml } from '../../facts/read-yaml.ts';
 import { isFields } from '../../util/fields.ts';
 import { nodeText, sharedText } from '../documents/shared-text.ts';
 import { whyFileDiffers } from './file-fits.ts';

@@ -1,9 +1,8 @@
 import { configMapEntryKey } from '../../actions/kinds/config-map-entry.ts';
 import { sharedEntryOf, type SharedEntryAction } from '../../actions/kinds/shared-entry.ts';
-import { lenientDocument } from '../../facts/read-yaml.ts';
+import { lenientDocument, readYaml } from '../../facts/read-yaml.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 import { unreadableWords, type SharedName } from '../../facts/shared-names.ts';
-import { readYaml } from '../../facts/read-yaml.ts';
 import { isFields, type Fields } from '../../util/fields.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import type { Planning } from '../planning/planning.ts';

@@ -35,7 +35,9 @@ describe('nodes that share files', () => {
     [...(await askEach(machines, (machine) => ask(machine, LEFT)))].flatMap(([name, { stdout }]) =>
       linesOf(stdout).map((line) => `${name}: ${line}`),
     );
-  const cleanEverywhere = (): Promise<void> => expect.poll(left, { timeout: SETTLED_MS, interval: 1000 }).toEqual([]);
+  const cleanEverywhere = async (): Promise<void> => {
+    await expect.poll(left, { timeout: SETTLED_MS, interval: 1000 }).toEqual([]);
+  };
 
   it('get each file from the workstation only once', async () => {
     const { exitCode, stdout, stderr } = await apply();

@@ -45,7 +45,7 @@ describe('rotate encryption-key', () => {
     const world = rotating();
     const { stdout, asked } = await run(world, words, { isTerminal: true, agrees });
     expect(world.log).toEqual(log);
-    expect(stdout).toContain('prepare the machine');
+    expect(stdout).toContain('2 steps on 1 node. --dry-run shows the details');
     expect(asked).toHaveLength(words.includes('--yes' as never) ? 0 : 1);
   });
 
