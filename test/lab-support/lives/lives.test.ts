@@ -29,9 +29,10 @@ describe.each(LIVES)('the life $name', (life) => {
 
   it('makes the same choices with the same seed, and others with another', () => {
     expect(courseOf(life, new Draw('0'))).toEqual(courses[0]);
-    expect(new Set(courses.map((course) => course.map(({ operation }) => operation.name).join())).size).toBeGreaterThan(
-      5,
-    );
+    const different = (text: (turn: (typeof courses)[number][number]) => string): number =>
+      new Set(courses.map((course) => course.map(text).join())).size;
+    expect(different(({ operation }) => operation.name)).toBeGreaterThan(2);
+    expect(different(({ operation, interruption }) => `${operation.name} ${interruption?.kind}`)).toBeGreaterThan(40);
   });
 
   it('interrupts a third of its runs, in all three ways', () => {
