@@ -24,7 +24,7 @@ export const addonProblemCodes = {
   ),
   'plugin-untested': notice(
     'the network plugin is not tested with this Kubernetes',
-    'its makers test each release with a few minor versions',
+    'upstream tests each release with a few minor versions',
     'give a new cluster the tested Kubernetes, or write a newer version of the plugin under spec.addons.charts',
   ),
   'addon-network': error(

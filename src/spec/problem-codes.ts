@@ -175,7 +175,7 @@ export const problemCodes = {
   'mirror-url-invalid': form(
     'is not the URL of a mirror',
     'kubewright passes it to the nodes unchanged',
-    'https://host with an optional port and path',
+    'https://host with an optional port and path. Credentials belong under that host in spec.registries',
   ),
   'mirror-without-v2': warning(
     'the path of a mirror lacks /v2',

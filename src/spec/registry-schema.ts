@@ -55,7 +55,7 @@ export const distribution = z.strictObject({
   fileMirror: form('mirror-url-invalid', isMirrorUrl)
     .optional()
     .describe(
-      'URL of a mirror for programs and the charts of presets, with folders such as dl.k8s.io and github.com. With this key or imageMirror, your workstation never asks a publisher about what a mirror has',
+      'URL of a mirror for binaries and the charts of presets, with folders such as dl.k8s.io and github.com. With this key or imageMirror, your workstation never asks upstream for what a mirror has',
     ),
   imageMirror: form('mirror-url-invalid', isMirrorUrl)
     .optional()

@@ -80,6 +80,17 @@ describe('feature gates', () => {
     ]);
   });
 
+  it('that need each other are judged together', async () => {
+    const judged = (...gates: string[]) =>
+      rejectedGates(
+        programs,
+        gates.map((gate) => ({ program: 'kube-scheduler', gate })),
+      );
+    expect(await judged('GangScheduling=true', 'GenericWorkload=true')).toEqual([]);
+    expect(await judged('GangScheduling=true', 'GenericWorkload=true', 'Gone=true')).toHaveLength(1);
+    expect(await judged('GangScheduling=true')).toEqual([expect.stringContaining('GenericWorkload')]);
+  });
+
   it.each(['kubelet', 'kube-proxy'] as const)('of %s are those of the controller manager', async (name) => {
     const made = await ensureArtifacts(real, [name, 'kube-controller-manager'], { signal });
     const [own, ofManager] = await Promise.all(

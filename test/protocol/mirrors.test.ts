@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { findImage } from '../../src/addons/run/addon-images.ts';
 import { LocalTools } from '../../src/addons/run/local-tools.ts';
+import { mirroredFile } from '../../src/addons/run/mirrored-source.ts';
 import { fetchingFrom, fetchRemote } from '../../src/addons/run/remote-source.ts';
 import { clusterUpstream } from '../../src/app/artifacts/cluster-upstream.ts';
 import { lockArtifacts } from '../../src/app/artifacts/lock-artifacts.ts';
@@ -193,6 +194,9 @@ describe.each(['servers', 'path'] as const)("Debian's docker-registry in the lay
       fetched.push(String(bytes));
     }
     expect(fetched.sort()).toEqual(contents);
+    writeFileSync(join(folder, 'digests'), `${sha256('other')}  ${GATEWAY_API_URL.replace('https://', '')}\n`);
+    const listed = fetchingFrom(clusterUpstream(cluster, undefined, []), context.signal);
+    await expect(mirroredFile(GATEWAY_API_URL, listed)).rejects.toThrow(`instead of ${sha256('other')}`);
     const wish = { name: KNOWN.images.pause, architecture: hostArchitecture(), pinned: undefined };
     const find = (words: readonly string[]) =>
       findImage(wish, fetchingFrom(clusterUpstream(cluster, undefined, words.map(parseConsent)), context.signal));
@@ -238,7 +242,7 @@ describe('a private mirror', () => {
     fill(withEntries(({ credentials }) => ({ credentials })));
     expect((await failureOf(obtain(name))).details.join()).toContain('self-signed certificate');
     fill(withEntries(({ ca }) => ({ ca })));
-    expect((await failureOf(obtain(name))).hint).toContain('write a login');
+    expect((await failureOf(obtain(name))).hint).toContain('check the credentials');
   });
 
   it('is used without the keys of spec.distribution too, after a mirror that only nodes reach', async () => {

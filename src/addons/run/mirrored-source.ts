@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
-import { downloadUnchecked } from '../../artifacts/upstream/download.ts';
+import { WRONG_BYTES, downloadUnchecked } from '../../artifacts/upstream/download.ts';
 import type { Fetching } from '../../artifacts/upstream/fetch-file.ts';
 import { requireAccepted } from '../../artifacts/upstream/offers.ts';
 import { HELM_HOST, askingAt, endpointsOf, type UpstreamSites } from '../../artifacts/upstream/sites.ts';
@@ -68,7 +68,12 @@ async function chartInRegistry(name: string, fetching: Fetching): Promise<Buffer
 
 function accepted(name: string, bytes: Buffer, fetching: Fetching): Buffer {
   const offer = { name, sha256: sha256(bytes) };
-  if (fetching.trust.digests.get(name) !== offer.sha256) requireAccepted(offer, fetching);
+  const listed = fetching.trust.digests.get(name);
+  if (listed === undefined) requireAccepted(offer, fetching);
+  else if (listed !== offer.sha256)
+    throw new AppError('artifact-failed', `${name} has sha256 ${offer.sha256} instead of ${listed}`, {
+      hint: WRONG_BYTES,
+    });
   return bytes;
 }
 

@@ -98,7 +98,11 @@ export function remoteChecks(
 }
 
 function comesFromMirror({ from }: AddonSpec, { sites }: UpstreamFetching): boolean {
-  if (from.at === 'remote') return isMirrored(from.repository ?? from.chart, sites);
+  // A chart with credentials or a CA of its own is on the user's server.
+  if (from.at === 'remote')
+    return (
+      (from.login ?? from.caFile ?? from.isPlainHttp) === undefined && isMirrored(from.repository ?? from.chart, sites)
+    );
   // Local files need only Calico's manifests.
   return isMirrored(from.at === 'url' ? from.url : publicSites.github, sites);
 }

@@ -20,6 +20,7 @@ function malformedError(input: string): AppError {
     .trim()
     .toLowerCase()
     .replaceAll('_', '-')
+    .replace('.sha256:', '.')
     .replace(/ *[:=] */, '=');
   const advice = FORM.test(tidied) ? { hint: `did you mean --allow ${tidied}?` } : {};
   return new AppError('usage', `--allow ${JSON.stringify(input)}: write CODE or CODE=NODE`, advice);

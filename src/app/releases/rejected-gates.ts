@@ -3,6 +3,7 @@ import type { SetGate } from '../../model/feature-gates.ts';
 import { askProgram, complaintIn, whyInvalid, type AskedProgram, type ReleasePrograms } from './release-programs.ts';
 
 const INVENTED = 'KubewrightInventedThisGate';
+const NEEDS_OTHERS = 'depends on features that are disabled';
 
 /** The kubelet and kube-proxy print their version before they read gates. They have those of the controller manager. */
 const judgeOf = (program: SetGate['program']): AskedProgram =>
@@ -20,6 +21,14 @@ export async function rejectedGates(programs: ReleasePrograms, gates: readonly S
     if (!answers.has(key)) answers.set(key, await whyRejected(programs, set));
     return answers.get(key);
   };
+  /** A gate can need another one, which the cluster sets too. */
+  const askTogether = async (set: SetGate): Promise<string | undefined> => {
+    const together = new Set<string>();
+    for (const other of gates)
+      if (other.program === set.program && other.emulated === set.emulated && other.gate !== set.gate)
+        if ((await ask(other))?.includes(NEEDS_OTHERS) !== false) together.add(other.gate);
+    return ask({ ...set, gate: [...together, set.gate].join() });
+  };
   const lines = new Set<string>();
   for (const set of gates) {
     const control = await ask({ program: set.program, gate: `${INVENTED}=true` });
@@ -31,7 +40,8 @@ export async function rejectedGates(programs: ReleasePrograms, gates: readonly S
           details: control === undefined ? [] : [control],
         },
       );
-    const why = await ask(set);
+    const alone = await ask(set);
+    const why = alone?.includes(NEEDS_OTHERS) === true ? await askTogether(set) : alone;
     if (why !== undefined) lines.add(`${set.program} has the feature gate ${set.gate}: ${why}`);
   }
   return [...lines];

@@ -153,6 +153,37 @@ describe('a registry', () => {
     expect([await readFile(`${path}.4`), upstream.faults.get('expired')]).toEqual([BYTES, 1]);
   });
 
+  /** Gives its token only to requests without a password, and notes the passwords. */
+  const publicRegistry = (passwords: string[]) =>
+    serve(({ url = '', headers: { authorization, host } }, response) => {
+      if (authorization?.startsWith('Basic') === true) passwords.push(authorization);
+      if (url.startsWith('/token')) response.writeHead(authorization === undefined ? 200 : 403).end('{"token":"t"}');
+      else if (authorization === 'Bearer t') response.end('{"mediaType":"public"}');
+      else response.writeHead(401, { 'www-authenticate': `Bearer realm="http://${host}/token"` }).end();
+    });
+  const taggedAt = (host: string) =>
+    new RegistryClient(
+      'docker.io/a/b:v1',
+      { api: `http://${host}/v2`, isMirror: true, login: 'me:old' },
+      options,
+    ).tagged('v1');
+
+  it('gives a public image although the password has expired', async () => {
+    const passwords: string[] = [];
+    expect((await taggedAt(await publicRegistry(passwords))).mediaType).toBe('public');
+    expect(passwords).toHaveLength(1);
+  });
+
+  it('does not get the password of a mirror that redirects to it', async () => {
+    const passwords: string[] = [];
+    const other = await publicRegistry(passwords);
+    const mirror = await serve(({ url }, response) =>
+      response.writeHead(307, { location: `http://${other}${url}` }).end(),
+    );
+    await expect(taggedAt(mirror)).rejects.toMatchObject({ code: 'artifact-failed' });
+    expect(passwords).toEqual([]);
+  });
+
   it('is not confused with the login page of a hotspot', async () => {
     const page = await serve((_request, response) => response.end('<html>'));
     const registry = new RegistryClient(

@@ -121,7 +121,7 @@ async function fetchSigned(
   if (fault === undefined) return;
   await rm(path, { force: true });
   // Kubernetes has published a wrong signature before (kubernetes issue 135858).
-  const hint = `${WRONG_BYTES}. If the publisher's signature is wrong, write "SHA256  ${urlWithoutScheme(file)}" into a file, and name that file in KUBEWRIGHT_UPSTREAM_DIGESTS`;
+  const hint = `${WRONG_BYTES}. If upstream's signature is wrong, write "SHA256  ${urlWithoutScheme(file)}" into a file, and name that file in KUBEWRIGHT_UPSTREAM_DIGESTS`;
   throw new AppError('artifact-failed', `${url} ${fault}; kubewright deleted the file`, {
     details: problem === undefined ? [] : [problem],
     hint,

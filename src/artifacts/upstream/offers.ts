@@ -68,4 +68,4 @@ function wordOf({ name, sha256 }: Offer): string {
 }
 
 const howToAccept = (offers: readonly Offer[]): string =>
-  `compare each sha256 with the publisher's. If they are equal, run apply or artifacts lock once with ${offers.map((offer) => `--allow digest=${wordOf(offer)}`).join(' ')}, or write these lines into the file of KUBEWRIGHT_UPSTREAM_DIGESTS`;
+  `compare each sha256 with upstream's. If they differ, repair the mirror. If they are equal, run apply or artifacts lock once with ${offers.map((offer) => `--allow digest=${wordOf(offer)}`).join(' ')}, or write these lines into the file of KUBEWRIGHT_UPSTREAM_DIGESTS`;

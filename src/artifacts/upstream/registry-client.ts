@@ -30,6 +30,7 @@ const MANIFESTS = [
   'application/vnd.docker.distribution.manifest.v2+json',
 ];
 const NOT_FOUND = 404;
+const REFUSED = [401, 403];
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
 
 interface Manifest {
@@ -130,7 +131,7 @@ export class RegistryClient {
     );
     const realm = fields['realm'];
     if (realm === undefined || !/^https?:/.test(realm) || !URL.canParse(realm) || !/^bearer /i.test(challenge))
-      throw new AppError('artifact-failed', `${this.#base} needs a login (${challenge || 'of unknown type'})`, {
+      throw new AppError('artifact-failed', `${this.#base} needs credentials (${challenge || 'of unknown type'})`, {
         hint: LOGIN_HINT,
       });
     const url = new URL(realm);
@@ -140,10 +141,12 @@ export class RegistryClient {
     if (fields['service'] !== undefined) url.searchParams.set('service', fields['service']);
     // A password must not leave TLS.
     const isSafe = url.protocol === 'https:' || this.#base.startsWith('http:');
-    const { text } = await fetchText(
-      url.href,
-      this.#login !== undefined && isSafe ? { ...this.#asking, headers: { authorization: this.#login } } : this.#asking,
-    );
+    const own =
+      this.#login !== undefined && isSafe
+        ? await fetchText(url.href, { ...this.#asking, headers: { authorization: this.#login }, expect: REFUSED })
+        : undefined;
+    // An expired password must not block public images.
+    const { text } = own === undefined || REFUSED.includes(own.status) ? await fetchText(url.href, this.#asking) : own;
     const { token, access_token: accessToken } = jsonFrom<{ readonly token?: string; readonly access_token?: string }>(
       realm,
       text,

@@ -27,7 +27,7 @@ import { checkFile, fetchFile, type Fetching } from './fetch-file.ts';
 import type { Accepting, DownloadCheck, Offer } from './offers.ts';
 import { publishedFiles, publishedHelm, type PublishedFile } from './published-file.ts';
 import { hexOf, type RegistryClient, type RemoteBlob, type RemoteManifest } from './registry-client.ts';
-import { publicSites } from './sites.ts';
+import { addressAt, publicSites } from './sites.ts';
 import { withDownloads } from './unfinished-downloads.ts';
 import { toldDigest, useImage } from './use-image.ts';
 
@@ -159,9 +159,10 @@ function progressWords(what: string, bytes: number, totalBytes: number | undefin
 async function makePrograms(file: PublishedFile, path: string, from: UpstreamPlace, making: UnitMaking): Promise<void> {
   const { outputs, scratch, signal, onProgress } = making;
   const fetching = fetchingFor(from, making);
+  const address = addressAt(fetching.sites, file.url);
   const onBytes = (bytes: number, totalBytes: number | undefined): void =>
-    onProgress('downloading', progressWords(file.url, bytes, totalBytes));
-  onProgress('downloading', file.url);
+    onProgress('downloading', progressWords(address, bytes, totalBytes));
+  onProgress('downloading', address);
   await fetchFile(file, path, { ...fetching, asking: { ...fetching.asking, onBytes } });
   const unpacked = join(scratch, 'unpacked');
   await mkdir(unpacked);

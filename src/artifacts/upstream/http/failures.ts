@@ -31,11 +31,11 @@ const SECOND_MS = 1000;
 
 export const UNREACHED =
   'check that your workstation reaches this server. Behind a proxy, set HTTPS_PROXY. Or select another source with --source';
-export const LOGIN_HINT = "write a login under the server's host in spec.registries, and check its password";
+export const LOGIN_HINT = "check the credentials under the server's host in spec.registries, or add them";
 const STATUS_HINTS: Readonly<Record<number, string>> = {
   401: LOGIN_HINT,
   403: 'check that your firewall or proxy allows this server (docs/downloads.md lists the servers), or select another source with --source',
-  404: 'this server does not have the file. Check the version of Kubernetes, and your mirror if you use one. Or select another source with --source',
+  404: 'a server that answers with 404 does not have the file. Check the version of Kubernetes, and your mirror if you use one. Or select another source with --source',
   407: 'the proxy needs a login: write HTTPS_PROXY=http://USER:PASSWORD@HOST:PORT',
 };
 

@@ -39,6 +39,8 @@ export async function get(first: URL, request: Get): Promise<IncomingMessage> {
   let url = first;
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
     const answer = await send(url, url.origin === first.origin ? request : { ...request, headers: anonymous });
+    // Another server must not name the address that gets the password.
+    if (url.origin !== first.origin) delete answer.headers['www-authenticate'];
     const { location } = answer.headers;
     if (!REDIRECTS.has(answer.statusCode ?? 0) || location === undefined) return answer;
     answer.destroy();

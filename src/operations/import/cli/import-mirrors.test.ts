@@ -24,7 +24,7 @@ it('converts one server for each registry, and the mirror for files', async () =
   expect(spec?.['distribution']).toEqual({ fileMirror: 'https://files.mirror.example' });
   expect(report).toMatch(/converted: .*kubeadm_download_url/s);
   expect(report.match(/left out: \w+/g)).toEqual(['left out: runc_download_url']);
-  expect(report).toContain('your workstation downloads programs below');
+  expect(report).toContain('your workstation downloads binaries from spec.distribution.fileMirror');
 });
 
 it.each([
@@ -54,4 +54,13 @@ it("takes neither a password, nor a publisher's own address, nor what only Ansib
   );
   expect([spec?.['distribution'], spec?.['registries']]).toEqual([undefined, undefined]);
   expect(text + report).not.toContain('kH7secret');
+});
+
+it('leaves out the URLs below a mirror that it leaves out', async () => {
+  const { report } = await importOf(
+    'files_repo: https://me:kH7secret@files.example',
+    'github_url: "{{ files_repo }}/github.com"',
+  );
+  expect(report).toMatch(/left out: .*github_url/);
+  expect(report).not.toContain('downloads binaries from spec.distribution.fileMirror');
 });

@@ -28,13 +28,13 @@ export function draftMirrors(draft: Draft, first: Machine): void {
     draft.notes.push(
       'the image repositories are now mirrors in spec.registries. Images keep their upstream names, and all pods use these mirrors',
     );
-  if (hasImages || files !== undefined) draft.notes.push(files === undefined ? WITHOUT_FILES : WITH_FILES);
+  if (hasImages || files !== undefined) draft.notes.push(urlOf(files) === undefined ? WITHOUT_FILES : WITH_FILES);
 }
 
 const WITH_FILES =
-  'your workstation downloads programs below spec.distribution.fileMirror, in folders such as dl.k8s.io and github.com. It needs other files and images than Kubespray: kubewright artifacts lock lists those that are missing';
+  'your workstation downloads binaries from spec.distribution.fileMirror, in folders such as dl.k8s.io and github.com. It needs other files and images than Kubespray: kubewright artifacts lock lists those that are missing';
 const WITHOUT_FILES =
-  'your workstation downloads programs from dl.k8s.io and github.com. If it does not reach them, write spec.distribution.fileMirror';
+  'your workstation downloads binaries from dl.k8s.io and github.com. If it does not reach them, write spec.distribution.fileMirror';
 
 function draftRepository(draft: Draft, registry: string, found: Found | undefined): void {
   if (found === undefined || found.value === registry) return;
@@ -62,8 +62,14 @@ function fileMirrorOf(first: Machine): Found | undefined {
   });
   const [some] = roots;
   const found = first.take('files_repo') ?? (some && { variable: first.definition(some.name), value: some.root });
-  const url = textOf(found?.value ?? null)?.replace(/\/+$/, '');
+  const url = urlOf(found);
   for (const { name, root } of roots)
     if (url !== undefined && (root === url || root.startsWith('{{'))) first.take(name);
   return found;
+}
+
+/** Undefined if the cluster file cannot have it, for example with a password. */
+function urlOf(found: Found | undefined): string | undefined {
+  const url = textOf(found?.value ?? null)?.replace(/\/+$/, '');
+  return url !== undefined && isMirrorUrl(url) ? url : undefined;
 }

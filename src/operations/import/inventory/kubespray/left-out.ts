@@ -94,7 +94,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
         '(kube(adm|ctl|let)|cni|crictl|etcd|runc|containerd|nerdctl|helm|' +
         'calicoctl|calico_crds|ciliumcli)_download_url)$',
     ),
-    'kubewright takes mirrors of images in spec.registries. spec.distribution.fileMirror names one mirror for programs, with folders such as dl.k8s.io and github.com. Nodes take packages from their own sources',
+    'kubewright takes mirrors of images in spec.registries. spec.distribution.fileMirror is the mirror for binaries, with folders such as dl.k8s.io and github.com. Nodes take packages from their own sources',
   ],
   [/^(helm|krew)_/, 'kubewright installs no tools for users on the nodes'],
   [/^(calico|cilium)_version$/, 'write it as the version of its chart, under spec.addons.charts'],
