@@ -139,6 +139,16 @@ export class RegistryClient {
     const repository = this.#base.slice(this.#base.indexOf('/v2/') + '/v2/'.length);
     url.searchParams.set('scope', fields['scope'] ?? `repository:${repository}:pull`);
     if (fields['service'] !== undefined) url.searchParams.set('service', fields['service']);
+    const text = await this.#tokenAt(url);
+    const { token, access_token: accessToken } = jsonFrom<{ readonly token?: string; readonly access_token?: string }>(
+      realm,
+      text,
+    );
+    const given = token ?? accessToken;
+    this.#authorization = given && `Bearer ${given}`;
+  }
+
+  async #tokenAt(url: URL): Promise<string> {
     // A password must not leave TLS.
     const isSafe = url.protocol === 'https:' || this.#base.startsWith('http:');
     const own =
@@ -147,12 +157,7 @@ export class RegistryClient {
         : undefined;
     // An expired password must not block public images.
     const { text } = own === undefined || REFUSED.includes(own.status) ? await fetchText(url.href, this.#asking) : own;
-    const { token, access_token: accessToken } = jsonFrom<{ readonly token?: string; readonly access_token?: string }>(
-      realm,
-      text,
-    );
-    const given = token ?? accessToken;
-    this.#authorization = given && `Bearer ${given}`;
+    return text;
   }
 
   #options(): FetchOptions {
