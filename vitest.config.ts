@@ -32,6 +32,8 @@ const oneModuleGraph = {
   isolate: false,
   maxWorkers: 2,
   setupFiles,
+  // Hooks remove scratch files. A disk that discards each freed block needs several milliseconds for each.
+  hookTimeout: 3 * MINUTE_MS,
   // Keeps compiled modules by their content. Otherwise, a run of a few tests spends most of its
   // time compiling the whole program.
   experimental: { fsModuleCache: true, fsModuleCachePath: 'node_modules/.cache/vitest' },
@@ -90,7 +92,6 @@ export default defineConfig({
           include: ['test/protocol/**/*.test.ts'],
           ...oneModuleGraph,
           testTimeout: MINUTE_MS / 2,
-          hookTimeout: MINUTE_MS / 2,
         },
       },
       {
@@ -100,7 +101,6 @@ export default defineConfig({
           ...oneModuleGraph,
           maxWorkers: 1,
           testTimeout: 2 * MINUTE_MS,
-          hookTimeout: 2 * MINUTE_MS,
         },
       },
       {

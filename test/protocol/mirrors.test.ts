@@ -64,7 +64,10 @@ beforeEach(() => {
   // The catalogue has the digests of upstream's own bytes. Only the images of registry.k8s.io stay without a proof.
   listDigests((name) => !name.startsWith('registry.k8s.io/'));
 });
-afterEach(() => void vi.unstubAllEnvs());
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(folder, { recursive: true });
+});
 
 function listDigests(isListed: (name: string) => boolean): void {
   const lines = [...digestsOf(published)].flatMap(([name, digest]) => (isListed(name) ? `${digest}  ${name}\n` : []));
