@@ -72,6 +72,14 @@ export const createOnOddMachines: Operation = {
   },
 };
 
+async function expectBothFamiliesVerified(cluster: LivingCluster): Promise<void> {
+  const [machine, rule] = [cluster.machine('w-1'), 'INPUT -p udp --dport 8472 -j DROP'];
+  await read(machine, `ip6tables -I ${rule}`);
+  const { exitCode, stdout } = await cluster.start(['verify']).ended;
+  await read(machine, `ip6tables -D ${rule}`);
+  expect([exitCode, stdout]).toEqual([7, expect.stringContaining('over IPv6')]);
+}
+
 const growing = become('grow to three control planes and a worker, on four systems', NODES, UNTRIED);
 
 export const grow: Operation = {
@@ -95,12 +103,29 @@ export const grow: Operation = {
             await from('w-1', name, 6443),
             await from('w-1', name, 2379),
           ]).toEqual([true, true, false]);
+        await expectBothFamiliesVerified(cluster);
       },
     };
   },
 };
 
-export const shrink = become('shrink to one control plane, which is not the first', ['cp-2', 'w-1']);
+const shrinking = become('shrink to one control plane, which is not the first', ['cp-2', 'w-1']);
+
+export const shrink: Operation = {
+  ...shrinking,
+  prepare: async (cluster, draw) => {
+    const [rules, { address }] = [() => read(cluster.machine('cp-2'), 'ufw status'), cluster.machine('cp-1')];
+    expect(await rules()).toContain(address);
+    const turn = await shrinking.prepare(cluster, draw);
+    return {
+      ...turn,
+      check: async (ran) => {
+        await turn.check(ran);
+        expect(await rules()).not.toContain(address);
+      },
+    };
+  },
+};
 
 /** `isRecorded`: the machines were recorded before the cluster came. */
 export const reset = (isRecorded: boolean): Operation => ({
