@@ -1,6 +1,7 @@
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { EMBED_PROGRAMS } from './embed-programs.js';
 import { sharedChunks } from './shared-chunks.js';
 
 /** Some packages are CommonJS and call `require`, which does not exist in a module. */
@@ -42,7 +43,7 @@ export async function bundle({ root, outDir, packages }) {
     platform: 'node',
     target: 'node20.19',
     external: packages === 'external' ? dependenciesOf(root).filter((name) => !ALWAYS_BUNDLED.has(name)) : [],
-    plugins: [sharedChunks(root), WITHOUT_TRANSLATIONS],
+    plugins: [sharedChunks(root), WITHOUT_TRANSLATIONS, EMBED_PROGRAMS],
     chunkNames: 'chunks/[name]-[hash]',
     metafile: true,
     logLevel: 'warning',

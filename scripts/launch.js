@@ -25,6 +25,7 @@ const BUILD_FILES = [
   'package-lock.json',
   'tsconfig.json',
   'scripts/bundle.js',
+  'scripts/embed-programs.js',
   'scripts/shared-chunks.js',
 ];
 

@@ -32,6 +32,7 @@ beforeEach(() => {
     'package-lock.json',
     'tsconfig.json',
     'scripts/bundle.js',
+    'scripts/embed-programs.js',
     'scripts/shared-chunks.js',
   ])
     writeFileSync(join(root, file), '{}');

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { runProgram } from '../../src/process/run-program.ts';
 import { REQUIRE } from '../bundle.js';
+import { EMBED_PROGRAMS } from '../embed-programs.js';
 
 /**
  * Bundles `plan-process.ts` with the sources of a checkout, and records the answers of its simulated nodes.
@@ -22,7 +23,7 @@ export async function preparePlanReplay(checkout: string, size: number, scratch:
     banner: { js: REQUIRE },
     // The program loads these only for downloads.
     external: ['*/trust-root.ts', '*/signature.ts'],
-    plugins: [sourcesOf(checkout)],
+    plugins: [sourcesOf(checkout), EMBED_PROGRAMS],
     logLevel: 'warning',
   });
   await runProgram(process.execPath, [program, 'record', String(size), folder]);

@@ -5,7 +5,8 @@ const QUICK_TEST = /^(?!test\/(e2e|soak|artifacts|browser)\/).*\.test\.ts$/;
 const CODE = /\.(ts|js|mjs)$/;
 /** Types do not exist when a test runs. The type check covers them. */
 const TYPE_IMPORT = /^(import|export) type [^;]*;/gm;
-const RELATIVE_PATH = /'(\.\.?\/[^'\n]+)'/g;
+/** A relative path, or that of a program below `src`. */
+const NAMED_PATH = /'(\.\.?\/[^'\n]+|\w[\w/-]+\.(?:sh|awk|pl))'/g;
 
 /** Tests that read a file without importing it. */
 const READERS: readonly (readonly [changed: RegExp, tests: RegExp])[] = [
@@ -48,9 +49,9 @@ export function nearest(rings: readonly (readonly string[])[], most: number): re
 
 function importersOf(files: readonly string[], read: (path: string) => string): ReadonlyMap<string, readonly string[]> {
   const importers = new Map<string, string[]>();
-  for (const file of files.filter((path) => CODE.test(path))) {
-    for (const [, relative = ''] of read(file).replaceAll(TYPE_IMPORT, '').matchAll(RELATIVE_PATH)) {
-      const imported = posix.join(posix.dirname(file), relative);
+  for (const file of files.filter((each) => CODE.test(each))) {
+    for (const [, path = ''] of read(file).replaceAll(TYPE_IMPORT, '').matchAll(NAMED_PATH)) {
+      const imported = posix.join(path.startsWith('.') ? posix.dirname(file) : 'src', path);
       importers.set(imported, [...(importers.get(imported) ?? []), file]);
     }
   }

@@ -2,6 +2,7 @@ import { chmod, copyFile, cp, mkdtemp, readFile, readdir, rm, writeFile } from '
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { build, type Metafile } from 'esbuild';
+import { EMBED_PROGRAMS } from '../embed-programs.js';
 import { inject } from 'postject';
 import { runProgram } from '../../src/process/run-program.ts';
 import { bundlePage } from '../bundle.js';
@@ -41,6 +42,7 @@ async function bundleProgram(root: string, outfile: string): Promise<Metafile> {
     // Code must ask `embeddedFile` first. It must never take files that lie around the executable for its own.
     define: { 'import.meta.dirname': 'undefined' },
     logOverride: { 'empty-import-meta': 'error' },
+    plugins: [EMBED_PROGRAMS],
     metafile: true,
     logLevel: 'warning',
   });

@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { programsIn } from '../../scripts/embed-programs.js';
 import type { Action, ActionKind } from './action.ts';
 import { compileActions } from './compile.ts';
 import { actionKinds } from './kinds.ts';
@@ -15,6 +16,7 @@ const isInstalled = spawnSync('shellcheck', ['--version']).status === 0;
 
 const IGNORED: Readonly<Record<string, string>> = {
   SC1007: '`name= other=1` sets an empty variable',
+  SC1090: '`shellFile` puts other shell in the place of `. "$NAME"`',
   SC2034: 'variables that seem unused are read by the functions of the prelude',
   SC2043: 'a compiled list may have one word',
   SC2120: 'only some values of an action pass arguments to its functions',
@@ -75,6 +77,16 @@ describe.runIf(isInstalled)('shellcheck', { timeout: TIMEOUT_MS }, () => {
   it('finds nothing in the prelude and in the script of every kind', () => {
     const scripts = Object.fromEntries(actionKinds.map((kind) => [kind, scriptOf(kind)]));
     expect(findingsIn({ prelude: PRELUDE, ...scripts })).toEqual([]);
+  });
+
+  it('finds nothing in any file of shell', () => {
+    const sources = join(import.meta.dirname, '..');
+    const files = programsIn(sources).filter((path) => path.endsWith('.sh'));
+    const scripts = files.map((path) => [path.replaceAll('/', '.'), readFileSync(join(sources, path), 'utf8')]);
+    expect(files).toContain('shell/ledger.sh');
+    // A file shares its variables with the rest of its script, and passes arguments to the shell that it takes in.
+    const findings = findingsIn(Object.fromEntries(scripts) as Record<string, string>);
+    expect(findings.filter((finding) => !/SC2154|SC2240/.test(finding))).toEqual([]);
   });
 
   it.each([

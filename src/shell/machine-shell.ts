@@ -105,11 +105,9 @@ export function machineState(subject: string): MachineState | undefined {
   return Object.hasOwn(MACHINE_STATES, subject) ? MACHINE_STATES[subject as StateSubject] : undefined;
 }
 
-/** The subjects as a pattern of `case`. */
-export const STATE_SUBJECTS = Object.keys(MACHINE_STATES).join(' | ');
-
-/** `kw_state SUBJECT`: prints its current state. */
-export const MACHINE_STATE_SHELL = `kw_state() {
+/** `kw_is_state WHAT`: whether it is one of these subjects. `kw_state SUBJECT`: prints its current state. */
+export const MACHINE_STATE_SHELL = `kw_is_state() { case $1 in ${Object.keys(MACHINE_STATES).join(' | ')}) ;; *) return 1 ;; esac; }
+kw_state() {
   case $1 in
 ${Object.entries(MACHINE_STATES)
   .map(([subject, { now }]) => `    ${subject}) ${now} ;;`)

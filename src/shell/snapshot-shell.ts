@@ -1,56 +1,15 @@
 import { OWN_MEMBER, fixedEtcdctl, fixedEtcdctlAt } from './kubectl.ts';
 import { quote } from './quote.ts';
 import { ENCRYPTION_CONFIG, OLD_SNAPSHOT_DIR, SNAPSHOT_DIR } from './remote-paths.ts';
+import { shellFile } from './shell-file.ts';
 
-/** Stays free on the disk, because the data of etcd is usually there too. */
-const SPARE_KIBIBYTES = 524_288;
 /** etcd reads its whole database. */
 export const SNAPSHOT_SECONDS = 600;
 /** CAs and service account keys. */
 const PKI_DIR = '/etc/kubernetes/pki';
-/** Path of the program in the images of etcd. It checks every page of the database. */
-const TOOL = 'usr/local/bin/etcdutl';
 
-/**
- * `kw_snapshot NAME`: saves the etcd member at this URL in `NAME.db`.
- * Prints the reason if that fails, and then replaces nothing. This is how all snapshots that stay on nodes are made.
- *
- * A file gets its final name when it is complete and checked. The keys of the cluster are next to it, because a
- * rotation or a restore removes old ones from the node. Needs `umask 077` and `kw_pids`.
- */
-export const snapshotShell = (server: string): string => `kw_is_whole() {
-  [ "$(head -c -32 "$1" | sha256sum | cut -c 1-64)" = "$(tail -c 32 "$1" | od -An -v -tx1 | tr -d ' \\n')" ] || return 1
-  for p in $(kw_pids etcd); do
-    [ ! -x "/proc/$p/root/${TOOL}" ] || { "/proc/$p/root/${TOOL}" snapshot status "$1" > /dev/null; return; }
-  done
-}
-kw_snapshot() {
-  mkdir -p ${SNAPSHOT_DIR}
-  # The schedule and an upgrade may want one at the same time.
-  (flock 9; kw_save "$1") 9> ${SNAPSHOT_DIR}/.lock
-}
-kw_save() {
-  dir=${SNAPSHOT_DIR}
-  # A run that died may have left a part.
-  rm -f "$dir"/new.*
-  # A member without a quorum may have old data.
-  ${fixedEtcdctlAt(server, 'get', 'kubewright')} > /dev/null \
-|| { echo 'no snapshot: etcd has no quorum, or does not answer'; return 1; }
-  size=$(${fixedEtcdctlAt(server, 'endpoint', 'status', '-w', 'json')} | sed -n 's/.*"dbSize":\\([0-9]*\\).*/\\1/p')
-  free=$(df -Pk "$dir" | awk 'NR == 2 { print $4 }')
-  needed=$((\${size:-0} / 1024 + ${SPARE_KIBIBYTES}))
-  [ "$free" -ge "$needed" ] || { echo "no snapshot: it needs $needed KiB in $dir, and $free KiB are free"; return 1; }
-  if [ -f ${ENCRYPTION_CONFIG} ]; then cp ${ENCRYPTION_CONFIG} "$dir/new.json" || return 1; fi
-  (cd ${PKI_DIR} && tar -cf "$dir/new.tar" ca.* sa.* front-proxy-ca.* etcd/ca.*) || return 1
-  ${fixedEtcdctlAt(server, `--command-timeout=${SNAPSHOT_SECONDS}s`, 'snapshot', 'save')} "$dir/new.db" \
-> "$dir/new.log" 2>&1 || { tail -n 1 "$dir/new.log"; return 1; }
-  kw_is_whole "$dir/new.db" || { rm -f "$dir"/new.*; echo 'no snapshot: what etcd wrote is damaged'; return 1; }
-  sync "$dir/new.db"
-  [ ! -f "$dir/new.json" ] || mv -f "$dir/new.json" "$dir/$1.encryption.json"
-  mv -f "$dir/new.tar" "$dir/$1.pki.tar"
-  mv -f "$dir/new.db" "$dir/$1.db"
-  rm -f "$dir/new.log"
-}`;
+export const snapshotShell = (server: string): string =>
+  shellFile('shell/snapshot.sh', { values: { SNAPSHOT_DIR, ENCRYPTION_CONFIG, PKI_DIR }, shell: { ASK_QUORUM: fixedEtcdctlAt(server, 'get', 'kubewright'), ASK_STATUS: fixedEtcdctlAt(server, 'endpoint', 'status', '-w', 'json'), SAVE: fixedEtcdctlAt(server, `--command-timeout=${SNAPSHOT_SECONDS}s`, 'snapshot', 'save') } });
 
 /** For the member of this control plane. */
 export const SNAPSHOT_SHELL = snapshotShell(OWN_MEMBER);

@@ -2,11 +2,12 @@ import { HOSTS_FILE, type StaticPod } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { HOST_NETWORK_HEADER } from '../../facts/observe/host-script.ts';
 import { LAST_ERROR_SHELL, WORKS_SHELL } from '../../shell/component-shell.ts';
-import { command, quote } from '../../shell/quote.ts';
+import { quote } from '../../shell/quote.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 import { STOP } from './renewal-shell.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 /**
  * Starts the parts of a node that do not work, and waits until each works.
@@ -71,32 +72,9 @@ for copy in "$kw_kubelet_data"/pods/*/etc-hosts; do
   { echo ${quote(`${HOST_NETWORK_HEADER}.`)}; cat ${HOSTS_FILE}; } > "$copy"
 done`;
 
-/**
- * A new kubelet has forgotten how long it would wait before it starts a failed container again.
- * One that has started before its API server may wait half a minute before its next request.
- */
 function startedShell({ pods, readers, hasNewHosts }: NodeStartedAction): string {
   const { containerd, kubelet, 'the API proxy': proxy } = NODE_SERVICES;
-  return `${[AWAIT_POD, STOP, START_UNIT].join('\n')}
-readers=${command(readers.join(' '))} down=
-${hasNewHosts ? NEW_HOSTS : ''}
-systemctl daemon-reload
-start_unit ${containerd} runtime_works
-start_unit ${proxy} true
-${
-  pods.length === 0
-    ? ''
-    : `for pod in ${command(...pods)}; do
-  if is_reader "$pod" || ! { kw_works "$pod" || kw_works "$pod" || kw_works "$pod"; }; then down="$down $pod"; fi
-done`
-}
-for pod in $down; do [ "$pod" = etcd ] && ! is_reader etcd || stop "$pod"; done
-[ -z "$down" ] || readers="$readers ${kubelet}"
-start_unit ${kubelet} kw_works kubelet
-for pod in $down; do
-  await_pod "$pod"
-  [ "$pod" != kube-apiserver ] || start_unit ${kubelet} kw_works kubelet
-done`;
+  return shellFile('actions/kinds/node-started.sh', { values: { READERS: readers.join(' '), CONTAINERD: containerd, API_PROXY: proxy, KUBELET: kubelet, PODS: pods.join(' ') }, shell: { FUNCTIONS: [AWAIT_POD, STOP, START_UNIT].join('\n'), NEW_HOSTS: hasNewHosts ? NEW_HOSTS : '' } });
 }
 
 export const nodeStartedKind: MeansKind<NodeStartedAction> = {

@@ -3,6 +3,7 @@ import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import type { MeansKind } from '../kind.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 /** Notes the running pods of a node, for `PodsKeptAction` in the same step. */
 export interface PodsNotedAction {
@@ -21,7 +22,6 @@ export interface PodsKeptAction {
   readonly expected?: readonly string[];
 }
 
-const JUDGED_SECONDS = 30;
 const SHOWN = 20;
 
 const PODS =
@@ -57,46 +57,19 @@ while read -r uid pod _; do
 done < "$KW_IN/pods-before"`;
 
 /** A kubelet that starts always writes lines. Without them, a pod that is gone may have ended for either reason. */
-function warnOfUnjudged(node: string, allowed: string): string {
+function warnOfUnjudged(node: string): string {
   const warning = `${OWN_WARNING}journalctl shows no log of the kubelet of ${node}, so kubewright does not know whether it ended these pods:`;
   return `if [ -z "$has_log" ]; then
-  gone=$(awk -v allowed=${allowed} 'FILENAME == ARGV[1] { now[$1]; next } !($1 in now) \
+  gone=$(awk -v allowed="$ALLOWED" 'FILENAME == ARGV[1] { now[$1]; next } !($1 in now) \
 && !index(allowed, " " $2 " ") && ++n <= ${SHOWN} { printf " %s", $2 }' "$KW_IN/pods-now" "$KW_IN/pods-before")
   [ -z "$gone" ] || printf '%s%s\\n' ${quote(warning)} "$gone"
 fi`;
 }
 
-/**
- * A kubelet can be Ready before it has judged its pods. It gives each pod that it admits a new token, and marks the
- * others as Failed with a reason. Pods without a token are judged at the same time as the others.
- */
 function keptShell({ node, expected = [] }: PodsKeptAction): string {
-  const allowed = quote(` ${expected.join(' ')} `);
-  const complaint = quote(
-    `the kubelet of ${node} ended these pods when it restarted. The change stays on this node, and no further node follows:`,
-  );
-  return `if [ -s "$KW_IN/pods-before" ]; then
-${KUBELET_DATA_SHELL}
-are_judged() {
-  ${list(node)} > "$KW_IN/pods-listed" 2> /dev/null || return 1
-  awk 'NR == FNR { ran[$1]; next } $1 in ran' "$KW_IN/pods-before" "$KW_IN/pods-listed" > "$KW_IN/pods-now"
-  for uid in $(awk '$3 == "Running" { print $1 }' "$KW_IN/pods-now"); do
-    [ -z "$(find "$kw_kubelet_data/pods/$uid/volumes" -maxdepth 3 \
--path '*/kube-api-access-*/..data' ! -newer "$KW_IN/pods-before" 2> /dev/null)" ] || return 1
-  done
-}
-: > "$KW_IN/pods-now"
-kw_pause=1; kw_until ${JUDGED_SECONDS} 'the kubelet to judge its pods' are_judged > /dev/null || :; kw_pause=
-${ADD_DELETED}
-${warnOfUnjudged(node, allowed)}
-awk -v allowed=${allowed} '$3 == "Failed" && $4 != "-" && $4 != "DeadlineExceeded" \
-&& !index(allowed, " " $2 " ") { print $2 " (" $4 ")" }' "$KW_IN/pods-now" > "$KW_IN/pods-lost"
-if [ -s "$KW_IN/pods-lost" ]; then
-  printf '%s\\n' ${complaint}
-  head -n ${SHOWN} "$KW_IN/pods-lost"
-  exit 1
-fi
-fi`;
+  const allowed = ` ${expected.join(' ')} `;
+  const complaint = (`the kubelet of ${node} ended these pods when it restarted. The change stays on this node, and no further node follows:`);
+  return shellFile('actions/kinds/pods-kept.sh', { values: { ALLOWED: allowed, COMPLAINT: complaint, SHOWN }, shell: { KUBELET_DATA_SHELL, LIST_PODS: list(node), ADD_DELETED, WARN_OF_UNJUDGED: warnOfUnjudged(node) } });
 }
 
 export const podsKeptKind: MeansKind<PodsKeptAction> = {

@@ -1,6 +1,6 @@
 import { ETCD_DATA, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { etcdctlAt, kubectl } from '../../shell/kubectl.ts';
-import { command, quote, type Word } from '../../shell/quote.ts';
+import { command, type Word } from '../../shell/quote.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { STILL_CONTROL_PLANE } from '../../shell/still-control-plane.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
@@ -8,6 +8,7 @@ import type { MeansKind } from '../kind.ts';
 import { expectSpace } from './etcd-restored.ts';
 import { DAMAGED_DIR, SET_ASIDE_SHELL } from './files-recreated.ts';
 import { AWAIT_POD } from './node-started.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 /** Gives a control plane a new etcd member, with the data of the others. An earlier step removes the old one. */
 export interface MemberRebuiltAction {
@@ -48,29 +49,7 @@ const JOINING = `joining() {
 
 function memberShell({ node, peerURL, servers }: MemberRebuiltAction): string {
   const others = (...words: readonly string[]): string => etcdctlAt(servers, 'member', ...words);
-  return `${[STILL_CONTROL_PLANE, SET_ASIDE_SHELL, JOINING, AWAIT_POD].join('\n')}
-export KW_NODE=${quote(node)} KW_URL=${quote(peerURL)}
-members=$(${others('list')})
-own() { printf '%s\\n' "$members" | awk -F', ' '$4 == ENVIRON["KW_URL"] { print $1 }'; }
-[ -z "$(own)" ] || { echo 'etcd still lists the old member, so its data stays'; exit 1; }
-(umask 077; mkdir -p "$kept")
-${expectSpace(DAMAGED_DIR.replace(/\/[^/]*$/, ''))}
-kw_still
-joining "$(printf '%s\\n' "$members" | awk -F', ' '{ printf "%s=%s,", $3, $4 }')$KW_NODE=$KW_URL"
-kw_set_aside ${ETCD_DATA}/member; sync -f ${MANIFEST} "$kept"
-is_added() {
-  ${others('add', node, '--learner', `--peer-urls=${peerURL}`)} > /dev/null 2> "$KW_IN/said" || :
-  members=$(${others('list')}) && [ -n "$(own)" ]
-}
-kw_until ${ADD_SECONDS} 'etcd to take the new member' is_added || { tail -n 1 "$KW_IN/said"; exit 1; }
-seen=$(ended etcd) ends=0
-kw_resume
-votes() { pod_works etcd || :
-  ${others('promote')} "$(own)" > /dev/null 2> "$KW_IN/said" ||
-    grep -q 'only promote a learner member$' "$KW_IN/said"
-}
-kw_pause=1
-kw_until ${CATCH_UP_SECONDS} 'the new member to get the data' votes || { tail -n 1 "$KW_IN/said"; exit 1; }`;
+  return shellFile('actions/kinds/member-rebuilt.sh', { values: { NODE: node, PEER_URL: peerURL, ETCD_DATA, MANIFEST, ADD_SECONDS, CATCH_UP_SECONDS }, shell: { FUNCTIONS: [STILL_CONTROL_PLANE, SET_ASIDE_SHELL, JOINING, AWAIT_POD].join('\n'), LIST_MEMBERS: others('list'), EXPECT_SPACE: expectSpace(DAMAGED_DIR.replace(/\/[^/]*$/, '')), ADD_LEARNER: others('add', node, '--learner', `--peer-urls=${peerURL}`), PROMOTE: others('promote') } });
 }
 
 export const memberRebuiltKind: MeansKind<MemberRebuiltAction> = {

@@ -1,7 +1,7 @@
 import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
-import { quote, type Word } from '../../shell/quote.ts';
-import { limit } from '../../shell/time-limit.ts';
+import { type Word } from '../../shell/quote.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 const NAME = 'kubewright-trial';
 export const TRIAL_MANIFEST = `${MANIFESTS_DIR}/${NAME}.json`;
@@ -9,7 +9,6 @@ export const TRIAL_MANIFEST = `${MANIFESTS_DIR}/${NAME}.json`;
 export const TRIAL_SECONDS = 120;
 /** The kubelet tries again about every 12 s. A network plugin may fail once or twice after a restart. */
 const [MOST_ERRORS, LEAST_SECONDS] = [3, 30];
-const ENDED_SECONDS = 20;
 /** One place for the pod, and one for a pod that the scheduler sends meanwhile. */
 const FREE_PLACES = 2;
 const NOBODY = 65_534;
@@ -73,44 +72,6 @@ has_room() {
 }`;
 }
 
-/**
- * Defines `takes_pods`, `has_room` and `starts_pod`, to be called in this order. Each sets `$why` if it fails.
- * `$is_patient`: errors do not end the wait. A node that lacks `image` uses the pause image that it has.
- */
 export function trialPodShell(node: string, image: string): string {
-  return `${admissionShell(node)}
-cri() { timeout ${limit(10)} crictl "$@" 2> /dev/null; }
-pod_errors() {
-  journalctl -u kubelet.service --no-pager -o cat --since "@$begin" 2> /dev/null \
-| grep -F "$trial" | grep -E 'Error syncing pod|admission denied'
-}
-pod_runs() {
-  [ -n "$(cri ps -q --state Running --name "$trial")" ] || return 1
-  [ -n "$(cri inspectp -o go-template --template '{{.status.network.ip}}' \
-"$(cri pods -q --state Ready --name "$trial" | head -n 1)")" ]
-}
-is_decided() {
-  if pod_runs; then why=; return 0; fi
-  [ -z "\${is_patient:-}" ] && [ $(($(date +%s) - begin)) -ge ${limit(LEAST_SECONDS)} ] \
-&& [ "$(pod_errors | wc -l)" -ge ${MOST_ERRORS} ]
-}
-has_ended() { [ -z "$(cri pods -q --state Ready --name "$trial")" ]; }
-starts_pod() {
-  begin=$(date +%s); trial=${NAME}-$(od -An -N4 -tx1 /dev/urandom | tr -d ' ')
-  image=${quote(image)}
-  cri inspecti "$image" > /dev/null || image=$(cri images \
-| awk -v found="$image" '$1 ~ /\\/pause$/ && $2 != "<none>" { found = $1 ":" $2 } END { print found }')
-  mkdir -p ${MANIFESTS_DIR}
-  printf '%s\\n' ${quote(JSON.stringify(manifestOf(node)))} | sed "s|@NAME@|$trial|g; s|@IMAGE@|$image|" > "$KW_IN/new"
-  kw_replace ${TRIAL_MANIFEST} 600 root:root
-  why="the pod did not run within ${limit(TRIAL_SECONDS)} s"
-  kw_until ${TRIAL_SECONDS} 'a new pod' is_decided > /dev/null
-  if [ -n "$why" ]; then
-    said=$(pod_errors | grep -v BackOff | tail -n 1 | sed 's/.* err="//; s/.*desc = //; s/" pod=.*//' | tr -d '\\\\"')
-    why=$(printf %s "\${said:-$why}" | cut -c 1-600)
-  fi
-  rm -f ${TRIAL_MANIFEST}
-  kw_until ${ENDED_SECONDS} 'the end of the pod' has_ended > /dev/null
-  [ -z "$why" ]
-}`;
+  return shellFile('actions/kinds/trial-pod.sh', { values: { LEAST_SECONDS, MOST_ERRORS, TRIAL_NAME: NAME, IMAGE: image, MANIFESTS_DIR, TRIAL_POD: JSON.stringify(manifestOf(node)), TRIAL_MANIFEST, TRIAL_SECONDS }, shell: { ADMISSION: admissionShell(node) } });
 }

@@ -16,6 +16,7 @@ import {
 import { DRIFTED_EXIT } from '../kind.ts';
 import { firewallCommands, type FirewallChange } from './firewall-rules.ts';
 import { withoutStates, type KubeletState } from './kubelet-settings.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 /** What a step changes on a node, and restores if the change fails. */
 export interface WayBack {
@@ -37,8 +38,6 @@ export const SETTLE = `${WAY_BACK_DIR}/settle`;
 export const noteRestart = (unit: string): string => `[ ! -e ${ARMED} ] || : > "${WAY_BACK_DIR}/restarted-${unit}"`;
 
 const SERVICES = [NODE_SERVICES.containerd, NODE_SERVICES.kubelet];
-/** systemd finishes the job by itself if the step has no time left, or the machine boots. */
-const NO_WAIT = '${kw_is_ending:+--no-block}';
 const START_OF = `start_of() { systemctl show -p InvocationID,ActiveState "$1" | sort | tr '\\n' ' '; }`;
 
 /** It runs before the network and the kernel's settings are set up, so that the machine boots with its old files. */
@@ -58,32 +57,7 @@ ExecStart=/bin/sh ${SETTLE}
 TimeoutStartSec=120
 `;
 
-/**
- * - `restore PATH NUMBER`: only a mark says that the file was absent, so a lost copy deletes nothing.
- * - `restore_unit UNIT`: a unit of the type `oneshot` applies a file by running, so it runs again.
- * - `restore_ledger`: the paths get the lines that they had before the step.
- */
-const RESTORE = `${START_OF}
-restore() {
-  if [ -e "absent-$2" ]; then rm -f "$1"; return; fi
-  beside=\${1%/*}/.\${1##*/}.kubewright-new
-  rm -f "$beside"; cp -a "file-$2" "$beside" && mv -fT "$beside" "$1" || { rm -f "$beside"; return 1; }
-}
-restore_unit() {
-  if grep -qE '=(inactive|failed) ' "start-$1" && [ "$(systemctl show -p Type --value "$1")" != oneshot ]; then
-    systemctl stop ${NO_WAIT} "$1" 2> /dev/null; return 0; fi
-  systemctl reset-failed "$1" 2> /dev/null; systemctl restart ${NO_WAIT} "$1"
-}
-has_restarted() { [ -e "restarted-$1" ] || [ "$(start_of "$1")" != "$(cat "start-$1")" ]; }
-restore_values() {
-  while read -r path value; do
-    [ ! -e "$path" ] || [ "$(cat "$path")" = "$value" ] || printf '%s\\n' "$value" > "$path" || lost="$lost $path"
-  done < values
-}
-restore_ledger() {
-  (umask 077; { grep -avF -f subjects ${LEDGER}; [ "$?" != 2 ] && cat lines; } > ${LEDGER}.new) &&
-    sync -d ${LEDGER}.new && mv -f ${LEDGER}.new ${LEDGER}
-}`;
+const RESTORE = shellFile('actions/kinds/way-back-restore.sh', { values: { LEDGER }, shell: { START_OF } });
 
 /** Restores as much as it can, and lists the rest in `$lost`. A service restarts only if the step has restarted it. */
 function undoLines({ paths, units, states, firewalls }: WayBack): readonly string[] {
@@ -105,38 +79,9 @@ function undoLines({ paths, units, states, firewalls }: WayBack): readonly strin
   ];
 }
 
-/** The files are on the disk before their copies are deleted. The copies of what it cannot restore stay. */
 function settleProgram(back: WayBack): string {
   const folders = back.paths.map((path) => path.slice(0, path.lastIndexOf('/')) || '/');
-  return `# Written by kubewright.
-export PATH=${hostLayout.path}
-${RESTORE}
-undo() {
-${undoLines(back).join('\n')}
-}
-exec 7< ${STATE_DIR}; flock 7
-lost=
-if [ -e ${ARMED} ] && cd ${WAY_BACK_DIR}; then
-  [ "\${1:-}" = keep ] || undo
-  ${command('sync', STATE_DIR, ...back.paths, ...new Set(folders))} 2> /dev/null
-  rm ${ARMED} && sync ${WAY_BACK_DIR} || exit 1
-elif [ "\${1:-}" = keep ]; then exit 1
-fi
-cd /
-rm -f ${WAY_BACK_LINK} ${WAY_BACK_UNIT}
-if [ -n "$lost" ]; then
-  kept=${KEPT_DIR}/way-back-$(date +%s)
-  (umask 077; mkdir -p ${KEPT_DIR}) && mv -T ${WAY_BACK_DIR} "$kept"
-  printf 'kubewright could not restore:%s. The earlier files are in %s\\n' "$lost" "$kept"
-  exit 1
-fi
-rm -rf ${WAY_BACK_DIR}
-for copy in ${BACKUP_DIR}/*; do
-  [ -f "$copy" ] && [ -e ${LEDGER} ] || continue
-  grep -qsaF "\\"backup\\":\\"\${copy##*/}\\"" ${LEDGER} ${EARLIER_LEDGER} || rm -f "$copy"
-done
-exit 0
-`;
+  return shellFile('actions/kinds/way-back-settle.sh', { values: { SEARCH_PATH: hostLayout.path, STATE_DIR, ARMED, WAY_BACK_DIR, WAY_BACK_LINK, WAY_BACK_UNIT, KEPT_DIR, BACKUP_DIR, LEDGER, EARLIER_LEDGER }, shell: { RESTORE, UNDO: undoLines(back).join('\n'), SYNC_ALL: command('sync', STATE_DIR, ...back.paths, ...new Set(folders)) } });
 }
 
 const KEEP = `${START_OF}

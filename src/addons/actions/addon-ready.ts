@@ -6,6 +6,7 @@ import { command } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../../actions/kind.ts';
 import { addonAdvice, type OfAddon } from './addon-objects.ts';
+import { programText } from '../../shell/shell-file.ts';
 
 /**
  * Waits until the workloads of a chart or of manifests are rolled out, their pods are ready, and their Jobs are
@@ -16,7 +17,7 @@ export interface AddonReadyAction extends OfAddon {
   readonly workloads: readonly ObjectRef[];
 }
 
-/** Variables of `JUDGE`. No kind has both fields of a pair. */
+/** The fields of `not-ready.awk`, in its order. No kind has both fields of a pair. */
 const COLUMNS = {
   kind: '.kind',
   space: '.metadata.namespace',
@@ -33,27 +34,7 @@ const COLUMNS = {
   reason: '.status.conditions[?(@.type=="Failed")].reason',
 };
 
-/** Prints `STATE NAMESPACE NAME WORDS` for each object that is not ready. An absent pod will not come back. */
-const JUDGE = `function say(state, words) { print state, space, name, kind " " space "/" name " " words }
-part == "live" {
-  ${Object.keys(COLUMNS)
-    .map((name, index) => `${name} = $${index + 1}`)
-    .join('; ')}
-  seen[kind, space, name] = 1
-  if (held == "true") next
-  if (kind == "Job" || kind == "Pod") {
-    if (states ~ /(^| )Failed( |$)/) say("failed", "has failed" (reason == "" ? "" : ": " reason))
-    else if (states !~ /(^| )(Complete|Succeeded|Ready)( |$)/)
-      say("waits", "is not " (kind == "Job" ? "done" : "ready"))
-  } else if (observed + 0 < generation + 0 || updated + partition < wanted + 0 || available + 0 < wanted + 0 ||
-      (kind == "Deployment" && present + 0 > updated + 0))
-    say("waits", "is not ready: of " (wanted + 0) " pods, " (updated + 0) " are new and " (available + 0) " available")
-  next
-}
-!(($2, $3, $4) in seen) {
-  kind = $2; space = $3; name = $4
-  if (kind != "Pod") say(kind == "Job" ? "gone" : "waits", "is absent")
-}`;
+const JUDGE = programText('addons/actions/not-ready.awk');
 
 const AS_OBJECTS = String.raw`{ printf "{\"apiVersion\":\"%s\",\"kind\":\"%s\",", $1, $2
   printf "\"metadata\":{\"namespace\":\"%s\",\"name\":\"%s\"}}\n", $3, $4 }`;

@@ -1,8 +1,11 @@
 import { etcdctl } from '../../shell/kubectl.ts';
-import { command } from '../../shell/quote.ts';
+import { command, quote } from '../../shell/quote.ts';
 import { API_PROXY_SOCKET } from '../../shell/remote-paths.ts';
 import { ETCD_DATA } from '../kubernetes-paths.ts';
-import { READ_LOG } from './log-reader.ts';
+import { programText } from '../../shell/shell-file.ts';
+
+/** A file of the log has 64 MB, and the last one may be new and almost empty. */
+const READ_LOG = `perl -e ${quote(programText('facts/own-etcd/log-reader.pl'))} $(ls ${ETCD_DATA}/member/wal/*.wal | tail -n 2)`;
 
 /** How recent the data of an etcd member is. */
 export interface EtcdLog {

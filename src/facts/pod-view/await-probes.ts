@@ -9,6 +9,7 @@ import { NODES_PATH } from '../probes/cluster-overview.ts';
 import { USE_ENDPOINT, curlAsAdmin, urlOf } from '../../shell/api-requests.ts';
 import { AUTHORITY_FILE } from '../../shell/ledger-shell.ts';
 import { IN_TIME } from './take-namespace.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 /** How long a control plane may wait for results from all nodes. */
 export interface PodViewPatience {
@@ -70,13 +71,8 @@ seconds_to_wait() { if grep -qv '|True|' "$d/nodes"; then
 /** Shell function `clock`: sets `$now` to whole seconds, without a process. */
 const CLOCK = `clock() { read -r now _ < /proc/uptime; now=\${now%.*}; }`;
 
-/** The script then asks why there are no pods at all. The controller normally creates them within a second. */
-const SECONDS_BEFORE_EVENTS = 2;
-const SECONDS_BEFORE_NEWS = 8;
 /** A pod that is never created has no event, so a watch ends after this time. */
 const WATCH_SECONDS = 3;
-/** The wait ends if no API server has listed the pods for this long. */
-const UNANSWERED_SECONDS = 12;
 
 /** Reasons why a container waits that do not go away by themselves, because the images must already be on the nodes. */
 const NEVER_STARTS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'];
@@ -110,46 +106,8 @@ interface ProbeWait {
   readonly meanwhile: string;
 }
 
-/**
- * Waits until every node has a ready probe pod, except silent nodes and nodes that accept no pods.
- * If no pod can be created, the wait ends, and `$d/rejected` has the last reason.
- * After a list has failed, the endpoint gets its own time, because a server that hangs has used up the first.
- */
 export function awaitProbes({ list, watch, events, meanwhile }: ProbeWait): string {
-  return `${CLOCK}
-all_ready() {
-  missing=1; is_listed=
-  { ${list}
-  } || {
-    [ -z "$uses_endpoint" ] || return 1
-    uses_endpoint=yes; ${USE_ENDPOINT}
-    clock; listed=$now; all_ready; return
-  }
-  clock; listed=$now; is_listed=yes; missing=0; settled=' '
-  while IFS='|' read -r node _ _ state; do
-    case $state in True* | ${NEVER_STARTS.map((reason) => `*${reason}`).join(' | ')}) settled="$settled$node " ;; esac
-  done < "$d/probes"
-  while IFS='|' read -r node _ _ conditions; do
-    case $settled in *" $node "*) continue ;; esac
-    is_silent "$node" || takes_none "$conditions" || missing=$((missing + 1))
-  done < "$d/nodes"
-  [ "$missing" = 0 ]
-}
-is_rejected() {
-  [ $((now - begun)) -ge ${SECONDS_BEFORE_EVENTS} ] && [ ! -s "$d/probes" ] || return 1
-  ${events} | grep -v 'error looking up service account' | tail -n 1 > "$d/rejected"
-  [ -s "$d/rejected" ]
-}
-clock; begun=$now; listed=$now; most=$(seconds_to_wait); has_told=; uses_endpoint=
-until all_ready; do
-  clock
-  if [ -n "$is_listed" ]; then
-    ! is_rejected || exit 1
-    [ -n "$has_told" ] || [ $((now - begun)) -lt ${SECONDS_BEFORE_NEWS} ] || { has_told=yes; ${meanwhile}; }
-  fi
-  [ $((now - begun)) -lt "$most" ] && [ $((now - listed)) -lt ${limit(UNANSWERED_SECONDS)} ] || exit 1
-  ${watch}
-done`;
+  return shellFile('facts/pod-view/await-probes.sh', { values: { NEVER_STARTS: NEVER_STARTS.join(' ') }, shell: { CLOCK, LIST: list, USE_ENDPOINT, EVENTS: events, MEANWHILE: meanwhile, WATCH: watch } });
 }
 
 /** The API of a metrics-server that has just become ready answers within this time. */

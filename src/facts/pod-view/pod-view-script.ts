@@ -1,7 +1,6 @@
 import { kubectl } from '../../shell/kubectl.ts';
 import { markerFunctions } from '../../shell/markers.ts';
 import { quote } from '../../shell/quote.ts';
-import { limit } from '../../shell/time-limit.ts';
 import {
   NODES,
   awaitMetrics,
@@ -19,6 +18,7 @@ import { createIPv6Service, ipv6Lists, ipv6Questions } from './ipv6-questions.ts
 import { SICKNESS_SECTIONS } from './sickness.ts';
 import { API_ACCESS, USE_ENDPOINT, urlOf } from '../../shell/api-requests.ts';
 import { ASK_FUNCTION, askShell, type ApiQuestion } from '../api/api-questions.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 /** Input file of the script with the manifest of the probe. */
 export const PROBE_MANIFEST_INPUT = 'probe.json';
@@ -42,12 +42,6 @@ export interface PodViewRequest {
  */
 const PEERS_PER_NODE = 8;
 const NODES_AT_ONCE = 16;
-const ANSWER_SECONDS = 8;
-/**
- * Shorter limit if a node is silent. For a while, its API server stays an endpoint of the service, and connections to
- * it get no answer.
- */
-const ANSWER_SECONDS_SILENT = 4;
 
 const inNamespace = (...words: readonly string[]): string => kubectl(IN_TIME, '--namespace', OWN_NAMESPACE, ...words);
 const FORWARD = kubectl('--namespace', OWN_NAMESPACE, 'port-forward', '--address', '127.0.0.1');
@@ -83,33 +77,7 @@ print "host=" address[j] "&port=${PROBE_PORT}&request=hostname|peer " node[j] > 
   }
 }' "$d/dnspods" "$d/probes"`;
 
-/**
- * `ask_from NODE POD`: opens one connection to the pod through its kubelet and sends all questions at once. This also
- * works if pods cannot reach one another. The first line of the named pipe has the local port,
- * or says that kubectl ended.
- */
-const ASK_FROM = `ask_from() {
-  mkfifo "$d/forward.$2"; exec 3<> "$d/forward.$2"
-  ( trap 'kill "$k"' TERM; ${FORWARD} "pod/$2" :${PROBE_PORT} >&3 \
-2> "$d/forward.$2.error" & k=$!; wait "$k"; echo ended >&3 ) & forward=$!
-  line=$(timeout ${limit(10)} head -n 1 <&3)
-  port=\${line#*127.0.0.1:}; port=\${port%% *}
-  case "$port" in
-    ''|*[!0-9]*) printf '%s|forward|1|%s\\n' "$1" "$(tail -n 1 "$d/forward.$2.error" \
-| base64 -w0)"; kill "$forward" 2>/dev/null; return ;;
-  esac
-  if [ -s "$d/silent" ]; then seconds=${limit(ANSWER_SECONDS_SILENT)}; else seconds=${limit(ANSWER_SECONDS)}; fi
-  n=0; asked=
-  while IFS='|' read -r query question; do
-    n=$((n + 1))
-    ( curl -sS --noproxy '*' --max-time "$seconds" "http://127.0.0.1:$port/dial?$query" > "$d/body.$2.$n" 2>&1; code=$?
-      { printf '\\n%s|%s|%s|' "$1" "$question" "$code"; exec base64 -w0 "$d/body.$2.$n"; } > "$d/got.$2.$n"
-    ) & asked="$asked $!"
-  done < "$d/ask.$2"
-  wait $asked
-  kill "$forward" 2>/dev/null
-  cat "$d/got.$2."*; echo
-}`;
+const ASK_FROM = shellFile('facts/pod-view/ask-from.sh', { values: { PROBE_PORT }, shell: { FORWARD } });
 
 const ASK_ALL = `n=0; batch=
 while IFS='|' read -r node pod address ready; do

@@ -1,7 +1,8 @@
 import { kubectl } from '../../shell/kubectl.ts';
-import { quote, type Word } from '../../shell/quote.ts';
-import { limit, timeFlag } from '../../shell/time-limit.ts';
+import { type Word } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { PROBE_NAMESPACE, RUN_LABEL, THROUGH_ANNOTATION, type ProbeRun } from './probe-manifest.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 /** Input file of the script with the manifest of the namespace. */
 export const NAMESPACE_INPUT = 'namespace.json';
@@ -10,12 +11,8 @@ export const NAMESPACE_INPUT = 'namespace.json';
  * The script prints its run, the control plane through which it asks, and its start, separated by `|`.
  */
 export const AT_WORK_EXIT = 75;
-/** An older namespace was left by a killed verification. */
-const LEFT_AFTER_SECONDS = 120;
 /** The controller of namespaces starts after 5 s, and needs a few more for one as small as this. */
 export const GONE_WITHIN_SECONDS = 20;
-/** Each verification that cannot delete its namespace uses one up. */
-const MOST_NAMES = 50;
 
 const path = (key: string): string => key.replaceAll('.', String.raw`\.`);
 const STANDING = `jsonpath=${[
@@ -57,34 +54,6 @@ const FINALIZE = `printf '{"apiVersion":"v1","kind":"Namespace",\
 /** After its time limit, the script looks why the namespace stays. It may also fail at once, so a pause follows. */
 const AWAIT_GONE = kubectl(IN_TIME, 'wait', '--for=delete', '--timeout=2s', 'namespace', OWN_NAMESPACE);
 
-/**
- * Shell that creates a namespace and sets `$ns` to its name, or exits if another verification has created it and is
- * running. If the existing namespace is being deleted or was left behind, the shell first waits for it or deletes it. A
- * namespace from this same host was left behind, because a host runs only one script at a time.
- * If the namespace stays Terminating, the shell takes the next name.
- */
 export function takeNamespace({ through }: ProbeRun): string {
-  return `age() { echo $(($(date +%s) - $(date -d "$1" +%s))); }
-ns=${PROBE_NAMESPACE}; names=1; misses=0; end=$(($(date +%s) + ${limit(3 * GONE_WITHIN_SECONDS)}))
-until why=$(${createFrom(NAMESPACE_INPUT)} 2>&1); do
-  there=$(${kubectl(IN_TIME, 'get', 'namespace', OWN_NAMESPACE, '--ignore-not-found', '--output', STANDING)}) ||
-    exit 1
-  IFS='|' read -r run asks since goes troubles version <<END
-$there
-END
-  [ -n "$there" ] || misses=$((misses + 1))
-  [ "$misses" -lt 3 ] && [ "$names" -le ${MOST_NAMES} ] \
-&& [ "$(date +%s)" -lt "$end" ] || { printf '%s\\n' "$why" >&2; exit 1; }
-  if [ -z "$there" ]; then continue
-  elif [ -z "$goes" ]; then
-    if [ "$asks" != ${quote(through)} ] && [ "$(age "$since")" -lt ${limit(LEFT_AFTER_SECONDS)} ]; then
-      printf '%s|%s|%s\\n' "$run" "$asks" "$since"; exit ${AT_WORK_EXIT}; fi
-    ${deleteNamespaceOf('"$run"', '--wait=false')} > /dev/null || exit 1
-  elif [ -n "$run" ] && [ "$troubles" = NamespaceDeletionDiscoveryFailure ] && [ "\${finalized:-}" != "$ns" ]; then
-    finalized=$ns
-    ${FINALIZE} || :
-  elif [ "$(age "$goes")" -ge ${limit(GONE_WITHIN_SECONDS)} ]; then names=$((names + 1)); ns=${PROBE_NAMESPACE}-$names
-  else ${AWAIT_GONE} > /dev/null 2>&1 || sleep 1
-  fi
-done`;
+  return shellFile('facts/pod-view/take-namespace.sh', { values: { PROBE_NAMESPACE, THROUGH: through, AT_WORK_EXIT, GONE_WITHIN_SECONDS }, shell: { CREATE: createFrom(NAMESPACE_INPUT), GET: kubectl(IN_TIME, 'get', 'namespace', OWN_NAMESPACE, '--ignore-not-found', '--output', STANDING), DELETE: deleteNamespaceOf('"$run"', '--wait=false'), FINALIZE, AWAIT_GONE } });
 }

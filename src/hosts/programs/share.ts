@@ -2,19 +2,12 @@ import { quote } from '../../shell/quote.ts';
 import type { HostLayout } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { prelude, program } from './prelude.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 /** The unit that exists as long as a host shares files. Its end removes everything else. */
 const HOLDER = 'kubewright-share-files.service';
 /** systemd starts an instance of `kubewright-share@.service` for each connection to this socket. */
 const SOCKET = 'kubewright-share.socket';
-const INSTANCES = 'kubewright-share@*.service';
-
-/**
- * Start of the path of the folder with the copies. They are too large for `/run`, which is in memory. systemd removes
- * folders with this name when the machine starts (`R! /var/tmp/systemd-private-*` in its
- * `tmpfiles.d/systemd-tmp.conf`), so they are gone after a power cut too.
- */
-const FOLDER = '/var/tmp/systemd-private-kubewright-';
 
 /** Other users must read these files, so they are not below `/run/kubewright`. */
 const shareDir = ({ runDir }: HostLayout): string => `${runDir}-share`;
@@ -65,37 +58,8 @@ for kubewright' 'CollectMode=inactive-or-failed' \\
 }`.trim();
 }
 
-/**
- * The program of the unit that holds everything. `open RUN ADDRESS PORT` creates the folder and the server. `hold RUN`
- * waits until the run no longer has the host's lock, which expires if the workstation does not renew it.
- * `close` removes everything. systemd always runs it at the end of the unit.
- */
 function holderScript(layout: HostLayout): string {
-  return `${prelude(layout)}
-SHARE=${quote(shareDir(layout))} UNITS=\${RUN%/*}/systemd/system
-${unitFiles(layout)}
-kw_open() {
-  umask 022
-  mkdir "$SHARE" && cat "$RUN/share/allowed" > "$SHARE/allowed" \
-&& printf '%s\\n' ${quote(serverScript(layout))} > "$SHARE/server" && echo "$1" > "$SHARE/run" || return
-  folder=${FOLDER}$(cat /proc/sys/kernel/random/uuid)
-  ln -s "$folder" "$SHARE/files" && mkdir "$folder" && mkdir -p "$UNITS" && kw_units "$2" "$3" || return
-  systemctl start ${SOCKET} || : > "$SHARE/mute"
-}
-kw_close() {
-  systemctl stop ${SOCKET} ${quote(INSTANCES)}
-  rm -f "$UNITS/${SOCKET}" "$UNITS/kubewright-share@.service"
-  folder=$(readlink "$SHARE/files")
-  case $folder in ${FOLDER}*) rm -rf "$folder" ;; esac
-  rm -rf "$SHARE" "$RUN/share"
-}
-kw_hold() {
-  run=$1
-  while set -- $(kw_lock_line) && [ "$#" -eq 3 ] && [ "$2" = "$run" ] && [ "$3" -gt "$(date +%s)" ]; do sleep 2; done
-}
-action=$1; shift
-"kw_$action" "$@"
-`;
+  return shellFile('hosts/programs/share-holder.sh', { values: { SHARE: shareDir(layout), SERVER: serverScript(layout), SOCKET }, shell: { PRELUDE: prelude(layout), UNIT_FILES: unitFiles(layout) } });
 }
 
 /**

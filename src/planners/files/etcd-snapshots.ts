@@ -5,16 +5,13 @@ import { LAST_SNAPSHOT, SNAPSHOT_DIR, SNAPSHOT_ETCD } from '../../shell/remote-p
 import { SNAPSHOT_ORDER_SHELL, SNAPSHOT_SHELL, MEMBER_STATE_SHELL } from '../../shell/snapshot-shell.ts';
 import type { NodeFile } from '../documents/patches.ts';
 import { quietService } from './quiet-service.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 export const ETCD_SNAPSHOTS_UNIT = 'kubewright-etcd-snapshots.service';
 const UNIT_PATH = `/etc/systemd/system/${ETCD_SNAPSHOTS_UNIT}`;
 
 /** The files that the service is started with. */
 export const ETCD_SNAPSHOTS_INPUTS: readonly string[] = [SNAPSHOT_ETCD, UNIT_PATH];
-
-/** The longest that a control plane waits after it is due, so that not all of them read their databases at once. */
-const SPREAD_SECONDS = 60;
-const RETRY_SECONDS = 600;
 
 const BINDINGS = '/registry/clusterrolebindings';
 const firstKey = (...words: readonly string[]): string => fixedEtcdctl('get', '--keys-only', '--limit=1', ...words);
@@ -38,59 +35,7 @@ const IS_EMPTY = `is_empty() {
  * A service with its own clock instead of a systemd timer. It makes up for a snapshot that was due while the machine
  * was off, and tries again after a failure. Like all units of kubewright, it shows with which settings it has started.
  */
-const SCRIPT = `#!/bin/sh
-# Written by kubewright. Takes a snapshot of the etcd member on this control plane every HOURS, \
-and keeps the newest ones: snapshot-etcd HOURS KEEP [NODE]
-# "snapshot-etcd once KEEP [NODE]" takes one now. \
-With the name of this node, it also notes next to each snapshot what a backup needs to know about it.
-set -u
-umask 077
-export LC_ALL=C
-dir=${SNAPSHOT_DIR}
-every=$1 keep=$2 node=\${3-}
-
-${PIDS_SHELL}
-${SNAPSHOT_SHELL}
-${SNAPSHOT_ORDER_SHELL}
-${MEMBER_STATE_SHELL}
-${IS_EMPTY}
-
-take() {
-  is_empty; empty=$?
-  case $empty in
-    0) echo 'no snapshot: etcd has started without the data of the cluster. Older snapshots stay. Run kubewright verify'
-      return 1 ;;
-    2) echo 'no snapshot: etcd has no quorum, or does not answer'; return 1 ;;
-  esac
-  now=$(date -u +%Y-%m-%dT%H%M%SZ) seen=
-  [ -z "$node" ] || seen=$(kw_witness "$node")
-  kw_snapshot "etcd-$now" || return 1
-  # Also without an answer. Otherwise, the next snapshot would be due at once.
-  [ -z "$node" ] || printf '%s\\n' "$seen" > "$dir/etcd-$now.seen"
-  printf '{"time":"%s","sizeBytes":%s,"kept":%s}\\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" \
-"$(stat -c %s "$dir/etcd-$now.db")" "$(kw_snapshots | tail -n "$keep" | wc -l)" > "$dir/new.last"
-  mv -f "$dir/new.last" ${LAST_SNAPSHOT}
-  kw_snapshots | head -n "-$keep" | while read -r old; do \
-rm -f "$old" "\${old%.db}.encryption.json" "\${old%.db}.pki.tar" "\${old%.db}.seen"; done
-}
-
-[ "$every" != once ] || { take; exit; }
-sleep "$(($(hostname | cksum | cut -d ' ' -f 1) % ${SPREAD_SECONDS}))"
-while :; do
-  pause=60
-  last=$(kw_snapshots | tail -n 1)
-  age=$(($(date +%s) - $(stat -c %Y "$last" 2>/dev/null || echo 0)))
-  # A clock that went back makes the age negative. The first upload does not wait for the next interval.
-  if [ "$age" -lt 0 ] || [ "$age" -ge "$((every * 3600))" ] || { [ -n "$node" ] && [ ! -e "\${last%.db}.seen" ]; }; then
-    # Before the control plane has joined, there is no member.
-    if [ -e /etc/kubernetes/manifests/etcd.yaml ]; then
-      # A new cluster is empty for some seconds. That must not delay its first snapshot.
-      take || [ "$empty$last" = 0 ] || pause=${RETRY_SECONDS}
-    fi
-  fi
-  sleep "$pause"
-done
-`;
+const SCRIPT = shellFile('planners/files/snapshot-etcd.sh', { values: { SNAPSHOT_DIR, LAST_SNAPSHOT }, shell: { PIDS_SHELL, SNAPSHOT_SHELL, SNAPSHOT_ORDER_SHELL, MEMBER_STATE_SHELL, IS_EMPTY } });
 
 const unitText = ({ everyHours, keep, upload }: SnapshotSchedule, node: string): string =>
   quietService({

@@ -14,6 +14,7 @@ import { command } from '../../shell/quote.ts';
 import { hostLayout, INIT_MARK, JOIN_MARK, RENEW_CERTIFICATES, RESTORE_MARK } from '../../shell/remote-paths.ts';
 import { UNTIL_SHELL } from '../../shell/time-limit.ts';
 import type { NodeFile } from '../documents/patches.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 /** systemd ends a renewal after this time, so its lock needs no refresh. */
 const MOST_SECONDS = 600;
@@ -120,32 +121,8 @@ kw_until ${COMPONENT_READY_SECONDS} 'the scheduler to run again' is_ready kube-s
 rm -f ${RENEWAL_MARK}
 }`;
 
-const scriptOf = (context: NodeContext): string => `#!/bin/sh
-# Written by kubewright. Renews the certificates of this control plane if one of them is due.
-# To run it now: systemctl start ${RENEWAL_SERVICE}
-set -u
-umask 077
-export PATH=${hostLayout.path}
-export LC_ALL=C
-STATE=${hostLayout.stateDir} KW_IN=$RUNTIME_DIRECTORY kw_pause=2
-days=${context.wide.renewalDays ?? RENEWAL_DAYS}
-
-${[PIDS_SHELL, UNTIL_SHELL, FINISH, ARE_VALID, LOCK, IS_READY, renewShell(termsOf(context))].join('\n')}
-is_due() { ! are_valid "$days" ${command(...RENEWED_FILES)}; }
-
-is_due || [ -e ${RENEWAL_MARK} ] || finish not-due
-${AWAIT_UNFINISHED}
-are_valid 0 ${command(...AUTHORITIES)} || finish failed 'a CA has expired, or the clock is wrong'
-mkdir -p ${hostLayout.runDir}; exec 9>> ${hostLayout.runDir}/lock
-trap 'finish failed "the renewal was stopped"' TERM
-lock || put_off 'a run of kubewright has locked this node'
-# In a condition, set -e would have no effect.
-(set -e; umask 022; renew) > "$KW_IN/log" 2>&1
-status=$?
-cat "$KW_IN/log"
-[ "$status" = 0 ] || finish failed "$(grep -v 'stack trace' "$KW_IN/log" | tail -n 1)"
-finish renewed
-`;
+const scriptOf = (context: NodeContext): string =>
+  shellFile('planners/files/renew-certificates.sh', { values: { SEARCH_PATH: hostLayout.path, STATE: hostLayout.stateDir, DAYS: context.wide.renewalDays ?? RENEWAL_DAYS, RENEWED_FILES: RENEWED_FILES.join(' '), RENEWAL_MARK, AUTHORITIES: AUTHORITIES.join(' '), RUN: hostLayout.runDir }, shell: { FUNCTIONS: [PIDS_SHELL, UNTIL_SHELL, FINISH, ARE_VALID, LOCK, IS_READY, renewShell(termsOf(context))].join('\n'), AWAIT_UNFINISHED } });
 
 const SERVICE = `# Written by kubewright.
 [Unit]

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
+import { EMBED_PROGRAMS } from '../../../scripts/embed-programs.js';
 import { COLLECTED_IN, EvidenceFolder, FOLDER_VARIABLE } from './evidence-folder.ts';
 import { concludeFrom } from './kinds-record.ts';
 
@@ -18,6 +19,7 @@ export async function setup(): Promise<() => void> {
     format: 'esm',
     platform: 'node',
     target: 'node20.19',
+    plugins: [EMBED_PROGRAMS],
     banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
   });
   const path = resolve(COLLECTED_IN ?? directory);

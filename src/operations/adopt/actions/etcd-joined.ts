@@ -12,6 +12,7 @@ import { etcdctlAt } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { limit } from '../../../shell/time-limit.ts';
 import { ETCD_DRAFT, ETCD_MANIFEST, ETCD_POD_SHELL, etcdManifestShell } from './etcd-pod-shell.ts';
+import { shellFile } from '../../../shell/shell-file.ts';
 
 // A learner has no vote, so nothing is lost if it goes. An interrupted one therefore never continues: its data may be
 // half written. The mark is on the disk before the learner exists, and goes after everything else.
@@ -88,34 +89,7 @@ next } { print }' "$KW_IN/first" > "$KW_IN/new"
 
 function joinShell(action: EtcdJoinedAction): string {
   const { node, peerURL, image, config } = action;
-  return `${membersShell(action)}
-${PLACE_MANIFEST}
-export KW_NODE=${quote(node)}
-${etcdManifestShell(config, image)}
-mv "$KW_IN/new" "$KW_IN/first"
-look
-if [ -n "$id" ] || [ -e ${ETCD_DATA}/member ] || [ -e ${ETCD_MANIFEST} ]; then
-  echo 'this node has an etcd member already, or its data or manifest'; exit ${DRIFTED_EXIT}; fi
-${REACHES_PEERS}
-(umask 077; mkdir -p ${ETCD_DATA}; : > ${ETCD_MOVE_MARK}); sync ${ETCD_MOVE_MARK} ${ADOPTION_DIR}
-said=
-is_added() { look && { [ -n "$id" ] || { said=$(ask \
-${command('member', 'add', node, '--learner', `--peer-urls=${peerURL}`)} 2>&1) && look && [ -n "$id" ]; }; }; }
-is_promoted() {
-  look || return 1
-  votes || { [ "$(printf %x "$(own_id)" 2> /dev/null)" = "$id" ] && said=$(ask member promote "$id" 2>&1); }
-}
-if kw_pause=1 kw_until ${ADD_SECONDS} 'etcd to accept a learner' is_added; then
-  said=; place_manifest
-  if kw_pause=1 kw_until ${CATCH_UP_SECONDS} 'the learner to catch up' is_promoted; then
-    kw_until ${POD_SECONDS} 'the new member to answer' answers
-    exit 0
-  fi
-fi
-echo 'the new etcd member does not work. kubewright removes it again. The last messages:'
-printf '%s\\n' "$said" | tail -n 1 | cut -c 1-400; last_words
-give_up
-exit 1`;
+  return shellFile('operations/adopt/actions/etcd-joined.sh', { values: { NODE: node, ETCD_DATA, ETCD_MANIFEST, DRIFTED_EXIT, ETCD_MOVE_MARK, ADOPTION_DIR, ADD_SECONDS, CATCH_UP_SECONDS, POD_SECONDS, PEER_URL: peerURL }, shell: { MEMBER_FUNCTIONS: membersShell(action), PLACE_MANIFEST, WRITE_MANIFEST: etcdManifestShell(config, image), REACHES_PEERS } });
 }
 
 const isVoterAt = (peerURL: string, { peerURLs, isLearner }: EtcdMemberFact): boolean =>

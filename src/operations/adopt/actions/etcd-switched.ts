@@ -7,8 +7,8 @@ import type { View } from '../../../facts/snapshot.ts';
 import type { Content } from '../../../plan/plan.ts';
 import { ETCD_UNIT } from '../../../shell/adoption-paths.ts';
 import { etcdctl } from '../../../shell/kubectl.ts';
-import { quote } from '../../../shell/quote.ts';
 import { ETCD_DRAFT, ETCD_MANIFEST, ETCD_POD_SHELL, etcdManifestShell } from './etcd-pod-shell.ts';
+import { shellFile } from '../../../shell/shell-file.ts';
 
 // The unit and the static pod run the same member, with the same data and ports. A condition of the unit lets it start
 // only without the manifest. So that one file decides, and exactly one of the two starts after a power cut.
@@ -54,33 +54,8 @@ const TO_UNIT = `to_unit() {
 const awaitServer = (health: ComponentHealth): string =>
   `is_ready() { ${healthShell(health)}; }; kw_until ${DEADLINE_SECONDS} 'the API server to be ready' is_ready`;
 
-/**
- * etcd may need longer to stop than its unit allows. systemd then kills it,
- * and would list the unit as failed from then on.
- */
 function toPodShell({ node, image, config, health }: EtcdPodAction): string {
-  return `${ETCD_POD_SHELL}
-${TO_UNIT}
-${FREE_ETCD_SHELL}
-${etcdManifestShell(config, image)}
-systemctl daemon-reload
-id=$(own_id); [ -n "$id" ] || { echo 'the etcd member does not answer, so kubewright leaves it as it is'; exit 1; }
-is_renamed() {
-  kw_free_etcd
-  answers && [ "$(own_id)" = "$id" ] \
-&& ${etcdctl('member', 'list')} | awk -F', ' '{ print $3 }' | grep -qxF ${quote(node)}
-}
-keep_draft
-systemctl stop ${ETCD_UNIT}
-systemctl reset-failed ${ETCD_UNIT} || :
-if ! mv -fT ${ETCD_DRAFT} ${ETCD_MANIFEST} \
-|| ! kw_until ${DEADLINE_SECONDS} 'the pod of etcd to answer as the same member' is_renamed; then
-  echo 'etcd does not work as a static pod. kubewright starts ${ETCD_UNIT} again. The messages of the pod:'
-  last_words
-  to_unit
-  exit 1
-fi
-${awaitServer(health)}`;
+  return shellFile('operations/adopt/actions/etcd-pod.sh', { values: { NODE: node, ETCD_UNIT, ETCD_DRAFT, ETCD_MANIFEST, DEADLINE_SECONDS }, shell: { ETCD_POD_SHELL, TO_UNIT, FREE_ETCD_SHELL, WRITE_MANIFEST: etcdManifestShell(config, image), LIST_MEMBERS: etcdctl('member', 'list'), AWAIT_SERVER: awaitServer(health) } });
 }
 
 const withUnit = (view: View, active: string): View =>

@@ -7,6 +7,7 @@ import { KUBELET_DATA_SHELL } from '../../../shell/remote-paths.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
 import { count } from '../../../util/count.ts';
 import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
+import { shellFile } from '../../../shell/shell-file.ts';
 
 /**
  * The pods of a node have new tokens in their files.
@@ -106,27 +107,7 @@ const LIST_TOKENS = kubectl(
   TOKENS,
 );
 
-const RENEW_SECRETS = `
-tokens() { ${LIST_TOKENS}; }
-late() { # prints Secrets with an old token, or without any
-  tokens > "$KW_IN/tokens" || return 1
-  while read -r namespace name token; do
-    if [ -z "$token" ]; then printf '%s %s none\\n' "$namespace" "$name"
-    elif is_old "$(printf %s "$token" | base64 -d | kw_token_key)"; then printf '%s %s old\\n' "$namespace" "$name"; fi
-  done < "$KW_IN/tokens"
-  rm -f "$KW_IN/tokens"
-}
-umask 077; late > "$KW_IN/late"; : > "$KW_IN/failed"
-while read -r namespace name state; do
-  [ "$state" = old ] || continue
-  ${kubectl('patch', 'secret', '--type=merge', '-p', '{"data":{"token":null}}')} \
--n "$namespace" "$name" < /dev/null > /dev/null || printf '%s/%s ' "$namespace" "$name" >> "$KW_IN/failed"
-done < "$KW_IN/late"
-are_written() { late > "$KW_IN/late" && [ ! -s "$KW_IN/late" ]; }
-[ ! -s "$KW_IN/failed" ] && kw_until ${WRITTEN_SECONDS} 'the controller manager to write new tokens' are_written || {
-  printf 'these Secrets got no new token. Delete them or create them again, then run the command again: \
-%s\\n' "$(cat "$KW_IN/failed"; cut -d' ' -f1,2 "$KW_IN/late" | tr ' \\n' '/ ')"; exit 1
-}`.trim();
+const RENEW_SECRETS = shellFile('operations/keys/actions/secret-tokens.sh', { values: { WRITTEN_SECONDS }, shell: { LIST_TOKENS, DROP_TOKEN: kubectl('patch', 'secret', '--type=merge', '-p', '{"data":{"token":null}}') } });
 
 export const secretTokensKind: MeansKind<SecretTokensAction> = {
   words: () => 'replace the tokens in Secrets',

@@ -1,23 +1,18 @@
-import { ETCD_DATA } from '../kubernetes-paths.ts';
-import { quote } from '../../shell/quote.ts';
+# Reads the end of etcd's log (etcd, server/storage/wal). Each record is its length, a protobuf message with type and
+# data, and padding. Prints the IDs of the member and the cluster, then term and index of the last committed entry and
+# of the last entry. It needs no program of etcd, and works whether etcd runs or not.
 
-/**
- * Reads the end of etcd's log (etcd, server/storage/wal). Each record is its length, a protobuf message with type and
- * data, and padding. Prints the IDs of the member and the cluster, then term and index of the last committed entry and
- * of the last entry. It needs no program of etcd, and works whether etcd runs or not.
- */
-const READER = `
 use strict;
 my ($member, $cluster, $committed, $last, @terms) = (0, 0, 0, 0);
 sub fields {
   my ($bytes, $at, %fields) = (shift, 0);
-  my $number = sub { my ($value, $shift) = (0, 0); while ($at < length $bytes) { my $byte = ord substr($bytes, \
-$at++, 1); $value |= ($byte & 127) << $shift; $shift += 7; last if $byte < 128 } $value };
+  my $number = sub { my ($value, $shift) = (0, 0); while ($at < length $bytes) { my $byte = ord substr($bytes,
+    $at++, 1); $value |= ($byte & 127) << $shift; $shift += 7; last if $byte < 128 } $value };
   while ($at < length $bytes) {
     my $key = $number->();
     if (($key & 7) == 0) { $fields{$key >> 3} = $number->() }
-    elsif (($key & 7) == 2) { my $length = $number->(); \
-$fields{$key >> 3} = substr $bytes, $at, $length; $at += $length }
+    elsif (($key & 7) == 2) { my $length = $number->();
+      $fields{$key >> 3} = substr $bytes, $at, $length; $at += $length }
     else { last }
   }
   %fields;
@@ -41,11 +36,4 @@ for my $path (@ARGV) {
   }
 }
 my ($of) = grep { $_->[0] <= $committed } reverse @terms;
-printf "%x|%x|%s|%s|%s|%s\\n", $member, $cluster, $of ? $of->[1] : 0, $committed, @terms ? $terms[-1][1] : 0, $last;
-`.trim();
-
-/**
- * Shell that prints what `READER` finds on this machine.
- * A file of the log has 64 MB, and the last one may be new and almost empty.
- */
-export const READ_LOG = `perl -e ${quote(READER)} $(ls ${ETCD_DATA}/member/wal/*.wal | tail -n 2)`;
+printf "%x|%x|%s|%s|%s|%s\n", $member, $cluster, $of ? $of->[1] : 0, $committed, @terms ? $terms[-1][1] : 0, $last;

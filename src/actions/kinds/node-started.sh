@@ -1,0 +1,25 @@
+# A new kubelet has forgotten how long it would wait before it starts a failed container again.
+# One that has started before its API server may wait half a minute before its next request.
+
+READERS=
+CONTAINERD=
+API_PROXY=
+KUBELET=
+PODS=
+
+. "$FUNCTIONS"
+readers="$READERS" down=
+. "$NEW_HOSTS"
+systemctl daemon-reload
+start_unit "$CONTAINERD" runtime_works
+start_unit "$API_PROXY" true
+for pod in $PODS; do
+  if is_reader "$pod" || ! { kw_works "$pod" || kw_works "$pod" || kw_works "$pod"; }; then down="$down $pod"; fi
+done
+for pod in $down; do [ "$pod" = etcd ] && ! is_reader etcd || stop "$pod"; done
+[ -z "$down" ] || readers="$readers $KUBELET"
+start_unit "$KUBELET" kw_works kubelet
+for pod in $down; do
+  await_pod "$pod"
+  [ "$pod" != kube-apiserver ] || start_unit "$KUBELET" kw_works kubelet
+done

@@ -1,0 +1,70 @@
+# Shell functions for all scripts:
+# - `kw_sha FILE`: prints the sha256. `kw_hash FILE` sets `$kw_hashed` to it, which needs no subshell.
+# - `kw_expect PATH SHA256|absent|'link TARGET'`: fails as drifted if the file differs.
+# - `kw_ledger`, `kw_mkdir`: see `shell/ledger.sh`.
+# - `kw_put PATH MODE OWNER`: moves `$KW_IN/new` to the path by rename.
+#   Until then, its name begins with a dot, so that the kubelet does not take it for a static pod.
+# - `kw_put_secret`: like `kw_put`, but records a secret in the ledger. `kw_replace` records nothing.
+# - `kw_program BLOB SHA256 STORED LINK`: moves a blob into the store and points the link to it.
+#   `kw_program_back LINK` undoes that within the same step.
+# - `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds. The user's factor applies.
+#   `$kw_pause` sets the seconds between tries.
+# - `kw_fetch URL ARCHIVE_SHA256 [MEMBER SHA256]...`: makes blobs of a published file (`fetch-published.sh`).
+# - `kw_unmount DIRECTORY`: unmounts everything below the directory.
+# - `kw_pids NAME`: see `shell/pod-processes.ts`.
+
+DRIFTED_EXIT=
+
+kw_hash() { kw_hashed=$(exec sha256sum < "$1") || :; kw_hashed=${kw_hashed%% *}; }
+kw_sha() { kw_hash "$1"; printf '%s\n' "$kw_hashed"; }
+kw_expect() {
+  if [ "${2#link }" != "$2" ] && [ "link $(readlink "$1")" = "$2" ]; then return 0; fi
+  if [ -L "$1" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then
+    printf '%s is not a regular file\n' "$1"; exit "$DRIFTED_EXIT"; fi
+  if [ -f "$1" ]; then kw_hash "$1"; now=$kw_hashed; else now=absent; fi
+  [ "$now" = "$2" ] || { printf '%s: expected %s, found %s\n' "$1" "$2" "$now"; exit "$DRIFTED_EXIT"; }
+}
+. "$LEDGER_SHELL"
+. "$FETCH_SHELL"
+. "$LABEL_SHELL"
+kw_put() {
+  kw_hash "$KW_IN/new"; kw_ledger "$1" file "$kw_hashed"
+  kw_mkdir "${1%/*}"
+  kw_replace "$1" "$2" "$3"
+}
+kw_put_secret() {
+  if [ -L "$1" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then
+    printf '%s is not a regular file\n' "$1"; exit "$DRIFTED_EXIT"; fi
+  kw_ledger "$1" secret "$(kw_seal "$KW_IN/new")"
+  kw_mkdir "${1%/*}"
+  kw_replace "$1" "$2" "$3"
+}
+kw_replace() {
+  beside=${1%/*}/.${1##*/}.kubewright-new
+  if [ -e "$beside" ] || [ -L "$beside" ]; then rm -f "$beside"; fi
+  (umask 077; exec cp "$KW_IN/new" "$beside") && chown "${3:-root:root}" "$beside" && chmod "$2" "$beside" &&
+    mv -fT "$beside" "$1" || { set -- $?; rm -f "$beside"; return "$1"; }
+  kw_label "$1"; rm -f "$KW_IN/new"
+}
+kw_program() {
+  kw_ledger "$4" program "$2"
+  kw_mkdir "${3%/*}"; kw_mkdir "${4%/*}"
+  if [ -f "$1" ]; then chmod 0755 "$1"; chown root:root "$1"; mv -f "$1" "$3"; fi
+  [ -f "$3" ] || { printf '%s is neither uploaded nor in the store\n' "$4"; exit 1; }
+  kw_label "$3"
+  if [ ! -e "$4" ] && [ ! -L "$4" ]; then ln -s "$3" "$4"; return; fi
+  readlink "$4" > "$KW_IN/was-${4##*/}" || :
+  ln -sfn "$3" "$4.kubewright-new"; mv -fT "$4.kubewright-new" "$4"
+}
+kw_program_back() {
+  was=$(cat "$KW_IN/was-${1##*/}" 2> /dev/null) && [ -x "$was" ] || return 1
+  ln -sfn "$was" "$1.kubewright-new"; mv -fT "$1.kubewright-new" "$1"
+}
+. "$PIDS_SHELL"
+kw_unmount() {
+  grep -aF " $1/" /proc/self/mounts | while read -r _ mount _; do
+    case $mount in "$1"/*) printf '%b\n' "$mount";; esac; done | sort -r | while IFS= read -r mount; do
+    umount "$mount" 2>/dev/null || umount -l "$mount"
+  done
+}
+. "$UNTIL_SHELL"
