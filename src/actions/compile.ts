@@ -13,7 +13,10 @@ import { LABEL_SHELL } from '../shell/machine-shell.ts';
 import { RUN_LOCK } from '../shell/remote-paths.ts';
 import { shellFile } from '../shell/shell-file.ts';
 
-const PRELUDE = shellFile('actions/prelude.sh', { values: { DRIFTED_EXIT }, shell: { LEDGER_SHELL, FETCH_SHELL, LABEL_SHELL, PIDS_SHELL, UNTIL_SHELL } });
+const PRELUDE = shellFile('actions/prelude.sh', {
+  values: { DRIFTED_EXIT },
+  shell: { LEDGER_SHELL, FETCH_SHELL, LABEL_SHELL, PIDS_SHELL, UNTIL_SHELL },
+});
 
 /** A run that has lost its connection tries this long to get it back (`hosts/patience.ts`). */
 const RECONNECT_SECONDS = 120;

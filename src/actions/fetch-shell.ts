@@ -37,7 +37,10 @@ const CURL = [
 /** Stands for the whole file instead of an archive member, and for an unknown archive digest. */
 const WHOLE = '-';
 
-export const FETCH_SHELL = shellFile('actions/fetch-published.sh', { values: { BLOB_DIR, WHOLE_FILE: WHOLE }, shell: { CURL: command(...CURL) } });
+export const FETCH_SHELL = shellFile('actions/fetch-published.sh', {
+  values: { BLOB_DIR, WHOLE_FILE: WHOLE },
+  shell: { CURL: command(...CURL) },
+});
 
 const assignments = ({ proxy }: Pick<FetchRef, 'proxy'>): readonly string[] =>
   Object.entries(proxy).map(([name, value]) => quote(`${name}=${value}`));

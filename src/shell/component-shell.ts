@@ -1,3 +1,5 @@
+import { command } from './quote.ts';
+import { shellFile } from './shell-file.ts';
 import { limit } from './time-limit.ts';
 
 /**
@@ -34,3 +36,13 @@ export const LAST_ERROR_SHELL = `kw_last_error() {
 }
 kw_unit_error() { journalctl --no-pager -q -o cat -b -n 60 "_SYSTEMD_UNIT=$1" 2> /dev/null | kw_last_error; }
 kw_pod_error() { tail -n 200 "$1" 2> /dev/null | cut -d' ' -f4- | kw_last_error; }`;
+
+export const STATIC_POD_SHELL = shellFile('shell/static-pod.sh', { shell: { LAST_ERROR_SHELL } });
+
+/** The kubelet may delay a container that has ended often, and a member of etcd may have to wait for its place. */
+export const RESTART_SECONDS = 360;
+
+/** Waits until a new process of a static pod passes the check, which is shell. Needs `STATIC_POD_SHELL`. */
+export function awaitPod(name: string, what: string, check: string, seconds = RESTART_SECONDS): string {
+  return `is_ready() { ${check}; }\n${command('kw_await_pod', String(seconds), name, what, 'is_ready')}`;
+}

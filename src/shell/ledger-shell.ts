@@ -116,4 +116,17 @@ kw_is_cluster_link() { case $1 in ${CLUSTER_LINKS}) ;; *) return 1 ;; esac; }
 kw_sealed() { cat ${SALT} "$1" | sha256sum | cut -d' ' -f1; }
 kw_tables() { command -v nft > /dev/null && nft list tables 2>/dev/null | awk '{printf "%s/%s ", $2, $3}'; }`.trim();
 
-export const LEDGER_SHELL = shellFile('shell/ledger.sh', { values: { SALT, BACKUP_DIR, LEDGER, STATE_DIR, CLUSTER_TREES: CLUSTER_TREES.join(' '), CLUSTER_DIRECTORIES: CLUSTER_DIRECTORIES.join(' '), CLUSTER_SYSCTLS: [...CLUSTER_SYSCTLS, ACCEPT_REDIRECTS].join(' '), AUTHORITY_FILE, LATER_TREES: LATER_TREES.join(' ') }, shell: { STATE_SHELL } });
+export const LEDGER_SHELL = shellFile('shell/ledger.sh', {
+  values: {
+    SALT,
+    BACKUP_DIR,
+    LEDGER,
+    STATE_DIR,
+    CLUSTER_TREES: CLUSTER_TREES.join(' '),
+    CLUSTER_DIRECTORIES: CLUSTER_DIRECTORIES.join(' '),
+    CLUSTER_SYSCTLS: [...CLUSTER_SYSCTLS, ACCEPT_REDIRECTS].join(' '),
+    AUTHORITY_FILE,
+    LATER_TREES: LATER_TREES.join(' '),
+  },
+  shell: { STATE_SHELL },
+});

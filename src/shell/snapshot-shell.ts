@@ -9,7 +9,14 @@ export const SNAPSHOT_SECONDS = 600;
 const PKI_DIR = '/etc/kubernetes/pki';
 
 export const snapshotShell = (server: string): string =>
-  shellFile('shell/snapshot.sh', { values: { SNAPSHOT_DIR, ENCRYPTION_CONFIG, PKI_DIR }, shell: { ASK_QUORUM: fixedEtcdctlAt(server, 'get', 'kubewright'), ASK_STATUS: fixedEtcdctlAt(server, 'endpoint', 'status', '-w', 'json'), SAVE: fixedEtcdctlAt(server, `--command-timeout=${SNAPSHOT_SECONDS}s`, 'snapshot', 'save') } });
+  shellFile('shell/snapshot.sh', {
+    values: { SNAPSHOT_DIR, ENCRYPTION_CONFIG, PKI_DIR },
+    shell: {
+      ASK_QUORUM: fixedEtcdctlAt(server, 'get', 'kubewright'),
+      ASK_STATUS: fixedEtcdctlAt(server, 'endpoint', 'status', '-w', 'json'),
+      SAVE: fixedEtcdctlAt(server, `--command-timeout=${SNAPSHOT_SECONDS}s`, 'snapshot', 'save'),
+    },
+  });
 
 /** For the member of this control plane. */
 export const SNAPSHOT_SHELL = snapshotShell(OWN_MEMBER);

@@ -11,7 +11,8 @@ import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { healthShell, type ComponentHealth } from './component-running.ts';
 import type { CertificateTerms } from './issue-shell.ts';
-import { COMPONENT_READY_SECONDS, IS_CURRENT, RESTART, writeCertificates } from './renewal-shell.ts';
+import { IS_CURRENT, writeCertificates } from './renewal-shell.ts';
+import { awaitPod, RESTART_SECONDS, STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 
 /** The certificates of a control plane are new, and its components use them. */
 export interface CertificatesRenewedAction {
@@ -42,16 +43,15 @@ export const certificatesRenewedKind: Kind<CertificatesRenewedAction> = {
     if (expiry.state !== 'known' || mark.state !== 'known') return 'unknown';
     return expiry.value === '' && mark.value.type === 'absent' ? 'done' : 'absent';
   },
-  lasts: ({ components }) => ({ mostSeconds: components.length * 2 * COMPONENT_READY_SECONDS }),
+  lasts: ({ components }) => ({ mostSeconds: components.length * RESTART_SECONDS }),
   script: ({ components, terms, areWritten }) => ({
     shell: [
-      RESTART,
+      STATIC_POD_SHELL,
       ...(areWritten === true ? [] : [writeCertificates(terms)]),
       IS_CURRENT,
       ...components.flatMap(({ name, health }) => [
-        `is_current ${quote(name)} || restart ${quote(name)}`,
-        `is_ready() { ${healthShell(health)}; }`,
-        `kw_until ${COMPONENT_READY_SECONDS} ${quote(`${name} to be ready with the new certificates`)} is_ready`,
+        `is_current ${quote(name)} || kw_stop_pod ${quote(name)}`,
+        awaitPod(name, 'to be ready with the new certificates', healthShell(health)),
       ]),
       `rm -f ${RENEWAL_MARK}`,
     ].join('\n'),

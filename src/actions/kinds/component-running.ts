@@ -6,6 +6,7 @@ import { timeFlag } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { doneIf, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { awaitPod, STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 
 /** The process of a static pod has the command that its manifest already has. */
 export interface ComponentRunningAction {
@@ -17,7 +18,12 @@ export interface ComponentRunningAction {
 /** The kubelet reads its manifests every 20 s, and gives the old process 30 s to end. */
 const STARTED_SECONDS = 90;
 
-const digestOf = (words: readonly string[]): string => sha256(words.map((word) => `${word}\n`).join(''));
+/** Shell for the command of the process that `kw_await_pod` checks, one word a line. */
+export const COMMAND_LINES = `tr '\\0' '\\n' < "/proc/$kw_pid/cmdline" 2>/dev/null`;
+
+/** Shell that succeeds if `lines` prints exactly these words. */
+export const printsWords = (lines: string, words: readonly string[]): string =>
+  `[ "$(${lines} | sha256sum | cut -d' ' -f1)" = ${sha256(words.map((word) => `${word}\n`).join(''))} ]`;
 
 /** A manifest may add `args` to its command. */
 export const hasCommand = ({ args }: ProcessFact, command: readonly string[]): boolean =>
@@ -36,16 +42,13 @@ export const componentRunningKind: Kind<ComponentRunningAction> = {
   lasts: () => ({ mostSeconds: STARTED_SECONDS }),
   onlyWaits: true,
   script: ({ component, command }) => ({
-    shell: `has_flags() {
-  for p in $(kw_pids ${quote(component)}); do
-    [ "$(tr '\\0' '\\n' < "/proc/$p/cmdline" 2>/dev/null | head -n ${command.length} \
-| sha256sum | cut -d' ' -f1)" != ${digestOf(command)} ] || return 0
-  done
-  return 1
-}
-kw_until ${STARTED_SECONDS} \
-${quote(`${component} to run with the flags of ${manifestPath(component)}. The kubelet does not use that file`)} \
-has_flags || {
+    shell: `${STATIC_POD_SHELL}
+${awaitPod(
+  component,
+  `to run with the flags of ${manifestPath(component)}. The kubelet does not use that file`,
+  printsWords(`${COMMAND_LINES} | head -n ${command.length}`, command),
+  STARTED_SECONDS,
+)} || {
   journalctl -u kubelet --no-pager -o cat -n 500 2>&1 \
 | grep -F ${quote(component)} | grep -E '^[EF][0-9]{4}' | tail -n 2 | cut -c 1-500
   exit 1

@@ -60,7 +60,24 @@ It has the finalizer $finalizers}"; return
 
 export function evictShell(eviction: Eviction, policy: DrainPolicy): string {
   const { node, isCutOff, ends = [] } = eviction;
-  return shellFile('actions/kinds/evict.sh', { values: { NODE: node, ENDS: ` ${ends.join(' ')} `, DRAIN_SECONDS: policy.timeoutSeconds, IS_CUT_OFF: isCutOff === true ? 'yes' : '' }, shell: { WHY_STAYS, READ_POD, HAS_ENDED, OWN_URL, EXEC_DRAIN: `exec ${drainCommand(eviction, { shell: '"--timeout=$1s"' }, { shell: '${2:-}' })}`, LIST_PODS: listPods(node), WARN_OF_FINALIZERS, AFTER_TIMEOUT: afterTimeout(policy) } });
+  return shellFile('actions/kinds/evict.sh', {
+    values: {
+      NODE: node,
+      ENDS: ` ${ends.join(' ')} `,
+      DRAIN_SECONDS: policy.timeoutSeconds,
+      IS_CUT_OFF: isCutOff === true ? 'yes' : '',
+    },
+    shell: {
+      WHY_STAYS,
+      READ_POD,
+      HAS_ENDED,
+      OWN_URL,
+      EXEC_DRAIN: `exec ${drainCommand(eviction, { shell: '"--timeout=$1s"' }, { shell: '${2:-}' })}`,
+      LIST_PODS: listPods(node),
+      WARN_OF_FINALIZERS,
+      AFTER_TIMEOUT: afterTimeout(policy),
+    },
+  });
 }
 
 function afterTimeout({ podsThatStay }: DrainPolicy): string {

@@ -6,6 +6,7 @@ import { restartOf } from '../disruption.ts';
 import { doneIf, DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { handshake } from './endpoint-answers.ts';
+import { awaitPod, STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 
 /**
  * A process that holds a kubeconfig in memory and must restart to read it again.
@@ -70,11 +71,11 @@ function readerRestart(reader: KubeconfigReader): readonly string[] {
         `{ journalctl -u ${quote(reader.unit)} --no-pager -n 10 2>&1; exit 1; }`,
     ];
   return [
-    `old=$(kw_pids ${quote(reader.program)})`,
-    `is_new() { for p in $(kw_pids ${quote(reader.program)}); do case " $old " in *" $p "*) ;; ` +
-      `*) lives "$p" ${STAYS_SECONDS} && return 0;; esac; done; return 1; }`,
-    'for p in $old; do kill -TERM "$p"; done',
-    `kw_until ${RESTART_SECONDS} ${quote(`the kubelet has started ${reader.program} again`)} is_new`,
+    STATIC_POD_SHELL,
+    command('kw_note_pod', reader.program),
+    // A node of another tool may lack crictl.
+    `for p in $(kw_pids ${quote(reader.program)}); do kill -TERM "$p"; done`,
+    awaitPod(reader.program, 'to run again', `lives "$kw_pid" ${STAYS_SECONDS}`, RESTART_SECONDS),
   ];
 }
 

@@ -22,11 +22,11 @@ is_added() {
   members=$(. "$LIST_MEMBERS") && [ -n "$(own)" ]
 }
 kw_until "$ADD_SECONDS" 'etcd to take the new member' is_added || { tail -n 1 "$KW_IN/said"; exit 1; }
-seen=$(ended etcd) ends=0
+kw_count_ends etcd
 kw_resume
-votes() { pod_works etcd || :
+votes() {
   . "$PROMOTE" "$(own)" > /dev/null 2> "$KW_IN/said" ||
     grep -q 'only promote a learner member$' "$KW_IN/said"
 }
 kw_pause=1
-kw_until "$CATCH_UP_SECONDS" 'the new member to get the data' votes || { tail -n 1 "$KW_IN/said"; exit 1; }
+kw_await_pod "$CATCH_UP_SECONDS" etcd 'to get the data as a new member' votes || { tail -n 1 "$KW_IN/said"; exit 1; }

@@ -6,6 +6,7 @@ CONTAINERD=
 API_PROXY=
 KUBELET=
 PODS=
+POD_SECONDS=
 
 . "$FUNCTIONS"
 readers="$READERS" down=
@@ -16,10 +17,11 @@ start_unit "$API_PROXY" true
 for pod in $PODS; do
   if is_reader "$pod" || ! { kw_works "$pod" || kw_works "$pod" || kw_works "$pod"; }; then down="$down $pod"; fi
 done
-for pod in $down; do [ "$pod" = etcd ] && ! is_reader etcd || stop "$pod"; done
+for pod in $down; do [ "$pod" = etcd ] && ! is_reader etcd || kw_stop_pod "$pod"; done
 [ -z "$down" ] || readers="$readers $KUBELET"
 start_unit "$KUBELET" kw_works kubelet
 for pod in $down; do
-  await_pod "$pod"
+  kw_count_ends "$pod"; kw_pause=1
+  kw_await_pod "$POD_SECONDS" "$pod" 'to work' kw_works "$pod"
   [ "$pod" != kube-apiserver ] || start_unit "$KUBELET" kw_works kubelet
 done

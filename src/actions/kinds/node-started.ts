@@ -1,12 +1,11 @@
 import { HOSTS_FILE, type StaticPod } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { HOST_NETWORK_HEADER } from '../../facts/observe/host-script.ts';
-import { LAST_ERROR_SHELL, WORKS_SHELL } from '../../shell/component-shell.ts';
+import { STATIC_POD_SHELL, WORKS_SHELL } from '../../shell/component-shell.ts';
 import { quote } from '../../shell/quote.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
-import { STOP } from './renewal-shell.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 
 /**
@@ -26,11 +25,9 @@ export interface NodeStartedAction {
 
 const [UNIT_SECONDS, POD_SECONDS] = [60, 180];
 
-/** The first container may end because it has started before the one that it needs. */
-const MOST_ENDS = 2;
-
 /** `start_unit UNIT CHECK...`: a unit works if its check passes twice, with the same process. */
-const START_UNIT = `is_reader() { case " $readers " in *" $1 "*) ;; *) return 1 ;; esac; }
+const START_UNIT = `fail() { printf '%s does not work. It says: %s\\n' "$1" "$2"; exit 1; }
+is_reader() { case " $readers " in *" $1 "*) ;; *) return 1 ;; esac; }
 main_pid() { systemctl show -p MainPID --value "$unit"; }
 stays() {
   case $(systemctl show -p SubState --value "$unit") in
@@ -48,23 +45,6 @@ start_unit() {
 }
 runtime_works() { timeout ${limit(10)} ctr version > /dev/null 2>&1; }`;
 
-/** `pod_works NAME` ends the script if the static pod keeps ending. Set `seen=$(ended NAME) ends=0` first. */
-export const AWAIT_POD = `${WORKS_SHELL}
-${LAST_ERROR_SHELL}
-fail() { printf '%s does not work. It says: %s\\n' "$1" "$2"; exit 1; }
-ended() { crictl ps -a -q --state exited --name "^$1\\$"; }
-pod_error() { kw_pod_error "$(ls -t /var/log/pods/kube-system_"$1"-*/"$1"/*.log | head -n 1)"; }
-pod_works() {
-  kw_works "$1" && return 0
-  for id in $(ended "$1"); do case "$seen" in *"$id"*) ;; *) seen="$seen $id" ends=$((ends + 1)) last=$id ;; esac; done
-  [ "$ends" -lt ${MOST_ENDS} ] || fail "$1" "$(crictl logs --tail 200 "$last" 2>&1 | kw_last_error)"
-  return 1
-}
-await_pod() {
-  seen=$(ended "$1") ends=0 kw_pause=1
-  kw_until ${POD_SECONDS} "$1 to work" pod_works "$1" || fail "$1" "$(pod_error "$1")"
-}`;
-
 /** The kubelet copies the file only for a new container. Running ones see a change in place. */
 const NEW_HOSTS = `${KUBELET_DATA_SHELL}
 for copy in "$kw_kubelet_data"/pods/*/etc-hosts; do
@@ -74,7 +54,20 @@ done`;
 
 function startedShell({ pods, readers, hasNewHosts }: NodeStartedAction): string {
   const { containerd, kubelet, 'the API proxy': proxy } = NODE_SERVICES;
-  return shellFile('actions/kinds/node-started.sh', { values: { READERS: readers.join(' '), CONTAINERD: containerd, API_PROXY: proxy, KUBELET: kubelet, PODS: pods.join(' ') }, shell: { FUNCTIONS: [AWAIT_POD, STOP, START_UNIT].join('\n'), NEW_HOSTS: hasNewHosts ? NEW_HOSTS : '' } });
+  return shellFile('actions/kinds/node-started.sh', {
+    values: {
+      READERS: readers.join(' '),
+      CONTAINERD: containerd,
+      API_PROXY: proxy,
+      KUBELET: kubelet,
+      PODS: pods.join(' '),
+      POD_SECONDS,
+    },
+    shell: {
+      FUNCTIONS: [WORKS_SHELL, STATIC_POD_SHELL, START_UNIT].join('\n'),
+      NEW_HOSTS: hasNewHosts ? NEW_HOSTS : '',
+    },
+  });
 }
 
 export const nodeStartedKind: MeansKind<NodeStartedAction> = {

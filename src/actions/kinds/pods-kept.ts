@@ -68,8 +68,11 @@ fi`;
 
 function keptShell({ node, expected = [] }: PodsKeptAction): string {
   const allowed = ` ${expected.join(' ')} `;
-  const complaint = (`the kubelet of ${node} ended these pods when it restarted. The change stays on this node, and no further node follows:`);
-  return shellFile('actions/kinds/pods-kept.sh', { values: { ALLOWED: allowed, COMPLAINT: complaint, SHOWN }, shell: { KUBELET_DATA_SHELL, LIST_PODS: list(node), ADD_DELETED, WARN_OF_UNJUDGED: warnOfUnjudged(node) } });
+  const complaint = `the kubelet of ${node} ended these pods when it restarted. The change stays on this node, and no further node follows:`;
+  return shellFile('actions/kinds/pods-kept.sh', {
+    values: { ALLOWED: allowed, COMPLAINT: complaint, SHOWN },
+    shell: { KUBELET_DATA_SHELL, LIST_PODS: list(node), ADD_DELETED, WARN_OF_UNJUDGED: warnOfUnjudged(node) },
+  });
 }
 
 export const podsKeptKind: MeansKind<PodsKeptAction> = {

@@ -7,8 +7,8 @@ import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 import { expectSpace } from './etcd-restored.ts';
 import { DAMAGED_DIR, SET_ASIDE_SHELL } from './files-recreated.ts';
-import { AWAIT_POD } from './node-started.ts';
 import { shellFile } from '../../shell/shell-file.ts';
+import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 
 /** Gives a control plane a new etcd member, with the data of the others. An earlier step removes the old one. */
 export interface MemberRebuiltAction {
@@ -49,7 +49,16 @@ const JOINING = `joining() {
 
 function memberShell({ node, peerURL, servers }: MemberRebuiltAction): string {
   const others = (...words: readonly string[]): string => etcdctlAt(servers, 'member', ...words);
-  return shellFile('actions/kinds/member-rebuilt.sh', { values: { NODE: node, PEER_URL: peerURL, ETCD_DATA, MANIFEST, ADD_SECONDS, CATCH_UP_SECONDS }, shell: { FUNCTIONS: [STILL_CONTROL_PLANE, SET_ASIDE_SHELL, JOINING, AWAIT_POD].join('\n'), LIST_MEMBERS: others('list'), EXPECT_SPACE: expectSpace(DAMAGED_DIR.replace(/\/[^/]*$/, '')), ADD_LEARNER: others('add', node, '--learner', `--peer-urls=${peerURL}`), PROMOTE: others('promote') } });
+  return shellFile('actions/kinds/member-rebuilt.sh', {
+    values: { NODE: node, PEER_URL: peerURL, ETCD_DATA, MANIFEST, ADD_SECONDS, CATCH_UP_SECONDS },
+    shell: {
+      FUNCTIONS: [STILL_CONTROL_PLANE, SET_ASIDE_SHELL, JOINING, STATIC_POD_SHELL].join('\n'),
+      LIST_MEMBERS: others('list'),
+      EXPECT_SPACE: expectSpace(DAMAGED_DIR.replace(/\/[^/]*$/, '')),
+      ADD_LEARNER: others('add', node, '--learner', `--peer-urls=${peerURL}`),
+      PROMOTE: others('promote'),
+    },
+  });
 }
 
 export const memberRebuiltKind: MeansKind<MemberRebuiltAction> = {

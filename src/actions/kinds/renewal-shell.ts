@@ -5,9 +5,7 @@ import { STATE_DIR } from '../../shell/remote-paths.ts';
 import { RESTART_KUBE_VIP } from './kube-vip.ts';
 import { CA_ROTATION_DIR, newCaFile } from '../../facts/ca-rotation.ts';
 import { ISSUED_FILES, issueShell, type CertificateTerms } from './issue-shell.ts';
-
-/** The grace period that the kubelet gives static pods. */
-export const STOP_SECONDS = 30;
+import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 
 /** After `certs rotate-ca --prepare`, only `admin.conf` is from the new CA. Its copies must outlast the rotation. */
 const IS_ADMIN_AHEAD =
@@ -32,28 +30,6 @@ export const writeCertificates = (terms: CertificateTerms): string =>
 /** Both read their certificates only when they start. */
 export const KUBECONFIG_CLIENTS = ['kube-controller-manager', 'kube-scheduler'];
 
-/** `stop NAME`: ends the containers of the component, if it can. The kubelet starts them again. */
-export const STOP = `stop() {
-  containers=$(crictl ps -q --name "^$1$") || containers=
-  [ -z "$containers" ] || crictl stop --timeout ${STOP_SECONDS} $containers > /dev/null || :
-}`;
-
-/** A member of etcd may have to wait for its place. */
-export const COMPONENT_READY_SECONDS = 180;
-
-/**
- * `restart NAME`: ends the containers of the component, and waits for a new process. The controller manager and the
- * scheduler read their kubeconfigs only when they start.
- * The others read new files, but a restart proves that they work with them.
- */
-export const RESTART = `restart() {
-  before=$(kw_pids "$1")
-  containers=$(crictl ps -q --name "^$1$")
-  [ -z "$containers" ] || crictl stop --timeout ${STOP_SECONDS} $containers > /dev/null
-  kw_until ${COMPONENT_READY_SECONDS} "$1 to run again" is_new "$1"
-}
-is_new() { for p in $(kw_pids "$1"); do case " $before " in *" $p "*) ;; *) return 0 ;; esac; done; return 1; }`;
-
 /**
  * `is_current NAME`: the component runs, and started after its certificates were written.
  * Times have whole seconds, so a process that started right after them counts as older and is restarted once more.
@@ -69,10 +45,7 @@ is_current() {
   return "$found"
 }`;
 
-/** Stops the readers of kubeconfigs that started before their certificates were written. `$stopped` has their IDs. */
-export const STOP_OLD_CLIENTS = `${STOP}
+/** Stops the readers of kubeconfigs that started before their certificates were written. */
+export const STOP_OLD_CLIENTS = `${STATIC_POD_SHELL}
 ${IS_CURRENT}
-stopped=
-for client in ${command(...KUBECONFIG_CLIENTS)}; do
-  is_current "$client" || { stopped="$stopped $(kw_pids "$client")"; stop "$client"; }
-done`;
+for client in ${command(...KUBECONFIG_CLIENTS)}; do is_current "$client" || kw_stop_pod "$client"; done`;

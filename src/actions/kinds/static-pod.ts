@@ -7,6 +7,8 @@ import { inputWords, type Kind } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
 import { podLabelShell } from './mirror-pods-shell.ts';
 import { canBeWoken, wakePodShell } from './wake-pod-shell.ts';
+import { awaitPod, STATIC_POD_SHELL } from '../../shell/component-shell.ts';
+import { COMMAND_LINES } from './component-running.ts';
 
 /** The manifest of a static pod, and a process that was started with it. */
 export interface StaticPodAction {
@@ -50,23 +52,24 @@ function placeKilling(action: StaticPodAction): readonly string[] {
 }
 
 /**
- * `started`: a process runs with these flags. Without flags, it must be a new process. If none runs, it wakes the
+ * A process with these flags may be the old one. Without flags, it must be new. While none runs, the script wakes the
  * kubelet. A node of another tool may lack crictl or admin.conf, and then only waits longer.
  */
-function startedShell(component: string, flags: readonly string[]): string {
-  const checks = flags.map(
-    (flag) => `tr '\\0' '\\n' < "/proc/$p/cmdline" 2>/dev/null | grep -qxF -e ${quote(flag)} || continue`,
-  );
-  const isNew = flags.length > 0 ? [] : [`case " $old " in *" $p "*) continue;; esac`];
+function changeShell(action: StaticPodAction): string {
+  const { component, path, mode, owner, flags } = action;
+  const checks = flags.map((flag) => `${COMMAND_LINES} | grep -qxF -e ${quote(flag)}`);
   return [
+    command('kw_expect', path, action.was.sha256),
+    STATIC_POD_SHELL,
     ...(canBeWoken(component) ? [`mirror_pod=$({ ${podLabelShell('name', component)}; } 2> /dev/null)`] : []),
-    `started() { for p in $(kw_pids ${quote(component)}); do`,
-    ...isNew,
-    ...checks,
-    'return 0',
-    'done',
-    wakePodShell(component, { shell: '"$mirror_pod"' }),
-    'return 1; }',
+    `kw_meanwhile() { ${wakePodShell(component, { shell: '"$mirror_pod"' })}; }`,
+    ...(flags.length === 0 ? [command('kw_note_pod', component)] : []),
+    `old=$(kw_pids ${quote(component)})`,
+    `cat ${inputWords([action.content])} > "$KW_IN/new"`,
+    ...(action.kill === undefined ? [command('kw_put', path, mode, owner)] : placeKilling(action)),
+    `${awaitPod(component, `started with ${path}`, checks.join(' && ') || ':', DEADLINE_SECONDS)} || {`,
+    `  crictl ps -a --name ${quote(component)} 2>&1 | head -n 5; journalctl -u kubelet --no-pager -n 10 2>&1; exit 1`,
+    '}',
   ].join('\n');
 }
 
@@ -98,21 +101,7 @@ export const staticPodKind: Kind<StaticPodAction> = {
       : 'absent';
   },
   lasts: () => ({ mostSeconds: DEADLINE_SECONDS }),
-  script: (action) => ({
-    shell: [
-      command('kw_expect', action.path, action.was.sha256),
-      startedShell(action.component, action.flags),
-      `old=$(kw_pids ${quote(action.component)})`,
-      `cat ${inputWords([action.content])} > "$KW_IN/new"`,
-      ...(action.kill === undefined
-        ? [command('kw_put', action.path, action.mode, action.owner)]
-        : placeKilling(action)),
-      `kw_until ${DEADLINE_SECONDS} ${quote(`${action.component} started with ${action.path}`)} started || ` +
-        `{ crictl ps -a --name ${quote(action.component)} 2>&1 | head -n 5; ` +
-        'journalctl -u kubelet --no-pager -n 10 2>&1; exit 1; }',
-    ].join('\n'),
-    inputs: [action.content],
-  }),
+  script: (action) => ({ shell: changeShell(action), inputs: [action.content] }),
   predict: ({ component, path, mode, owner, content, flags }, view) =>
     withFile(
       withHost(view, ({ processes }) => ({

@@ -73,5 +73,17 @@ has_room() {
 }
 
 export function trialPodShell(node: string, image: string): string {
-  return shellFile('actions/kinds/trial-pod.sh', { values: { LEAST_SECONDS, MOST_ERRORS, TRIAL_NAME: NAME, IMAGE: image, MANIFESTS_DIR, TRIAL_POD: JSON.stringify(manifestOf(node)), TRIAL_MANIFEST, TRIAL_SECONDS }, shell: { ADMISSION: admissionShell(node) } });
+  return shellFile('actions/kinds/trial-pod.sh', {
+    values: {
+      LEAST_SECONDS,
+      MOST_ERRORS,
+      TRIAL_NAME: NAME,
+      IMAGE: image,
+      MANIFESTS_DIR,
+      TRIAL_POD: JSON.stringify(manifestOf(node)),
+      TRIAL_MANIFEST,
+      TRIAL_SECONDS,
+    },
+    shell: { ADMISSION: admissionShell(node) },
+  });
 }

@@ -81,7 +81,25 @@ function undoLines({ paths, units, states, firewalls }: WayBack): readonly strin
 
 function settleProgram(back: WayBack): string {
   const folders = back.paths.map((path) => path.slice(0, path.lastIndexOf('/')) || '/');
-  return shellFile('actions/kinds/way-back-settle.sh', { values: { SEARCH_PATH: hostLayout.path, STATE_DIR, ARMED, WAY_BACK_DIR, WAY_BACK_LINK, WAY_BACK_UNIT, KEPT_DIR, BACKUP_DIR, LEDGER, EARLIER_LEDGER }, shell: { RESTORE, UNDO: undoLines(back).join('\n'), SYNC_ALL: command('sync', STATE_DIR, ...back.paths, ...new Set(folders)) } });
+  return shellFile('actions/kinds/way-back-settle.sh', {
+    values: {
+      SEARCH_PATH: hostLayout.path,
+      STATE_DIR,
+      ARMED,
+      WAY_BACK_DIR,
+      WAY_BACK_LINK,
+      WAY_BACK_UNIT,
+      KEPT_DIR,
+      BACKUP_DIR,
+      LEDGER,
+      EARLIER_LEDGER,
+    },
+    shell: {
+      RESTORE,
+      UNDO: undoLines(back).join('\n'),
+      SYNC_ALL: command('sync', STATE_DIR, ...back.paths, ...new Set(folders)),
+    },
+  });
 }
 
 const KEEP = `${START_OF}

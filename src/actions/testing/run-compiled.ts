@@ -17,7 +17,7 @@ import { inputName } from '../kind.ts';
 
 const NONCE = 'abc123';
 const RUN_ID = 'run-7';
-const TREES = new RegExp(CLUSTER_TREES.map((tree) => `(?<![\\w/.-])${tree}(?=[ ;])`).join('|'), 'g');
+const TREES = new RegExp(CLUSTER_TREES.map((tree) => `(?<![\\w/.-])${tree}(?=[ ;']|$)`).join('|'), 'gm');
 
 export interface LedgerLine {
   readonly path: string;
@@ -88,7 +88,7 @@ export class FakeRoot {
 
   /** Moves these directories below this one too. */
   moves(...directories: readonly string[]): void {
-    this.#moved = new RegExp(`(?<![\\w/.-])(${directories.join('|')})(?=[/ ;"]|$)`, 'gm');
+    this.#moved = new RegExp(`(?<![\\w/.-])(${directories.join('|')})(?=[/ ;"']|$)`, 'gm');
   }
 
   calls(): readonly string[] {

@@ -19,7 +19,9 @@ export interface ApiQuestion {
 
 const SORT_ANSWERS = `${programText('facts/api/list-rows.awk')}\n${programText('facts/api/sort-answers.awk')}`;
 
-export const ASK_FUNCTION = shellFile('facts/api/ask.sh', { values: { SORT_ANSWERS, API_URL: urlOf(''), CURL_TIMED_OUT } });
+export const ASK_FUNCTION = shellFile('facts/api/ask.sh', {
+  values: { SORT_ANSWERS, API_URL: urlOf(''), CURL_TIMED_OUT },
+});
 
 /** Shell that leaves the answers in `$d`, as `runSection` does. It needs `ASK_FUNCTION`. */
 export function askShell(questions: readonly ApiQuestion[]): string {

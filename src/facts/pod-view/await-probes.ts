@@ -107,7 +107,10 @@ interface ProbeWait {
 }
 
 export function awaitProbes({ list, watch, events, meanwhile }: ProbeWait): string {
-  return shellFile('facts/pod-view/await-probes.sh', { values: { NEVER_STARTS: NEVER_STARTS.join(' ') }, shell: { CLOCK, LIST: list, USE_ENDPOINT, EVENTS: events, MEANWHILE: meanwhile, WATCH: watch } });
+  return shellFile('facts/pod-view/await-probes.sh', {
+    values: { NEVER_STARTS: NEVER_STARTS.join(' ') },
+    shell: { CLOCK, LIST: list, USE_ENDPOINT, EVENTS: events, MEANWHILE: meanwhile, WATCH: watch },
+  });
 }
 
 /** The API of a metrics-server that has just become ready answers within this time. */

@@ -55,5 +55,14 @@ const FINALIZE = `printf '{"apiVersion":"v1","kind":"Namespace",\
 const AWAIT_GONE = kubectl(IN_TIME, 'wait', '--for=delete', '--timeout=2s', 'namespace', OWN_NAMESPACE);
 
 export function takeNamespace({ through }: ProbeRun): string {
-  return shellFile('facts/pod-view/take-namespace.sh', { values: { PROBE_NAMESPACE, THROUGH: through, AT_WORK_EXIT, GONE_WITHIN_SECONDS }, shell: { CREATE: createFrom(NAMESPACE_INPUT), GET: kubectl(IN_TIME, 'get', 'namespace', OWN_NAMESPACE, '--ignore-not-found', '--output', STANDING), DELETE: deleteNamespaceOf('"$run"', '--wait=false'), FINALIZE, AWAIT_GONE } });
+  return shellFile('facts/pod-view/take-namespace.sh', {
+    values: { PROBE_NAMESPACE, THROUGH: through, AT_WORK_EXIT, GONE_WITHIN_SECONDS },
+    shell: {
+      CREATE: createFrom(NAMESPACE_INPUT),
+      GET: kubectl(IN_TIME, 'get', 'namespace', OWN_NAMESPACE, '--ignore-not-found', '--output', STANDING),
+      DELETE: deleteNamespaceOf('"$run"', '--wait=false'),
+      FINALIZE,
+      AWAIT_GONE,
+    },
+  });
 }

@@ -7,4 +7,7 @@ const RESERVE_BYTES = 64 * 1024 * 1024;
 /** The value of `$sync` for a blob. */
 export const syncWord = (isTemporary = false): string => (isTemporary ? '-' : 'sync');
 
-export const RECEIVE_FUNCTIONS = shellFile('hosts/programs/receive.sh', { values: { RESERVE_BYTES }, shell: { DIGEST_FUNCTION, UNPACK_FUNCTIONS: shellFile('hosts/programs/unpack.sh') } });
+export const RECEIVE_FUNCTIONS = shellFile('hosts/programs/receive.sh', {
+  values: { RESERVE_BYTES },
+  shell: { DIGEST_FUNCTION, UNPACK_FUNCTIONS: shellFile('hosts/programs/unpack.sh') },
+});

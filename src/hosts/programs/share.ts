@@ -59,7 +59,10 @@ for kubewright' 'CollectMode=inactive-or-failed' \\
 }
 
 function holderScript(layout: HostLayout): string {
-  return shellFile('hosts/programs/share-holder.sh', { values: { SHARE: shareDir(layout), SERVER: serverScript(layout), SOCKET }, shell: { PRELUDE: prelude(layout), UNIT_FILES: unitFiles(layout) } });
+  return shellFile('hosts/programs/share-holder.sh', {
+    values: { SHARE: shareDir(layout), SERVER: serverScript(layout), SOCKET },
+    shell: { PRELUDE: prelude(layout), UNIT_FILES: unitFiles(layout) },
+  });
 }
 
 /**

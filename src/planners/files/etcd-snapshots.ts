@@ -35,7 +35,10 @@ const IS_EMPTY = `is_empty() {
  * A service with its own clock instead of a systemd timer. It makes up for a snapshot that was due while the machine
  * was off, and tries again after a failure. Like all units of kubewright, it shows with which settings it has started.
  */
-const SCRIPT = shellFile('planners/files/snapshot-etcd.sh', { values: { SNAPSHOT_DIR, LAST_SNAPSHOT }, shell: { PIDS_SHELL, SNAPSHOT_SHELL, SNAPSHOT_ORDER_SHELL, MEMBER_STATE_SHELL, IS_EMPTY } });
+const SCRIPT = shellFile('planners/files/snapshot-etcd.sh', {
+  values: { SNAPSHOT_DIR, LAST_SNAPSHOT },
+  shell: { PIDS_SHELL, SNAPSHOT_SHELL, SNAPSHOT_ORDER_SHELL, MEMBER_STATE_SHELL, IS_EMPTY },
+});
 
 const unitText = ({ everyHours, keep, upload }: SnapshotSchedule, node: string): string =>
   quietService({

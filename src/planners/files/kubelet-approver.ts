@@ -34,7 +34,17 @@ const REQUESTS = [
 const WATCH = kubectl('--request-timeout=60s', 'get', ...SERVING_REQUESTS, '--watch', '-o', `go-template=${PENDING}`);
 
 /** Approves certificate requests of kubelets at any time, also without a run of kubewright. */
-const SCRIPT = shellFile('planners/files/approve-kubelets.sh', { values: { NAMESPACE: namespace, CONFIG_MAP: name, ADMIN_CONF }, shell: { OWN_API_SERVER, LIST_REQUESTS: get(...SERVING_REQUESTS, '-o', `go-template=${REQUESTS}`), GET_ADDRESSES: get('-n', namespace, 'configmap', name, '--ignore-not-found', '-o', `go-template=${ADDRESSES}`), APPROVE: kubectl('--request-timeout=30s', 'certificate', 'approve'), OWN_URL, EXEC_WATCH: `exec ${WATCH}` } });
+const SCRIPT = shellFile('planners/files/approve-kubelets.sh', {
+  values: { NAMESPACE: namespace, CONFIG_MAP: name, ADMIN_CONF },
+  shell: {
+    OWN_API_SERVER,
+    LIST_REQUESTS: get(...SERVING_REQUESTS, '-o', `go-template=${REQUESTS}`),
+    GET_ADDRESSES: get('-n', namespace, 'configmap', name, '--ignore-not-found', '-o', `go-template=${ADDRESSES}`),
+    APPROVE: kubectl('--request-timeout=30s', 'certificate', 'approve'),
+    OWN_URL,
+    EXEC_WATCH: `exec ${WATCH}`,
+  },
+});
 
 const UNIT = `# Written by kubewright.
 [Unit]

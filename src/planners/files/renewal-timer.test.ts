@@ -135,7 +135,7 @@ it('installs the same bytes as running clusters have', () => {
     Object.fromEntries(files.map(({ path, mode, text }) => [path, `${mode} ${sha256(text).slice(0, 16)}`])),
     'Running clusters would get a plan. After a release, keep the old text, or add a default for the new one',
   ).toEqual({
-    '/usr/local/lib/kubewright/renew-certificates': '755 8dc90a7271af84e0',
+    '/usr/local/lib/kubewright/renew-certificates': '755 242ce8e394c76941',
     '/etc/systemd/system/kubewright-certificate-renewal.service': '644 e02a8b8198be2fea',
     '/etc/systemd/system/kubewright-certificate-renewal.timer': '644 654646f785ebc787',
   });
@@ -208,8 +208,8 @@ it('fails while a port shows an old certificate, and finishes later without writ
 
 it.each([
   ['kubeadm', 'echo "error: disk full" >&2; exit 1', 'disk full'],
-  ['crictl', 'exit 1', 'the controller manager'],
-  ['kubectl', 'exit 1', 'the controller manager'],
+  ['crictl', 'exit 1', 'kube-controller-manager'],
+  ['kubectl', 'exit 1', 'kube-controller-manager'],
 ])('reports a failure of %s', (program, shell, why) => {
   standIn(program, shell);
   expect(run()).toMatchObject({ status: 1, result: 'failed', why: expect.stringContaining(why) });

@@ -1,7 +1,7 @@
 import { healthShell } from '../../actions/kinds/component-running.ts';
 import { CERTIFICATE_IN, termsOf, type CertificateTerms } from '../../actions/kinds/issue-shell.ts';
 import { CONTROL_PLANE_PORTS, shownShell } from '../../actions/kinds/port-certificates.ts';
-import { COMPONENT_READY_SECONDS, STOP_OLD_CLIENTS, writeCertificates } from '../../actions/kinds/renewal-shell.ts';
+import { STOP_OLD_CLIENTS, writeCertificates } from '../../actions/kinds/renewal-shell.ts';
 import { CA_ROTATION_MARKS } from '../../facts/ca-rotation.ts';
 import { AUTHORITIES, RENEWAL_MARK, RENEWED_FILES } from '../../facts/expiring-certificates.ts';
 import { RENEWAL_RESULT, RENEWAL_SERVICE, RENEWAL_TIMER } from '../../facts/renewal-timer.ts';
@@ -18,6 +18,7 @@ import { shellFile } from '../../shell/shell-file.ts';
 
 /** systemd ends a renewal after this time, so its lock needs no refresh. */
 const MOST_SECONDS = 600;
+const READY_SECONDS = 180;
 const RUN_ID = 'certificate-renewal';
 
 /** A wait counts as a failure if a certificate expires within this number of days. */
@@ -95,14 +96,11 @@ unlock() {
   kw_write_lock "$token" ${RUN_ID} 0 "$holder"
 } 8>> "$STATE/lock.flock"`;
 
-/** `is_ready NAME PORT`: a process that is not in `$stopped` answers on the address that its flags name. */
+/** `is_ready PORT`: the process answers on the address that its flags name. */
 const IS_READY = `is_ready() {
-  pid=$(kw_pids "$1"); pid=\${pid%% *}
-  [ -n "$pid" ] || return 1
-  case " $stopped " in *" $pid "*) return 1 ;; esac
-  host=$(tr '\\0' '\\n' < "/proc/$pid/cmdline" | sed -n 's/^--bind-address=//p' | tail -n 1)
+  host=$(tr '\\0' '\\n' < "/proc/$kw_pid/cmdline" | sed -n 's/^--bind-address=//p' | tail -n 1)
   case $host in '' | 0.0.0.0 | ::) host=127.0.0.1 ;; *:*) host="[$host]" ;; esac
-  ${healthShell({ server: { shell: '"https://$host:$2"' }, path: '/healthz' })}
+  ${healthShell({ server: { shell: '"https://$host:$1"' }, path: '/healthz' })}
 }`;
 
 /**
@@ -116,13 +114,27 @@ renew() {
 if is_due || [ ! -s ${RENEWAL_MARK} ]; then write_certificates; fi
 ${STOP_OLD_CLIENTS}
 ${CONTROL_PLANE_PORTS.flatMap((port) => shownShell(terms.address, port)).join('\n')}
-kw_until ${COMPONENT_READY_SECONDS} 'the controller manager to run again' is_ready kube-controller-manager 10257
-kw_until ${COMPONENT_READY_SECONDS} 'the scheduler to run again' is_ready kube-scheduler 10259
+kw_await_pod ${READY_SECONDS} kube-controller-manager 'to run again' is_ready 10257
+kw_await_pod ${READY_SECONDS} kube-scheduler 'to run again' is_ready 10259
 rm -f ${RENEWAL_MARK}
 }`;
 
 const scriptOf = (context: NodeContext): string =>
-  shellFile('planners/files/renew-certificates.sh', { values: { SEARCH_PATH: hostLayout.path, STATE: hostLayout.stateDir, DAYS: context.wide.renewalDays ?? RENEWAL_DAYS, RENEWED_FILES: RENEWED_FILES.join(' '), RENEWAL_MARK, AUTHORITIES: AUTHORITIES.join(' '), RUN: hostLayout.runDir }, shell: { FUNCTIONS: [PIDS_SHELL, UNTIL_SHELL, FINISH, ARE_VALID, LOCK, IS_READY, renewShell(termsOf(context))].join('\n'), AWAIT_UNFINISHED } });
+  shellFile('planners/files/renew-certificates.sh', {
+    values: {
+      SEARCH_PATH: hostLayout.path,
+      STATE: hostLayout.stateDir,
+      DAYS: context.wide.renewalDays ?? RENEWAL_DAYS,
+      RENEWED_FILES: RENEWED_FILES.join(' '),
+      RENEWAL_MARK,
+      AUTHORITIES: AUTHORITIES.join(' '),
+      RUN: hostLayout.runDir,
+    },
+    shell: {
+      FUNCTIONS: [PIDS_SHELL, UNTIL_SHELL, FINISH, ARE_VALID, LOCK, IS_READY, renewShell(termsOf(context))].join('\n'),
+      AWAIT_UNFINISHED,
+    },
+  });
 
 const SERVICE = `# Written by kubewright.
 [Unit]

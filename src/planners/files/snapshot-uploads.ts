@@ -52,7 +52,22 @@ const ENCRYPTION_FILE = `encryption${ENCRYPTION_CONFIG}`;
  * object has the name of its node, so nodes need no agreement about who uploads.
  * Nothing deletes objects: the login needs no right for that, and a wrong clock does no harm.
  */
-const SCRIPT = shellFile('planners/files/upload-snapshots.sh', { values: { SNAPSHOT_DIR, LARGEST_BYTES, PKI_DIR, PKI_FILES: SHARED_PKI_FILES.join(' '), ENCRYPTION_FILE, AGE, UPLOAD_LOGIN, LAST_UPLOAD, FAILED_UPLOAD, API_SERVER_FILES: FILE_FOLDERS.apiServer, SCHEDULER_FILES: FILE_FOLDERS.scheduler }, shell: { SNAPSHOT_ORDER_SHELL, S3_SHELL } });
+const SCRIPT = shellFile('planners/files/upload-snapshots.sh', {
+  values: {
+    SNAPSHOT_DIR,
+    LARGEST_BYTES,
+    PKI_DIR,
+    PKI_FILES: SHARED_PKI_FILES.join(' '),
+    ENCRYPTION_FILE,
+    AGE,
+    UPLOAD_LOGIN,
+    LAST_UPLOAD,
+    FAILED_UPLOAD,
+    API_SERVER_FILES: FILE_FOLDERS.apiServer,
+    SCHEDULER_FILES: FILE_FOLDERS.scheduler,
+  },
+  shell: { SNAPSHOT_ORDER_SHELL, S3_SHELL },
+});
 
 function unitText(context: NodeContext, { url, region, recipients }: SnapshotUpload): string {
   const { node, wide } = context;

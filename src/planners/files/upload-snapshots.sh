@@ -64,6 +64,7 @@ time_of() { date -u -d "@$(stat -c %Y "$1")" +%Y-%m-%dT%H:%M:%SZ; }
 
 # add_files FOLDER SOURCE: copies the files that kubewright has named by their digests.
 add_files() {
+  # shellcheck disable=SC2010 # The pattern admits only plain names.
   for name in $(ls "$2" 2> /dev/null | grep -xE '[a-z0-9-]+-[0-9a-f]{16}\.[a-z]+'); do
     mkdir -p "$1" && cp "$2/$name" "$1/$name" || return 1
     files="$files $1/$name"

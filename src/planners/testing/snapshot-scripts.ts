@@ -14,8 +14,7 @@ export async function runOnRoot(root: FakeRoot, script: string, words: readonly 
   const moved = script
     .replaceAll(STATE_DIR, root.at('state'))
     .replaceAll(UPLOAD_LOGIN, root.at('upload-login'))
-    .replaceAll(`cp ${ENCRYPTION_CONFIG}`, `cp ${root.at('encryption.json')}`)
-    .replaceAll(`-f ${ENCRYPTION_CONFIG}`, `-f ${root.at('encryption.json')}`)
+    .replaceAll(`ENCRYPTION_CONFIG=${ENCRYPTION_CONFIG}`, `ENCRYPTION_CONFIG=${root.at('encryption.json')}`)
     .replaceAll('/etc/kubernetes/pki', root.at('pki'))
     .replaceAll(FILE_FOLDERS.apiServer, root.at('api-server'))
     .replaceAll(FILE_FOLDERS.scheduler, root.at('scheduler'))

@@ -89,7 +89,26 @@ next } { print }' "$KW_IN/first" > "$KW_IN/new"
 
 function joinShell(action: EtcdJoinedAction): string {
   const { node, peerURL, image, config } = action;
-  return shellFile('operations/adopt/actions/etcd-joined.sh', { values: { NODE: node, ETCD_DATA, ETCD_MANIFEST, DRIFTED_EXIT, ETCD_MOVE_MARK, ADOPTION_DIR, ADD_SECONDS, CATCH_UP_SECONDS, POD_SECONDS, PEER_URL: peerURL }, shell: { MEMBER_FUNCTIONS: membersShell(action), PLACE_MANIFEST, WRITE_MANIFEST: etcdManifestShell(config, image), REACHES_PEERS } });
+  return shellFile('operations/adopt/actions/etcd-joined.sh', {
+    values: {
+      NODE: node,
+      ETCD_DATA,
+      ETCD_MANIFEST,
+      DRIFTED_EXIT,
+      ETCD_MOVE_MARK,
+      ADOPTION_DIR,
+      ADD_SECONDS,
+      CATCH_UP_SECONDS,
+      POD_SECONDS,
+      PEER_URL: peerURL,
+    },
+    shell: {
+      MEMBER_FUNCTIONS: membersShell(action),
+      PLACE_MANIFEST,
+      WRITE_MANIFEST: etcdManifestShell(config, image),
+      REACHES_PEERS,
+    },
+  });
 }
 
 const isVoterAt = (peerURL: string, { peerURLs, isLearner }: EtcdMemberFact): boolean =>

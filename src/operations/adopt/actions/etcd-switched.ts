@@ -55,7 +55,17 @@ const awaitServer = (health: ComponentHealth): string =>
   `is_ready() { ${healthShell(health)}; }; kw_until ${DEADLINE_SECONDS} 'the API server to be ready' is_ready`;
 
 function toPodShell({ node, image, config, health }: EtcdPodAction): string {
-  return shellFile('operations/adopt/actions/etcd-pod.sh', { values: { NODE: node, ETCD_UNIT, ETCD_DRAFT, ETCD_MANIFEST, DEADLINE_SECONDS }, shell: { ETCD_POD_SHELL, TO_UNIT, FREE_ETCD_SHELL, WRITE_MANIFEST: etcdManifestShell(config, image), LIST_MEMBERS: etcdctl('member', 'list'), AWAIT_SERVER: awaitServer(health) } });
+  return shellFile('operations/adopt/actions/etcd-pod.sh', {
+    values: { NODE: node, ETCD_UNIT, ETCD_DRAFT, ETCD_MANIFEST, DEADLINE_SECONDS },
+    shell: {
+      ETCD_POD_SHELL,
+      TO_UNIT,
+      FREE_ETCD_SHELL,
+      WRITE_MANIFEST: etcdManifestShell(config, image),
+      LIST_MEMBERS: etcdctl('member', 'list'),
+      AWAIT_SERVER: awaitServer(health),
+    },
+  });
 }
 
 const withUnit = (view: View, active: string): View =>

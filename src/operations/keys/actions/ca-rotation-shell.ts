@@ -4,7 +4,10 @@ import { command } from '../../../shell/quote.ts';
 import { PUT_BACK_SHELL } from '../../../actions/kinds/put-back.ts';
 import { shellFile } from '../../../shell/shell-file.ts';
 
-export const CA_SHELL = shellFile('operations/keys/actions/ca-rotation.sh', { values: { CA_ROTATION_DIR, PKI_DIR, CLUSTER_CA }, shell: { PUT_BACK_SHELL } });
+export const CA_SHELL = shellFile('operations/keys/actions/ca-rotation.sh', {
+  values: { CA_ROTATION_DIR, PKI_DIR, CLUSTER_CA },
+  shell: { PUT_BACK_SHELL },
+});
 
 export const trustEach = (state: TrustState): string =>
   `for ca in ${command(...CA_FILES)}; do kw_trust "$ca" ${state}; done`;

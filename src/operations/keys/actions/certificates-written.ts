@@ -1,6 +1,6 @@
 import type { Kind, MeansKind } from '../../../actions/kind.ts';
 import { issueShell, type CertificateTerms } from '../../../actions/kinds/issue-shell.ts';
-import { KUBECONFIG_CLIENTS, STOP, writeCertificates } from '../../../actions/kinds/renewal-shell.ts';
+import { KUBECONFIG_CLIENTS, writeCertificates } from '../../../actions/kinds/renewal-shell.ts';
 import { withFile, withHost } from '../../../actions/predict.ts';
 import { CA_ROTATION_DIR, newCaFile } from '../../../facts/ca-rotation.ts';
 import {
@@ -12,6 +12,7 @@ import {
 } from '../../../facts/expiring-certificates.ts';
 import { ADMIN_CONF } from '../../../facts/kubernetes-paths.ts';
 import { sha256 } from '../../../util/sha256.ts';
+import { STATIC_POD_SHELL } from '../../../shell/component-shell.ts';
 
 /**
  * A control plane whose expired or half written certificates were replaced. etcd and the API server read the new files
@@ -41,8 +42,8 @@ export const certificatesWrittenKind: Kind<CertificatesWrittenAction> = {
       writeCertificates(terms),
       // A kubelet that has just started does not delay the restart of containers that ended often.
       'systemctl restart kubelet',
-      STOP,
-      ...KUBECONFIG_CLIENTS.map((name) => `stop ${name}`),
+      STATIC_POD_SHELL,
+      ...KUBECONFIG_CLIENTS.map((name) => `kw_stop_pod ${name}`),
     ].join('\n'),
   }),
   predict: (_action, view) =>

@@ -3,12 +3,7 @@ import { inputName, type MeansKind } from '../../../actions/kind.ts';
 import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-running.ts';
 import type { CertificateTerms } from '../../../actions/kinds/issue-shell.ts';
 import { RESTART_KUBE_VIP } from '../../../actions/kinds/kube-vip.ts';
-import {
-  COMPONENT_READY_SECONDS,
-  RESTART,
-  STOP_SECONDS,
-  writeCertificates,
-} from '../../../actions/kinds/renewal-shell.ts';
+import { writeCertificates } from '../../../actions/kinds/renewal-shell.ts';
 import {
   CA_FILES,
   CA_ROTATION_DIR,
@@ -31,6 +26,7 @@ import { keyLike } from '../../../shell/key-shell.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { SA_ROTATION_DIR } from '../facts/sa-keys.ts';
 import { CA_SHELL, trustEach } from './ca-rotation-shell.ts';
+import { awaitPod, RESTART_SECONDS, STATIC_POD_SHELL } from '../../../shell/component-shell.ts';
 
 /** The components of a control plane run with the CAs of this state. */
 export interface ControlPlaneCasAction {
@@ -83,10 +79,7 @@ const API_SERVER = 'kube-apiserver';
  * The API server ends before its etcd. It then leaves the service `kubernetes` in time.
  * With an etcd that restarts, it would keep its clients waiting. The kubelet starts it again at once.
  */
-const STOP_API_SERVER = `served=$(kw_pids ${API_SERVER}); containers=$(crictl ps -q --name '^${API_SERVER}$')
-[ -z "$containers" ] || crictl stop --timeout ${STOP_SECONDS} $containers > /dev/null`;
-const AWAIT_API_SERVER =
-  'before=$served; ' + `kw_until ${COMPONENT_READY_SECONDS} '${API_SERVER} to run with the CAs' is_new ${API_SERVER}`;
+const STOP_API_SERVER = `kw_stop_pod ${API_SERVER}`;
 
 const SIGNS =
   'signs() { for p in $(kw_pids "$1"); do ' +
@@ -105,11 +98,11 @@ export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
     restarts: components.map(({ name }) => name).join(', '),
   }),
   disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)),
-  lasts: ({ components }) => ({ mostSeconds: components.length * 2 * COMPONENT_READY_SECONDS }),
+  lasts: ({ components }) => ({ mostSeconds: components.length * RESTART_SECONDS }),
   script: ({ state, terms, components, given }) => ({
     shell: [
       CA_SHELL,
-      RESTART,
+      STATIC_POD_SHELL,
       SIGNS,
       ...given.map(({ file, slot }) => `kw_new_ca ${quote(file)} "$KW_IN/${inputName(slot)}"`),
       `touch ${CA_ROTATION_MARKS.controlPlane}`,
@@ -120,9 +113,12 @@ export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
       RESTART_KUBE_VIP,
       STOP_API_SERVER,
       ...components.flatMap(({ name, health }) => [
-        name === API_SERVER ? AWAIT_API_SERVER : `restart ${quote(name)}`,
-        `is_ready() { ${healthShell(health)}${name === CONTROLLER_MANAGER ? ` && signs ${name}` : ''}; }`,
-        `kw_until ${COMPONENT_READY_SECONDS} ${quote(`${name} to be ready with the CAs`)} is_ready`,
+        ...(name === API_SERVER ? [] : [`kw_stop_pod ${quote(name)}`]),
+        awaitPod(
+          name,
+          'to be ready with the CAs',
+          `${healthShell(health)}${name === CONTROLLER_MANAGER ? ` && signs ${name}` : ''}`,
+        ),
       ]),
       `rm -f ${RENEWAL_MARK} ${CA_ROTATION_MARKS.controlPlane}`,
     ].join('\n'),

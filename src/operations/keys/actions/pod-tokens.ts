@@ -107,7 +107,10 @@ const LIST_TOKENS = kubectl(
   TOKENS,
 );
 
-const RENEW_SECRETS = shellFile('operations/keys/actions/secret-tokens.sh', { values: { WRITTEN_SECONDS }, shell: { LIST_TOKENS, DROP_TOKEN: kubectl('patch', 'secret', '--type=merge', '-p', '{"data":{"token":null}}') } });
+const RENEW_SECRETS = shellFile('operations/keys/actions/secret-tokens.sh', {
+  values: { WRITTEN_SECONDS },
+  shell: { LIST_TOKENS, DROP_TOKEN: kubectl('patch', 'secret', '--type=merge', '-p', '{"data":{"token":null}}') },
+});
 
 export const secretTokensKind: MeansKind<SecretTokensAction> = {
   words: () => 'replace the tokens in Secrets',

@@ -1,7 +1,6 @@
 import { inputName, inputsOf, inputWords, type MeansKind } from '../../../actions/kind.ts';
 import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-running.ts';
 import { PUT_BACK_SHELL } from '../../../actions/kinds/put-back.ts';
-import { COMPONENT_READY_SECONDS, RESTART } from '../../../actions/kinds/renewal-shell.ts';
 import { CLUSTER_CA } from '../../../facts/kubernetes-paths.ts';
 import type { Content, Slot } from '../../../plan/plan.ts';
 import { keyLike } from '../../../shell/key-shell.ts';
@@ -18,6 +17,7 @@ import {
   type SaKeyState,
 } from '../facts/sa-keys.ts';
 import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
+import { awaitPod, RESTART_SECONDS, STATIC_POD_SHELL } from '../../../shell/component-shell.ts';
 
 /**
  * This control plane has a new key for service account tokens, which nobody uses yet.
@@ -71,9 +71,8 @@ const WORDS: Readonly<Record<SaKeysAction['state'], (node: string) => string>> =
 };
 
 const restartAs = (program: string, health: ComponentHealth, mark: string): readonly string[] => [
-  `restart ${program}`,
-  `is_ready() { ${healthShell(health)}; }`,
-  `kw_until ${COMPONENT_READY_SECONDS} ${quote(`${program} to be ready with the new key`)} is_ready`,
+  `kw_stop_pod ${program}`,
+  awaitPod(program, 'to be ready with the new key', healthShell(health)),
   `rm -f ${mark}`,
 ];
 
@@ -81,11 +80,11 @@ export const saKeysKind: MeansKind<SaKeysAction> = {
   words: ({ node, state }) => WORDS[state](node),
   details: () => ({ restarts: 'kube-apiserver' }),
   disrupts: () => ['kube-apiserver'],
-  lasts: () => ({ mostSeconds: 2 * COMPONENT_READY_SECONDS }),
+  lasts: () => ({ mostSeconds: RESTART_SECONDS }),
   script: ({ state, accepted, next, health }) => ({
     shell: [
       PUT_BACK_SHELL,
-      RESTART,
+      STATIC_POD_SHELL,
       `(umask 077; mkdir -p ${SA_ROTATION_DIR}; cat "$KW_IN/${inputName(next.key)}" > ${NEW_SA_KEY}; ` +
         `cat "$KW_IN/${inputName(next.publicKey)}" > ${NEW_SA_PUBLIC_KEY}.part)`,
       `mv -f ${NEW_SA_PUBLIC_KEY}.part ${NEW_SA_PUBLIC_KEY}`,
@@ -107,9 +106,11 @@ export const controllersRestartedKind: MeansKind<ControllersRestartedAction> = {
   words: ({ node }) => `let the controller manager of ${node} sign tokens with the new key`,
   details: () => ({ restarts: 'kube-controller-manager' }),
   disrupts: () => ['kube-controller-manager'],
-  lasts: () => ({ mostSeconds: 2 * COMPONENT_READY_SECONDS }),
+  lasts: () => ({ mostSeconds: RESTART_SECONDS }),
   script: ({ health }) => ({
-    shell: [RESTART, ...restartAs('kube-controller-manager', health, SA_ROTATION_MARKS.controllers)].join('\n'),
+    shell: [STATIC_POD_SHELL, ...restartAs('kube-controller-manager', health, SA_ROTATION_MARKS.controllers)].join(
+      '\n',
+    ),
   }),
 };
 
