@@ -17,7 +17,8 @@ import { inputName } from '../kind.ts';
 
 const NONCE = 'abc123';
 const RUN_ID = 'run-7';
-const TREES = new RegExp(CLUSTER_TREES.map((tree) => `(?<![\\w/.-])${tree}(?=[ ;']|$)`).join('|'), 'gm');
+const ANY_TREE = `(?:${CLUSTER_TREES.join('|')})`;
+const TREES = new RegExp(`(?<![\\w/.-])${ANY_TREE}(?=[ ;'])|(?<=_TREES=)${ANY_TREE}$`, 'gm');
 
 export interface LedgerLine {
   readonly path: string;
@@ -133,7 +134,7 @@ export class FakeRoot {
     const below = shell
       .replaceAll(STATE_DIR, this.at('state'))
       .replaceAll(TREES, (tree) => this.at(tree))
-      .replaceAll(new RegExp(`(?<=mkdir .* )${MANIFESTS_DIR}$`, 'gm'), this.at(MANIFESTS_DIR))
+      .replaceAll(new RegExp(`(?<=mkdir .* |^MANIFESTS_DIR=)${MANIFESTS_DIR}$`, 'gm'), this.at(MANIFESTS_DIR))
       .replaceAll(STORE_DIR, this.at('store'))
       .replaceAll(WAY_BACK_UNIT, this.at('way-back.service'))
       .replaceAll(WAY_BACK_LINK, this.at('wants', 'way-back.service'))
