@@ -15,6 +15,7 @@ const EXPIRED: Validity = { from: '2025-01-01', until: 'yesterday' };
  * `x509` of Debian 12 accepts no dates.
  */
 const signOld = ({ name, address }: Machine, { from, until }: Validity): string => `set -e; d=$(mktemp -d); cd "$d"
+trap 'rm -r "$d"' EXIT
 printf '[ca]\\ndefault_ca=d\\n[d]\\ndatabase=db\\nnew_certs_dir=.\\nrand_serial=yes\\ndefault_md=\
 sha256\\npolicy=p\\nunique_subject=no\\n[p]\\norganizationName=supplied\\ncommonName=supplied\\n' > ca.cnf
 : > db
