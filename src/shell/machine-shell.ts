@@ -106,7 +106,9 @@ export function machineState(subject: string): MachineState | undefined {
 }
 
 /** `kw_is_state WHAT`: whether it is one of these subjects. `kw_state SUBJECT`: prints its current state. */
-export const MACHINE_STATE_SHELL = `kw_is_state() { case $1 in ${Object.keys(MACHINE_STATES).join(' | ')}) ;; *) return 1 ;; esac; }
+export const MACHINE_STATE_SHELL = `kw_is_state() {
+  case $1 in ${Object.keys(MACHINE_STATES).join(' | ')}) ;; *) return 1 ;; esac
+}
 kw_state() {
   case $1 in
 ${Object.entries(MACHINE_STATES)

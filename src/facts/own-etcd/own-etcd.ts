@@ -4,8 +4,9 @@ import { API_PROXY_SOCKET } from '../../shell/remote-paths.ts';
 import { ETCD_DATA } from '../kubernetes-paths.ts';
 import { programText } from '../../shell/shell-file.ts';
 
+const LOG_READER = programText('facts/own-etcd/log-reader.pl');
 /** A file of the log has 64 MB, and the last one may be new and almost empty. */
-const READ_LOG = `perl -e ${quote(programText('facts/own-etcd/log-reader.pl'))} $(ls ${ETCD_DATA}/member/wal/*.wal | tail -n 2)`;
+const READ_LOG = `perl -e ${quote(LOG_READER)} $(ls ${ETCD_DATA}/member/wal/*.wal | tail -n 2)`;
 
 /** How recent the data of an etcd member is. */
 export interface EtcdLog {

@@ -133,7 +133,8 @@ function backupKeys(machine: Machine): Keys {
 }
 
 function renewalKeys(machine: Machine): Keys {
-  const found = /^days=(\d{1,3})$/m.exec(textAt(machine, RENEW_CERTIFICATES))?.[1];
+  // Up to kubewright 0.3.0, the variable is in lower case.
+  const found = /^days=(\d{1,3})$/im.exec(textAt(machine, RENEW_CERTIFICATES))?.[1];
   if (found === undefined || actionAt(machine, RENEW_CERTIFICATES) === undefined) return [];
   const { renewalDays = RENEWAL_DAYS } = machine.wide;
   return differenceOf('spec.controlPlane.certificateRenewalDays', Number(found), renewalDays);
