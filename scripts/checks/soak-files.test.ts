@@ -11,7 +11,7 @@ const BUILD = `artifacts ensure ${defaultVersion}`;
 
 it.each([
   ['simulation', ['simulation/sweep']],
-  ['backup/restore', [BUILD, 'backup/restore']],
+  ['lives/keys', [BUILD, 'lives/keys']],
   ['upgrade/troubled', [BUILD, 'artifacts ensure 1.37.3', 'upgrade/troubled']],
   ['network/ipvs', [BUILD, 'install QEMU', 'network/ipvs']],
   ['back', []],

@@ -241,7 +241,7 @@ Build and change a cluster:
   - what: Checks while an API server hangs
     long: [outages/hung-api-server]
   - what: Reset
-    long: [reset/four-machines]
+    long: [lives/keys, reset/four-machines]
   - what: The page and bug reports
     long: [page/page]
     note: With Chromium.
@@ -263,9 +263,9 @@ Build and change a cluster:
 Data and keys:
   - what: Backup, and restore on the same machines
     every: [test/e2e/08-upkeep.test.ts]
-    long: [backup/restore-in-place]
+    long: [lives/keys]
   - what: Restore on other machines
-    long: [backup/restore]
+    long: [lives/keys]
   - what: Restore to the version before an upgrade
     simulated: [src/operations/backup/run/restore-in-place.test.ts]
   - what: Scheduled snapshots and uploads
@@ -273,17 +273,17 @@ Data and keys:
     note: With s3rver, behind a server that has AWS's rules.
   - what: AWS S3 itself
   - what: Recovery of the quorum
-    long: [backup/recover]
+    long: [lives/keys]
   - what: Defragmentation
-    long: [backup/full-etcd]
+    long: [lives/keys]
     note: With a small database.
   - what: Renewal of certificates
-    long: [keys/certificates]
+    long: [lives/keys]
   - what: The timer that renews certificates
-    long: [keys/renewal-timer]
+    long: [lives/keys]
     note: With a shortened schedule. Adoption with a timer is only simulated.
   - what: Replacement of CAs and keys
-    long: [keys/ca-rotation, keys/service-account-key, keys/encryption-key]
+    long: [lives/keys]
 
 Programs and images:
   - what: Sources `go` and `upstream`
