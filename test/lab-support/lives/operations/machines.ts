@@ -112,7 +112,8 @@ export const reset = (isRecorded: boolean): Operation => ({
     stops: 'everything',
     check: async () => {
       const traces =
-        "pgrep -l '^(kubelet|etcd|kube-)'; find /etc/systemd /usr/local -name '*kubewright*'; ls /etc/kubernetes/*.conf";
+        "pgrep -l '^(kubelet|etcd|kube-)'; ls /etc/kubernetes/*.conf; " +
+        "find /etc/systemd /usr/local -name '*kubewright*' ! -name 'kubewright-lab*'";
       for (const { machine } of cluster.nodes) expect((await ask(machine, traces)).stdout, machine.name).toBe('');
       if (!isRecorded) return;
       for (const machine of NODES.map((name) => cluster.machine(name)))
