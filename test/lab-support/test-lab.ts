@@ -101,9 +101,6 @@ export const SHARING_LAB: TestLab = { name: 'kwsharing', subnet: '10.88.235.0/24
 /** For restarts of CoreDNS. */
 export const DNS_LAB: TestLab = { name: 'kwdns', subnet: '10.88.216.0/24', controlPlanes: 1, workers: 1 };
 
-/** For a full etcd. */
-export const ETCD_LAB: TestLab = { name: 'kwetcd', subnet: '10.88.234.0/24', controlPlanes: 3, workers: 0 };
-
 /** For machines that reach only each other. */
 export const OFFLINE_LAB: TestLab = { name: 'kwoffline', subnet: '10.88.228.0/24', controlPlanes: 3, workers: 1 };
 
