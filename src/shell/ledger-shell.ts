@@ -112,7 +112,6 @@ kw_unit_state() {
   case $(systemctl is-active "$1" 2>/dev/null) in active | activating | reloading) printf '%s active' $enabled ;;
     *) printf '%s inactive' $enabled ;; esac
 }
-kw_is_cluster_link() { case $1 in ${CLUSTER_LINKS}) ;; *) return 1 ;; esac; }
 kw_sealed() { cat ${SALT} "$1" | sha256sum | cut -d' ' -f1; }
 kw_tables() { command -v nft > /dev/null && nft list tables 2>/dev/null | awk '{printf "%s/%s ", $2, $3}'; }`.trim();
 

@@ -32,6 +32,7 @@ kw_tree() {
     printf '%s %s|' "$(find "$1/" -mindepth 1 | wc -l)" "$(stat -Lc '%a %U:%G' "$1")"; else printf 'absent|'; fi
   [ ! -L "$1" ] || printf link
 }
+kw_is_cluster_link() { . "$IS_CLUSTER_LINK"; }
 kw_links() { for i in /sys/class/net/*; do ! kw_is_cluster_link "${i##*/}" || printf '%s ' "${i##*/}"; done
   printf '|'; }
 kw_now() {

@@ -1,4 +1,4 @@
-import { CONTAINERS_SHELL, STATE_SHELL } from '../../shell/ledger-shell.ts';
+import { CLUSTER_LINKS, CONTAINERS_SHELL, STATE_SHELL } from '../../shell/ledger-shell.ts';
 import { BLOB_DIR, LEDGER, SALT } from '../../shell/remote-paths.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 
@@ -9,7 +9,7 @@ const FIELDS =
   `[ ! -s ${LEDGER} ] || sed -nE 's/^\\{"path":"(.*)","what":"([a-z]+)","sha256":"[0-9a-f]*",.*\\}$/\\2|\\1/p' ` +
   `${LEDGER} | sed 's/\\\\\\(.\\)/\\1/g' | sort -u`;
 
-const NOW = shellFile('facts/ledger/ledger-now.sh', { values: { SALT } });
+const NOW = shellFile('facts/ledger/ledger-now.sh', { values: { SALT }, shell: { IS_CLUSTER_LINK: `case $1 in ${CLUSTER_LINKS}) ;; *) return 1 ;; esac` } });
 
 /**
  * Shell that prints the ledger, a line `##`, and the current state of each place in it as `PATH STATE|DIGEST`.
