@@ -5,7 +5,7 @@ import { join } from 'node:path';
  * The paths of all programs in shell, awk and Perl below a folder.
  * @param {string} sources
  */
-export function programsIn(sources) {
+function programsIn(sources) {
   const paths = readdirSync(sources, { recursive: true, encoding: 'utf8' });
   return paths.filter((path) => /\.(sh|bash|zsh|fish|awk|pl)$/.test(path) && !path.includes('/testing/')).sort();
 }

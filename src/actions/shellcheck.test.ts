@@ -1,10 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { programsIn } from '../../scripts/embed-programs.js';
 import type { Action, ActionKind } from './action.ts';
 import { compileActions } from './compile.ts';
 import { actionKinds } from './kinds.ts';
@@ -81,7 +80,7 @@ describe.runIf(isInstalled)('shellcheck', { timeout: TIMEOUT_MS }, () => {
 
   it('finds nothing in any file of shell', () => {
     const sources = join(import.meta.dirname, '..');
-    const files = programsIn(sources).filter((path) => path.endsWith('.sh'));
+    const files = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.sh'));
     const scripts = files.map((path) => [path.replaceAll('/', '.'), readFileSync(join(sources, path), 'utf8')]);
     expect(files).toContain('shell/ledger.sh');
     // A file shares its variables with the rest of its script, and passes arguments to the shell that it takes in.

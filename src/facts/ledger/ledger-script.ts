@@ -9,7 +9,10 @@ const FIELDS =
   `[ ! -s ${LEDGER} ] || sed -nE 's/^\\{"path":"(.*)","what":"([a-z]+)","sha256":"[0-9a-f]*",.*\\}$/\\2|\\1/p' ` +
   `${LEDGER} | sed 's/\\\\\\(.\\)/\\1/g' | sort -u`;
 
-const NOW = shellFile('facts/ledger/ledger-now.sh', { values: { SALT }, shell: { IS_CLUSTER_LINK: `case $1 in ${CLUSTER_LINKS}) ;; *) return 1 ;; esac` } });
+const NOW = shellFile('facts/ledger/ledger-now.sh', {
+  values: { SALT },
+  shell: { IS_CLUSTER_LINK: `case $1 in ${CLUSTER_LINKS}) ;; *) return 1 ;; esac` },
+});
 
 /**
  * Shell that prints the ledger, a line `##`, and the current state of each place in it as `PATH STATE|DIGEST`.
