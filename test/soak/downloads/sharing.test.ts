@@ -64,9 +64,10 @@ describe('nodes that share files', () => {
         },
       );
     // Only whole copies. The node itself drops an unfinished one that has grown, and then keeps no more.
+    // Without nocreat, dd makes new files while the node removes the folder, which then stays.
     const spoil =
       `while [ -d ${SHARE} ]; do for file in ${SHARE}/files/*[0-9a-f]; do ` +
-      'printf wrong | dd of="$file" bs=1 seek=99 conv=notrunc 2> /dev/null; done; sleep 0.1; done > /dev/null 2>&1 &';
+      'printf wrong | dd of="$file" bs=1 seek=99 conv=nocreat,notrunc; done; sleep 0.1; done > /dev/null 2>&1 &';
     await copyOn('cp-1');
     await read(machine('cp-1'), spoil);
     await pollUntil(async () => lines.find((line) => line.includes('cp-1 sent wrong bytes to ')), {
