@@ -25,7 +25,7 @@ const IGNORED: Readonly<Record<string, string>> = {
 };
 
 /** Commands that want the output of another command as several words. */
-const SPLITS_ON_PURPOSE = /SC2046: .* In: .*(set --( "\$1")?|crictl stop) \$\(/;
+const SPLITS_ON_PURPOSE = /SC2046: .* In: .*(set --|crictl stop) \$\(/;
 
 const compiled = (actions: readonly Action[]): string =>
   compileActions(actions.map((action) => ({ role: 'means', action }))).script;

@@ -1,4 +1,4 @@
-# The one way to restart a static pod and to wait for it. NAME is its program, such as `kube-apiserver`.
+# Restarts a component of the control plane, and waits for it. NAME is its program, such as `kube-apiserver`.
 # - `kw_stop_pod NAME`: ends its containers, if it can. The kubelet starts them again.
 # - `kw_note_pod NAME`: its present processes no longer count. Call it before anything else ends them.
 # - `kw_count_ends NAME`: the next wait fails as soon as new containers keep ending. Only for a component that has no

@@ -15,6 +15,7 @@ kw_part_size() { stat -c %s "$part"; }
 kw_unwritable() { truncate -s 0 "$part"; kw_end unwritable; }
 kw_has_space() {
   needed=$(($2 + RESERVE_BYTES))
+  # shellcheck disable=SC2046 # stat prints two numbers.
   set -- "$1" $(stat -f -c '%a %S' "$1")
   [ "$#" -ne 3 ] || [ "$(($2 * $3))" -ge "$needed" ] || { free=$(($2 * $3)); return 1; }
 }
