@@ -4,7 +4,7 @@ import { exitCodes } from '../errors/codes.ts';
 import { harmless } from '../render/harmless.ts';
 import { buildCli } from './application.ts';
 import { completionLines } from './completion/complete.ts';
-import { COMPLETE_COMMAND } from './completion/completion-scripts.ts';
+import { COMPLETE_COMMAND } from './completion/shells.ts';
 import type { CliContext, Interruption } from './context.ts';
 import { toAppError } from '../app/flow/to-app-error.ts';
 import { fitted, terminalOf, withSpacedOutput, type Streams, type Terminal } from './terminal.ts';

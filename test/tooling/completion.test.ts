@@ -3,7 +3,8 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { completionScripts, type Shell } from '../../src/cli/completion/completion-scripts.ts';
+import { completionScripts } from '../../src/cli/completion/completion.ts';
+import type { Shell } from '../../src/cli/completion/shells.ts';
 
 /**
  * Answers like kubewright: proposals for a command or a value, none for a file.

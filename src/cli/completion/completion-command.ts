@@ -1,5 +1,5 @@
 import { buildCommand } from '../help/build-command.ts';
-import { shells, type Shell } from './completion-scripts.ts';
+import { shells, type Shell } from './shells.ts';
 import { describeCommand } from '../help/describe.ts';
 import { AppError } from '../../errors/app-error.ts';
 
