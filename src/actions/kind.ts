@@ -3,6 +3,7 @@ import type { View } from '../facts/snapshot.ts';
 import type { Fact, Reading } from '../plan/fact.ts';
 import type { ReportedKind } from '../model/reported.ts';
 import type { Content, Slot, TextRef } from '../plan/plan.ts';
+import { quote } from '../shell/quote.ts';
 import type { Disruption } from './disruption.ts';
 
 /** Exit code of a script that finds its host different from what the plan saw. */
@@ -131,3 +132,7 @@ export function inputWords(content: Content): string {
 export function inputsOf(content: Content): readonly (TextRef | Slot)[] {
   return 'slot' in content ? [content] : content;
 }
+
+/** Shell that gives a file this content, and keeps its mode and owner. */
+export const rewriteShell = (path: string, content: TextRef): string =>
+  `(umask 077; cat ${inputWords([content])} > "$KW_IN/new"); kw_rewrite ${quote(path)}`;

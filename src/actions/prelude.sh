@@ -5,8 +5,8 @@
 # - `kw_put PATH MODE OWNER`: moves `$KW_IN/new` to the path by rename.
 #   Until then, its name begins with a dot, so that the kubelet does not take it for a static pod.
 # - `kw_put_secret`: like `kw_put`, but records a secret in the ledger. `kw_replace` records nothing.
+# - `kw_rewrite PATH`: like `kw_replace`, and keeps the mode and the owner. For files of kubeadm.
 # - `kw_program BLOB SHA256 STORED LINK`: moves a blob into the store and points the link to it.
-#   `kw_program_back LINK` undoes that within the same step.
 # - `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds. The user's factor applies.
 #   `$kw_pause` sets the seconds between tries.
 # - `kw_fetch URL ARCHIVE_SHA256 [MEMBER SHA256]...`: makes blobs of a published file (`fetch-published.sh`).
@@ -46,6 +46,7 @@ kw_replace() {
     mv -fT "$beside" "$1" || { set -- $?; rm -f "$beside"; return "$1"; }
   kw_label "$1"; rm -f "$KW_IN/new"
 }
+kw_rewrite() { kw_replace "$1" "$(stat -c %a "$1")" "$(stat -c %U:%G "$1")"; }
 kw_program() {
   kw_ledger "$4" program "$2"
   kw_mkdir "${3%/*}"; kw_mkdir "${4%/*}"
@@ -53,12 +54,7 @@ kw_program() {
   [ -f "$3" ] || { printf '%s is neither uploaded nor in the store\n' "$4"; exit 1; }
   kw_label "$3"
   if [ ! -e "$4" ] && [ ! -L "$4" ]; then ln -s "$3" "$4"; return; fi
-  readlink "$4" > "$KW_IN/was-${4##*/}" || :
   ln -sfn "$3" "$4.kubewright-new"; mv -fT "$4.kubewright-new" "$4"
-}
-kw_program_back() {
-  was=$(cat "$KW_IN/was-${1##*/}" 2> /dev/null) && [ -x "$was" ] || return 1
-  ln -sfn "$was" "$1.kubewright-new"; mv -fT "$1.kubewright-new" "$1"
 }
 . "$PIDS_SHELL"
 kw_unmount() {

@@ -45,7 +45,16 @@ export async function runCli(
       ask: (question: string) => ask(harmless(question)),
       askSecret: (question: string) => askSecret(harmless(question)),
     };
-    return { process, terminal, interruption, verbs, version, ...asking, takeVariable };
+    return {
+      command: prefix.slice(1).join(' '),
+      process,
+      terminal,
+      interruption,
+      verbs,
+      version,
+      ...asking,
+      takeVariable,
+    };
   };
   const application = buildCli({ name: NAME, version, text });
   if (argv[0] === COMPLETE_COMMAND) {

@@ -232,7 +232,7 @@ export interface ClusterWide {
   readonly renewalDays?: number;
   /** Lifetime of new certificates of control planes, in kubeadm's form. If absent, a year. */
   readonly validityPeriod?: ClusterScoped<string>;
-  /** Defaults that a running cluster adopts. If absent, it keeps its own. */
+  /** Defaults that a running cluster turns on. If absent, it keeps its own. */
   readonly defaults?: AskedFeatures;
   readonly proxy?: OutboundProxy;
   readonly registries: readonly Registry[];

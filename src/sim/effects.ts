@@ -96,10 +96,6 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     if (blobs.delete(action.blob.sha256)) store.add(action.blob.sha256);
     if (!store.has(action.blob.sha256)) throw new ScriptFailed(`${action.path} is neither uploaded nor in the store`);
     const { machine } = work;
-    machine.replaced = {
-      ...machine.replaced,
-      [action.path]: { file: machine.file(action.path), version: machine.versions[action.path] ?? '' },
-    };
     machine.versions = { ...machine.versions, [action.path]: action.version };
     asPredicted(action, work);
   },
@@ -206,26 +202,19 @@ function takeQuota({ world, machine }: Work): void {
 
 type Rewriting = Pick<ActionByKind['kubelet-settings'], 'path' | 'content' | 'was'>;
 
-/**
- * Writes a file of kubeadm and starts the program that reads it.
- * If that program rejects the file, the old one is restored.
- */
+/** Writes a file of kubeadm and starts the program that reads it. */
 async function rewrite({ path, content, was }: Rewriting, work: Work, start: () => void): Promise<void> {
   const { machine, world, pause } = work;
   const [before, now] = [machine.text(path), machine.file(path)];
   if (now.type !== 'file' || sha256(before) !== was.sha256)
     throw new ScriptFailed(`${path}: found ${sha256(before)}`, DRIFTED_EXIT);
   const text = textOf([content], work);
-  const obstacle = world.obstacleTo(text);
-  for (const each of obstacle === undefined ? [text] : [text, before]) {
-    machine.write(path, each, now);
-    await pause();
-    start();
-  }
-  if (obstacle === undefined) return;
-  // The program comes back with its old file.
+  if (machine.wayBack === undefined) throw new TypeError(`${path} changes without a way back`);
+  machine.write(path, text, now);
   await pause();
-  throw new ScriptFailed(obstacle);
+  start();
+  const obstacle = world.obstacleTo(text);
+  if (obstacle !== undefined) throw new ScriptFailed(obstacle);
 }
 
 /** Performs the action in the world, after writing to the ledger. Throws `ScriptFailed` if its script would fail. */

@@ -58,8 +58,6 @@ export class SimMachine {
   hasRegistered = false;
   /** Versions of kubewright's programs, by path. */
   versions: Readonly<Record<string, string>> = {};
-  /** What links to programs pointed to before the last change. */
-  replaced: Readonly<Record<string, { readonly file: FileFact; readonly version: string }>> = {};
   /** The version of the running kubelet, with its leading `v`. */
   kubeletVersion = '';
   /** All parent directories of a file are included. */
@@ -277,14 +275,6 @@ export class SimMachine {
   hasExpired(path: string): boolean {
     const notAfter = this.facts.certificates[path]?.notAfter;
     return notAfter !== undefined && Date.parse(notAfter) < Date.now();
-  }
-
-  /** Restores the program that the last change has replaced. */
-  putBack(path: string): void {
-    const was = this.replaced[path];
-    if (was === undefined) return;
-    this.put({ [path]: was.file });
-    this.versions = { ...this.versions, [path]: was.version };
   }
 
   goBack(): void {

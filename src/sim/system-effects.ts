@@ -1,11 +1,11 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
-import { DROP_INS_DIR, OWN_DROP_IN } from '../facts/machine/runtime-config.ts';
+import { DROP_INS_DIR } from '../facts/machine/runtime-config.ts';
 import { coversSysctl, sysctlsUnder } from '../model/kernel-settings.ts';
 import { sysctlPath } from '../model/node-system.ts';
 import { CONTAINERD_UNIT } from '../planners/files/runtime.ts';
 import { noteChange, noteDirectory } from './sim-ledger.ts';
 import type { SimMachine } from './sim-machine.ts';
-import { ScriptFailed, textOf, type Effect, type Work } from './work.ts';
+import { ScriptFailed, type Effect, type Work } from './work.ts';
 
 /** Why a service rejects the drop-ins that it has just read. */
 export function obstacleToStart({ world, machine }: Work, unit: string): string | undefined {
@@ -25,15 +25,12 @@ export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
     noteChange(machine, { path, what: 'tree' });
     machine.makeDirectory(path);
   },
-  'runtime-restarted': async ({ before }, work) => {
+  'runtime-restarted': async (_action, work) => {
     const { machine } = work;
     noteChange(machine, { path: CONTAINERD_UNIT, what: 'unit' });
     machine.enable(CONTAINERD_UNIT);
     await work.pause();
     const obstacle = obstacleToStart(work, CONTAINERD_UNIT);
-    if (obstacle !== undefined && before === 'absent') machine.remove(OWN_DROP_IN);
-    if (obstacle !== undefined && typeof before === 'object')
-      machine.write(OWN_DROP_IN, textOf([before], work), { mode: '644' });
     machine.start(CONTAINERD_UNIT);
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
   },

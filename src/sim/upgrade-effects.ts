@@ -1,6 +1,5 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
 import { configuredVersion } from '../facts/node-versions.ts';
-import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import type { Phase } from './kubeadm-init.ts';
 import { upgradePhases, workerPhases } from './kubeadm-upgrade.ts';
 import { awaitOn, runPhases, restartControlPlane } from './run-phases.ts';
@@ -58,12 +57,9 @@ export const upgradeEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[
   'upgrade-proven': (_action, work) => awaitOn(work, 60, () => work.world.isServing(work.machine)),
   'kubelet-prepared': (_action, work) => runPhases(work, workerPhases(work.world, work.machine)),
   'kubelet-version': async ({ node, version }, work) => {
-    const { world, machine } = work;
+    const { world } = work;
     const obstacle = world.obstacleTo(`kubelet ${version}`);
     if (obstacle === undefined) return awaitOn(work, 180, () => world.cluster?.nodes[node]?.kubeletVersion === version);
-    for (const path of ['/usr/local/bin/kubelet', '/usr/local/bin/kubectl']) machine.putBack(path);
-    machine.start(KUBELET_UNIT);
-    await work.pause();
     throw new ScriptFailed(obstacle);
   },
 };

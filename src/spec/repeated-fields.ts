@@ -18,7 +18,7 @@ export function repeatedField(field: string, value: unknown): OwnValue | undefin
   return own?.value === value ? own : undefined;
 }
 
-/** Such a field must not turn on half of a default that a running cluster has not adopted. */
+/** Such a field must not turn on half of a default that a running cluster does not have. */
 export function withoutRepeatedFields<T>(config: Readonly<Record<string, T>>): Record<string, T> {
   return Object.fromEntries(
     Object.entries(config).filter(([field, value]) => repeatedField(field, value) === undefined),

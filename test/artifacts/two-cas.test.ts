@@ -84,7 +84,7 @@ beforeAll(async () => {
 
 afterAll(() => local.remove());
 
-/** `certs rotate-ca` relies on all of this. */
+/** `rotate ca` relies on all of this. */
 it('a controller manager signs with one CA, and publishes both; an API server forgets none by itself', async () => {
   let said = '';
   const failing = manager(root.at(CLUSTER_CA), 'pipe');

@@ -1,9 +1,9 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { chmodSync, copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { Planned } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Action } from '../action.ts';
+import { goingBack } from '../testing/ledger-steps.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -17,7 +17,7 @@ let running: ChildProcess[];
 beforeEach(() => {
   root = new FakeRoot();
   running = [];
-  root.standIn('chown');
+  for (const name of ['chown', 'systemctl', 'systemd-run']) root.standIn(name);
   root.standIn('kubectl', `! grep -q broken ${root.at('state-of-pod')} 2> /dev/null`);
   writeFileSync(root.at('pod.yaml'), OLD, { mode: 0o600 });
   copyFileSync('/bin/sleep', root.at(NAME));
@@ -49,20 +49,12 @@ function kubelet(isFit: boolean): void {
   );
 }
 
-const settings = (component = NAME): Planned<Action> => ({
-  role: 'goal',
-  action: {
-    ...{
-      kind: 'component-settings',
-      component,
-      path: root.at('pod.yaml'),
-      content: { text: sha256(NEW) },
-      was: { sha256: sha256(OLD), text: OLD },
-    },
-    ...{ command: [NAME, '61'], health: { server: 'https://127.0.0.1:1', path: '/readyz' } },
-  },
-});
-const run = () => root.run([settings()], { [sha256(NEW)]: NEW });
+function run(component = NAME) {
+  const [path, health] = [root.at('pod.yaml'), { server: 'https://127.0.0.1:1', path: '/readyz' }];
+  const change = { path, content: { text: sha256(NEW) }, was: { sha256: sha256(OLD), text: OLD } };
+  const action: Action = { kind: 'component-settings', component, ...change, command: [NAME, '61'], health };
+  return root.run(goingBack([path], [{ role: 'goal', action }], { component, health }), { [sha256(NEW)]: NEW });
+}
 
 it('waits until the component runs with the command of its new manifest and is healthy', () => {
   kubelet(true);
@@ -78,7 +70,7 @@ it('puts the old manifest back where the component does not start, and says why'
   kubelet(false);
   const { exitCode, output } = run();
   expect([exitCode, output.join('\n')]).toEqual([1, expect.stringContaining('unknown flag: --x')]);
-  expect(readFileSync(root.at('pod.yaml'), 'utf8')).toBe(OLD);
+  expect([readFileSync(root.at('pod.yaml'), 'utf8'), existsSync(root.at('state-of-pod'))]).toEqual([OLD, false]);
 });
 
 it.each([
@@ -95,7 +87,7 @@ it.each([
     `case "$*" in *json*) grep -q old ${root.at('pod.yaml')} && echo '"io.kubernetes.pod.name": "old-pod",' ;; ` +
       '*Exited*) echo a1 a2 ;; esac',
   );
-  const { output } = root.run([settings(component)], { [sha256(NEW)]: NEW });
+  const { output } = run(component);
   expect(root.calls().flatMap((call) => /annotate .*(?==\d+$)/.exec(call) ?? [])).toEqual(expected);
-  expect(output.join()).toContain('restored the old ones');
+  expect(output.join()).toContain('has undone the change');
 });

@@ -2,18 +2,17 @@ import { fileKey } from '../../facts/keys.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { restartOf } from '../disruption.ts';
-import { doneIf, inputWords, type Kind } from '../kind.ts';
+import { doneIf, rewriteShell, type Kind } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
 import { COMMAND_LINES, printsWords, healthShell, type ComponentHealth } from './component-running.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
 import { podLabelShell } from './mirror-pods-shell.ts';
-import { PUT_BACK_SHELL } from './put-back.ts';
 import { wakePodShell } from './wake-pod-shell.ts';
 import { awaitPod, STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 
 /**
  * A control plane component that is healthy with the command of this manifest.
- * If it is not, the action restores the old manifest.
+ * Plan it with `changingManifest`, so that the node restores the old manifest if the action fails.
  */
 export interface ComponentSettingsAction {
   readonly kind: 'component-settings';
@@ -33,24 +32,18 @@ export interface ComponentSettingsAction {
  * The kubelet ends the old process within its grace period of 30 s.
  * A new etcd process may also have to wait for its place among the members.
  */
-const HEALTHY_SECONDS = 180;
+export const HEALTHY_SECONDS = 180;
 
 function changeShell({ component, path, content, was, command: words, health }: ComponentSettingsAction): string {
-  const restored = `${component} does not work with the new settings. kubewright restored the old ones.`;
   const works = `${printsWords(COMMAND_LINES, words)} && is_healthy`;
   return `${command('kw_expect', path, was.sha256)}
-${[PUT_BACK_SHELL, STATIC_POD_SHELL, FREE_ETCD_SHELL].join('\n')}
+${[STATIC_POD_SHELL, FREE_ETCD_SHELL].join('\n')}
 is_healthy() { ${healthShell(health)}; }
 mirror_pod=$(${podLabelShell('name', component)}) kw_pause=1
 kw_meanwhile() { ${component === 'etcd' ? 'kw_free_etcd' : wakePodShell(component, { shell: '"$mirror_pod"' })}; }
 kw_note_pod ${quote(component)}; kw_count_ends ${quote(component)}
-${command('kw_change', path)} ${inputWords([content])}
-${awaitPod(component, 'to work with the new settings', works, HEALTHY_SECONDS)} || {
-  ${command('kw_put_back', path)}
-  printf '%s\\n' ${quote(restored)}
-  kw_until ${HEALTHY_SECONDS} ${quote(`${component} works again with the old settings`)} is_healthy
-  exit 1
-}`;
+${rewriteShell(path, content)}
+${awaitPod(component, 'to work with the new settings', works, HEALTHY_SECONDS)}`;
 }
 
 export const componentSettingsKind: Kind<ComponentSettingsAction> = {

@@ -1,4 +1,5 @@
 import { MANIFESTS_DIR, VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
+import { awaitPod, STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { Kind, MeansKind } from '../kind.ts';
@@ -24,11 +25,9 @@ export const SETTINGS_VARIABLE = 'kubewright_settings';
 
 /**
  * Shell for the time after a change of `admin.conf`, which kube-vip reads only when it starts.
- * With an expired login, it could not take over its address. The kubelet starts it again.
+ * With an expired login, it could not take over its address. Needs `STATIC_POD_SHELL`.
  */
-export const RESTART_KUBE_VIP = `if grep -qsF admin.conf ${KUBE_VIP_MANIFEST}; then
-  for container in $(crictl ps -q --name '^kube-vip$'); do crictl stop --timeout 10 "$container" > /dev/null; done
-fi`;
+export const RESTART_KUBE_VIP = `! grep -qsF admin.conf ${KUBE_VIP_MANIFEST} || kw_stop_pod kube-vip`;
 
 /** The kubelet gives the pod 30 s. */
 const ENDED_SECONDS = 40;
@@ -57,16 +56,13 @@ export const kubeVipRunningKind: MeansKind<KubeVipRunningAction> = {
   lasts: () => ({ usualSeconds: STEADY_SECONDS, mostSeconds: STARTED_SECONDS }),
   onlyWaits: true,
   script: ({ settings }) => ({
-    shell: `${PIDS_SHELL}
+    shell: `${STATIC_POD_SHELL}
 vip_pid= vip_since=0
 is_steady() {
-  for pid in $(kw_pids kube-vip); do
-    grep -qsxzF ${quote(`${SETTINGS_VARIABLE}=${settings}`)} "/proc/$pid/environ" || continue
-    [ "$pid" = "$vip_pid" ] || { vip_pid=$pid; vip_since=$(date +%s); }
-    [ $(($(date +%s) - vip_since)) -lt ${STEADY_SECONDS} ] || return 0
-  done
-  return 1
+  grep -qsxzF ${quote(`${SETTINGS_VARIABLE}=${settings}`)} "/proc/$kw_pid/environ" || return 1
+  [ "$kw_pid" = "$vip_pid" ] || { vip_pid=$kw_pid; vip_since=$(date +%s); }
+  [ $(($(date +%s) - vip_since)) -ge ${STEADY_SECONDS} ]
 }
-kw_until ${STARTED_SECONDS} 'kube-vip to run' is_steady`,
+${awaitPod('kube-vip', 'to run', 'is_steady', STARTED_SECONDS)}`,
   }),
 };

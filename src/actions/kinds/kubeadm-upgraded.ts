@@ -23,6 +23,7 @@ import { nodeWorksShell } from './node-works-shell.ts';
 import { issueCertificates, STOP_OLD_CLIENTS } from './renewal-shell.ts';
 import { proofShell, READY_SECONDS, watchShell, type UpgradedPod } from './upgrade-proof-shell.ts';
 import { wakePodShell } from './wake-pod-shell.ts';
+import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 
 const LEADER_SECONDS = 60;
 const LEASES = kubectl(
@@ -180,6 +181,7 @@ ${issueCertificates(terms)}
 fi
 kw_end_renewal() {
 [ -e ${RENEWAL_MARK} ] || return 0
+${STATIC_POD_SHELL}
 ${STOP_OLD_CLIENTS}
 ${RESTART_KUBE_VIP}
 rm -f ${RENEWAL_MARK}

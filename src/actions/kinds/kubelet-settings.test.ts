@@ -4,6 +4,7 @@ import type { Planned } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Action } from '../action.ts';
 import { DRIFTED_EXIT } from '../kind.ts';
+import { goingBack } from '../testing/ledger-steps.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -15,7 +16,7 @@ const MODE = 0o640;
 let root: FakeRoot;
 beforeEach(() => {
   root = new FakeRoot();
-  root.standIn('chown');
+  for (const name of ['chown', 'systemd-run']) root.standIn(name);
   root.standIn('journalctl', `echo 'E1218 err="maxPods is wrong"'`);
   writeFileSync(root.at('config.yaml'), OLD, { mode: MODE });
 });
@@ -24,7 +25,11 @@ afterEach(() => root.remove());
 /** A kubelet that rejects this text ends at once, and systemd starts it again. */
 function kubelet(refuses: string): void {
   const isRefused = `grep -qF '${refuses}' ${root.at('config.yaml')}`;
-  root.standIn('systemctl', `[ "$1" = show ] || exit 0; if ${isRefused}; then echo 3; else echo 0; fi`);
+  root.standIn(
+    'systemctl',
+    `case "$*" in *NRestarts*) if ${isRefused}; then echo 3; else echo 0; fi ;;
+      *InvocationID*kubelet*) grep -c 'restart kubelet' ${root.at('calls')} ;; esac`,
+  );
   root.standIn(
     'kubectl',
     `if ${isRefused}; then echo 'True 2000-01-01T00:00:00Z'; else echo "True $(date -u +%Y-%m-%dT%H:%M:%SZ)"; fi`,
@@ -41,7 +46,7 @@ const settings = (): Planned<Action> => ({
     was: { sha256: sha256(OLD), text: OLD },
   },
 });
-const run = () => root.run([settings()], { [sha256(NEW)]: NEW });
+const run = () => root.run(goingBack([root.at('config.yaml')], [settings()]), { [sha256(NEW)]: NEW });
 const restarts = (): number => root.calls().filter((call) => call === 'systemctl restart kubelet.service').length;
 
 it('starts the kubelet with the new settings and keeps the mode of the file', () => {

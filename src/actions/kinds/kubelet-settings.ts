@@ -4,22 +4,19 @@ import { STARTED_LATER } from '../../facts/unit-inputs.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import { command, quote } from '../../shell/quote.ts';
+import { command } from '../../shell/quote.ts';
 import { KUBELET_DATA_SHELL, KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
-import { limit } from '../../shell/time-limit.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { count } from '../../util/count.ts';
-import { doneIf, inputWords, type Kind } from '../kind.ts';
+import { doneIf, rewriteShell, type Kind } from '../kind.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
 import { withCluster, withHost } from '../predict.ts';
-import { PUT_BACK_SHELL } from './put-back.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 
 /** A file in which the kubelet records what it has assigned to pods. */
 export type KubeletState = 'cpu_manager_state' | 'memory_manager_state';
 
-/**
- * A kubelet that runs with this configuration, and whose node is Ready. If it is not, the action restores the old file.
- */
+/** A kubelet that runs with this configuration, and whose node is Ready. Plan it with a way back. */
 export interface KubeletSettingsAction {
   readonly kind: 'kubelet-settings';
   readonly node: string;
@@ -33,8 +30,7 @@ export interface KubeletSettingsAction {
 
 const UNIT = 'kubelet.service';
 const READY_SECONDS = 120;
-/** systemd restarts a kubelet that ends. After this many restarts, the kubelet has rejected its configuration. */
-const MOST_STARTS = 3;
+const MOST_RESTARTS = 3;
 
 const READY = '{range .status.conditions[?(@.type=="Ready")]}{.status} {.lastHeartbeatTime}{end}';
 
@@ -50,6 +46,12 @@ export function withoutStates(states: readonly KubeletState[]): readonly string[
         `systemctl stop ${UNIT}`,
         `rm -f ${states.map((name) => `"$kw_kubelet_data/${name}"`).join(' ')}; sync "$kw_kubelet_data"`,
       ];
+}
+
+/** Shell that waits until the function `is_ready` succeeds. It prints `words` if the kubelet does not get that far. */
+export function awaitKubelet(words: string, seconds: number, mostRestarts: number): string {
+  const functions = shellFile('actions/kinds/kubelet-ready.sh', { values: { MOST_RESTARTS: mostRestarts } });
+  return `${functions}\n${command('kw_await_kubelet', String(seconds), words, 'is_ready')}`;
 }
 
 const RELOAD = 'systemctl daemon-reload';
@@ -70,37 +72,19 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
   script: ({ node, path, content, was, states = [] }) => ({
     shell: [
       command('kw_expect', path, was.sha256),
-      PUT_BACK_SHELL,
-      'restarts() { systemctl show -p NRestarts --value ' + UNIT + '; }',
       // The last heartbeat must come from the process that was started with the new file.
       `is_ready() {`,
       `  set -- $(${askAsKubelet(5, 'get', 'node', node, '-o', `jsonpath=${READY}`)} 2>/dev/null)`,
       '  [ "${1:-}" = True ] && ' +
-        `[ "$(printf '%s\\n' "$begin" "\${2:-}" | sort | head -n 1)" = "$begin" ] && [ "$(restarts)" = 0 ]`,
+        `[ "$(printf '%s\\n' "$begin" "\${2:-}" | sort | head -n 1)" = "$begin" ] && [ "$(kw_restarts)" = 0 ]`,
       `}`,
       `begin=$(date -u +%Y-%m-%dT%H:%M:%SZ)`,
       ...withoutStates(states),
       ...ofDropIn(path, command('kw_ledger', path, 'file', content.text)),
-      `${command('kw_change', path)} ${inputWords([content])}`,
+      rewriteShell(path, content),
       ...ofDropIn(path, RELOAD),
       `systemctl restart ${UNIT} || :`,
-      `end=$(($(date +%s) + ${limit(READY_SECONDS)}))`,
-      'until is_ready; do',
-      `  if [ "$(date +%s)" -ge "$end" ] || [ "$(restarts)" -ge ${MOST_STARTS} ]; then`,
-      "    printf '%s\\n' " +
-        quote(
-          `${node} did not become Ready with the new settings of its kubelet. kubewright restored the old ones. Its messages:`,
-        ),
-      `    journalctl -u ${UNIT} --no-pager -o cat -n 200 2>&1 | ` +
-        "grep -E '^[EF][0-9]{4}|err=' | tail -n 2 | cut -c 1-500",
-      ...withoutStates(states),
-      `    ${command('kw_put_back', path)}`,
-      ...ofDropIn(path, RELOAD),
-      `    systemctl restart ${UNIT}`,
-      '    exit 1',
-      '  fi',
-      '  sleep 1',
-      'done',
+      awaitKubelet(`${node} did not become Ready with the new settings of its kubelet`, READY_SECONDS, MOST_RESTARTS),
     ].join('\n'),
     inputs: [content],
   }),

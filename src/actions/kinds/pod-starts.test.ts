@@ -28,7 +28,8 @@ function prepare(from: string, to: string, node = '110 Ready') {
     { kind: 'pod-tried', ...TRIAL },
     {
       kind: 'way-back-armed',
-      ...TRIAL,
+      node: TRIAL.node,
+      proof: { image: TRIAL.image },
       back: { paths: [file], sysctls: ['net.*'], units: ['chrony'], states: [], firewalls: [] },
     },
     { kind: 'absent', path: file, because: '', secret: false },

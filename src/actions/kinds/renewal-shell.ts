@@ -5,9 +5,8 @@ import { STATE_DIR } from '../../shell/remote-paths.ts';
 import { RESTART_KUBE_VIP } from './kube-vip.ts';
 import { CA_ROTATION_DIR, newCaFile } from '../../facts/ca-rotation.ts';
 import { ISSUED_FILES, issueShell, type CertificateTerms } from './issue-shell.ts';
-import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 
-/** After `certs rotate-ca --prepare`, only `admin.conf` is from the new CA. Its copies must outlast the rotation. */
+/** After `rotate ca --prepare`, only `admin.conf` is from the new CA. Its copies must outlast the rotation. */
 const IS_ADMIN_AHEAD =
   `[ -f ${newCaFile('ca.key')} ] && ! cmp -s ${newCaFile('ca.key')} ${PKI_DIR}/ca.key && ` +
   `certificate_in ${ADMIN_CONF} | openssl verify -no_check_time -CAfile ${newCaFile('ca.crt')} > /dev/null 2>&1`;
@@ -23,7 +22,7 @@ export const issueCertificates = (terms: CertificateTerms): string =>
     `replace_certificates ${ISSUED_FILES}`,
   ].join('\n');
 
-/** The same, and a mark that tells the next try not to write the files again. */
+/** The same, and a mark that tells the next try not to write the files again. Needs `STATIC_POD_SHELL`. */
 export const writeCertificates = (terms: CertificateTerms): string =>
   [issueCertificates(terms), RESTART_KUBE_VIP, `echo written > ${RENEWAL_MARK}`].join('\n');
 
@@ -45,7 +44,6 @@ is_current() {
   return "$found"
 }`;
 
-/** Stops the readers of kubeconfigs that started before their certificates were written. */
-export const STOP_OLD_CLIENTS = `${STATIC_POD_SHELL}
-${IS_CURRENT}
+/** Stops the readers of kubeconfigs that started before their certificates were written. Needs `STATIC_POD_SHELL`. */
+export const STOP_OLD_CLIENTS = `${IS_CURRENT}
 for client in ${command(...KUBECONFIG_CLIENTS)}; do is_current "$client" || kw_stop_pod "$client"; done`;

@@ -1,11 +1,9 @@
-import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { known } from '../../plan/fact.ts';
-import type { TextRef } from '../../plan/plan.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import { command } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import { inputWords, type Kind } from '../kind.ts';
+import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { unitKind, type UnitAction } from './unit.ts';
 
@@ -16,11 +14,6 @@ import { unitKind, type UnitAction } from './unit.ts';
 export interface RuntimeRestartedAction {
   readonly kind: 'runtime-restarted';
   readonly inputs: readonly string[];
-  /**
-   * kubewright's drop-in before this step. It comes back if containerd does not work.
-   * Absent if the step does not change it.
-   */
-  readonly before?: TextRef | 'absent';
   /** containerd gets another data folder, which has no images. */
   readonly isEmptied?: true;
 }
@@ -45,15 +38,6 @@ const SERVES =
   `serves() { timeout ${limit(10)} ctr --address ${RUNTIME_SOCKET} plugins ls 2> /dev/null | ` +
   `grep -Eq '${SERVING_LINE}'; }`;
 
-function putBack({ before }: RuntimeRestartedAction): string {
-  if (before === undefined) return ':';
-  const restore =
-    before === 'absent'
-      ? command('rm', '-f', OWN_DROP_IN)
-      : `cat ${inputWords([before])} > "$KW_IN/new"; ${command('kw_put', OWN_DROP_IN, '644', 'root:root')}`;
-  return `${restore}; echo 'the node has its earlier settings of containerd back'`;
-}
-
 export const runtimeRestartedKind: Kind<RuntimeRestartedAction> = {
   words: () => `restart ${UNIT}, and wait until it serves`,
   details: (action) => unitKind.details(asUnit(action)),
@@ -64,18 +48,14 @@ export const runtimeRestartedKind: Kind<RuntimeRestartedAction> = {
   script: (action) => ({
     shell: [
       SERVES,
-      `put_back() { ${putBack(action)}; }`,
       `said=$(containerd config dump 2>&1 > /dev/null) || { printf '%s\\n' "$said" | tail -n 5; ` +
-        "put_back; echo 'containerd rejects its settings, so it was not restarted'; exit 1; }",
+        "echo 'containerd rejects its settings, so it was not restarted'; exit 1; }",
       unitKind.script({ ...asUnit(action), want: 'enabled' }).shell,
       `${command('systemctl', 'restart', UNIT)} && ` +
         `kw_until ${SERVING_SECONDS} 'containerd serves Kubernetes' serves && exit 0`,
       `journalctl -u ${UNIT} --no-pager -o cat -n 300 | grep -E 'failed to load plugin|^containerd: ' | tail -n 5`,
-      'put_back',
-      ...(action.before === undefined ? [] : [`${command('systemctl', 'restart', UNIT)} || :`]),
       `echo 'containerd does not serve Kubernetes with the new settings'; exit 1`,
     ].join('\n'),
-    inputs: typeof action.before === 'object' ? [action.before] : [],
   }),
   predict: (action, view) => {
     const started = unitKind.predict(asUnit(action), view);

@@ -11,7 +11,7 @@ import type { WayBack } from './way-back-shell.ts';
 const NOTHING: WayBack = { paths: [], sysctls: [], units: [], states: [], firewalls: [] };
 const RESTART: Action = { kind: 'units-restarted', units: ['ssh'], ifRunning: [] };
 const arm = (back: Partial<WayBack>) =>
-  means({ kind: 'way-back-armed', node: 'w-1', image: 'pause', back: { ...NOTHING, ...back } });
+  means({ kind: 'way-back-armed', node: 'w-1', proof: { image: 'pause' }, back: { ...NOTHING, ...back } });
 
 /** Replaces one file and adds another. `atRestart` is shell that runs when their unit restarts for the first time. */
 function change(atRestart: string) {

@@ -1,6 +1,8 @@
 import { LOGIN_MARK, LOGIN_SECONDS } from '../../shell/markers.ts';
 import { quote } from '../../shell/quote.ts';
 import type { MeansKind } from '../kind.ts';
+import { healthShell, type ComponentHealth } from './component-running.ts';
+import { HEALTHY_SECONDS } from './component-settings.ts';
 import { triedAgainShell, type Trial } from './pod-starts.ts';
 import { TRIAL_MANIFEST } from './trial-pod-shell.ts';
 import { ARMED, armShell, SETTLE, type WayBack } from './way-back-shell.ts';
@@ -9,9 +11,12 @@ import { ARMED, armShell, SETTLE, type WayBack } from './way-back-shell.ts';
  * From here to the step's `ChangeKeptAction`, the node undoes the change by itself: if an action fails, if the script
  * is killed, and at the next boot. Only the script decides which of the two happens.
  */
-export interface WayBackArmedAction extends Trial {
+export interface WayBackArmedAction {
   readonly kind: 'way-back-armed';
+  readonly node: string;
   readonly back: WayBack;
+  /** What the step waits for after it has gone back: a pod with the pause image, or a component of the control plane. */
+  readonly proof: Pick<Trial, 'image'> | { readonly component: string; readonly health: ComponentHealth };
 }
 
 export interface ChangeKeptAction {
@@ -25,15 +30,23 @@ export interface LoginCheckedAction {
 
 export const UNDONE = 'kubewright has undone the change';
 
+function proofShell({ node, proof }: WayBackArmedAction): string {
+  const words = `${UNDONE} on ${node}`;
+  if ('image' in proof) return triedAgainShell({ node, ...proof }, words);
+  return `is_healthy() { ${healthShell(proof.health)}; }
+[ -n "\${kw_is_ending:-}" ] || kw_until ${HEALTHY_SECONDS} ${quote(`${proof.component} to work with the old settings`)} is_healthy
+echo ${quote(words)}`;
+}
+
 export const wayBackArmedKind: MeansKind<WayBackArmedAction> = {
   words: ({ node }) => `prepare ${node} to undo the change by itself`,
   details: () => ({}),
-  script: ({ node, image, back }) => ({
-    shell: armShell(back),
+  script: (action) => ({
+    shell: armShell(action.back),
     undo: `[ -e ${ARMED} ] || exit 0
 rm -f ${TRIAL_MANIFEST}
 kw_is_ending=\${kw_is_ending:-} sh ${SETTLE} || exit 0
-${triedAgainShell({ node, image }, `${UNDONE} on ${node}`)}`,
+${proofShell(action)}`,
   }),
 };
 

@@ -218,7 +218,7 @@ export const actionExamples: readonly Action[] = [
   {
     kind: 'way-back-armed',
     node: 'w-1',
-    image: 'registry.k8s.io/pause:3.10',
+    proof: { image: 'registry.k8s.io/pause:3.10' },
     back: { paths: ['/usr/local/bin/runc'], sysctls: ['vm.swappiness'], units: [], states: [], firewalls: [] },
   },
   { kind: 'pod-starts', node: 'w-1', image: 'registry.k8s.io/pause:3.10', keys: ['os.sysctls.vm.swappiness'] },
@@ -340,7 +340,7 @@ export const actionExamples: readonly Action[] = [
   { kind: 'kube-vip-absent', path: '/etc/kubernetes/manifests/kube-vip.yml', address: '10.0.0.100' },
   { kind: 'kube-vip-running', settings: 'a1' },
   { kind: 'data-folder', path: '/data/containerd' },
-  { kind: 'runtime-restarted', inputs: ['/etc/containerd/config.toml'], before: 'absent' },
+  { kind: 'runtime-restarted', inputs: ['/etc/containerd/config.toml'] },
   { kind: 'file-recorded', path: '/etc/motd', isSecret: false },
   { kind: 'file-restored', path: '/etc/motd' },
   { kind: 'units-restarted', units: ['chrony.service'], ifRunning: [] },

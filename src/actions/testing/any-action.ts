@@ -369,10 +369,7 @@ const byKind: AnyFields<ActionKind> = {
     remove: fc.subarray(['6443/tcp from 10.0.0.9']),
   }),
   selinux: fc.record({ want: fc.constantFrom('labelled', 'permissive') }),
-  'runtime-restarted': fc.record(
-    { inputs: fc.array(path, { maxLength: 2 }), before: fc.oneof(text, fc.constant('absent' as const)) },
-    { requiredKeys: ['inputs'] },
-  ),
+  'runtime-restarted': fc.record({ inputs: fc.array(path, { maxLength: 2 }) }),
   ...anyNodeFields,
   'swap-off': fc.constant({}),
   sysctl: fc.record({ name: fc.constantFrom('net.ipv4.ip_forward', 'vm.overcommit'), value: word }),

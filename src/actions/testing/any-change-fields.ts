@@ -18,7 +18,10 @@ export const anyChangeFields = {
   'pod-tried': fc.record({ node, image, isUpgrade: fc.constant(true as const) }, { requiredKeys: ['node', 'image'] }),
   'way-back-armed': fc.record({
     node,
-    image,
+    proof: fc.oneof(
+      fc.record({ image }),
+      fc.constant({ component: 'etcd', health: { server: 'http://127.0.0.1:2381', path: '/readyz' } }),
+    ),
     back: fc.record({
       paths: fc.array(path, { maxLength: 2 }),
       sysctls: fc.subarray(['vm.swappiness']),

@@ -5,9 +5,10 @@ import { dirname } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { goal } from '../../planners/board/step-types.ts';
+import { goal, means } from '../../planners/board/step-types.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Action } from '../action.ts';
+import type { WayBackArmedAction } from '../kinds/way-back.ts';
 import { FakeRoot } from './run-compiled.ts';
 
 export const OWNER = `${userInfo().username}:${execFileSync('id', ['-gn'], { encoding: 'utf8' }).trim()}`;
@@ -39,6 +40,17 @@ export const write = (path: string): Planned<Action> => {
     was: now === undefined ? { absent: true } : { sha256: sha256(now) },
   });
 };
+
+/** Actions with a way back for these paths. */
+export function goingBack(
+  paths: readonly string[],
+  actions: readonly Planned<Action>[],
+  proof: WayBackArmedAction['proof'] = { image: 'pause' },
+): readonly Planned<Action>[] {
+  const back = { paths, sysctls: [], units: [], states: [], firewalls: [] };
+  return [means({ kind: 'way-back-armed', node: 'w-1', back, proof }), ...actions, means({ kind: 'change-kept' })];
+}
+
 export const giveBack = (items: readonly LedgerItem[]): Planned<Action> => goal({ kind: 'given-back', items });
 
 export function itemAt({ items }: LedgerFacts, path: string): LedgerItem {

@@ -35,13 +35,13 @@ export type Purpose =
   /** Only errors matter. kubewright waits for slow nodes and for scripts of earlier runs, but needs no consents. */
   | { readonly kind: 'trial' }
   /**
-   * The plan will run. `takeOver`: ID of a run that the user wants to end.
+   * The plan will run. `endRun`: ID of a run that the user wants to end.
    * Its locks are taken as soon as they are seen, even if the run is alive.
    */
   | {
       readonly kind: 'run';
       readonly consents: Consents;
-      readonly takeOver?: string | undefined;
+      readonly endRun?: string | undefined;
       /** Only `withOneRefusal` sets it. */
       readonly missing?: MissingConsent[];
     };

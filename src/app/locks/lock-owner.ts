@@ -35,7 +35,7 @@ export function lockedBy(
 ): AppError {
   return new AppError('locked', `${machine} is locked by ${owner}`, {
     details: [`run ${runId}, since ${since}, until ${expires} unless renewed`],
-    ...(takes && { hint: `wait for it to end. To end it now and take its locks, add --take-over ${runId}` }),
+    ...(takes && { hint: `wait for it to end. To end it now and take its locks, add --end-run ${runId}` }),
     retry: 'safe',
   });
 }

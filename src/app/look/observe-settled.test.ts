@@ -22,7 +22,7 @@ interface Machine {
   readonly works: boolean | 'forever';
 }
 
-async function settle(machine: Machine, isRun: boolean, takeOver?: string) {
+async function settle(machine: Machine, isRun: boolean, endRun?: string) {
   let { works, lock } = machine;
   const taken: (readonly [token: number, over: string | undefined])[] = [];
   const followed: string[] = [];
@@ -48,7 +48,7 @@ async function settle(machine: Machine, isRun: boolean, takeOver?: string) {
     controlPlanes: [],
     signal: new AbortController().signal,
     onProgress: (line) => lines.push(line),
-    purpose: isRun ? { kind: 'run', consents: { allowed: [] }, takeOver } : PREVIEW,
+    purpose: isRun ? { kind: 'run', consents: { allowed: [] }, endRun } : PREVIEW,
   });
   return { followed, taken, lines, snapshot: await snapshot.catch((error: unknown) => error) };
 }
@@ -98,7 +98,7 @@ describe('the lock of a run that lives', () => {
 
   it('is not taken where another run is named', async () => {
     const { snapshot, taken } = await settle(held, true, 'r8');
-    expect(snapshot).toMatchObject({ ...locked, hint: expect.stringContaining('--take-over r9') });
+    expect(snapshot).toMatchObject({ ...locked, hint: expect.stringContaining('--end-run r9') });
     expect(taken).toEqual([]);
   });
 });

@@ -7,7 +7,7 @@ import type { Purpose } from '../consents/consents.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { collectRuns, runningScripts, type RunningScript } from '../locks/collect-runs.ts';
 import { isOursAndDead, lockedBy } from '../locks/lock-owner.ts';
-import { takeOverLocks } from '../locks/take-over.ts';
+import { endRunOnHosts } from '../locks/end-run.ts';
 import { HEAD_START_MS } from './look-at-fleet.ts';
 import { observeFleet } from './observe-fleet.ts';
 
@@ -50,9 +50,9 @@ export async function observeSettled(
   // A plan that will run would be stale.
   const isConcerned = (hostId: HostId): boolean => !isPreview || running.some((script) => script.hostId === hostId);
   const [held] = heldByLiveRuns(snapshot).filter(([hostId]) => isConcerned(hostId));
-  if (held !== undefined && purpose.kind === 'run' && purpose.takeOver !== undefined) {
-    await overtake(purpose.takeOver, snapshot, context);
-    return observeSettled(probes, { ...context, purpose: { ...purpose, takeOver: undefined } }, looksLeft);
+  if (held !== undefined && purpose.kind === 'run' && purpose.endRun !== undefined) {
+    await overtake(purpose.endRun, snapshot, context);
+    return observeSettled(probes, { ...context, purpose: { ...purpose, endRun: undefined } }, looksLeft);
   }
   if (held !== undefined) throw lockedBy(held[0], held[1], { takes: !isPreview });
   if (running.length === 0) return snapshot;
@@ -85,11 +85,11 @@ export function heldByLiveRuns(snapshot: Snapshot): readonly (readonly [HostId, 
 }
 
 /** Takes the locks of the run with this ID. Throws `locked` if another run holds a machine. */
-async function overtake(takeOver: string, snapshot: Snapshot, context: SettleContext): Promise<void> {
+async function overtake(endRun: string, snapshot: Snapshot, context: SettleContext): Promise<void> {
   const held = heldByLiveRuns(snapshot);
-  const other = held.find(([, { runId }]) => runId !== takeOver);
+  const other = held.find(([, { runId }]) => runId !== endRun);
   if (other !== undefined) throw lockedBy(other[0], other[1], { takes: true });
   for (const [hostId, { owner, runId }] of held)
     context.onProgress(`${hostId}: taking over the lock of run ${runId} by ${owner}`);
-  await takeOverLocks(held, context.fleet, context.signal);
+  await endRunOnHosts(held, context.fleet, context.signal);
 }

@@ -29,7 +29,7 @@ function refuseDuringCaRotation({ steps }: Pick<DeployPlan, 'steps'>, snapshot: 
     'the CAs of this cluster are being replaced, so no node can join and no version can change; nothing was changed',
     {
       details: blocked.map(({ id, title }) => `${id}: ${title}`),
-      hint: 'finish the replacement with kubewright certs rotate-ca, then run this command again',
+      hint: 'finish the replacement with kubewright rotate ca, then run this command again',
     },
   );
 }

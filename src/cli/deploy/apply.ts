@@ -4,7 +4,7 @@ import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags } from '../flags/flags.ts';
 import type { BootTimeoutFlag } from '../flags/login-flags.ts';
 import { carryOut } from '../run/carry-out.ts';
-import { invocationOf, refuseTakeOver, type RunFlags } from '../run/invocation.ts';
+import { invocationOf, refuseEndRun, type RunFlags } from '../run/invocation.ts';
 import { withFleet } from '../run/with-fleet.ts';
 import { answer, say } from '../terminal.ts';
 import { applyWording } from './apply-wording.ts';
@@ -45,7 +45,7 @@ export async function applyEdited(
 /** Runs only preflight. */
 async function check(context: CliContext, { file, source, allow = [], ...flags }: ApplyFlags): Promise<void> {
   const { terminal, interruption, verbs } = context;
-  refuseTakeOver(flags, '--check');
+  refuseEndRun(flags, '--check');
   await withFleet(
     context,
     {

@@ -1,6 +1,6 @@
 import type { RunFlags } from '../run/invocation.ts';
 import { yesFlag } from './consent-flags.ts';
-import { commonFlags, fileFlag, statsFlag, takeOverFlag, type CommonFlags, type FileFlag } from './flags.ts';
+import { commonFlags, fileFlag, statsFlag, endRunFlag, type CommonFlags, type FileFlag } from './flags.ts';
 import { sudoFlags, type SudoFlags } from './login-flags.ts';
 
 export interface CarryOutFlags extends CommonFlags, FileFlag, SudoFlags, Omit<RunFlags, 'allow'> {
@@ -14,7 +14,7 @@ export const carryOutFlags = {
   ...sudoFlags,
   ...commonFlags,
   dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the plan' },
-  ...takeOverFlag,
+  ...endRunFlag,
   ...statsFlag,
   verify: { kind: 'boolean', default: true, brief: 'run the checks of verify after a run that changed something' },
   ...yesFlag,

@@ -7,7 +7,7 @@ import {
 import { paintFor, type Paint } from '../../render/paint.ts';
 import type { CliContext } from '../context.ts';
 import { argumentsOf, flagNotes, flagWords, usageWords, type CommandParameters } from '../flags/flag-words.ts';
-import { commonFlags, statsFlag, takeOverFlag } from '../flags/flags.ts';
+import { commonFlags, statsFlag, endRunFlag } from '../flags/flags.ts';
 import { sudoFlags } from '../flags/login-flags.ts';
 import type { Docs } from './describe.ts';
 
@@ -36,7 +36,7 @@ type HelpArguments = Parameters<Command<CliContext>['formatHelp']>[0];
 
 /** Flags that many commands share. They appear in the list of flags, but would make usage lines hard to read. */
 const OF_MANY: ReadonlySet<string> = new Set(
-  Object.keys({ ...commonFlags, ...sudoFlags, ...takeOverFlag, ...statsFlag }),
+  Object.keys({ ...commonFlags, ...sudoFlags, ...endRunFlag, ...statsFlag }),
 );
 
 /** Data for the help of a command. */

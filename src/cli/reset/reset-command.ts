@@ -1,7 +1,7 @@
 import { resetAllows } from '../../app/consents/allow.ts';
 import { proposeNodeNames } from '../completion/proposals.ts';
 import { allowFlag } from '../flags/consent-flags.ts';
-import { commonFlags, fileAliases, fileFlag, statsFlag, takeOverFlag } from '../flags/flags.ts';
+import { commonFlags, fileAliases, fileFlag, statsFlag, endRunFlag } from '../flags/flags.ts';
 import { sudoFlags } from '../flags/login-flags.ts';
 import { parseNamed } from '../flags/parse-placed.ts';
 import { buildCommand } from '../help/build-command.ts';
@@ -32,7 +32,7 @@ export const resetCommand = buildCommand<ResetFlags, []>({
         brief: 'only show what would be removed and restored',
       },
       ...allowFlag(resetAllows),
-      ...takeOverFlag,
+      ...endRunFlag,
       ...statsFlag,
       yes: {
         kind: 'boolean',

@@ -115,7 +115,7 @@ function showEnd<P>(
   if (end.kind === 'declined') {
     if (end.reached !== undefined) return leaveAt(context, `the cluster stays at Kubernetes ${end.reached}`);
     if (end.hasRepaired) return leaveAt(context, 'only the repair has run');
-    return leaveAll(context, purpose.kind === 'run' ? purpose.takeOver : undefined);
+    return leaveAll(context, purpose.kind === 'run' ? purpose.endRun : undefined);
   }
   const { planned, outcome } = end;
   if (terminal.format === 'text') {

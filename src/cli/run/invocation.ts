@@ -4,11 +4,11 @@ import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { renderReport } from '../../render/findings.ts';
 import { exitWith, type CliContext } from '../context.ts';
-import type { TakeOverFlag } from '../flags/flags.ts';
+import { runToEnd, type EndRunFlag } from '../flags/flags.ts';
 import { show } from '../terminal.ts';
 
 /** Flags of commands that run a plan. */
-export interface RunFlags extends TakeOverFlag {
+export interface RunFlags extends EndRunFlag {
   readonly yes?: boolean;
   readonly dryRun?: boolean;
   readonly stats?: boolean;
@@ -26,27 +26,28 @@ export interface Invocation {
 }
 
 /**
- * Reads the flags, and asks the user before `--take-over` ends another run, which may be active.
+ * Reads the flags, and asks the user before `--end-run` ends another run, which may be active.
  * If the user declines, reports that and returns undefined. Throws `usage` if no one can answer.
  */
 export async function invocationOf(context: CliContext, flags: RunFlags): Promise<Invocation | undefined> {
-  const { takeOver, yes = false, dryRun = false, stats = false, allow = [] } = flags;
-  if (dryRun) refuseTakeOver(flags, '--dry-run');
-  if (takeOver !== undefined && !yes && !(await isTakeOverAgreed(context, takeOver))) return leaveAll(context);
+  const { yes = false, dryRun = false, stats = false, allow = [] } = flags;
+  const endRun = runToEnd(flags);
+  if (dryRun) refuseEndRun(flags, '--dry-run');
+  if (endRun !== undefined && !yes && !(await isEndAgreed(context, endRun))) return leaveAll(context);
   return {
     purpose: dryRun
       ? { kind: 'preview', allowed: allow }
-      : { kind: 'run', consents: consentsOf(context, allow, yes), takeOver },
+      : { kind: 'run', consents: consentsOf(context, allow, yes), endRun },
     yes,
     stats,
     startedMs: Date.now(),
   };
 }
 
-/** Throws `usage` if `--take-over` is given together with this flag, which prevents all changes. */
-export function refuseTakeOver({ takeOver }: TakeOverFlag, flag: string): void {
-  if (takeOver !== undefined)
-    throw new AppError('usage', `--take-over ends another run, but ${flag} changes nothing`, {
+/** Throws `usage` if `--end-run` is given together with this flag, which prevents all changes. */
+export function refuseEndRun(flags: EndRunFlag, flag: string): void {
+  if (runToEnd(flags) !== undefined)
+    throw new AppError('usage', `--end-run ends another run, but ${flag} changes nothing`, {
       hint: 'remove one of the two flags',
     });
 }
@@ -57,7 +58,7 @@ export const isUnattended = ({ purpose, yes }: Invocation): boolean => yes && pu
 export const canAsk = ({ terminal }: CliContext): boolean => terminal.canAsk && terminal.format === 'text';
 
 /**
- * Reports that nothing was changed, and sets the exit code. `ended`: a run whose locks `--take-over` has already taken.
+ * Reports that nothing was changed, and sets the exit code. `ended`: a run whose locks `--end-run` has already taken.
  */
 export function leaveAll(context: CliContext, ended?: string): undefined {
   context.terminal.stdout.write(
@@ -68,11 +69,11 @@ export function leaveAll(context: CliContext, ended?: string): undefined {
   exitWith(context, exitCodes.interrupted);
 }
 
-async function isTakeOverAgreed(context: CliContext, run: string): Promise<boolean> {
+async function isEndAgreed(context: CliContext, run: string): Promise<boolean> {
   if (canAsk(context)) return context.ask(`End run ${run} now? It stays ended even if you decline the plan.`);
   throw new AppError(
     'usage',
-    '--take-over ends another run at once. It needs your confirmation, and cannot ask for it here',
+    '--end-run ends another run at once. It needs your confirmation, and cannot ask for it here',
     { hint: 'add --yes' },
   );
 }

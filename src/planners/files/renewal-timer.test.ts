@@ -143,7 +143,7 @@ it('installs the same bytes as running clusters have', () => {
 
 it.each([
   [ADOPTION_DIR, '', 'waiting', 'adoption'],
-  [CA_ROTATION_MARKS.controlPlane, '', 'waiting', 'rotate-ca'],
+  [CA_ROTATION_MARKS.controlPlane, '', 'waiting', 'rotate ca'],
   [RUN_LOCK, '{"token":4,"runId":"a","until":99999999999,"holder":{}}\n', 'waiting', 'locked'],
   [CLUSTER_CA, 'no certificate', 'failed', 'a CA'],
 ])('changes nothing because of %s', (path, text, result, why) => {

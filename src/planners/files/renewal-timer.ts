@@ -15,6 +15,7 @@ import { hostLayout, INIT_MARK, JOIN_MARK, RENEW_CERTIFICATES, RESTORE_MARK } fr
 import { UNTIL_SHELL } from '../../shell/time-limit.ts';
 import type { NodeFile } from '../documents/patches.ts';
 import { shellFile } from '../../shell/shell-file.ts';
+import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 
 /** systemd ends a renewal after this time, so its lock needs no refresh. */
 const MOST_SECONDS = 600;
@@ -33,7 +34,7 @@ const UNFINISHED = {
   [RESTORE_MARK]: 'a restore',
   [INIT_MARK]: 'the creation of the cluster',
   [JOIN_MARK]: 'the join',
-  [CA_ROTATION_MARKS.controlPlane]: 'a step of certs rotate-ca',
+  [CA_ROTATION_MARKS.controlPlane]: 'a step of rotate ca',
 };
 const AWAIT_UNFINISHED = Object.entries(UNFINISHED)
   .map(([path, what]) => `[ ! -e ${path} ] || ${command('put_off', `${what} is not finished`)}`)
@@ -107,7 +108,8 @@ const IS_READY = `is_ready() {
  * All changes come before the first wait, because without an API the proofs can fail.
  * A mark with content says that the files are complete, so that the next try does not write them again.
  */
-const renewShell = (terms: CertificateTerms): string => `write_certificates() {
+const renewShell = (terms: CertificateTerms): string => `${STATIC_POD_SHELL}
+write_certificates() {
 ${writeCertificates(terms)}
 }
 renew() {

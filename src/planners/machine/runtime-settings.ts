@@ -74,11 +74,6 @@ export function runningRuntime(planning: Planning, context: NodeContext, isOutda
   else if (now?.type !== 'file' && !hasDropIns(planning, context))
     return goal({ kind: 'unit', unit: CONTAINERD_UNIT, want: 'running', inputs, onChange: 'restart' });
   const isJoined = joinStateOf(planning, context) === 'joined';
-  const text = now?.type === 'file' ? now.text : undefined;
-  const before = text === undefined ? 'absent' : board.texts.add(text);
-  // Without the drop-in, containerd would start with another data folder.
-  const canGoBack =
-    isJoined && text !== system.containerdConfig && (text !== undefined || system.containerdDataDir === undefined);
   const isEmptied = !isJoined && board.read(hostId, rootKey) !== (system.containerdDataDir ?? '');
-  return goal({ kind: 'runtime-restarted', inputs, ...(canGoBack && { before }), ...(isEmptied && { isEmptied }) });
+  return goal({ kind: 'runtime-restarted', inputs, ...(isEmptied && { isEmptied }) });
 }

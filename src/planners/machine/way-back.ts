@@ -1,9 +1,11 @@
 import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
+import type { ComponentSettingsAction } from '../../actions/kinds/component-settings.ts';
+import type { WayBackArmedAction } from '../../actions/kinds/way-back.ts';
 import type { WayBack } from '../../actions/kinds/way-back-shell.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { means } from '../board/step-types.ts';
+import { goal, means } from '../board/step-types.ts';
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 
 export type Actions = readonly Planned<Action>[];
@@ -18,8 +20,17 @@ export function withWayBack(planning: Planning, context: NodeContext, actions: A
   const changes = covered.filter(({ role, action }) => role === 'means' || isOpenOn(planning, context, action));
   const back = wayBackOf(changes);
   if (Object.values(back).every(({ length }: readonly unknown[]) => length === 0)) return actions;
-  const trial = { node: context.node.name, image: planning.release.images.pause };
-  return [means({ kind: 'way-back-armed', ...trial, back }), ...actions, means({ kind: 'change-kept' })];
+  return armed({ node: context.node.name, back, proof: { image: planning.release.images.pause } }, actions);
+}
+
+/** Gives a component of a control plane a new manifest. If it does not work with that one, it gets the old one back. */
+export function changingManifest({ node }: NodeContext, action: ComponentSettingsAction): Actions {
+  const [actions, { component, health }] = [[goal(action)], action];
+  return armed({ node: node.name, back: wayBackOf(actions), proof: { component, health } }, actions);
+}
+
+function armed(fields: Omit<WayBackArmedAction, 'kind'>, actions: Actions): Actions {
+  return [means({ kind: 'way-back-armed', ...fields }), ...actions, means({ kind: 'change-kept' })];
 }
 
 function wayBackOf(changes: Actions): WayBack {

@@ -27,6 +27,7 @@ import { fileActions } from '../machine/control-plane-files.ts';
 import { hasCommand } from '../../actions/kinds/component-running.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { networkAgentsOf } from '../../facts/network-agents.ts';
+import { changingManifest } from '../machine/way-back.ts';
 
 /**
  * Drafts the flags and the certificate names of running control planes, one after another.
@@ -95,7 +96,7 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
       hostId,
       `${path} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`,
     );
-  const settings: Action = {
+  const settings = changingManifest(context, {
     kind: 'component-settings',
     component: program,
     path,
@@ -103,8 +104,8 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
     was: { sha256: file.sha256, text: file.text },
     command: commandIn(text, program) ?? command,
     health: healthOf(component, context, command),
-  };
-  const change = [...fileActions(planning, context, component), goal(settings)];
+  });
+  const change = [...fileActions(planning, context, component), ...settings];
   const step = { id, title: `change the settings of ${program}`, on: { hostId } };
   if (component !== 'apiServer') return turns.add({ ...step, actions: [...change, ...reconnected] });
   const proofsOfEarlier = earlier.flatMap((other) => podsProof(board, other));

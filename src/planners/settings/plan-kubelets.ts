@@ -27,6 +27,7 @@ import { keepingPods, kubeletsAtOnce } from '../machine/keeping-pods.ts';
 import { FIELDS_OF_POLICIES, drainNeedOf, type DrainNeed } from './drained-fields.ts';
 import { canariesOf, isReady, provingPods } from '../machine/proving-pods.ts';
 import { isOpenOn } from '../machine/way-back.ts';
+import { withWayBack } from '../machine/way-back.ts';
 
 const kubeletStep = (node: string): string => `${node}/kubelet`;
 
@@ -137,7 +138,9 @@ function restartWith(
   const actions = [...changes, goal(unit)];
   const keys = change?.fields.map((field) => `kubelet.config.${field}`) ?? [];
   if (flags !== undefined) keys.push('kubelet.extraArgs');
-  const proven = runsKubelet(planning, context) ? provingPods(planning, context, { actions, keys }) : actions;
+  const proven = runsKubelet(planning, context)
+    ? provingPods(planning, context, { actions, keys })
+    : withWayBack(planning, context, actions);
   return { title, actions: keepingPods(context.node.name, proven) };
 }
 

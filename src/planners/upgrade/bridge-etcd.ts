@@ -4,13 +4,13 @@ import { holdsCredential } from '../../facts/machine/credentials.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { BEFORE_ETCD_36, isEtcd35, isReadyForEtcd36, KUBEADM_FLAGS_OF_35 } from '../../model/etcd.ts';
 import type { SomeStep } from '../board/step-handle.ts';
-import { goal } from '../board/step-types.ts';
 import type { Turns } from '../board/turns.ts';
 import { withList, withValue } from '../documents/yaml-edit.ts';
 import { isTooOldToLeave, leavingEtcd, needsEtcdBridge } from '../planning/needs-etcd-bridge.ts';
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { healthOf, servingProof } from '../settings/plan-components.ts';
 import { commandIn } from '../settings/static-pod-manifest.ts';
+import { changingManifest } from '../machine/way-back.ts';
 
 /**
  * Drafts what one member needs before the next minor version of etcd: a newer patch, and for 3.5 two more flags. If it
@@ -49,7 +49,7 @@ export function bridgeEtcd(planning: Planning, context: NodeContext, turns: Turn
     title: `run etcd ${version} before ${release.versions.etcd}`,
     on: { hostId },
     actions: [
-      goal({
+      ...changingManifest(context, {
         kind: 'component-settings',
         component: 'etcd',
         path,

@@ -15,11 +15,10 @@ import { runsOtherKubelet, hasOtherVersion } from '../planning/other-versions.ts
 import { upgradeContent, upgradeProof } from './upgrade-control-plane.ts';
 import { keepingPods } from '../machine/keeping-pods.ts';
 import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
-import type { Action } from '../../actions/action.ts';
-import type { Planned } from '../../plan/plan.ts';
+import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
 import { hasTrace, provingPods } from '../machine/proving-pods.ts';
 import { flagsOfUpgrade } from '../machine/kubelet-flags.ts';
-import { isOpenOn, type Actions } from '../machine/way-back.ts';
+import { isOpenOn, withWayBack, type Actions } from '../machine/way-back.ts';
 import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
 
 /**
@@ -72,7 +71,10 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
   const version = `v${wide.kubernetesVersion}`;
   // The containers of static pods may start again too.
   const disrupts: readonly Disruption[] = role === 'control-plane' ? ['etcd'] : [];
-  const proving = (actions: Actions): Actions => provingPods(planning, context, { actions, keys: [], ofUpgrade: [] });
+  const proving = (actions: Actions): Actions => {
+    const ofUpgrade = actions.filter(({ action }) => 'path' in action && action.path === OWN_DROP_IN);
+    return provingPods(planning, context, { actions, keys: [], ofUpgrade });
+  };
   const runtime = runtimeActions(planning, context);
   // This comes first, because only an old kubelet shows the next run that the node's turn is not over.
   turns.add({
@@ -95,21 +97,32 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
 
 function kubeletActions(planning: Planning, context: NodeContext, version: string): Actions {
   const { name, role } = context.node;
-  const actions: Planned<Action>[] = [];
-  if (role === 'worker')
-    actions.push(means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(planning, context) }));
+  const prepared =
+    role === 'worker'
+      ? [means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(planning, context) })]
+      : [];
   const [programs, flags] = [kubeletPrograms(planning, context), flagsOfUpgrade(planning, context)];
   // An earlier run has upgraded this control plane, and the file has changed since.
   // The new kubelet may not start with the old settings.
   const settings = role === 'control-plane' ? settingsReader(planning)(context) : [];
   const change = [...programs, ...flags, ...settings];
-  actions.push(...change);
   const inputs = kubeletInputs(planning.wide);
-  const proof = flags.length > 0 && { staysUp: true as const };
-  actions.push(goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs, onChange: 'restart', ...proof }));
-  actions.push(goal({ kind: 'kubelet-version', node: name, version }));
-  if (role === 'control-plane') actions.push(upgradeProof(planning, context));
-  // New flags go back together with the program, because each version may know only its own.
-  const back = flags.length === 0 ? { keys: [], ofUpgrade: [] } : { keys: ['kubelet.extraArgs'], ofUpgrade: change };
-  return keepingPods(name, provingPods(planning, context, { actions, ...back }));
+  const staysUp = flags.length > 0 && { staysUp: true as const };
+  const started = [
+    ...change,
+    goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs, onChange: 'restart', ...staysUp }),
+    goal({ kind: 'kubelet-version', node: name, version }),
+  ];
+  const proof = role === 'control-plane' ? [upgradeProof(planning, context)] : [];
+  // A kubelet that is Ready stays, unless it has new flags. Those go back together with the program if no pod starts,
+  // because each version may know only its own.
+  const risky =
+    flags.length === 0
+      ? {
+          actions: [...prepared, ...withWayBack(planning, context, started, change), ...proof],
+          keys: [],
+          ofUpgrade: [],
+        }
+      : { actions: [...prepared, ...started, ...proof], keys: ['kubelet.extraArgs'], ofUpgrade: change };
+  return keepingPods(name, provingPods(planning, context, risky));
 }

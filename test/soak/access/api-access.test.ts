@@ -189,7 +189,7 @@ describe('a cluster with a virtual address and single sign-on', () => {
     const outageMs = await outageDuring('broken file', async () => {
       const failed = await kubewright(['apply', '--yes', '--source', 'go', '-f', at('cluster.yaml')]);
       expect(failed.exitCode).not.toBe(0);
-      expect(failed.stdout + failed.stderr).toContain('restored the old ones');
+      expect(failed.stdout + failed.stderr).toContain('has undone the change');
     });
     expect(await look()).toEqual(before);
     expect(outageMs).toBeLessThanOrEqual(DURING_CHANGES_MS);

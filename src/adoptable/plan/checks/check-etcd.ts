@@ -100,7 +100,7 @@ function checkUnit(node: FoundNode, notes: Notes): void {
   else if (taken !== undefined)
     notes.reject('adopt-etcd', `${taken} exists, but etcd does not use it`, { node: name, fix: 'move the file away' });
   notes.keeps(
-    "/etc/ssl/etcd with Kubespray's certificates, which are valid for 100 years. kubewright certs rotate-ca makes them worthless",
+    "/etc/ssl/etcd with Kubespray's certificates, which are valid for 100 years. kubewright rotate ca makes them worthless",
   );
 }
 

@@ -15,7 +15,7 @@ import { fileWords, sourceFlagWords, type SourceFlag } from '../../../cli/flags/
 import { sudoWords } from '../../../cli/flags/login-flags.ts';
 import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
 import { carryOut, type Wording } from '../../../cli/run/carry-out.ts';
-import { invocationOf, refuseTakeOver } from '../../../cli/run/invocation.ts';
+import { invocationOf, refuseEndRun } from '../../../cli/run/invocation.ts';
 import { settleContextOf, withFleet, type FleetRequest } from '../../../cli/run/with-fleet.ts';
 import { answer, say } from '../../../cli/terminal.ts';
 import { AppError } from '../../../errors/app-error.ts';
@@ -109,7 +109,7 @@ async function withAdoptedFleet(
 }
 
 async function check(context: CliContext, flags: AdoptFlags): Promise<void> {
-  refuseTakeOver(flags, '--check');
+  refuseEndRun(flags, '--check');
   await withAdoptedFleet(context, flags, { onlyLooks: true, secrets: false }, async ({ loaded, fleet }) => {
     const {
       report,

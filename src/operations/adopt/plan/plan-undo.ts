@@ -32,6 +32,7 @@ import { planKubeconfigs, serverGoals } from './plan-control-planes.ts';
 import { withoutWorkerPort } from './plan-endpoint.ts';
 import { kubeletItems, machineUndoActions, undoMachineProbes } from './undo-machine.ts';
 import { restartingKubelet } from './older-kubelets.ts';
+import { changingManifest } from '../../../planners/machine/way-back.ts';
 
 /** A node whose adoption has begun and is not undone yet. */
 interface RecordedNode {
@@ -235,7 +236,7 @@ function planManifest(board: DraftBoard, context: NodeContext, component: Contro
       hostId,
       `${path} is missing, or contains a secret. Copy ${keptManifest(path)} there, then run the command again`,
     );
-  const settings = goal({
+  const settings = changingManifest(context, {
     kind: 'component-settings',
     component: program,
     path,
@@ -245,5 +246,5 @@ function planManifest(board: DraftBoard, context: NodeContext, component: Contro
     health: healthOf(component, context, command),
   });
   const proofs = component === 'apiServer' ? [servingProof(context), ...podsProof(board, context)] : [];
-  turns.add({ id, title: `restore the old ${program}`, on: { hostId }, actions: [settings, ...proofs] });
+  turns.add({ id, title: `restore the old ${program}`, on: { hostId }, actions: [...settings, ...proofs] });
 }

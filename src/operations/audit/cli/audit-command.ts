@@ -1,6 +1,6 @@
 import { parseNamedHost } from '../../../app/fleet/parse-named-host.ts';
 import type { Propose } from '../../../cli/completion/proposals.ts';
-import { commonAliases, commonFlags, statsFlag, takeOverFlag } from '../../../cli/flags/flags.ts';
+import { commonAliases, commonFlags, statsFlag, endRunFlag } from '../../../cli/flags/flags.ts';
 import { sudoFlags } from '../../../cli/flags/login-flags.ts';
 import { buildCommand } from '../../../cli/help/build-command.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
@@ -93,7 +93,8 @@ export const auditCommand = buildCommand<AuditFlags, []>({
         withNegated: false,
         brief: 'with --fix: do not ask before changing nodes',
       },
-      takeOver: { ...takeOverFlag.takeOver, brief: `with --fix: ${takeOverFlag.takeOver.brief}` },
+      ...endRunFlag,
+      endRun: { ...endRunFlag.endRun, brief: `with --fix: ${endRunFlag.endRun.brief}` },
       stats: { ...statsFlag.stats, brief: `with --fix: ${statsFlag.stats.brief}` },
       ...sudoFlags,
       ...commonFlags,

@@ -117,9 +117,9 @@ describe('audit --fix', () => {
   it('takes no place of another run where nothing is to be changed, or nobody can answer', async () => {
     for (const words of [['--dry-run', '--yes'], []]) {
       const world = repairing();
-      expect(await run(world, '--take-over', 'r9', ...words)).toMatchObject({
+      expect(await run(world, '--end-run', 'r9', ...words)).toMatchObject({
         exitCode: 2,
-        stderr: expect.stringContaining('--take-over ends another run') as string,
+        stderr: expect.stringContaining('--end-run ends another run') as string,
       });
       expect(world.log).toEqual(['closed']);
     }
@@ -155,7 +155,7 @@ describe('audit --fix', () => {
       stderr: expect.stringContaining(finding.code) as string,
     }));
 
-  it.each(['--dry-run', '--yes', '--only=x', '--take-over=x'])('is what %s belongs to', async (flag) => {
+  it.each(['--dry-run', '--yes', '--only=x', '--end-run=x'])('is what %s belongs to', async (flag) => {
     const { verbs } = repairing();
     expect(await runOnBench(['audit', '--host', 'root@10.0.0.11', flag], { verbs })).toMatchObject({ exitCode: 2 });
   });

@@ -154,7 +154,7 @@ export const serviceAccountKeyDiffers = defineAuditRule({
   severity: 'error',
   title: 'control planes sign the tokens of pods with different keys',
   why: 'an API server rejects tokens that another one issued, so pods lose the API at random',
-  fix: 'if kubewright certs rotate-sa-key was interrupted, run it again. Otherwise put the same sa.key and sa.pub on every control plane, and restart API servers and controller managers one after another',
+  fix: 'if kubewright rotate sa-key was interrupted, run it again. Otherwise put the same sa.key and sa.pub on every control plane, and restart API servers and controller managers one after another',
   judge: (view) => {
     const keys = view.controlPlanes.flatMap((machine) => keysOf(machine));
     return complainOf(

@@ -187,7 +187,7 @@ export const certificateEndless = defineAuditRule({
   severity: 'warning',
   title: 'certificates are valid for decades',
   why: 'etcd and kubeadm cannot revoke certificates. A key from an old disk or a backup gives access for decades, and nobody practises the renewal',
-  fix: 'reissue them with the tool that made them: for one year, and their CA for ten years. In a cluster that kubewright has adopted, run kubewright certs rotate-ca',
+  fix: 'reissue them with the tool that made them: for one year, and their CA for ten years. In a cluster that kubewright has adopted, run kubewright rotate ca',
   judge: (view) => {
     const evidence = seenMachines(view).flatMap(({ name, facts }) => {
       const long = Object.entries(facts.certificates).filter(

@@ -8,7 +8,6 @@ CA_ROTATION_DIR=
 PKI_DIR=
 CLUSTER_CA=
 
-. "$PUT_BACK_SHELL"
 kw_new_ca() {
   file="$CA_ROTATION_DIR/new/$1"
   (umask 077; mkdir -p "$(dirname "$file")"; cat "$2" > "$file.part")

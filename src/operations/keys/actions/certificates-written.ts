@@ -39,10 +39,10 @@ export const certificatesWrittenKind: Kind<CertificatesWrittenAction> = {
   },
   script: ({ terms }) => ({
     shell: [
+      STATIC_POD_SHELL,
       writeCertificates(terms),
       // A kubelet that has just started does not delay the restart of containers that ended often.
       'systemctl restart kubelet',
-      STATIC_POD_SHELL,
       ...KUBECONFIG_CLIENTS.map((name) => `kw_stop_pod ${name}`),
     ].join('\n'),
   }),

@@ -1,6 +1,5 @@
 import { inputName, inputsOf, inputWords, type MeansKind } from '../../../actions/kind.ts';
 import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-running.ts';
-import { PUT_BACK_SHELL } from '../../../actions/kinds/put-back.ts';
 import { CLUSTER_CA } from '../../../facts/kubernetes-paths.ts';
 import type { Content, Slot } from '../../../plan/plan.ts';
 import { keyLike } from '../../../shell/key-shell.ts';
@@ -83,7 +82,6 @@ export const saKeysKind: MeansKind<SaKeysAction> = {
   lasts: () => ({ mostSeconds: RESTART_SECONDS }),
   script: ({ state, accepted, next, health }) => ({
     shell: [
-      PUT_BACK_SHELL,
       STATIC_POD_SHELL,
       `(umask 077; mkdir -p ${SA_ROTATION_DIR}; cat "$KW_IN/${inputName(next.key)}" > ${NEW_SA_KEY}; ` +
         `cat "$KW_IN/${inputName(next.publicKey)}" > ${NEW_SA_PUBLIC_KEY}.part)`,

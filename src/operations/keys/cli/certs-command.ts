@@ -8,8 +8,8 @@ import { sudoFlags } from '../../../cli/flags/login-flags.ts';
 import { buildCommand } from '../../../cli/help/build-command.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
 import { rotateCaAllows, rotateSaKeyAllows } from '../allow.ts';
-import type { RotateCaFlags } from './certs-rotate-ca.ts';
-import type { RotateSaKeyFlags } from './certs-rotate-sa-key.ts';
+import type { RotateCaFlags } from './rotate-ca.ts';
+import type { RotateSaKeyFlags } from './rotate-sa-key.ts';
 import type { CertsFlags } from './certs.ts';
 
 /** A flag without a value. */
@@ -59,8 +59,8 @@ const namedClusterFlags = (code: string, list: AllowList) =>
     yes: wish(`do not ask; also needs --allow ${code}=CLUSTER`),
   }) as const;
 
-const rotate = buildCommand<RotateCaFlags, []>({
-  loader: async () => (await import('./certs-rotate-ca.ts')).rotateCa,
+const ca = buildCommand<RotateCaFlags, []>({
+  loader: async () => (await import('./rotate-ca.ts')).rotateCa,
   parameters: {
     flags: {
       ...unverifiedFlags,
@@ -74,21 +74,21 @@ const rotate = buildCommand<RotateCaFlags, []>({
   docs: describeCommand({
     brief: 'replace the CAs of a running cluster',
     text: [
-      'Makes new CAs for the cluster, for etcd and for the front proxy, and issues all certificates again, also those of kubelets. kubewright certs rotate-sa-key replaces the key for service account tokens.',
+      'Makes new CAs for the cluster, for etcd and for the front proxy, and issues all certificates again, also those of kubelets. kubewright rotate sa-key replaces the key for service account tokens.',
       'The cluster keeps working. First every node trusts the old and the new CAs, then all certificates change, and then the old CAs are removed. Each round starts when all nodes have passed the one before. It takes about 10 minutes for three control planes.',
       'Workloads whose service accounts have permissions in the API restart, one pod after another. Kubeconfigs of people stop working. To replace them first, run the command with --prepare. New kubeconfigs then work before and after the rest.',
       'All nodes must be reachable. If the command is interrupted, run it again: it continues.',
     ].join('\n'),
     examples: [
-      'kubewright certs rotate-ca --dry-run',
-      'kubewright certs rotate-ca --prepare',
-      'kubewright certs rotate-ca -f prod.yaml --yes --allow rotate-ca=prod',
+      'kubewright rotate ca --dry-run',
+      'kubewright rotate ca --prepare',
+      'kubewright rotate ca -f prod.yaml --yes --allow rotate-ca=prod',
     ],
   }),
 });
 
-const rotateSa = buildCommand<RotateSaKeyFlags, []>({
-  loader: async () => (await import('./certs-rotate-sa-key.ts')).rotateSaKey,
+const saKey = buildCommand<RotateSaKeyFlags, []>({
+  loader: async () => (await import('./rotate-sa-key.ts')).rotateSaKey,
   parameters: {
     flags: {
       ...unverifiedFlags,
@@ -109,30 +109,29 @@ const rotateSa = buildCommand<RotateSaKeyFlags, []>({
       'All nodes must be reachable. If the command is interrupted, run it again: it continues.',
     ].join('\n'),
     examples: [
-      'kubewright certs rotate-sa-key --dry-run',
-      'kubewright certs rotate-sa-key --keep-old',
-      'kubewright certs rotate-sa-key -f prod.yaml --yes --allow rotate-sa-key=prod',
+      'kubewright rotate sa-key --dry-run',
+      'kubewright rotate sa-key --keep-old',
+      'kubewright rotate sa-key -f prod.yaml --yes --allow rotate-sa-key=prod',
     ],
   }),
 });
 
 export const certsCommands = buildRouteMap<string, CliContext>({
-  routes: { list, renew, 'rotate-ca': rotate, 'rotate-sa-key': rotateSa },
+  routes: { list, renew, 'rotate-ca': ca, 'rotate-sa-key': saKey },
   defaultCommand: 'list',
-  docs: describeCommand({
-    brief: 'list and renew the certificates of every node, and replace the CAs and the service account key',
-    text: 'Lists the certificates of every node, renews them, and replaces the CAs and the key for service account tokens. kubewright certs is short for kubewright certs list.',
-    examples: [
-      'kubewright certs',
-      'kubewright certs renew',
-      'kubewright certs rotate-ca',
-      'kubewright certs rotate-sa-key',
-    ],
-  }),
+  docs: {
+    ...describeCommand({
+      brief: 'list and renew the certificates of every node',
+      text: 'Lists the certificates of every node, and renews them. kubewright certs is short for kubewright certs list.',
+      examples: ['kubewright certs', 'kubewright certs renew'],
+    }),
+    // The old names of `rotate ca` and `rotate sa-key`.
+    hideRoute: { 'rotate-ca': true, 'rotate-sa-key': true },
+  },
 });
 
 const encryptionKey = buildCommand<CarryOutFlags, []>({
-  loader: async () => (await import('./rotate.ts')).rotateEncryptionKey,
+  loader: async () => (await import('./rotate-encryption-key.ts')).rotateEncryptionKey,
   parameters: {
     flags: unverifiedFlags,
     aliases: { ...fileAliases, y: 'yes' },
@@ -153,10 +152,10 @@ const encryptionKey = buildCommand<CarryOutFlags, []>({
 });
 
 export const rotateCommands = buildRouteMap<string, CliContext>({
-  routes: { 'encryption-key': encryptionKey },
+  routes: { ca, 'sa-key': saKey, 'encryption-key': encryptionKey },
   docs: describeCommand({
-    brief: 'replace keys of a running cluster',
+    brief: 'replace the CAs, the service account key or the encryption key',
     text: 'Replaces keys of a running cluster, without an interruption.',
-    examples: ['kubewright rotate encryption-key'],
+    examples: ['kubewright rotate ca', 'kubewright rotate sa-key', 'kubewright rotate encryption-key'],
   }),
 });

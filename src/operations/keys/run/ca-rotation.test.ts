@@ -195,7 +195,7 @@ it('lets no node join before it is finished', async () => {
   await withMishap(world, loaded, { mishap: mishaps.killed, at: middle, command: rotateCaOn });
   await expect(applyOn(world, loadedOf(larger))).rejects.toMatchObject({
     code: 'refused',
-    hint: expect.stringContaining('certs rotate-ca'),
+    hint: expect.stringContaining('rotate ca'),
   });
 });
 

@@ -22,7 +22,7 @@ export const rotateOn: Command = (world, loaded, hooks) =>
     hooks,
   );
 
-/** `kubewright certs rotate-ca --yes`. */
+/** `kubewright rotate ca --yes`. */
 export const rotateCaOn: Command = (world, loaded, hooks) => rotateCaUntil(false)(world, loaded, hooks);
 
 /** With `--prepare` if `onlyPrepares`. */
@@ -44,7 +44,7 @@ export const rotateCaUntil =
       hooks,
     );
 
-/** `kubewright certs rotate-sa-key --yes`. */
+/** `kubewright rotate sa-key --yes`. */
 export const rotateSaKeyOn: Command = (world, loaded, hooks) => rotateSaKeyUntil('new')(world, loaded, hooks);
 
 /** With `--prepare` until `both`, and with `--keep-old` until `signing`. */

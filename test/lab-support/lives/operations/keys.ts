@@ -119,7 +119,7 @@ const withOldLogin = (cluster: LivingCluster): Promise<string[]> =>
 export const trustNewCas: Operation = {
   name: 'let all nodes trust new CAs',
   leaves: 'two CAs',
-  command: 'certs rotate-ca',
+  command: 'rotate ca',
   prepare: async (cluster) => {
     await cluster.onEach(cluster.controlPlanes, 'cp /etc/kubernetes/admin.conf /root/old.conf');
     return {
@@ -136,7 +136,7 @@ export const trustNewCas: Operation = {
 export const dropOldCas: Operation = {
   name: 'issue all certificates again, and remove the old CAs',
   needs: 'two CAs',
-  command: 'certs rotate-ca',
+  command: 'rotate ca',
   prepare: (cluster) => ({
     words: ['--allow', `rotate-ca=${cluster.name}`, '--yes'],
     check: async () => {
@@ -150,7 +150,7 @@ export const dropOldCas: Operation = {
 
 export const rotateSaKey: Operation = {
   name: 'replace the key for service accounts',
-  command: 'certs rotate-sa-key',
+  command: 'rotate sa-key',
   prepare: async (cluster) => {
     const newToken = (): Promise<string> => cluster.kubectl('create token default --duration 2h');
     const statuses = (token: string): Promise<string[]> =>

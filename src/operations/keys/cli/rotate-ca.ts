@@ -16,13 +16,13 @@ export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<
   const option = `${fileWords(file)}${sudoWords(flags)}`;
   const login = `kubewright kubeconfig${option} --merge`;
   await carryOutCommand<PlannedCaRotation>(this, flags, {
-    command: 'certs rotate-ca',
+    command: this.command,
     words: prepare ? ' --prepare' : '',
     goal: prepare ? 'every node trusts the old and the new CAs' : 'the cluster has new CAs, and trusts only them',
     next: prepare
       ? [
           `next: give everybody a new kubeconfig, which also works afterwards: ${login}`,
-          `then replace the CAs: kubewright certs rotate-ca${option}`,
+          `then replace the CAs: kubewright rotate ca${option}`,
         ]
       : [`next: older kubeconfigs no longer work. Get a new one: ${login}`],
     notes: (planned) => notesOf(planned, prepare),
@@ -37,7 +37,7 @@ function notesOf({ unmanaged, copies, isPrepared }: PlannedCaRotation, onlyPrepa
     ? 'kubeconfigs and client certificates from before the preparation stop working'
     : 'kubeconfigs and client certificates from before stop working. To replace them first, run the command with --prepare';
   return [
-    'the key that signs service account tokens stays. kubewright certs rotate-sa-key replaces it',
+    'the key that signs service account tokens stays. kubewright rotate sa-key replaces it',
     ...(unmanaged.length === 0
       ? []
       : [

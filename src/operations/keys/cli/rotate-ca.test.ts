@@ -37,9 +37,16 @@ function worldWith(isPrepared = false): {
 }
 
 const run = ({ verbs }: ReturnType<typeof worldWith>, ...words: readonly string[]) =>
-  runOnBench(['certs', 'rotate-ca', ...words], { verbs });
+  runOnBench(['rotate', 'ca', ...words], { verbs });
 
-describe('certs rotate-ca', () => {
+describe('rotate ca', () => {
+  it('still runs under its old name, which the help hides', async () => {
+    const { verbs, calls } = worldWith();
+    const { exitCode } = await runOnBench(['certs', 'rotate-ca', '--yes', '--allow', 'rotate-ca=demo'], { verbs });
+    expect([exitCode, calls.includes('apply')]).toEqual([0, true]);
+    expect((await runOnBench(['certs', '--help'])).stdout).not.toContain('rotate-ca');
+  });
+
   it('needs the name of the cluster if nobody is asked, and says how', async () => {
     const world = worldWith();
     for (const [words, message] of [
@@ -49,7 +56,7 @@ describe('certs rotate-ca', () => {
       const { exitCode, stderr } = await run(world, ...words);
       expect({ exitCode, calls: world.calls.includes('apply') }).toEqual({ exitCode: 2, calls: false });
       expect(stderr).toContain(message);
-      expect(stderr).toContain('kubewright certs rotate-ca --yes --allow rotate-ca=demo');
+      expect(stderr).toContain('kubewright rotate ca --yes --allow rotate-ca=demo');
     }
   });
 
@@ -74,7 +81,7 @@ describe('certs rotate-ca', () => {
     const world = worldWith();
     const { stdout } = await run(world, '--prepare', '--yes', '--allow', 'rotate-ca=demo');
     expect(world.prepares).toEqual([true]);
-    expect(stdout).toContain('then replace the CAs: kubewright certs rotate-ca\n');
+    expect(stdout).toContain('then replace the CAs: kubewright rotate ca\n');
   });
 
   it('with --dry-run only shows the plan', async () => {

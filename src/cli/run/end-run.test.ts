@@ -2,24 +2,28 @@ import { describe, expect, it } from 'vitest';
 import { runOnBench, type BenchOptions } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
 
-/** Runs `apply`, and returns the run that the plan should take over. Nothing is loaded before the user agrees. */
-async function apply(words: readonly string[], options: BenchOptions = {}) {
+/** Runs `apply`, and returns the run that the plan should end. Nothing is loaded before the user agrees. */
+async function apply(words: readonly string[], options: BenchOptions = {}, flag = '--end-run') {
   const { verbs, calls } = plannedWorld();
   const taken: (string | undefined)[] = [];
   const plan: NonNullable<typeof verbs.plan> = async () => {
     const { planCluster } = await verbs.plan!();
     return {
       planCluster: async (loaded, context) => {
-        taken.push(context.purpose.kind === 'run' ? context.purpose.takeOver : undefined);
+        taken.push(context.purpose.kind === 'run' ? context.purpose.endRun : undefined);
         return await planCluster!(loaded, context);
       },
     };
   };
-  const run = await runOnBench(['apply', '--take-over', 'r9', ...words], { ...options, verbs: { ...verbs, plan } });
+  const run = await runOnBench(['apply', flag, 'r9', ...words], { ...options, verbs: { ...verbs, plan } });
   return { ...run, calls, taken };
 }
 
-describe('--take-over', () => {
+describe('--end-run', () => {
+  it('still works under its old name', async () => {
+    expect((await apply(['--yes'], {}, '--take-over')).taken).toEqual(['r9']);
+  });
+
   it('is refused where nobody can answer and --yes is not given, before anything is read or dialled', async () => {
     for (const { exitCode, stdout, stderr, calls } of [
       await apply([]),
@@ -58,7 +62,7 @@ describe('--take-over', () => {
     ['apply', '--check'],
     ['reset', '--dry-run'],
   ])('is refused by %s %s, which changes nothing', async (command, flag) =>
-    expect(await runOnBench([command, flag, '--yes', '--take-over', 'r9'])).toMatchObject({
+    expect(await runOnBench([command, flag, '--yes', '--end-run', 'r9'])).toMatchObject({
       exitCode: 2,
       stderr: expect.stringContaining(`${flag} changes nothing`),
     }),

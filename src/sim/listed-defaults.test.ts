@@ -9,7 +9,7 @@ import { SimWorld } from './sim-world.ts';
 import { makeOlder } from './testing/older-world.ts';
 
 const cluster = clusterOf(plainEntry);
-const adopting = { ...cluster, wide: { ...cluster.wide, defaults: 2 as const } };
+const listing = { ...cluster, wide: { ...cluster.wide, defaults: 2 as const } };
 
 it('a cluster of an earlier version keeps its defaults until its file asks for newer ones', async () => {
   const world = new SimWorld(cluster, new VirtualClock());
@@ -27,7 +27,7 @@ it('a cluster of an earlier version keeps its defaults until its file asks for n
   ]);
   expect((await planOn(world, loadedOf(cluster))).plan.steps).toEqual([]);
 
-  const { planned, outcome } = await applyOn(world, loadedOf(adopting));
+  const { planned, outcome } = await applyOn(world, loadedOf(listing));
   expect(outcome?.failed).toEqual([]);
   const ids = planned.plan.steps.map(({ id }) => id);
   // API servers will accept only certificates of the cluster's CA, so every kubelet needs one first.
@@ -40,10 +40,10 @@ it('a cluster of an earlier version keeps its defaults until its file asks for n
   );
   expect(flags()).not.toContain('--encryption-provider-config');
   expect(await judgeWorld(world, cluster)).toEqual([]);
-  for (const wanted of [adopting, cluster]) expect((await planOn(world, loadedOf(wanted))).plan.steps).toEqual([]);
+  for (const wanted of [listing, cluster]) expect((await planOn(world, loadedOf(wanted))).plan.steps).toEqual([]);
 });
 
-it('adopts one default after another by its name, and ends like a new cluster', async () => {
+it('turns on one default after another by its name, and ends like a new cluster', async () => {
   const world = new SimWorld(cluster, new VirtualClock());
   await applyOn(world, loadedOf(cluster));
   const state = () => [

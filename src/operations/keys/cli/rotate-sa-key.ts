@@ -19,11 +19,11 @@ const ENDS = {
   new: { words: '', goal: 'the cluster has a new key for service account tokens, and accepts only that one' },
 } as const;
 
-/** `certs rotate-sa-key`. */
+/** `rotate sa-key`. */
 export async function rotateSaKey(this: CliContext, flags: RotateSaKeyFlags): Promise<void> {
   const { prepare = false, keepOld = false, allow = [], file } = flags;
   const option = `${fileWords(file)}${sudoWords(flags)}`;
-  const command = `kubewright certs rotate-sa-key${option}`;
+  const command = `kubewright rotate sa-key${option}`;
   if (prepare && keepOld)
     throw new AppError('usage', '--prepare and --keep-old name different ends of the run', {
       hint: `run ${command} --prepare first, then ${command} --keep-old`,
@@ -31,7 +31,7 @@ export async function rotateSaKey(this: CliContext, flags: RotateSaKeyFlags): Pr
   const until = prepare ? 'both' : keepOld ? 'signing' : 'new';
   const { words, goal } = ENDS[until];
   await carryOutCommand<PlannedSaKeyRotation>(this, flags, {
-    command: 'certs rotate-sa-key',
+    command: this.command,
     words,
     goal,
     next: {

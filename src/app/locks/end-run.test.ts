@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LockFact } from '../../facts/host-facts.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { takeOverLocks } from './take-over.ts';
+import { endRunOnHosts } from './end-run.ts';
 import { LockableHost } from '../testing/lockable-host.ts';
 
 const { signal } = new AbortController();
@@ -22,7 +22,7 @@ function machines(): readonly [
 
 it('leaves no lock held, and a number above that of the run', async () => {
   const [a, b, fleet] = machines();
-  await takeOverLocks(held('a', 'b'), fleet, signal);
+  await endRunOnHosts(held('a', 'b'), fleet, signal);
   expect([a, b].map(({ isHeld, holder }) => [isHeld, holder?.token])).toEqual([
     [false, 4],
     [false, 4],
@@ -32,10 +32,10 @@ it('leaves no lock held, and a number above that of the run', async () => {
 it('says who has a machine by now, and gives back what it took of the others', async () => {
   const [a, b, fleet] = machines();
   a.heldBy({ runId: 'r10', token: 9, owner: 'bob@desk pid 1' });
-  await expect(takeOverLocks(held('a', 'b'), fleet, signal)).rejects.toMatchObject({
+  await expect(endRunOnHosts(held('a', 'b'), fleet, signal)).rejects.toMatchObject({
     code: 'locked',
     message: 'a is locked by bob@desk pid 1',
-    hint: expect.stringContaining('--take-over r10'),
+    hint: expect.stringContaining('--end-run r10'),
   });
   expect([a.isHeld, b.isHeld, b.holder?.token]).toEqual([true, false, 4]);
 });

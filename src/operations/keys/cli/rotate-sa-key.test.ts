@@ -22,7 +22,7 @@ async function run(...words: readonly string[]) {
   const rotateSaKey: FakeVerb<'rotateSaKey'> = async () => ({
     planClusterSaKeyRotation: async (_loaded, { until }) => (ends.push(until), planned),
   });
-  const ended = await runOnBench(['certs', 'rotate-sa-key', ...words], {
+  const ended = await runOnBench(['rotate', 'sa-key', ...words], {
     verbs: { ...verbs, clusterFile: async () => ({ readClusterFile: async () => loaded }), rotateSaKey },
   });
   return { ...ended, ends, isApplied: calls.includes('apply') };
@@ -32,7 +32,7 @@ it('needs the name of the cluster if nobody is asked, and says how', async () =>
   const { exitCode, stderr, isApplied } = await run('--yes', '-f', 'prod.yaml', '--keep-old');
   expect({ exitCode, isApplied }).toEqual({ exitCode: 2, isApplied: false });
   expect(stderr).toContain('--yes alone does not allow a replacement of the service account key of cluster demo');
-  expect(stderr).toContain('kubewright certs rotate-sa-key -f prod.yaml --keep-old --yes --allow rotate-sa-key=demo');
+  expect(stderr).toContain('kubewright rotate sa-key -f prod.yaml --keep-old --yes --allow rotate-sa-key=demo');
 });
 
 it('says before the run whose tokens stop working', async () => {
@@ -44,8 +44,8 @@ it('says before the run whose tokens stop working', async () => {
 });
 
 it.each([
-  ['--prepare', 'both', 'then sign tokens with it: kubewright certs rotate-sa-key\n'],
-  ['--keep-old', 'signing', 'then reject the old ones: kubewright certs rotate-sa-key\n'],
+  ['--prepare', 'both', 'then sign tokens with it: kubewright rotate sa-key\n'],
+  ['--keep-old', 'signing', 'then reject the old ones: kubewright rotate sa-key\n'],
 ])('with %s names the next step', async (flag, end, words) => {
   const { stdout, ends } = await run(flag, ...ALLOWED);
   expect(ends).toEqual([end]);

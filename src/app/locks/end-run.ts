@@ -13,16 +13,16 @@ const TTL_MS = 10_000;
  * number is lower. The run stops when it next renews its locks. A script that is already running continues to its end.
  * Throws `locked` if yet another run holds a machine by then. The locks taken here are released in that case too.
  */
-export async function takeOverLocks(
+export async function endRunOnHosts(
   held: readonly (readonly [HostId, LockFact])[],
   fleet: Fleet,
   signal: AbortSignal,
 ): Promise<void> {
-  const ended = await Promise.allSettled(held.map(([hostId, lock]) => takeOver(hostId, lock, fleet, signal)));
+  const ended = await Promise.allSettled(held.map(([hostId, lock]) => endRun(hostId, lock, fleet, signal)));
   for (const one of ended) if (one.status === 'rejected') throw one.reason;
 }
 
-async function takeOver(hostId: HostId, lock: LockFact, fleet: Fleet, signal: AbortSignal): Promise<void> {
+async function endRun(hostId: HostId, lock: LockFact, fleet: Fleet, signal: AbortSignal): Promise<void> {
   const host = fleet.get(hostId);
   if (host === undefined) throw new AppError('internal', `${hostId} is not in the fleet`);
   await host.stayConnected?.(signal);
