@@ -65,6 +65,12 @@ it('takes a node out of the list that the cluster file does not have', () => {
   expect(stepsOf(longer)).toEqual(['cluster/addresses']);
 });
 
+it('waits for metrics-server only if the list of addresses was written', () => {
+  const unlisted = withCluster(running, ({ configMaps }) => ({ configMaps: { ...configMaps, [LIST]: {} } }));
+  const { steps } = planOf(neverJoined(unlisted, cluster, 'w-1'));
+  expect(JSON.stringify(steps.find(({ id }) => id === 'cluster/ready')?.needs)).toContain('cluster/addresses');
+});
+
 it('changes nothing of this in clusters with the first defaults, and joins nodes to them as before', () => {
   const { steps } = planOf(withFirstDefaults(neverJoined(running, cluster, 'w-1')));
   const text = JSON.stringify(steps);

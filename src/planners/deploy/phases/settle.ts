@@ -22,6 +22,7 @@ type Before = Reached<
   | 'proofs'
   | 'kubeProxy'
   | 'builtIns'
+  | 'addresses'
   | 'addons'
   | 'upgraded'
   | 'undrained'
@@ -70,7 +71,7 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
  */
 function planReady(
   { planning, concerned, upgrade }: Deployment,
-  { prepared, kubeProxy, builtIns, renewedKubelets }: Before,
+  { prepared, kubeProxy, builtIns, addresses, renewedKubelets }: Before,
   changes: readonly SomeStep[],
 ): SomeStep {
   if (planning.parts.network.owner === 'user') return undefined;
@@ -82,6 +83,8 @@ function planReady(
     // If a machine could not be observed, its preparation is refused, and then this step is refused too.
     needs: [
       ...after(...ofNodes(prepared, concerned).map(({ machine }) => machine), ...changes, kubeProxy, ...builtIns.all),
+      // metrics-server is not ready before a kubelet has its serving certificate.
+      ...after(...unrefused([addresses])),
       ...renewedKubelets,
     ],
     actions: [
