@@ -73,9 +73,10 @@ describe('a cluster with a virtual address and files', () => {
       expect(failed).toEqual([]);
       const actions =
         plan.steps.find(({ id }) => id === 'cp-1/kube-apiserver')?.actions.map(({ action }) => action) ?? [];
-      expect(actions.slice(0, 3)).toMatchObject([
+      expect(actions.slice(0, 4)).toMatchObject([
         { kind: 'address-handed-over' },
         { kind: 'file', replaces: policy('Metadata') },
+        { kind: 'way-back-armed' },
         { kind: 'component-settings' },
       ]);
       for (const node of NAMES) expect(filesOn(world, node)).toHaveLength(3);

@@ -74,7 +74,7 @@ describe('settings of kubelets', () => {
       'cluster/authors',
     ]);
     expect(kindOf(steps[2]!.actions[3]!.action).script().shell).toMatch(
-      /systemctl stop kubelet.service\nrm -f \S*cpu_manager_state[^]*kw_change /,
+      /systemctl stop kubelet.service\nrm -f \S*cpu_manager_state[^]*kw_rewrite /,
     );
     expect(outcome?.failed).toEqual([]);
     expect(await stepsOf(world, withW1(STATIC))).toEqual([]);

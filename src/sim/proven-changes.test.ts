@@ -164,7 +164,12 @@ describe('the plan', () => {
   it('ends the restart of a member only when the API server next to it has answered', async () => {
     const changed = fileWith('controlPlane: { etcd: { extraArgs: { snapshot-count: 5000 } } }');
     const step = (await planOn(running(), changed)).plan.steps.find(({ id }) => id === 'cp-1/etcd');
-    expect(step?.actions.map(({ action }) => action.kind)).toEqual(['component-settings', 'api-serving']);
+    expect(step?.actions.map(({ action }) => action.kind)).toEqual([
+      'way-back-armed',
+      'component-settings',
+      'change-kept',
+      'api-serving',
+    ]);
   });
 
   it('names the alarm NOSPACE, and disarms it before the first write if the quota grows', async () => {

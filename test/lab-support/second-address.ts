@@ -16,13 +16,18 @@ export async function addSecondAddress(machine: Machine): Promise<string> {
   const routes = [0, 128].map(
     (half) => `[Route]\nDestination=${next.replace(/\d+$/, `${half}/25`)}\nScope=link\nPreferredSource=${next}`,
   );
-  const key = await read(
+  await read(
     machine,
     `set -e; folder=$(ls /etc/systemd/network/10-*.network).d; mkdir -p "$folder"
 cat > "$folder/second.conf" <<'END'\n[Network]\nAddress=${next}/24\n${routes.join('\n')}\nEND
-networkctl reload; until ip route | grep -q '/25 .*src ${next}'; do sleep 0.1; done
-cat /etc/ssh/ssh_host_ed25519_key.pub`,
+networkctl reload; until ip route | grep -q '/25 .*src ${next}'; do sleep 0.1; done`,
   );
-  appendFileSync(labPaths(machine.lab).knownHostsFile, `${next} ${key}\n`);
+  await knowSecondAddress(machine);
   return next;
+}
+
+/** `lab restore` forgets this key. */
+export async function knowSecondAddress(machine: Machine): Promise<void> {
+  const key = await read(machine, 'cat /etc/ssh/ssh_host_ed25519_key.pub');
+  appendFileSync(labPaths(machine.lab).knownHostsFile, `${secondAddressOf(machine)} ${key}\n`);
 }

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
 import { DEMO_FILE } from '../testing/demo-cluster.ts';
 import { readClusterFile } from './continued-edit.ts';
-import { journalDirectory, startJournal } from './run-journal.ts';
+import { journalDirectory, lastRun, startJournal } from './run-journal.ts';
 
 const { signal } = new AbortController();
 const time = '2026-01-31T12:00:00.000Z';
@@ -50,6 +50,13 @@ describe.each<[string, readonly NodeEdit[]]>([
     lastRunWas(cluster.wide.name, result);
     const again = await read(text, edits);
     expect([again.text, again.edited]).toEqual([text, undefined]);
+  });
+
+  it('continues a run whose closing checks have failed', async () => {
+    const { text, cluster } = await read(DEMO_FILE, edits);
+    lastRunWas(cluster.wide.name, 'succeeded');
+    writeFileSync(`${lastRun(journalDirectory(cluster.wide.name))!.path}.failed-checks`, 'w-2 is not Ready');
+    expect((await read(text, edits)).text).toBe(text);
   });
 
   it('is an error after a run that has succeeded, and without a journal', async () => {

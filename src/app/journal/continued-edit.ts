@@ -1,11 +1,13 @@
 import { AppError } from '../../errors/app-error.ts';
 import { hasEdits } from '../../spec/edit/edit-nodes.ts';
 import { readClusterFile as readStrictly, type ClusterFileOptions, type LoadedCluster } from '../files/cluster-file.ts';
+import { failedChecksOf } from './failed-checks.ts';
 import { journalDirectory, lastRun } from './run-journal.ts';
 
 /**
  * Reads the cluster file for a command. A command such as `node remove` writes its edit before its run, and must
- * continue if the user repeats it. After a run that has succeeded, an edit that the file has already stays an error.
+ * continue if the user repeats it. After a run that has succeeded and passed its checks, an edit that the file has
+ * already stays an error.
  */
 export async function readClusterFile(
   path?: string,
@@ -26,7 +28,8 @@ export async function readClusterFile(
 function isUnfinished({ cluster }: LoadedCluster): boolean {
   try {
     const run = lastRun(journalDirectory(cluster.wide.name));
-    return run !== undefined && run.finished?.result !== 'succeeded';
+    if (run === undefined) return false;
+    return run.finished?.result !== 'succeeded' || failedChecksOf(run.path).failedChecks !== undefined;
   } catch {
     // The error about the edit advises `apply`, which reports the journal.
     return false;

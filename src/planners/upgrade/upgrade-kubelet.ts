@@ -1,6 +1,6 @@
 import type { Disruption } from '../../actions/disruption.ts';
 import { kubeletVersionKey } from '../../facts/node-versions.ts';
-import type { NodeContext } from '../../model/cluster.ts';
+import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import { minorsBetween } from '../../model/kubernetes-version.ts';
 import type { Turns } from '../board/turns.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
@@ -71,8 +71,11 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
   const version = `v${wide.kubernetesVersion}`;
   // The containers of static pods may start again too.
   const disrupts: readonly Disruption[] = role === 'control-plane' ? ['etcd'] : [];
+  // Without its first drop-in, an adopted containerd would start with another data folder.
+  const keepsDropIn =
+    systemOf(context.node).containerdDataDir !== undefined && !hasTrace(planning, context, OWN_DROP_IN);
   const proving = (actions: Actions): Actions => {
-    const ofUpgrade = actions.filter(({ action }) => 'path' in action && action.path === OWN_DROP_IN);
+    const ofUpgrade = actions.filter(({ action }) => !keepsDropIn && 'path' in action && action.path === OWN_DROP_IN);
     return provingPods(planning, context, { actions, keys: [], ofUpgrade });
   };
   const runtime = runtimeActions(planning, context);

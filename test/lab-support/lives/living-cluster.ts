@@ -5,7 +5,7 @@ import { labList } from '../../../src/lab/lab-list.ts';
 import { startKubewright, type Ended, type Running } from '../kubewright.ts';
 import { ask, read } from '../on-machine.ts';
 import { complaintsOf } from '../run-events.ts';
-import { secondAddressOf } from '../second-address.ts';
+import { knowSecondAddress, secondAddressOf } from '../second-address.ts';
 import { machinesOf, readClusterFile, type Machine, type TestLab } from '../test-lab.ts';
 
 export const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout 20s';
@@ -67,7 +67,9 @@ export class LivingCluster {
   }
 
   static async open(lab: TestLab, directory: string, logFile: string): Promise<LivingCluster> {
-    return new LivingCluster(lab, await machinesOf(lab.name), directory, logFile);
+    const cluster = new LivingCluster(lab, await machinesOf(lab.name), directory, logFile);
+    for (const { address, machine } of cluster.nodes) if (address !== machine.address) await knowSecondAddress(machine);
+    return cluster;
   }
 
   get notes(): Notes {
@@ -124,7 +126,9 @@ export class LivingCluster {
   /** The lines that the lab's own cluster file has for these machines. */
   async entriesOf(names: readonly string[]): Promise<NodeEntry[]> {
     const { nodes } = (await readClusterFile(this.lab.name)).spec;
-    return (nodes as NodeEntry[]).filter(({ name }) => names.includes(name));
+    const entries = (nodes as NodeEntry[]).filter(({ name }) => names.includes(name));
+    // The users of the lab's systems need no password for sudo.
+    return this.notes.login === undefined ? entries : entries.map((entry) => ({ ...entry, ssh: undefined }));
   }
 
   /** Writes the first cluster file. */

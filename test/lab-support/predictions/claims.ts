@@ -90,7 +90,7 @@ function resultInCluster(action: Action): ((cluster: ClusterFacts) => boolean) |
     return ({ nodes }) => nodes[action.node]?.isCordoned === true;
   if (action.kind === 'reboots-noted')
     return ({ nodes }) =>
-      action.nodes.every(({ node, bootId }) => nodes[node]?.annotations[REBOOT_ANNOTATION] === bootId);
+      action.nodes.every(({ node, bootId }) => nodes[node]?.annotations[REBOOT_ANNOTATION]?.split(' ')[0] === bootId);
   return undefined;
 }
 

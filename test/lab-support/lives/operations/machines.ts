@@ -103,6 +103,7 @@ export const grow: Operation = {
             await from('w-1', name, 6443),
             await from('w-1', name, 2379),
           ]).toEqual([true, true, false]);
+        for (const { machine } of cluster.nodes) expect(await refusedPasswords(machine), machine.name).toBe(0);
         await expectBothFamiliesVerified(cluster);
       },
     };

@@ -33,7 +33,11 @@ export const repairBinding: Operation = {
   prepare: async (cluster) => {
     const binding = 'clusterrolebinding kubeadm:cluster-admins';
     await cluster.kubectl(`delete ${binding} --wait=false`);
-    return { words: await advice(cluster, 'admin.conf'), stops: 'API', check: () => cluster.kubectl(`get ${binding}`) };
+    return {
+      words: await advice(cluster, 'lost their rights'),
+      stops: 'API',
+      check: () => cluster.kubectl(`get ${binding}`),
+    };
   },
 };
 
@@ -48,7 +52,11 @@ export const rebuildMember: Operation = {
     return {
       words: await advice(cluster, name),
       hasTwoMembers: true,
-      check: async () => expect(await idOf()).not.toBe(before),
+      check: async () => {
+        expect(await idOf()).not.toBe(before);
+        // A reset would keep the damaged data too.
+        await read(machine, 'ls -d /var/lib/kubewright/kept/damaged-* && rm -r /var/lib/kubewright/kept');
+      },
     };
   },
 };

@@ -126,7 +126,9 @@ export const tryBadNodeSetting: Operation = {
   command: 'apply',
   isInterruptible: false,
   prepare: async (cluster, draw) => {
-    const settings = { ...draw.one('setting', BAD_FOR_PODS), os: { sysctls: { 'net.core.somaxconn': 999 } } };
+    const bad = draw.one('setting', BAD_FOR_PODS);
+    // The sysctl is in the same step as containerd, and must go back with it.
+    const settings = 'kubelet' in bad ? bad : { ...bad, os: { sysctls: { 'net.core.somaxconn': 999 } } };
     const [started, state] = [await watchStarts(cluster), await cluster.onEach(cluster.nodes, NODE_STATE)];
     return rejected(cluster, settings, /no new pod starts on[^]*has undone the change/, async () => {
       expect(new Set((await started()).map((line) => line.split(' ')[0])).size, 'nodes with restarts').toBe(1);
@@ -201,7 +203,7 @@ export const changeDns: Operation = {
     cluster.set({ dns: { extraPlugins: 'nonsense' } });
     const { stdout, stderr } = await cluster.start(['apply', '--yes']).ended;
     expect([stdout + stderr, await corefile()]).toEqual([expect.stringContaining("directive 'nonsense'"), before]);
-    const stubDomains = { 'corp.example': [cluster.nodes[0]!.address] };
+    const stubDomains = { 'corp.example': [cluster.workers[0]!.address] };
     cluster.set({
       dns: { extraPlugins: 'log', replicas: 3, resources: { limits: { memory: '1024Mi' } }, stubDomains },
     });
