@@ -101,7 +101,7 @@ describe('help', () => {
       Checks all machines, shows the plan, asks, and carries it out. An error of the check stops it. To continue despite a warning, pass --allow.
       If something fails, run it again. It looks at the machines and continues from there.
       A run that changed something ends with the checks of verify, which start a pod on each node. Their result decides the exit code. --no-verify skips them.
-      The first run writes the digests of all programs and images into cluster.lock, next to the cluster file. Later runs use the same ones. See kubewright artifacts lock --help.
+      The first run writes the digests of all binaries and images into cluster.lock, next to the cluster file. Later runs use the same ones. See kubewright artifacts lock --help.
       A user other than root (ssh.user in the cluster file) becomes root with sudo. kubewright tries a password on one machine first, and once on each.
       Ctrl-C starts no new step and waits for running ones. A second Ctrl-C ends kubewright, and running steps finish on their nodes.
 
@@ -132,11 +132,11 @@ describe('help', () => {
            --stats                    after the run, show round trips and bytes for each machine
            --verify/--no-verify       run the checks of verify after a run that changed something [default = true]
         -y --yes                      do not ask before changing nodes
-           --source SOURCE            where programs and images come from: go, upstream or bundle:DIR; by default kubewright chooses one and reports it
-           --accept-host-keys         accept unknown SSH host keys of new machines; a run pins them in the lock
+           --source SOURCE            where binaries and images come from: go, upstream or bundle:DIR; by default kubewright chooses one and reports it
+           --accept-host-keys         accept unknown SSH host keys of new machines; a run pins them in cluster.lock
            --boot-timeout SECONDS     how long to wait for new machines; by default 180 for SSH and 900 for cloud-init
            --check                    only check the machines
-           --allow CODE[=NAME]...     permit a risk that the plan reports; docs/allow.md lists all codes [several times, or with ","]
+           --allow CODE[=NAME]...     permit a risk that the plan reports; the refusal lists each code that the run needs [several times, or with ","]
            --plan FILE                carry out only what this reviewed plan contains; plan -o json writes it
            --dead NODE...             remove this node, which is no longer in the cluster file, without its machine: it will not come back [several times, or with ","]
            --until NODE               upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run

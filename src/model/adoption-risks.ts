@@ -23,7 +23,7 @@ export interface AdoptionTraits {
 /** What this cluster has, and no cluster had that was adopted on machines. docs/support.md lists those. */
 export function untriedParts(traits: AdoptionTraits): readonly string[] {
   const parts: readonly (readonly [isSo: boolean, words: string])[] = [
-    [traits.movesEtcd, 'etcd moves to other machines'],
+    [traits.movesEtcd, 'etcd runs on other machines than the control planes'],
     [traits.controlPlanes > 1 && traits.hasEtcdPods, 'several members of etcd run in static pods, as with kubeadm'],
     [traits.hasOtherEtcdFolder, 'etcd has another data folder'],
     [isBefore(traits.version, '1.33'), `the cluster has Kubernetes ${traits.version}`],

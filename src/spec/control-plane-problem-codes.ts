@@ -89,7 +89,7 @@ export const controlPlaneProblemCodes = {
   ),
 
   'file-path-invalid': form(
-    'is neither a usable path nor a text',
+    'is not a path or { content: TEXT }',
     'kubewright expands only ~/ in a path',
     'a path, which may be relative to the cluster file, or { content: TEXT }',
   ),

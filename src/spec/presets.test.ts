@@ -77,11 +77,11 @@ it.each(['{}', '{ chart: ./own, version: v3.32.1 }'])('Calico %s gets its images
 
 it.each([
   ['calico', '{}', '1.36.3', []],
-  ['calico', '{}', '1.37.2', ['Calico 3.32.1, which new clusters get, is tested only up to Kubernetes 1.36']],
-  ['calico', '{ version: v3.31.7 }', '1.36.3', ['Calico 3.31.7 is tested only up to Kubernetes 1.35']],
+  ['calico', '{}', '1.37.2', ['Calico 3.32.1, which new clusters get, is not tested with Kubernetes after 1.36']],
+  ['calico', '{ version: v3.31.7 }', '1.36.3', ['Calico 3.31.7 is not tested with Kubernetes after 1.35']],
   ['calico', '{ version: v3.99.0 }', '1.37.2', []],
   ['calico', '{ chart: ./own }', '1.37.2', []],
-  ['cilium', '{}', '1.37.2', ['Cilium 1.20.0, which new clusters get, is tested only up to Kubernetes 1.36']],
+  ['cilium', '{}', '1.37.2', ['Cilium 1.20.0, which new clusters get, is not tested with Kubernetes after 1.36']],
 ])('%s with the entry %s and Kubernetes %s has the notices %j', (plugin, entry, version, messages) => {
   const spec = `network: { plugin: ${plugin} }\naddons: { charts: { ${plugin}: ${entry} } }`;
   expect(loadCluster(clusterText({ version, spec }), 'cluster.yaml', loadOptions)).toMatchObject({

@@ -20,7 +20,7 @@ const kubernetesFlag = {
     proposeCompletions: proposeKubernetesVersions,
     optional: true,
     placeholder: 'VERSION',
-    brief: 'Kubernetes release; by default the one that labs use',
+    brief: 'Kubernetes release; by default the one that kubewright lab cluster-file writes',
   },
 } as const;
 
@@ -54,7 +54,7 @@ const ensure = buildCommand<ArtifactFlags, string[]>({
   parameters,
   docs: describeCommand({
     brief: 'download or build what is missing in the cache',
-    text: 'Downloads or builds programs and images. Without names, it gets everything for a cluster. If it is interrupted, run it again. A build takes about 15 minutes on 2 cores, once.',
+    text: 'Downloads or builds binaries and images. Without names, it gets everything for a cluster. If it is interrupted, run it again. A build takes about 15 minutes on 2 cores, once.',
     examples: [
       'kubewright artifacts ensure',
       'kubewright artifacts ensure kubeadm kubelet',
@@ -101,7 +101,7 @@ const bundle = buildCommand<BundleFlags, []>({
       },
       ...kubernetesFlag,
       ...makerFlag,
-      ...archFlag(`those in the lock of --file, or ${USUAL}`),
+      ...archFlag(`those in the cluster.lock of --file, or ${USUAL}`),
       link: {
         kind: 'boolean',
         optional: true,
@@ -117,7 +117,7 @@ const bundle = buildCommand<BundleFlags, []>({
   docs: describeCommand({
     brief: 'make a folder for offline deployments',
     text: [
-      'Makes a folder with everything that nodes need: programs, images and Debian packages, each with its sha256. If it is interrupted, run it again.',
+      'Makes a folder with everything that nodes need: binaries, images and Debian packages, each with its sha256. If it is interrupted, run it again.',
       'Carry the folder to the offline workstation. kubewright apply --source bundle:DIR checks every file before it changes a node, and opens only SSH connections.',
     ].join('\n'),
     usage: [
@@ -138,7 +138,7 @@ const lock = buildCommand<LockFlags, []>({
     flags: {
       ...fileFlag,
       ...sourceFlag,
-      ...archFlag(`those in the lock or the bundle, or ${USUAL}`),
+      ...archFlag(`those in cluster.lock or the bundle, or ${USUAL}`),
       update: {
         kind: 'boolean',
         optional: true,
@@ -153,7 +153,7 @@ const lock = buildCommand<LockFlags, []>({
   docs: describeCommand({
     brief: 'write or update cluster.lock',
     text: [
-      'Writes the versions, digests and source of all programs and images into cluster.lock, next to cluster.yaml. The first apply does the same. Keep both files in version control.',
+      'Writes the versions, digests and source of all binaries and images into cluster.lock, next to cluster.yaml. The first apply does the same. Keep both files in version control.',
       'Later runs use the same bytes. apply rejects others and shows the differences (exit 5). --update accepts the current ones, and shows what that changes.',
     ].join('\n'),
     examples: [

@@ -51,7 +51,7 @@ describe('completion proposes', () => {
     [['reset', '--allow', 'un'], ['unreachable=']],
     [['artifacts', 'ensure', 'etcd', 'kube'], ['kubeadm']],
     [['artifacts', 'list', '--kubernetes', ''], ['1.36.3']],
-    [['init', '--kubernetes-version=1'], ['--kubernetes-version=1.36.3']],
+    [['init', '--kubernetes=1'], ['--kubernetes=1.36.3']],
     [['completion', 'f'], ['fish']],
   ])('for %j %j', async (words, expected) => {
     expect(await proposed(...words)).toEqual(expect.arrayContaining([...expected]));

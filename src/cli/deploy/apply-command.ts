@@ -36,7 +36,7 @@ export const applyCommand = buildCommand<ApplyFlags, []>({
       'Checks all machines, shows the plan, asks, and carries it out. An error of the check stops it. To continue despite a warning, pass --allow.',
       'If something fails, run it again. It looks at the machines and continues from there.',
       'A run that changed something ends with the checks of verify, which start a pod on each node. Their result decides the exit code. --no-verify skips them.',
-      'The first run writes the digests of all programs and images into cluster.lock, next to the cluster file. Later runs use the same ones. See kubewright artifacts lock --help.',
+      'The first run writes the digests of all binaries and images into cluster.lock, next to the cluster file. Later runs use the same ones. See kubewright artifacts lock --help.',
       'A user other than root (ssh.user in the cluster file) becomes root with sudo. kubewright tries a password on one machine first, and once on each.',
       'Ctrl-C starts no new step and waits for running ones. A second Ctrl-C ends kubewright, and running steps finish on their nodes.',
     ].join('\n'),
@@ -86,7 +86,7 @@ export const planCommand = buildCommand<PlanFlags, []>({
       'Looks at every machine and shows what apply would do: what happens to which nodes, what restarts, and which --allow flags apply needs. It does not change the nodes.',
       '--details shows every step in order, with reasons, file diffs and commands. The JSON always contains them.',
       '-o markdown prints a comment for a pull request: the summary, and the details in a folded block. -o html prints one page that needs no other file.',
-      'If programs or images are missing in the cache, plan downloads or builds them after a first look at the machines. A build takes about 15 minutes on 2 cores. kubewright artifacts ensure does this earlier.',
+      'If binaries or images are missing in the cache, plan downloads or builds them after a first look at the machines. A build takes about 15 minutes on 2 cores. kubewright artifacts ensure does this earlier.',
     ].join('\n'),
     examples: [
       'kubewright plan',

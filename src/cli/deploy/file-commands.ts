@@ -33,6 +33,13 @@ export const initCommand = buildCommand<InitFlags, []>({
       },
       ...sudoFlags,
       kubernetesVersion: {
+        kind: 'parsed',
+        parse: plainVersion,
+        optional: true,
+        hidden: true,
+        brief: 'the old name of --kubernetes',
+      },
+      kubernetes: {
         ...text,
         parse: plainVersion,
         proposeCompletions: proposeKubernetesVersions,
@@ -61,7 +68,7 @@ export const initCommand = buildCommand<InitFlags, []>({
     text: [
       'Writes a valid cluster file with comments. Nodes without a name get cp-1, cp-2, w-1 and so on. If you name no node, the file contains examples to replace.',
       'If SSH needs another address, a DNS name or an alias, write ADDRESS@HOST. With only @HOST or a name, kubewright logs in and asks the machine for its private address.',
-      'It asks upstream and the Go module proxy for the newest release of Kubernetes, unless you name one with --kubernetes-version. It replaces an existing file only with --force.',
+      'It asks upstream and the Go module proxy for the newest release of Kubernetes, unless you name one with --kubernetes. It replaces an existing file only with --force.',
     ].join('\n'),
     usage: [
       '[--control-plane [NAME=]ADDRESS]... [--worker [NAME=]ADDRESS]... ' +

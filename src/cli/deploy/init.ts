@@ -12,6 +12,8 @@ export interface InitFlags extends HostKeysFlag, SudoFlags {
   readonly worker?: readonly string[];
   readonly user: string;
   readonly identityFile?: string;
+  readonly kubernetes?: string;
+  /** The old name of `--kubernetes`. */
   readonly kubernetesVersion?: string;
   readonly jump?: string;
   readonly nodeCidr?: string;
@@ -28,10 +30,9 @@ export async function init(
   { name, controlPlane = [], worker = [], podCidr, serviceCidr, out, force = false, ...rest }: InitFlags,
 ): Promise<void> {
   const { newClusterFile, writeClusterFile, newestRelease } = await this.verbs.init();
+  const named = rest.kubernetes ?? rest.kubernetesVersion;
   const { version, why } =
-    rest.kubernetesVersion === undefined
-      ? await newestRelease({ signal: this.interruption.signal })
-      : { version: rest.kubernetesVersion };
+    named === undefined ? await newestRelease({ signal: this.interruption.signal }) : { version: named };
   if (why !== undefined)
     say(this.terminal, `the file gets Kubernetes ${version}: ${why}. To see others, run kubewright versions`);
   const request = {

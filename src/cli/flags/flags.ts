@@ -46,7 +46,7 @@ export const sourceFlag = {
     optional: true,
     placeholder: 'SOURCE',
     brief:
-      'where programs and images come from: go, upstream or bundle:DIR; by default kubewright chooses one and reports it',
+      'where binaries and images come from: go, upstream or bundle:DIR; by default kubewright chooses one and reports it',
   },
 } as const;
 

@@ -24,7 +24,7 @@ export const hostKeysFlag = {
     kind: 'boolean',
     optional: true,
     withNegated: false,
-    brief: 'accept unknown SSH host keys of new machines; a run pins them in the lock',
+    brief: 'accept unknown SSH host keys of new machines; a run pins them in cluster.lock',
   },
 } as const;
 

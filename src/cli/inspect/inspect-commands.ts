@@ -137,7 +137,7 @@ export const tunnelCommand = buildCommand<TunnelFlags, string[]>({
     brief: 'reach the API through SSH',
     text: [
       'Forwards a port on 127.0.0.1 to the API, through any control plane that answers, until Ctrl-C. kubewright kubeconfig --tunnel writes a kubeconfig for it.',
-      "A command gets its own tunnel, and the administrator's login in KUBECONFIG. The exit code is that of the command.",
+      "A command gets its own tunnel, and the administrator's credentials in KUBECONFIG. The exit code is that of the command.",
     ].join('\n'),
     usage: ['[--file FILE] [--port PORT]', '[--file FILE] -- COMMAND...'],
     examples: ['kubewright tunnel', 'kubewright tunnel -- kubectl get nodes'],

@@ -52,7 +52,7 @@ export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
         parse: String,
         optional: true,
         placeholder: 'NAME',
-        brief: "issue a short-lived login for this user, instead of the administrator's",
+        brief: "issue a short-lived certificate for this user, instead of the administrator's",
       },
       group: {
         kind: 'parsed',
@@ -67,7 +67,7 @@ export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
         parse: String,
         optional: true,
         placeholder: 'TIME',
-        brief: 'with --user: how long the login is valid, from 10m to 365d; by default 8h',
+        brief: 'with --user: how long the certificate is valid, from 10m to 365d; by default 8h',
       },
     },
     aliases: { f: 'file' },
@@ -77,7 +77,7 @@ export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
     text: [
       'Prints a kubeconfig with spec.endpoint.external, else with spec.endpoint.virtualAddress, else with the address of a healthy control plane. It gives full access to the cluster.',
       'It tries the address from your workstation. If a control plane answers only at its ssh.host, it writes that.',
-      'With --user, the cluster signs a new login. It has only the rights that RBAC gives that user and the groups. Kubernetes cannot revoke it before it expires.',
+      'With --user, the cluster signs a new certificate. It has only the rights that RBAC gives that user and the groups. Kubernetes cannot revoke it before it expires.',
       '--merge adds it to an existing kubeconfig, or updates the entry of an earlier merge. Other entries and the current context stay. A copy of the old file is next to it.',
     ].join('\n'),
     usage: [

@@ -107,7 +107,7 @@ const up = buildCommand<LabUpFlags, []>({
     text:
       'Creates a lab, or adds missing machines, and starts all of them. It ends when each answers on SSH.\n' +
       `Systems: ${BUILT_SYSTEMS.join(', ')}.\n` +
-      `Publishers' cloud images: ${CLOUD_SYSTEMS.join(', ')}.`,
+      `Upstream's cloud images: ${CLOUD_SYSTEMS.join(', ')}.`,
     examples: [
       'kubewright lab up',
       'kubewright lab up --name two --control-planes 1 --workers 2',

@@ -13,7 +13,6 @@ import { carryOut, previewFirst, type Wording } from './carry-out.ts';
 import { completeCommand } from './complete-commands.ts';
 import { invocationOf, isUnattended } from './invocation.ts';
 import { settleContextOf, withFleet } from './with-fleet.ts';
-import { renderOutline } from '../../render/summary.ts';
 
 /** A command that plans one kind of change and carries it out. */
 export interface PlannedCommand<P extends RunnablePlan = RunnablePlan>
@@ -90,7 +89,7 @@ function wordingOf<P extends RunnablePlan>(
   flags: CarryOutFlags,
   { again, hint }: { readonly again: string; readonly hint: string },
 ): Wording<P> {
-  const { command, goal, next, notes, proposal = () => renderOutline } = wish;
+  const { command, goal, next, notes, proposal } = wish;
   return {
     again,
     proposal,

@@ -16,6 +16,7 @@ import { exitWith, type CliContext, type Interruption } from '../context.ts';
 import { answer, say, show, type Words } from '../terminal.ts';
 import { canAsk, leaveAll, type Invocation } from './invocation.ts';
 import { sayRefused } from './skipped-steps.ts';
+import { renderOutline } from '../../render/summary.ts';
 
 /** What a command prints about its operation. */
 export interface Wording<P> {
@@ -23,7 +24,7 @@ export interface Wording<P> {
   readonly again: string;
   /** The plan of `--dry-run`. */
   readonly preview: (planned: P) => Words<PlanJson>;
-  /** The plan before the question. Default: as in the preview, if it has steps. */
+  /** The plan before the question. Default: its outline. */
   readonly proposal?: ((planned: P) => Words<PlanJson>) | undefined;
   /** Lines after the plan. */
   readonly notes?: (planned: P) => readonly string[];
@@ -81,8 +82,7 @@ function requesterOn<P extends RunnablePlan>(
   const { terminal } = context;
   return {
     show: (planned) => {
-      const words = wording.proposal ?? (planned.json.steps.length > 0 ? wording.preview : undefined);
-      if (terminal.format === 'text' && words !== undefined) show(terminal, planned.json, words(planned));
+      if (terminal.format === 'text') show(terminal, planned.json, wording.proposal?.(planned) ?? renderOutline);
       sayNotes(context, planned, wording);
     },
     agrees: async (planned) => {

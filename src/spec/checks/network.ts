@@ -44,7 +44,7 @@ export const checkPluginVersion: Check = ({ spec }, { minor }) => {
     {
       code: 'plugin-untested',
       path: ['spec', 'kubernetes', 'version'],
-      message: `${which} is tested only up to Kubernetes ${tested}`,
+      message: `${which} is not tested with Kubernetes after ${tested}`,
     },
   ];
 };

@@ -66,7 +66,7 @@ const LISTS = {
   'adopt-converts': [
     'adopt converts this',
     'kubewright keeps only its own layout',
-    'nothing. adopt --undo goes back, unless etcd moves to other machines',
+    'nothing. adopt --undo goes back, unless etcd moves from other machines',
   ],
   'adopt-keeps': [
     'this stays as it is, and stays yours',

@@ -13,6 +13,7 @@ import type { PlannedHandOver } from '../run/hand-over/hand-over-operation.ts';
 interface HandOverFlags extends CarryOutFlags, SourceFlag, Pick<RunFlags, 'allow'> {
   readonly writeOnly?: boolean;
 }
+import { renderSummary } from '../../../render/summary.ts';
 
 export async function handOver(context: CliContext, flags: HandOverFlags): Promise<void> {
   const { file, source, verify, writeOnly = false } = flags;
@@ -42,6 +43,7 @@ function wordingOf(flags: HandOverFlags): Wording<PlannedHandOver> {
   return {
     again,
     preview: () => (plan, paint) => renderPlan(plan, { paint, nothing: goal }),
+    proposal: () => (plan, paint) => renderSummary(plan, { paint, members: [] }),
     notes: ({ notes }) => notes,
     unasked: () => ({ command: 'adopt --hand-over', hint: 'add --dry-run to see the plan, or --yes to run it' }),
     closing: ({ edits }, { verification }) => ({

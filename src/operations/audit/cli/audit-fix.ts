@@ -8,6 +8,7 @@ import { findingLines, groupsOf, headOf, sumUp } from '../../../render/findings.
 import { nameRanges } from '../../../util/name-ranges.ts';
 import { harmlessValue } from '../../../render/harmless.ts';
 import { renderPlan } from '../../../render/plan.ts';
+import { renderOutline } from '../../../render/summary.ts';
 import { visibleJson } from '../../../util/hidden-characters.ts';
 import { carryOut, previewFirst } from '../../../cli/run/carry-out.ts';
 import { exitWith, type CliContext } from '../../../cli/context.ts';
@@ -53,11 +54,11 @@ export async function auditFix(
     operation: { command: COMMAND, plan: () => planClusterRepair({ ...request, purpose: invocation.purpose }) },
     wording: {
       again,
-      preview: (planned) => wordsOf(planned, { hasPlan: true }),
+      preview: (planned) =>
+        wordsOf(planned, (plan, paint) => renderPlan(plan, { paint, nothing: GOAL, ownValues: planned.ownValues })),
       proposal: (planned) => {
         shown = planned.report;
-        // Without steps, the closing line says that there is nothing to do.
-        return wordsOf(planned, { hasPlan: planned.json.steps.length > 0 });
+        return wordsOf(planned, renderOutline);
       },
       notes: ({ byHand }) =>
         terminal.format === 'json' ? byHandLines(byHand).map((line) => `manual steps: ${line}`) : [],
@@ -72,17 +73,10 @@ export async function auditFix(
 }
 
 /** The findings, the manual steps and the plan. */
-function wordsOf(
-  { report, byHand, ownValues }: PlannedRepair,
-  { hasPlan }: { readonly hasPlan: boolean },
-): Words<PlanJson> {
+function wordsOf({ report, byHand }: PlannedRepair, planWords: Words<PlanJson>): Words<PlanJson> {
   const found = harmlessValue({ report, byHand });
   return (plan, paint) =>
-    [
-      renderAudit(found.report, paint),
-      renderByHand(found.byHand, paint),
-      hasPlan ? renderPlan(plan, { paint, nothing: GOAL, ownValues }) : '',
-    ]
+    [renderAudit(found.report, paint), renderByHand(found.byHand, paint), planWords(plan, paint)]
       .filter((block) => block !== '')
       .join('\n');
 }

@@ -52,7 +52,7 @@ const create = buildCommand<BackupFlags, []>({
     brief: 'write an encrypted backup of the cluster',
     text: [
       'Writes one encrypted file with a snapshot of etcd, the keys of the cluster, the cluster file and its lock file. It changes nothing on the nodes, and needs no API server.',
-      'For S3, the login and the address come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.',
+      'For S3, the credentials and the address come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.',
       'Only the secret key of a recipient can decrypt it. age-keygen -o backup.key makes a pair of keys and prints the recipient. Keep the secret key elsewhere than the backups.',
     ].join('\n'),
     usage: ['--out DIR --recipient age1... [--file FILE]', '--out DIR --recipients-file FILE [--file FILE]'],

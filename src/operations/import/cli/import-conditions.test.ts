@@ -139,6 +139,11 @@ it.each([
   [mirror('capabilities: [pull]'), /mirrors \(capabilities of item 1\)/],
   [pools('auto_assign: false'), /metallb_config \(b\)/],
   ['kube_webhook_token_auth: "{{ a | bool }}"', /may block adopt.*\n {2}kube_webhook_token_auth .*only Ansible knows/],
+  [
+    'kube_encrypt_secret_data: "{{ a | bool }}"\nkube_encryption_algorithm: aescbc',
+    /may block adopt.*\n {2}kube_encryption_algorithm .*only Ansible knows whether/,
+  ],
+  ['containerd_version: 1.5.8', /may block adopt.*\n {2}containerd_version .*before 1.6/],
   ['kube_kubeadm_apiserver_extra_args: { token-auth-file: /a }', /may block adopt.*\n {2}kube_kubeadm_apiserver/],
   ['kube_proxy_conntrack_min: 131072', /found nothing that blocks/],
   ['kube_version: v1.29.1', /will block adopt.*\n {2}kube_version {2}group_vars\/all.yml:1/],

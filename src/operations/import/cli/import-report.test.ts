@@ -22,7 +22,7 @@ it('starts with what a new cluster lacks, and only counts variables without a co
   });
   expect(report).toMatchInlineSnapshot(`
     "left out: dashboard_enabled, cert_manager_enabled, cert_manager_dns_config  group_vars/all.yml:8 and 2 other places  import does not convert this add-on. Add it under spec.addons
-    note: b-1: in no group of the cluster, so not in spec.nodes
+    note: b-1: neither in kube_node nor in kube_control_plane, so not in spec.nodes
     converted: kube_version, kube_proxy_mode
     not listed: 9 variables without a consequence
     verdict: import found nothing that blocks adopt. adopt --check decides

@@ -40,7 +40,7 @@ const renew = buildCommand<CarryOutFlags, []>({
   docs: describeCommand({
     brief: 'renew the certificates now, also after they have expired',
     text: [
-      'Renews the certificates of all control planes, one after another, behind the quorum check. It restarts the components that use them, and checks which certificates the ports show.',
+      'Renews the certificates of all control planes, one after another, and only while etcd keeps its quorum. It restarts the components that use them, and checks which certificates the ports show.',
       'It also works after everything has expired and no API server answers. Then it uses only SSH and the files on the nodes, and gives new certificates to kubelets whose own have expired.',
       'Kubelets with a valid certificate renew it themselves. CAs stay as they are. If the command is interrupted, run it again.',
     ].join('\n'),
@@ -104,7 +104,7 @@ const saKey = buildCommand<RotateSaKeyFlags, []>({
     brief: 'replace the key that signs service account tokens',
     text: [
       'Makes a new key for the tokens with which pods log in to the API, and gives all pods new tokens. Pods keep running.',
-      'First every API server accepts the new key too, then all of them sign with it, and then the old key is removed. Each round starts when all API servers have passed the one before. It takes about 12 minutes for three control planes. Five of them are for programs that read their token only from time to time.',
+      'First every API server accepts the new key too, then all of them sign with it, and then the old key is removed. Each round starts when all API servers have passed the one before. It takes about 12 minutes for three control planes. For five minutes, it waits for programs that read their token only from time to time.',
       'Tokens that people made stop working, and so do copies of tokens in Secrets. To replace them first, run the command with --keep-old, and later without it.',
       'All nodes must be reachable. If the command is interrupted, run it again: it continues.',
     ].join('\n'),
@@ -141,7 +141,7 @@ const encryptionKey = buildCommand<CarryOutFlags, []>({
     text: [
       'Adds a new key on every control plane, encrypts all Secrets with it, and removes the old key. The API servers keep running, and Secrets stay readable. It takes about three minutes, because API servers look for new keys once a minute.',
       'All control planes must be reachable. If the command is interrupted, run it again: it finishes the replacement.',
-      'Older backups of etcd need the old key. Keep a copy of /etc/kubewright/api-server/encryption.json with each backup.',
+      'Backups of kubewright contain their key. If you take snapshots of etcd yourself, keep a copy of /etc/kubewright/api-server/encryption.json with each.',
     ].join('\n'),
     examples: [
       'kubewright rotate encryption-key --dry-run',

@@ -37,7 +37,7 @@ export function readYaml({ path, text }: TextFile): Dictionary {
   if (error !== undefined)
     throw inventoryError(
       placeOf(error.pos[0]),
-      `this is not valid YAML (${error.code.toLowerCase().replaceAll('_', ' ')})`,
+      `this is not valid YAML (${error.code === 'BLOCK_AS_IMPLICIT_KEY' ? 'check the colons here, and the indentation of the next line' : error.code.toLowerCase().replaceAll('_', ' ')})`,
     );
   if (second !== undefined) throw inventoryError(placeOf(second.range[0]), 'a second YAML document starts here');
   const value = valueOf(withoutAliases(document, placeOf), placeOf) ?? new Map();

@@ -116,6 +116,11 @@ export const DOUBTS: Readonly<Record<string, Blocker>> = {
   kube_config_dir: { what: "files that are not at kubeadm's paths" },
   etcd_extra_vars: { what: 'flags of etcd that kubewright sets itself', on: isEtcdMember },
   cilium_identity_allocation_mode: { what: "Cilium's data in etcd", on: (node) => node.hasPlugin('cilium') },
+  containerd_version: {
+    what: 'containerd before 1.6',
+    on: hasContainerd,
+    when: (version) => /^v?1\.[0-5]\./.test(textOf(version) ?? ''),
+  },
   containerd_registry_auth: { what: 'logins in the configuration of containerd', on: hasContainerd },
   containerd_extra_args: { what: 'logins, folders and addresses in the settings of containerd', on: hasContainerd },
 };

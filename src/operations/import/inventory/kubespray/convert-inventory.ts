@@ -74,7 +74,7 @@ export function convertInventory(
   const first = machines.find(isControlPlane);
   if (first === undefined)
     throw new AppError('inventory-invalid', `${path} has no host in the group kube_control_plane`, {
-      hint: 'name the inventory that you give to Kubespray with -i',
+      hint: 'name the inventory that you give to Kubespray with -i. In YAML, a group lists its hosts under the key hosts',
     });
   const etcd = machines.find(isEtcdMember) ?? first;
   const bastion = machines.find(({ name, groups }) => name === 'bastion' || groups.has('bastion'));
@@ -187,7 +187,7 @@ function differencesOf(machines: readonly Machine[], first: Machine): readonly s
     ),
     ...about(
       (each) => !isNode(each) && !isEtcdMember(each) && !each.groups.has('ungrouped'),
-      'in no group of the cluster, so not in spec.nodes',
+      'neither in kube_node nor in kube_control_plane, so not in spec.nodes',
     ),
     ...ifSo(ungrouped > 0, `${count(ungrouped, 'host')} without a group: not in spec.nodes`),
     ...settingNotes(first),

@@ -8,6 +8,7 @@ import { draftMirrors } from './draft-mirrors.ts';
 import { draftRegistries } from './draft-registries.ts';
 import { asYaml, withText, type Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
+import { shownName } from './left-out.ts';
 
 const NETWORK = ['spec', 'network'];
 const VIRTUAL_ADDRESS = ['spec', 'endpoint', 'virtualAddress'];
@@ -41,8 +42,10 @@ function draftNetwork(draft: Draft, first: Machine): void {
   const isAddon = name === 'custom_cni' && draftCustomPlugin(draft, first);
   const own = /^(flannel|calico|cilium)$/.test(name) ? name : 'none';
   draft.set(path, isUnknown(plugin.value) ? plugin : { ...plugin, value: isAddon ? 'addon' : own }, 'needed');
-  if (!isAddon && /^(weave|canal|kube-ovn|kube-router|macvlan|custom_cni)$/.test(name))
-    draft.notes.push(`kubewright has no preset for ${name}. In a new cluster, you install the plugin yourself`);
+  if (!isAddon && own === 'none' && !['', 'none', 'cni', 'cloud'].includes(name))
+    draft.notes.push(
+      `kubewright has no preset for ${shownName(name)}. In a new cluster, you install the plugin yourself`,
+    );
   draft.set([...NETWORK, 'podCIDR'], first.take('kube_pods_subnet'), 'needed');
   draft.set([...NETWORK, 'serviceCIDR'], first.take('kube_service_addresses'), 'needed');
 }

@@ -133,6 +133,8 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     /^(container_manager$|containerd_|docker_|crio_|kata_|gvisor_)/,
     'kubewright installs containerd itself. Write further settings and runtimes in spec.containerd',
   ],
+  [/^local_path_provisioner_/, 'spec.addons.storage takes only the path. Its storage class is always the default'],
+  [/^audit_(log|policy)_/, 'import converts it only if kubernetes_audit is true'],
   [
     new RegExp(`^(${ADDONS.join('|')}|ingress_alb|alb_ingress|registry|csi_snapshot_controller)_`),
     'import does not convert this add-on. Add it under spec.addons',
@@ -142,7 +144,10 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     /^(kubernetes_)?audit_webhook|^kube_webhook_/,
     'the address of a webhook may be a secret. Write its kubeconfig into a file, and name that in spec.controlPlane.files',
   ],
-  [/^etcd_/, 'kubewright runs etcd as a static pod on each control plane. Set further flags in spec.controlPlane.etcd'],
+  [
+    /^etcd_/,
+    'import takes only some flags, and only from the hosts of etcd. Set further flags in spec.controlPlane.etcd',
+  ],
   [/^ntp_/, 'the files of a time service depend on the distribution. Write them under spec.os.files'],
   [
     /^external_\w*(cloud|openstack|vsphere|oci)/,
@@ -191,6 +196,8 @@ export function leftOutOf(
 }
 
 function whyUnused(name: string, value: Value, usedNames: ReadonlySet<string>): string {
+  if (/^ansible_(ssh_)?pass(word)?$/.test(name)) return 'kubewright logs in only with an SSH key';
+  if (/^ansible_(become|sudo)_pass(word)?$/.test(name)) return 'give the password of sudo with --ask-sudo-password';
   if (isSecretName(name)) return 'it may be a secret';
   if (isUnknown(value)) return value.unknown;
   if (usedNames.has(name)) return 'the file has the value of another host';

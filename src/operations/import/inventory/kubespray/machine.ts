@@ -43,6 +43,7 @@ export class Machine {
   readonly groups: ReadonlySet<string>;
   readonly place: Place;
   readonly #input: MachineInput;
+  #unknownReads = 0;
 
   constructor(input: MachineInput) {
     this.name = input.host.name;
@@ -62,7 +63,16 @@ export class Machine {
 
   /** The value of a variable that does not go into the cluster file. */
   peek(name: string): Value | undefined {
-    return this.#find(name, new Set())?.value;
+    const value = this.#find(name, new Set())?.value;
+    if (isUnknown(value)) this.#unknownReads += 1;
+    return value;
+  }
+
+  /** Undefined if the answer rests on a variable whose value only Ansible knows. */
+  answer(question: (node: Machine) => boolean): boolean | undefined {
+    const before = this.#unknownReads;
+    const answer = question(this);
+    return this.#unknownReads === before ? answer : undefined;
   }
 
   /** For a value that another setting needs. */

@@ -4,7 +4,7 @@ import {
   untriedParts,
   type AdoptionTraits,
 } from '../../../../model/adoption-risks.ts';
-import { isRelease } from '../../../../model/kubernetes-version.ts';
+import { isBefore, isRelease } from '../../../../model/kubernetes-version.ts';
 import { LEAST_CONTROL_PLANES_FOR_MOVE } from '../../../../model/quorum.ts';
 import { formatPath } from '../../../../spec/document-path.ts';
 import { plainVersion } from '../../../../util/plain-version.ts';
@@ -65,12 +65,18 @@ function ofTable(
   return Object.entries(table).flatMap(([name, { what, on, when }]) =>
     nodes.flatMap((node) => {
       const place = node.definition(name)?.place;
-      if (place === undefined || !node.isChanged(name) || on?.(node) === false) return [];
+      if (place === undefined || !node.isChanged(name)) return [];
+      const applies = on === undefined || node.answer(on);
+      if (applies === false) return [];
       const value = node.peek(name) ?? null;
       const why = `adopt rejects ${what}`;
       if (hasUnknown(value))
         return [{ name, place, why: `only Ansible knows the value, and ${why}`, isCertain: false }];
-      return when?.(value, node) === false ? [] : [{ name, place, why, isCertain }];
+      const blocks = when === undefined || node.answer(() => when(value, node));
+      if (blocks === false) return [];
+      return applies === undefined || blocks === undefined
+        ? [{ name, place, why: `only Ansible knows whether it applies, and ${why}`, isCertain: false }]
+        : [{ name, place, why, isCertain }];
     }),
   );
 }
@@ -142,7 +148,9 @@ function traitsOf(machines: readonly Machine[], first: Machine, isWorstCase: boo
   const orUnknown = (isSo: boolean, node: Machine, ...names: readonly string[]): boolean =>
     names.some((name) => node.isUnknown(name)) ? isWorstCase : isSo;
   const isOn = (name: string): boolean => orUnknown(first.isOn(name), first, name);
-  const version = plainVersion(textOf(first.peek('kube_version')) ?? '');
+  const versionOf = (node: Machine): string => plainVersion(textOf(node.peek('kube_version')) ?? '');
+  const releases = machines.filter(isNode).map(versionOf).filter(isRelease);
+  const version = releases.reduce((oldest, each) => (isBefore(each, oldest) ? each : oldest), versionOf(first));
   const plugin = shownName(textOf(first.peek('kube_network_plugin')) ?? '');
   const isOpen = first.isUnknown('kube_network_plugin') || ['custom_cni', 'cni', 'none'].includes(plugin);
   const isOtherPlugin = isOpen ? isWorstCase : !['calico', 'flannel'].includes(plugin);
