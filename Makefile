@@ -7,7 +7,7 @@ BIN := node_modules/.bin
 TSX := $(BIN)/tsx
 # A commit, as in `make soak SINCE=main`.
 SINCE :=
-# Topics of long tests or single ones, as in `make soak TOPIC=backup,upgrade/etcd`.
+# Topics of long tests or single ones, as in `make soak TOPIC=lives,upgrade/etcd`.
 TOPIC :=
 # For `make conformance`: network, policies or all, and the file of a running cluster.
 SUITE := network

@@ -12,7 +12,7 @@ const BUILD = `artifacts ensure ${defaultVersion}`;
 it.each([
   ['simulation', ['simulation/sweep']],
   ['lives/keys', [BUILD, 'lives/keys']],
-  ['upgrade/troubled', [BUILD, 'artifacts ensure 1.37.3', 'upgrade/troubled']],
+  ['upgrade/next-minor', [BUILD, 'artifacts ensure 1.37.3', 'upgrade/next-minor']],
   ['network/ipvs', [BUILD, 'install QEMU', 'network/ipvs']],
   ['back', []],
 ])('prepares and runs only what %s needs', (wanted, checks) => {

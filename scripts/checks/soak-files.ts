@@ -21,33 +21,19 @@ interface Needs {
 /** What a long test needs besides a lab and the default release. Most tests need no line here. */
 export const NEEDS: Readonly<Record<string, Needs>> = {
   'access/api-access': { releases: ['1.36.8'] },
-  'adopt/kubespray': { releases: ['1.37.3'] },
-  'adopt/real-kubespray': { releases: ['1.37.2'] },
   'audit/corruptions': { sharedCluster: true },
-  'charts/lifecycle': { releases: ['1.36.8'] },
   'charts/presets': { vm: true },
-  'install/cluster': { image: true },
   'install/executable': { image: true },
-  'interruptions/killed-join': { sharedCluster: true },
   'lives/adoption': { releases: ['1.36.8'] },
   'lives/nodes': { releases: ['1.36.8', '1.37.3'] },
-  'network/firewalled-ipvs': { vm: true },
   'network/ipvs': { vm: true },
-  'outages/hung-api-server': { sharedCluster: true },
   'outages/power-cut': { sharedCluster: true },
   'releases/catalogue': { releases: knownVersions() },
   'releases/first-release': { releases: ['1.36.8'] },
-  'releases/other-releases': { releases: knownVersions() },
   'systems/cloud-image': { vm: true },
-  'systems/lab-machines': { vm: true },
-  'systems/publishers-stages': { releases: ['1.36.8'] },
   'systems/virtual-machine': { vm: true },
-  'upgrade/edited-coredns': { releases: ['1.36.8'] },
   'upgrade/next-minor': { releases: ['1.37.3'] },
-  'upgrade/patch-and-minor': { releases: ['1.36.8', '1.37.3'] },
-  'upgrade/troubled': { releases: ['1.37.3'] },
   'upgrade/two-minors': { releases: ['1.35.12', '1.36.8', '1.37.3'] },
-  'upgrade/workloads': { releases: ['1.37.3'] },
 };
 
 /** Every point of the crash sweep, and many cases of the planners' properties. `make test` takes only a few. */

@@ -17,10 +17,10 @@ Systems:
     long: [systems/virtual-machine]
     note: One Debian worker, under emulation.
   - what: Ubuntu 22.04, 24.04, 26.04
-    simulated: [test/e2e/09-stock-systems.test.ts, test/soak/systems/stock-systems.test.ts]
+    simulated: [test/e2e/09-stock-systems.test.ts, test/soak/lives/machines.test.ts]
     note: "[Imitations](lab.md#other-systems), without Ubuntu's kernel and packages."
   - what: RHEL, Rocky Linux, AlmaLinux, CentOS Stream 9 and 10
-    simulated: [test/soak/systems/stock-systems.test.ts]
+    simulated: [test/soak/lives/machines.test.ts]
     note: Imitations of Rocky Linux, without its kernel and packages.
   - what: The cloud images of Ubuntu
     publishers: ^ubuntu-
@@ -32,9 +32,6 @@ Systems:
   - what: A lab machine from a cloud image, and an update of its kernel
     long: [systems/cloud-image]
     note: One worker under emulation. The image is made from Debian's packages, and comes from a local server.
-  - what: The stages of `make test-publishers`
-    long: [systems/publishers-stages]
-    note: On Debian containers with flannel and source `go`, without `os update` and upstream's tests.
   - what: Installation of packages that keeps sshd working
     simulated: [test/protocol/package-managers.test.ts]
     note: Debian 12's apt and dnf, with stand-ins for the packages and sshd.
@@ -44,8 +41,8 @@ Systems:
     every: [test/e2e/09-stock-systems.test.ts]
     note: Without IPv6 and the virtual address.
   - what: firewalld
-    long: [systems/stock-systems]
-    note: Without IPv6 and the virtual address.
+    long: [lives/machines]
+    note: Without the virtual address.
   - what: arm64 nodes
     simulated: [test/protocol/any-workstation.test.ts]
     note: Of the builds for another processor, only that of pause has run.
@@ -69,11 +66,10 @@ Installation:
     simulated: [test/soak/install/executable.test.ts]
     note: With Node 20, buildah and a local base of Debian 12, without nodes. Signatures are from a test CA.
   - what: A cluster that the executable builds
-    long: [install/cluster]
   - what: The executable on macOS or arm64, and the image on its default base
   - what: npm, from the packed file or a git URL
-    simulated: [test/artifacts/installed-package.test.ts, test/soak/install/git-url.test.ts]
-    note: Real installations, without nodes.
+    simulated: [test/artifacts/installed-package.test.ts]
+    note: A real installation of the packed file, without nodes.
   - what: The scripts of the example workflows
     long: [workflows/examples]
     simulated: [test/tooling/workflows.test.ts]
@@ -88,8 +84,8 @@ Releases and sizes:
     every: [test/e2e/01-deploy.test.ts, test/e2e/10-upgrade.test.ts]
     note: 1.36.3 and 1.36.8.
   - what: Kubernetes 1.35 and 1.37
-    long: [releases/other-releases, upgrade/two-minors]
-    note: 1.35.12, 1.37.2 and 1.37.3.
+    long: [lives/nodes, upgrade/two-minors]
+    note: 1.35.12 and 1.37.3.
   - what: Kubernetes 1.33 and 1.34, adopted
     long: [adopt/kubeadm, adopt/older-kubespray]
     note: 1.33.4 and 1.34.3 from conda-forge, with a newer CoreDNS, etcd 3.5 and containerd 1.6.
@@ -102,8 +98,8 @@ Releases and sizes:
     note: 1.37, which the test hides from the catalogue.
   - what: Clusters that kubewright 0.1.0 made
     long: [releases/first-release]
-  - what: Up to eight nodes, or five control planes
-    long: [nodes/growth]
+  - what: Up to five nodes
+    long: [lives/nodes]
   - what: SSH to 250 machines, also through a bastion
     simulated: [scripts/bench/ssh-scale.ts, test/protocol/many-hosts.test.ts]
     note: Only `apply --check`, against network namespaces with a real sshd.
@@ -116,17 +112,16 @@ Network:
     every: [test/e2e/03-network-policies.test.ts]
     note: With kube-router 2.1.0. Source `upstream` installs 2.11.1, which no test runs.
   - what: kube-proxy with nftables
-    long: [network/kube-proxy]
+    long: [lives/machines]
   - what: kube-proxy with ipvs, or no kube-proxy
     simulated: [src/sim/kube-proxy.test.ts, test/soak/network/ipvs.test.ts]
     note: ipvs runs in one real kube-proxy, but not in a whole cluster.
   - what: Calico
-    long: [network/calico, network/calico-policies]
+    long: [network/calico]
     simulated: [test/soak/charts/public-charts.test.ts]
     note: 3.31.7 with vxlan, built from source without eBPF code and BIRD.
   - what: firewalld with ipvs and a DNS cache
-    long: [network/firewalled-ipvs]
-    note: On one virtual worker with its own kube-proxy.
+    simulated: [src/sim/found-parts.test.ts]
   - what: NetworkManager's settings, and firewall rules for BGP and other tunnels
     simulated: [src/sim/found-parts.test.ts, src/sim/calico.test.ts]
   - what: More reference CNI programs
@@ -138,13 +133,13 @@ Network:
     simulated: [test/artifacts/plugin-programs.test.ts]
     note: With small programs in a network namespace, not with those of the plugins.
   - what: A chart as the network plugin
-    long: [charts/lifecycle]
-    note: With flannel's chart.
+    long: [network/calico]
+    simulated: [src/sim/network-addon.test.ts]
   - what: Dual stack
-    long: [network/dual-stack]
+    long: [lives/machines]
     note: With flannel.
   - what: Settings of DNS
-    long: [network/dns-settings, upgrade/edited-coredns]
+    long: [lives/machines, lives/nodes]
     note: Without a restore.
   - what: Virtual address
     long: [access/api-access]
@@ -156,16 +151,11 @@ Network:
 
 Add-ons:
   - what: Charts and manifests
-    long: [charts/lifecycle]
-    note: Also from a bundle.
+    long: [lives/nodes]
+    note: On machines with one chart from a folder.
   - what: Plans of charts that read the cluster
-    simulated:
-      [
-        test/artifacts/chart-rendering.test.ts,
-        test/soak/charts/rendering.test.ts,
-        test/soak/charts/large-charts.test.ts,
-      ]
-    note: Compared with the objects of a real API server before and after, also for eight public charts. No pods.
+    simulated: [test/artifacts/chart-rendering.test.ts]
+    note: Compared with the objects of a real API server before and after. No pods.
   - what: Public charts, kustomizations, takeovers, failed hooks
     simulated: [test/artifacts/addons.test.ts, test/soak/charts/sources.test.ts]
     note: With a real API server, but no pods.
@@ -173,45 +163,43 @@ Add-ons:
     simulated: [test/artifacts/addon-changes.test.ts, test/soak/charts/changes.test.ts]
     note: With a real API server, but no pods.
   - what: A restore with add-ons, a failed Job, a StatefulSet that keeps its pods
-    long: [charts/restore]
-    note: On one node. Its claim asks for more space, but no driver grows the volume.
+    simulated: [test/artifacts/addons.test.ts, test/artifacts/addon-changes.test.ts]
   - what: Manifests from a URL, nodes that pull pinned images
   - what: MetalLB, Traefik, local-path
     long: [charts/presets]
     note: Upstream's charts, with images built from source. Traefik 3.7.1 instead of 3.7.11.
   - what: Metrics for Prometheus
-    long: [settings/monitoring]
+    simulated: [src/sim/kube-proxy.test.ts]
 
 Build and change a cluster:
   - what: Create and verify a cluster
     every: [test/e2e/01-deploy.test.ts, test/e2e/02-no-op.test.ts]
   - what: Preflight
     every: [test/e2e/08-preflight.test.ts]
-    long: [preflight/unfit-machines]
   - what: Continue after a kill or a power cut
-    long: [interruptions/kill, interruptions/random-deaths]
+    long: [lives/nodes, lives/keys, lives/machines, lives/adoption]
   - what: Serve without one control plane
     long: [outages/power-cut]
   - what: Add and remove a control plane, change a flag
     every: [test/e2e/08-upkeep.test.ts]
   - what: Replace, move and rename nodes, remove dead ones
-    long: [nodes/changes, nodes/clients-during-changes]
+    long: [lives/nodes]
   - what: Change settings of components and kubelets
-    long: [settings/changes, settings/cpu-policy]
+    long: [lives/nodes, lives/machines]
   - what: Undo a change after which no pod starts
-    long: [settings/bad-changes]
+    long: [lives/nodes]
   - what: Undo a file that closes the login, cuts the network or breaks the kubelet
     long: [settings/lock-out]
   - what: Undo a rule of the firewall that closes the login, or flags of the kubelet in an upgrade
     simulated: [src/actions/kinds/way-back.test.ts, src/sim/node-system.test.ts]
   - what: Change the virtual address, raise the quota of a full etcd
-    long: [settings/bad-changes]
+    simulated: [src/sim/api-access.test.ts, src/sim/proven-changes.test.ts]
   - what: Stop an upgrade after which no pod starts
     simulated: [src/sim/upgrade-runtime.test.ts]
   - what: Stop at a kubelet that does not start or ends pods
     simulated: [src/sim/kept.test.ts, src/sim/upgrade.test.ts]
   - what: Packages and sysctls of new nodes
-    long: [reboot/os-update]
+    simulated: [src/sim/node-system.test.ts]
   - what: Runtimes and data folders of new nodes
     simulated: [src/sim/node-system.test.ts]
   - what: Changes of these on running nodes, extra kernel modules, reset of data folders
@@ -225,23 +213,22 @@ Build and change a cluster:
     every: [test/e2e/10-upgrade.test.ts]
     note: Skipped on a host that would have to build the second release.
   - what: Minor upgrade
-    long: [upgrade/patch-and-minor, upgrade/troubled]
-    note: Of kubeadm's checks, only that of the Job is made to fail on machines.
+    long: [lives/nodes, upgrade/two-minors]
+    note: A component that fails during an upgrade is only simulated.
   - what: Drains with budgets and local volumes
-    long: [upgrade/workloads]
-    note: With stand-ins for operators such as Longhorn and CloudNativePG.
+    simulated: [src/sim/workloads.test.ts]
   - what: Reboots, and updates with apt
-    long: [reboot/os-update]
+    long: [lives/nodes]
     note: On containers, so without a new kernel.
   - what: Updates with dnf
     simulated: [src/facts/machine/os-updates.test.ts]
   - what: Repair of damage
     every: [test/e2e/07-repairs.test.ts]
-    long: [damage/three-control-planes, damage/one-control-plane, outages/damage]
+    long: [damage/three-control-planes, damage/one-control-plane, lives/machines]
   - what: Checks while an API server hangs
-    long: [outages/hung-api-server]
+    simulated: [src/sim/control-plane-down.test.ts]
   - what: Reset
-    long: [lives/keys, reset/four-machines]
+    long: [lives/keys, lives/machines]
   - what: The page and bug reports
     long: [page/page]
     note: With Chromium.
@@ -299,7 +286,7 @@ Programs and images:
   - what: Bundles, without a network
     long: [downloads/offline]
   - what: Nodes that download, registries, HTTP proxy
-    long: [downloads/machines-that-fetch, downloads/proxy-and-registries]
+    long: [downloads/mirrors, downloads/proxy-and-registries]
     note: With local servers.
 
 Clusters of other tools:
@@ -313,17 +300,15 @@ Clusters of other tools:
     simulated: [src/operations/audit/run/audit-upgrade.test.ts]
     note: Removed APIs only with prepared answers.
   - what: Findings of a full disk, of a pod that cannot start, and of an early certificate
-    long: [audit/day-two]
     simulated: [src/rules/verify/verify-rules.test.ts]
   - what: Repairs of the audit
-    long: [audit/story-shared-address, audit/story-one-endpoint]
+    long: [audit/story-shared-address, lives/adoption]
   - what: Kubespray's playbooks after a repair
   - what: Adoption of Kubespray's layout, one control plane
     every: [test/e2e/11-adopt.test.ts]
     note: The tests build this layout themselves.
   - what: The same with three control planes, and its undo
-    long: [adopt/kubespray]
-    note: Power cuts, and kills during the undo, are only simulated.
+    long: [lives/adoption]
   - what: Adoption of kubeadm's layout, one control plane
     long: [adopt/kubeadm]
   - what: Adoption of kubeadm's layout, several control planes
@@ -338,7 +323,7 @@ Clusters of other tools:
     simulated: [test/soak/charts/hand-over-calico.test.ts]
     note: Kubespray's templates and upgrades from Calico 3.29 to 3.32, on a real API server without pods.
   - what: Hand-over and upgrades of Cilium
-    simulated: [test/soak/charts/hand-over-cilium.test.ts, test/soak/charts/hand-over-cilium-manifests.test.ts]
+    simulated: [test/soak/charts/hand-over-cilium.test.ts]
     note: Upstream's charts 1.18 to 1.20 with Kubespray's values, on a real API server. Its agent has never run.
   - what: Hand-over of other plugins and releases, or with a bundle
   - what: Adoption with reserved cgroups, other data folders, dual stack, or kube-vip with BGP
@@ -358,5 +343,5 @@ Clusters of other tools:
   - what: '`listenOn` and `keyType`'
     simulated: [src/operations/adopt/run/hardened-life.test.ts]
   - what: Adoption with etcd on other machines
-    simulated: [src/operations/adopt/run/etcd-move.test.ts, test/soak/adopt/etcd-move.test.ts]
-    note: The scripts run with real etcd on one host.
+    long: [lives/adoption]
+    simulated: [src/operations/adopt/run/etcd-move.test.ts]

@@ -8,7 +8,6 @@ import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { UNFIT_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../lab-support/test-lab.ts';
 import { inflict, machineState } from '../lab-support/unfit-machines.ts';
 
-/** A short version of `test/soak/preflight/unfit-machines.test.ts`. */
 describe('two machines, one of them not fit', () => {
   const directory = scratchDirectory();
   const clusterFile = join(directory, 'cluster.yaml');

@@ -7,7 +7,7 @@ import { read } from '../lab-support/on-machine.ts';
 import { kubectl } from '../lab-support/operator-kubectl.ts';
 import type { TestLab } from '../lab-support/test-lab.ts';
 
-/** Three control planes take three times as long, so they are in `test/soak/adopt/kubespray.test.ts`. */
+/** Three control planes take three times as long, so they are in the life `adoption`. */
 const LAB: TestLab = { name: 'kwadopt', subnet: '10.88.188.0/24', controlPlanes: 1, workers: 1 };
 
 describe("a cluster in Kubespray's layout", () => {

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { defaultVersion, findRelease } from '../../src/catalogue/catalogue.ts';
 import { pollUntil } from '../../src/util/poll.ts';
-import { ROOT, mustKubewright } from './kubewright.ts';
+import { ROOT } from './kubewright.ts';
 import { read } from './on-machine.ts';
-import { cachedKubectl, kubectl, type OperatorKubectl } from './operator-kubectl.ts';
+import { kubectl, type OperatorKubectl } from './operator-kubectl.ts';
 import { favourPods } from './pod-weight.ts';
 import { ANY_PODS, PROBE_RESOURCES } from './probe-pods.ts';
-import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from './test-lab.ts';
+import { type Machine } from './test-lab.ts';
 
 const NAMESPACE = 'kubewright-client';
 const FOLDER = '/opt/kubewright-client';
@@ -18,8 +18,6 @@ const PORT = 8080;
 const SERVES_ON_SECONDS = 5;
 const CLIENT = { app: 'client' };
 const WEB = { app: 'web' };
-/** The ConfigMap that a writing client patches. */
-const WRITTEN = 'written';
 
 export type ClientKind = 'dns' | 'http' | 'api';
 
@@ -55,14 +53,6 @@ export async function startClient(
   await install(operator, machine, objects(name, version, []));
 }
 
-/** Like `startClient`. The client also patches a ConfigMap about three times a second. */
-export async function startWritingClient(operator: OperatorKubectl, machine: Machine): Promise<void> {
-  const [namespace, ...others] = objects(machine.name, defaultVersion, [
-    `/api/v1/namespaces/${NAMESPACE}/configmaps/${WRITTEN}`,
-  ]);
-  await install(operator, machine, [namespace!, ...writtenObjects(), ...others]);
-}
-
 async function install(operator: OperatorKubectl, machine: Machine, items: readonly object[]): Promise<void> {
   const program = join(`${operator.kubeconfig}.client`);
   const source = join(ROOT, 'test/lab-support/cluster-client/main.go');
@@ -80,38 +70,6 @@ async function install(operator: OperatorKubectl, machine: Machine, items: reado
   await kubectl(operator, 'apply', '--filename', file);
   await kubectl(operator, '--namespace', NAMESPACE, 'rollout', 'status', 'deployment/web', '--timeout=120s');
   await kubectl(operator, '--namespace', NAMESPACE, 'rollout', 'status', 'daemonset/client', '--timeout=120s');
-}
-
-interface Watched {
-  readonly machines: readonly Machine[];
-  readonly operator: OperatorKubectl;
-  /** From now on, a failure counts. */
-  readonly fromMs: number;
-}
-
-/**
- * Deploys a cluster on new machines, and starts the client on the first worker. The directory gets the cluster file.
- */
-export async function deployWithClient(lab: TestLab, directory: string): Promise<Watched> {
-  const clusterFile = join(directory, 'cluster.yaml');
-  await clearLab(lab);
-  const machines = await raiseLab(lab);
-  await writeClusterFile(lab.name, clusterFile);
-  await mustKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
-  return watchWithClient(machines, directory);
-}
-
-/** Starts the client on the first worker of the cluster whose file is in the directory. */
-export async function watchWithClient(machines: readonly Machine[], directory: string): Promise<Watched> {
-  const kubeconfig = join(directory, 'kubeconfig');
-  await mustKubewright(['kubeconfig', '-f', join(directory, 'cluster.yaml'), '--out', kubeconfig]);
-  const operator = { program: await cachedKubectl(), kubeconfig };
-  await startClient(
-    operator,
-    machines.find(({ name }) => name === 'w-1')!,
-    machines,
-  );
-  return { machines, operator, fromMs: await clientSettled(operator) };
 }
 
 /** Returns the time from which a failure counts. The first requests may come before the proxies know the service. */
@@ -160,28 +118,6 @@ export async function stopClient(operator: OperatorKubectl): Promise<void> {
   const remove = ['--namespace', NAMESPACE, 'delete', '--ignore-not-found'];
   await kubectl(operator, ...remove, 'daemonset/client');
   await kubectl(operator, ...remove, 'pods', '--selector', 'app=client');
-}
-
-function writtenObjects(): readonly object[] {
-  const metadata = { name: WRITTEN, namespace: NAMESPACE };
-  const apiGroup = 'rbac.authorization.k8s.io';
-  const subjects = [{ kind: 'ServiceAccount', name: 'default', namespace: NAMESPACE }];
-  return [
-    { apiVersion: 'v1', kind: 'ConfigMap', metadata },
-    {
-      apiVersion: `${apiGroup}/v1`,
-      kind: 'Role',
-      metadata,
-      rules: [{ apiGroups: [''], resources: ['configmaps'], resourceNames: [WRITTEN], verbs: ['patch'] }],
-    },
-    {
-      apiVersion: `${apiGroup}/v1`,
-      kind: 'RoleBinding',
-      metadata,
-      roleRef: { apiGroup, kind: 'Role', name: WRITTEN },
-      subjects,
-    },
-  ];
 }
 
 /** The namespace comes first. */

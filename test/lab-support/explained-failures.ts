@@ -5,11 +5,7 @@ import type { ClientFailure } from './cluster-client.ts';
  * The nodes whose steps of this sort ran while the request was open.
  * The id of a step begins with the node that it is about, which may not be the one that runs it.
  */
-export function nodesInStep(
-  { atMs, tookMs }: ClientFailure,
-  events: readonly EventJson[],
-  steps: RegExp,
-): readonly string[] {
+function nodesInStep({ atMs, tookMs }: ClientFailure, events: readonly EventJson[], steps: RegExp): readonly string[] {
   return events.flatMap((event) => {
     if (event.type !== 'step.finished' || !steps.test(event.step)) return [];
     const endMs = Date.parse(event.time);

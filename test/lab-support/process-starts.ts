@@ -33,24 +33,6 @@ export async function processStarts(machine: Machine): Promise<readonly string[]
   return readLines(machine, LIST);
 }
 
-/** `USER_HZ` is 100 on Linux. */
-const TICK_MS = 10;
-
-/**
- * When the processes with this name started, in milliseconds since 1970.
- * A new process gives the ticks for the current time.
- */
-export async function startTimesOf(machine: Machine, name: string): Promise<readonly number[]> {
-  const [now = '', ...lines] = await readLines(
-    machine,
-    `echo "$(cut -d' ' -f22 /proc/self/stat) $(date +%s%3N)"\n${LIST}`,
-  );
-  const [ticks = NaN, nowMs = NaN] = now.split(' ').map(Number);
-  return lines
-    .filter((line) => line.startsWith(`${name.slice(0, 15)} `))
-    .map((line) => nowMs - (ticks - Number(line.split(' ').at(-1))) * TICK_MS);
-}
-
 /** Arguments of the processes with this name. */
 export async function argumentsOf(machine: Machine, name: string): Promise<readonly (readonly string[])[]> {
   const lines = await readLines(

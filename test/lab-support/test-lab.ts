@@ -29,28 +29,8 @@ export const SHARED_LAB: TestLab = {
   workers: 1,
   newerWorker: true,
 };
-/** For the comparison of each action with its prediction. */
-export const CONTRACT_LAB: TestLab = { name: 'kwcontract', subnet: '10.88.221.0/24', controlPlanes: 1, workers: 1 };
-/** For tests that kill kubewright. */
-export const KILL_LAB: TestLab = { name: 'kwkill', subnet: '10.88.222.0/24', controlPlanes: 3, workers: 1 };
 /** For machines that do not meet the requirements. */
 export const UNFIT_LAB: TestLab = { name: 'kwunfit', subnet: '10.88.227.0/24', controlPlanes: 1, workers: 1 };
-/** For machines about which preflight reports nothing. */
-export const HEALTHY_LAB: TestLab = {
-  name: 'kwhealthy',
-  subnet: '10.88.250.0/24',
-  controlPlanes: 1,
-  workers: 2,
-  newerWorker: true,
-};
-/** For faults during a deployment. */
-export const FAILING_LAB: TestLab = { name: 'kwfailing', subnet: '10.88.249.0/24', controlPlanes: 1, workers: 3 };
-/** For machines with different kinds of logins. */
-export const MIXED_LAB: TestLab = { name: 'kwmixed', subnet: '10.88.232.0/24', controlPlanes: 3, workers: 1 };
-/** For resets. */
-export const RESET_LAB: TestLab = { name: 'kwreset', subnet: '10.88.236.0/24', controlPlanes: 1, workers: 0 };
-/** For other releases of Kubernetes than the default one. */
-export const RELEASE_LAB: TestLab = { name: 'kwrelease', subnet: '10.88.242.0/24', controlPlanes: 3, workers: 1 };
 
 /** For machines that download programs and images themselves. */
 export const PULL_LAB: TestLab = { name: 'kwpull', subnet: '10.88.244.0/24', controlPlanes: 3, workers: 1 };
@@ -58,25 +38,8 @@ export const PULL_LAB: TestLab = { name: 'kwpull', subnet: '10.88.244.0/24', con
 /** For a worker that pretends to be a control plane. */
 export const HOSTILE_LAB: TestLab = { name: 'kwhostile', subnet: '10.88.245.0/24', controlPlanes: 1, workers: 1 };
 
-/** For a cluster in which things are deleted, stopped and filled. */
-export const DAMAGE_LAB: TestLab = { name: 'kwdamage', subnet: '10.88.247.0/24', controlPlanes: 1, workers: 2 };
-
 /** For damages of the only control plane. */
 export const SINGLE_LAB: TestLab = { name: 'kwsingle', subnet: '10.88.209.0/24', controlPlanes: 1, workers: 0 };
-
-/**
- * Three of its four control planes are nodes. The fourth takes the place of one of them while clients use the cluster.
- */
-export const CLIENT_LAB: TestLab = { name: 'kwclient', subnet: '10.88.252.0/24', controlPlanes: 4, workers: 2 };
-
-/** For control planes that join and leave. */
-export const CONTROL_PLANES_LAB: TestLab = { name: 'kwplanes', subnet: '10.88.253.0/24', controlPlanes: 5, workers: 0 };
-
-/** For workers that join. */
-export const WORKERS_LAB: TestLab = { name: 'kwworkers', subnet: '10.88.254.0/24', controlPlanes: 1, workers: 7 };
-
-/** For an upgrade to the next minor version. */
-export const UPGRADE_LAB: TestLab = { name: 'kwupgrade', subnet: '10.88.251.0/24', controlPlanes: 3, workers: 2 };
 
 /** For an upgrade to a patch release. */
 export const PATCH_LAB: TestLab = { name: 'kwpatch', subnet: '10.88.231.0/24', controlPlanes: 1, workers: 1 };
@@ -84,22 +47,11 @@ export const PATCH_LAB: TestLab = { name: 'kwpatch', subnet: '10.88.231.0/24', c
 /** For an upgrade over two minor versions. */
 export const TWO_MINORS_LAB: TestLab = { name: 'kwminors', subnet: '10.88.230.0/24', controlPlanes: 3, workers: 2 };
 
-/** For an upgrade that fails and is killed. Three of the control planes replace the others before it. */
-export const TROUBLED_UPGRADE_LAB: TestLab = {
-  name: 'kwkillup',
-  subnet: '10.88.229.0/24',
-  controlPlanes: 6,
-  workers: 2,
-};
-
 /** For snapshots that a control plane uploads. */
 export const UPLOAD_LAB: TestLab = { name: 'kwupload', subnet: '10.88.213.0/24', controlPlanes: 1, workers: 0 };
 
 /** For machines that share files. */
 export const SHARING_LAB: TestLab = { name: 'kwsharing', subnet: '10.88.235.0/24', controlPlanes: 3, workers: 3 };
-
-/** For restarts of CoreDNS. */
-export const DNS_LAB: TestLab = { name: 'kwdns', subnet: '10.88.216.0/24', controlPlanes: 1, workers: 1 };
 
 /** For machines that reach only each other. */
 export const OFFLINE_LAB: TestLab = { name: 'kwoffline', subnet: '10.88.228.0/24', controlPlanes: 3, workers: 1 };

@@ -12,7 +12,7 @@ interface Recorded {
 
 const FOLDER = join(import.meta.dirname, '../../facts/diagnosis/testing/recorded');
 
-/** Failures of deployments on lab machines. `test/soak/deploy/failures-explained.test.ts` causes them. */
+/** Failures of deployments on lab machines. */
 it.each([
   ['disk-full', 'the disk at /var/lib/containerd of cp-1 was full: its size is only 300 MiB'],
   // The log of the runtime still contains a full disk from a minute before.

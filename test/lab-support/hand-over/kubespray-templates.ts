@@ -5,10 +5,6 @@ import { runProgram } from '../../../src/process/run-program.ts';
 /** A checkout of Kubespray. Its `ansible-playbook` must be in the PATH. */
 export const KUBESPRAY = process.env['KUBEWRIGHT_TEST_KUBESPRAY'] ?? '';
 
-/** A checkout of Kubespray v2.27.1, which installs Cilium as manifests. */
-export const OLD_KUBESPRAY = process.env['KUBEWRIGHT_TEST_OLD_KUBESPRAY'] ?? '';
-
-const OLD_DEFAULTS = ['kubespray-defaults/defaults/main', 'kubespray-defaults/vars', 'network_plugin/cilium/defaults'];
 const DEFAULTS = [
   ...['defaults/main', 'vars/main'].map((folder) => `kubespray_defaults/${folder}`),
   ...['calico_defaults', 'cilium', 'flannel'].map((role) => `network_plugin/${role}/defaults`),
@@ -33,23 +29,22 @@ export async function renderKubespray(
   folder: string,
   templates: Readonly<Record<string, RegExp>>,
   variables: object,
-  checkout: string = KUBESPRAY,
 ): Promise<void> {
   const filesIn = (below: string, names: RegExp): readonly string[] =>
-    readdirSync(join(checkout, 'roles', below), { recursive: true, encoding: 'utf8' })
+    readdirSync(join(KUBESPRAY, 'roles', below), { recursive: true, encoding: 'utf8' })
       .filter((name) => names.test(name))
-      .map((name) => join(checkout, 'roles', below, name));
+      .map((name) => join(KUBESPRAY, 'roles', below, name));
   const sources = Object.entries(templates).flatMap(([role, names]) => filesIn(`${role}/templates`, names));
   const content = `{% for file in sources %}{{ lookup('template', file) }}\n---\n{% endfor %}`;
   const play = {
     hosts: 'all',
     gather_facts: false,
-    vars_files: (checkout === OLD_KUBESPRAY ? OLD_DEFAULTS : DEFAULTS).flatMap((below) => filesIn(below, /\.yml$/)),
+    vars_files: DEFAULTS.flatMap((below) => filesIn(below, /\.yml$/)),
     tasks: [{ copy: { content, dest: join(folder, 'rendered.yaml') } }],
   };
   mkdirSync(folder);
   // These templates include each other.
-  symlinkSync(join(checkout, 'roles/kubernetes-apps/ansible/templates'), join(folder, 'templates'));
+  symlinkSync(join(KUBESPRAY, 'roles/kubernetes-apps/ansible/templates'), join(folder, 'templates'));
   writeFileSync(join(folder, 'play.json'), JSON.stringify([play]));
   writeFileSync(join(folder, 'hosts'), '[k8s_cluster]\nlocalhost\n[kube_control_plane]\nlocalhost\n');
   const extra = JSON.stringify({ ...OF_TASKS, sources, ...variables });

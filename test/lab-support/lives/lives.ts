@@ -83,7 +83,8 @@ export const ODD_MACHINES: Life = {
     [machines.createOnOddMachines],
     [machines.grow],
     [
-      ...[settings.changeDns, settings.changeProxyMode, settings.changeWorker, maintenance.drain, maintenance.uncordon],
+      ...[settings.changeDns, settings.changeProxyMode, settings.changeWorker, settings.tryBadKubeletFlag],
+      ...[maintenance.drain, maintenance.uncordon],
       ...[repairs.repairBinding, repairs.rebuildMember, repairs.rebuildWorker],
     ],
     [machines.shrink],

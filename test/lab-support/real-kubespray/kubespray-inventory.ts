@@ -5,7 +5,7 @@ import { parse, stringify } from 'yaml';
 import { labPaths } from '../../../src/lab/lab-paths.ts';
 import type { Machine } from '../test-lab.ts';
 
-export const FIRST_VERSIONS = {
+const VERSIONS = {
   kube: '1.36.3',
   calico: '3.31.7',
   containerd: '2.3.4',
@@ -17,11 +17,14 @@ export const FIRST_VERSIONS = {
   metrics_server: '0.9.0',
 } as const;
 
-/** Kubespray's own test of its hardening guide. It already turns off ipvs and the DNS cache. */
+/** Kubespray's own test of its hardening guide. */
 const HARDENING = 'tests/files/ubuntu24-calico-all-in-one-hardening.yml';
 
 const CHOICES = {
-  // Kubespray's default, which the scenario changes.
+  // The kernel of a lab may lack IPVS and dummy devices.
+  kube_proxy_mode: 'iptables',
+  enable_nodelocaldns: false,
+  // Kubespray's default, which the hardening changes.
   etcd_deployment_type: 'host',
   metrics_server_enabled: true,
   // Each would need one more image.
@@ -47,25 +50,26 @@ const LAB_LIMITS = {
   kubelet_image_gc_low_threshold: 94,
 };
 
-interface Places {
+interface Wishes {
   readonly checkout: string;
   readonly directory: string;
   /** As nodes reach it. */
   readonly mirror: string;
+  readonly isHardened: boolean;
 }
 
 export const inventoryIn = (directory: string): string => join(directory, 'inventory/hosts.yaml');
 
-/** Writes Kubespray's sample with its hardening settings. Control planes run workloads too. */
+/** Writes Kubespray's sample. Control planes run workloads too. */
 export async function writeInventory(
   machines: readonly Machine[],
-  { checkout, directory, mirror }: Places,
+  { checkout, directory, mirror, isHardened }: Wishes,
 ): Promise<void> {
   const groupVariables = join(directory, 'inventory/group_vars');
   cpSync(join(checkout, 'inventory/sample/group_vars'), groupVariables, { recursive: true });
   const scenario = parse(readFileSync(join(checkout, HARDENING), 'utf8')) as Record<string, unknown>;
   const { cloud_image: _image, mode: _mode, ...hardening } = scenario;
-  const variables = { ...hardening, ...CHOICES, ...LAB_LIMITS, ...(await downloadsFrom(mirror)) };
+  const variables = { ...(isHardened && hardening), ...CHOICES, ...LAB_LIMITS, ...(await downloadsFrom(mirror)) };
   writeFileSync(join(groupVariables, 'k8s_cluster/zz-lab.yml'), stringify(variables, { version: '1.1' }));
 
   const { identityFile, knownHostsFile } = labPaths(machines[0]!.lab);
@@ -93,7 +97,7 @@ async function downloadsFrom(mirror: string): Promise<object> {
       mirrors: [{ host: mirror, capabilities: ['pull', 'resolve'], skip_verify: true }],
     })),
   };
-  for (const [name, version] of Object.entries(FIRST_VERSIONS)) variables[`${name}_version`] = version;
+  for (const [name, version] of Object.entries(VERSIONS)) variables[`${name}_version`] = version;
   for (const [name, path] of Object.entries(downloadPaths())) {
     const answer = await fetch(`${mirror}/${path}`);
     if (!answer.ok) throw new Error(`the mirror lacks ${path}`);
@@ -104,7 +108,7 @@ async function downloadsFrom(mirror: string): Promise<object> {
 }
 
 function downloadPaths(): Readonly<Record<string, string>> {
-  const { kube, calico, containerd, runc, cni, crictl, etcd, nerdctl } = FIRST_VERSIONS;
+  const { kube, calico, containerd, runc, cni, crictl, etcd, nerdctl } = VERSIONS;
   const kubernetes = `dl.k8s.io/release/v${kube}/bin/linux/amd64`;
   const at = (repository: string, version: string): string => `github.com/${repository}/releases/download/v${version}`;
   return {

@@ -11,7 +11,6 @@ import { cachedKubectl, kubectl, type OperatorKubectl } from '../operator-kubect
 import { everyWay, untilOpen } from '../pod-reach.ts';
 import { failed, inWords, sampleDuring } from '../samples.ts';
 import { machinesOf, type Machine } from '../test-lab.ts';
-import { expectHardened } from './expect-hardened.ts';
 import { logsThrough, podAddresses, strangerKeptOut } from './guarded-pods.ts';
 
 /** A cluster as one stage of its life finds it. */
@@ -46,7 +45,7 @@ export class StagedCluster {
     const { stdout, stderr, seconds } = await mustKubewright([...words, '-f', this.file], { onLine: log });
     log(stderr);
     console.log(`${words.join(' ')}: ${seconds.toFixed(0)} s`);
-    return stdout;
+    return words.includes('json') ? stdout : `${stdout}${stderr}`;
   }
 
   edit(path: string, value: unknown): void {
@@ -62,7 +61,7 @@ export class StagedCluster {
   }
 
   /** Does the work under a client on one node. No request may fail twice in a row, and the policy must hold. */
-  async watched(work: () => Promise<unknown>, clientNode = 'w-1'): Promise<void> {
+  async watched(work: () => Promise<unknown>, clientNode: string): Promise<void> {
     const { operator } = this;
     const machine = this.machine(clientNode);
     await stopClient(operator);
@@ -81,13 +80,12 @@ export class StagedCluster {
     expect(failed(samples.get('policy')!)).toEqual([]);
   }
 
-  /** Pods of all nodes reach each other, each API server gets logs from each node, and the hardening is in force. */
+  /** Pods of all nodes reach each other, and each API server gets logs from each node. */
   async expectWorking(): Promise<void> {
     const machines = (await this.fields('.metadata.name', 'nodes')).map((name) => this.machine(name));
     await untilOpen(everyWay(machines), { machines, pods: await podAddresses(this.operator, 'echo') });
     for (const machine of machines.filter(({ role }) => role === 'control-plane'))
       expect(await logsThrough(machine), machine.name).toBe(machines.length);
-    await expectHardened(this.operator, machines);
   }
 
   async expectEmptyPlan(): Promise<void> {

@@ -4,13 +4,13 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { KUBELET_SERVING_CERTIFICATE } from '../../../src/facts/kubelet-addresses.ts';
 import { cloudManifests, buildCloudController, copyCloudController } from '../../lab-support/cloud-controller.ts';
-import { KUBECTL } from '../../lab-support/edited-cluster.ts';
 import { kubewright } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { KEPT_IN } from '../../lab-support/shared-cluster.ts';
 import { clearLab, raiseLab, readClusterFile, type TestLab, type Machine } from '../../lab-support/test-lab.ts';
 
+const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const LAB: TestLab = { name: 'kwcloud', subnet: '10.88.161.0/24', controlPlanes: 1, workers: 3 };
 /** No machine has them, as with a cloud that translates public addresses. */
 const EXTERNAL: Readonly<Record<string, string>> = {

@@ -6,12 +6,12 @@ import { startPublisher, type Published, type Publisher } from '../../../src/art
 import { cloudImages, imageAddress } from '../../../src/lab/cloud/cloud-images.ts';
 import { gatewayOf } from '../../../src/lab/lab-addresses.ts';
 import { ensureDebianCloudImage, KERNEL_PACKAGE } from '../../lab-support/debian-cloud-image.ts';
-import { KUBECTL } from '../../lab-support/edited-cluster.ts';
 import { kubewright, mustKubewright, type Ended } from '../../lab-support/kubewright.ts';
 import { labSsh } from '../../lab-support/reboot.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { clearLab, machinesOf, raiseLab, writeClusterFile, type TestLab } from '../../lab-support/test-lab.ts';
 
+const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const LAB: TestLab = { name: 'kwimage', subnet: '10.88.175.0/24', controlPlanes: 1, workers: 0 };
 /** The local server has Debian's image under this name. So the test proves nothing about Ubuntu. */
 const SYSTEM = 'ubuntu-24.04';

@@ -10,6 +10,7 @@ import { leaksOn } from '../../secret-search.ts';
 import { changesSince, reaches, stateOf, UFW_ON, type MachineState } from '../../stock-systems.ts';
 import { addSudoUser, refusedPasswords, SUDO_USER } from '../../sudo-users.ts';
 import type { Machine } from '../../test-lab.ts';
+import { inflict } from '../../unfit-machines.ts';
 import type { LivingCluster } from '../living-cluster.ts';
 import type { Operation } from '../operation.ts';
 import { become } from './nodes.ts';
@@ -45,6 +46,8 @@ export const createOnOddMachines: Operation = {
       await addSudoUser(machine, PASSWORD);
       await read(machine, `! command -v ufw > /dev/null || { ${UFW_ON}; }`);
     }
+    // The plan deals with these, and a removal brings them back.
+    await inflict(cluster.machine('cp-1'), 'lostAndFound', 'maskedRuntime', 'hostsFromVendorData');
     await plantForeignFiles(cluster.machine('w-1'));
     await recordMachines(cluster, machines);
     writeFileSync(at('sudo'), `${PASSWORD}\n`, { mode: 0o600 });

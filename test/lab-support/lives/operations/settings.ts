@@ -110,6 +110,19 @@ export const tryBadFlag: Operation = {
   },
 };
 
+export const tryBadKubeletFlag: Operation = {
+  name: 'try a flag with which the kubelet does not start',
+  command: 'apply',
+  isInterruptible: false,
+  prepare: (cluster) =>
+    rejected(cluster, { kubelet: { extraArgs: { vmodule: 'many' } } }, /many[^]*starts pods again/, async () => {
+      for (const { machine } of cluster.nodes)
+        expect((await argumentsOf(machine, 'kubelet')).map((words) => words.includes('--vmodule=many'))).toEqual([
+          false,
+        ]);
+    }),
+};
+
 const nvidia = { options: { BinaryName: '/usr/bin/nvidia-container-runtime' } };
 const BAD_FOR_PODS = [
   { containerd: { defaultRuntime: 'nvidia', runtimes: { nvidia } } },
