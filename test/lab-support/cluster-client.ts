@@ -23,7 +23,7 @@ export type ClientKind = 'dns' | 'http' | 'api';
 
 /** One request that failed. */
 export interface ClientFailure {
-  readonly kind: ClientKind | 'write';
+  readonly kind: ClientKind;
   /** The client sends one request of each kind in each round. */
   readonly round: number;
   readonly atMs: number;
@@ -34,8 +34,7 @@ export interface ClientFailure {
 }
 
 export interface ClientReport {
-  /** Only a writing client counts writes. */
-  readonly counts: Readonly<Record<ClientKind, number>> & { readonly write?: number };
+  readonly counts: Readonly<Record<ClientKind, number>>;
   readonly failures: readonly ClientFailure[];
 }
 
@@ -50,10 +49,6 @@ export async function startClient(
   version: string = defaultVersion,
 ): Promise<void> {
   const machine = machines.find((each) => each.name === name)!;
-  await install(operator, machine, objects(name, version, []));
-}
-
-async function install(operator: OperatorKubectl, machine: Machine, items: readonly object[]): Promise<void> {
   const program = join(`${operator.kubeconfig}.client`);
   const source = join(ROOT, 'test/lab-support/cluster-client/main.go');
   await promisify(execFile)('go', ['build', '-o', program, '-ldflags', '-s -w', source], {
@@ -66,7 +61,7 @@ async function install(operator: OperatorKubectl, machine: Machine, items: reado
     `mkdir -p ${FOLDER}; base64 -d >${FOLDER}/client <<'END'\n${bytes}\nEND\nchmod 755 ${FOLDER}/client`,
   );
   const file = `${operator.kubeconfig}.client.json`;
-  writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects(name, version) }));
   await kubectl(operator, 'apply', '--filename', file);
   await kubectl(operator, '--namespace', NAMESPACE, 'rollout', 'status', 'deployment/web', '--timeout=120s');
   await kubectl(operator, '--namespace', NAMESPACE, 'rollout', 'status', 'daemonset/client', '--timeout=120s');
@@ -121,7 +116,7 @@ export async function stopClient(operator: OperatorKubectl): Promise<void> {
 }
 
 /** The namespace comes first. */
-function objects(node: string, version: string, moreArguments: readonly string[]): readonly object[] {
+function objects(node: string, version: string): readonly object[] {
   const image = findRelease(version)!.images.agnhost;
   const metadata = (name: string): object => ({ name, namespace: NAMESPACE });
   const web = {
@@ -155,7 +150,6 @@ function objects(node: string, version: string, moreArguments: readonly string[]
           `${FOLDER}/client`,
           `web.${NAMESPACE}.svc.cluster.local`,
           `http://web.${NAMESPACE}.svc.cluster.local./`,
-          ...moreArguments,
         ],
         volumeMounts: [{ name: 'client', mountPath: FOLDER }],
         resources: PROBE_RESOURCES,

@@ -13,7 +13,6 @@ import { clearLab, raiseLab, readClusterFile, type Machine, type TestLab } from 
 interface Beginning {
   /** The cluster starts with the first one. All are built beforehand. */
   readonly versions: readonly [string, ...string[]];
-  readonly apiServerFlags?: Readonly<Record<string, string>>;
   /** Default: `NODES`. */
   readonly nodes?: readonly string[];
 }
@@ -29,15 +28,13 @@ export class UpgradedCluster {
   machines: readonly Machine[] = [];
   operator: OperatorKubectl;
   readonly #lab: TestLab;
-  readonly #flags: Beginning['apiServerFlags'];
 
-  constructor(lab: TestLab, { versions, apiServerFlags, nodes }: Beginning) {
+  constructor(lab: TestLab, { versions, nodes }: Beginning) {
     const directory = KEPT_IN === undefined ? scratchDirectory() : join(KEPT_IN, lab.name);
     const kubeconfig = join(directory, 'kubeconfig');
     this.file = join(directory, 'cluster.yaml');
     this.operator = { program: '', kubeconfig };
     this.#lab = lab;
-    this.#flags = apiServerFlags;
     beforeAll(async () => {
       for (const version of versions)
         await mustKubewright(['artifacts', 'ensure', '--kubernetes', version, '--source', 'go']);
@@ -69,18 +66,7 @@ export class UpgradedCluster {
   async write(version: string, names: readonly string[] = NODES): Promise<void> {
     const whole = await readClusterFile(this.#lab.name);
     const nodes = whole.spec.nodes.filter(({ name }) => names.includes(String(name)));
-    writeFileSync(
-      this.file,
-      stringify({
-        ...whole,
-        spec: {
-          ...whole.spec,
-          kubernetes: { version },
-          controlPlane: { apiServer: { extraArgs: this.#flags } },
-          nodes,
-        },
-      }),
-    );
+    writeFileSync(this.file, stringify({ ...whole, spec: { ...whole.spec, kubernetes: { version }, nodes } }));
   }
 
   run(...words: readonly string[]): Promise<Ended> {

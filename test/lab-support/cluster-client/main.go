@@ -1,7 +1,6 @@
 // A client in a pod: ten times a second it asks for a name, an HTTP service and the API, each over a connection of its
 // own. It prints a line for each failure, and every second a line of counts.
 // A failure lists how far the request came, and whether the client itself stood still meanwhile.
-// With the path of a ConfigMap, it also patches that about three times a second.
 package main
 
 import (
@@ -23,7 +22,6 @@ import (
 
 const (
 	every     = 100 * time.Millisecond
-	writeEach = 3 // rounds
 	patience  = 5 * time.Second
 	account   = "/var/run/secrets/kubernetes.io/serviceaccount/"
 	apiServer = "https://kubernetes.default.svc"
@@ -75,30 +73,22 @@ var (
 )
 
 func main() {
-	if len(os.Args) != 3 && len(os.Args) != 4 {
-		fmt.Fprintln(os.Stderr, "usage: client NAME URL [CONFIGMAP_PATH]")
+	if len(os.Args) != 3 {
+		fmt.Fprintln(os.Stderr, "usage: client NAME URL")
 		os.Exit(2)
 	}
 	name, url := os.Args[1], os.Args[2]
 	tries := map[string]func(context.Context) error{
 		"dns": func(ctx context.Context) error { return resolve(ctx, name) },
 		"http": func(ctx context.Context) error {
-			return send(ctx, newClient(nil), url, "")
+			return send(ctx, newClient(nil), url)
 		},
-		"api": func(ctx context.Context) error { return askAPI(ctx, "/api/v1/namespaces/default", "") },
+		"api": func(ctx context.Context) error { return askAPI(ctx, "/api/v1/namespaces/default") },
 	}
-	var writing sync.Mutex
 	for range time.Tick(every) {
 		round := rounds.Load()
 		for kind, try := range tries {
 			go attempt(kind, round, try)
-		}
-		// One write at a time. Patches of one object would otherwise make each other start again.
-		if len(os.Args) == 4 && round%writeEach == 0 && writing.TryLock() {
-			go func() {
-				defer writing.Unlock()
-				attempt("write", round, func(ctx context.Context) error { return write(ctx, os.Args[3]) })
-			}()
 		}
 		if rounds.Add(1)%10 == 0 {
 			say(line{Kind: "counts", AtMs: time.Now().UnixMilli()})
@@ -146,27 +136,10 @@ func resolve(ctx context.Context, name string) error {
 	return err
 }
 
-// Each patch has a new value, because the API server does not pass one to etcd that changes nothing.
-func write(ctx context.Context, path string) error {
-	patch, err := json.Marshal(map[string]any{"data": map[string]string{"at": time.Now().Format(time.RFC3339Nano)}})
+func send(ctx context.Context, client *http.Client, url string) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return err
-	}
-	return askAPI(ctx, path, string(patch))
-}
-
-// Sends a merge patch, or a GET if the patch is empty.
-func send(ctx context.Context, client *http.Client, url, patch string) error {
-	method := http.MethodGet
-	if patch != "" {
-		method = http.MethodPatch
-	}
-	request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(patch))
-	if err != nil {
-		return err
-	}
-	if patch != "" {
-		request.Header.Set("Content-Type", "application/merge-patch+json")
 	}
 	if strings.HasPrefix(url, apiServer) {
 		token, err := os.ReadFile(account + "token")
@@ -190,7 +163,7 @@ func send(ctx context.Context, client *http.Client, url, patch string) error {
 }
 
 // The service hides which API server answers. Its certificate shows that, so errors begin with the names in it.
-func askAPI(ctx context.Context, path, patch string) error {
+func askAPI(ctx context.Context, path string) error {
 	var names atomic.Value
 	names.Store([]string{})
 	trace := &httptrace.ClientTrace{TLSHandshakeDone: func(state tls.ConnectionState, err error) {
@@ -198,7 +171,7 @@ func askAPI(ctx context.Context, path, patch string) error {
 			names.Store(state.PeerCertificates[0].DNSNames)
 		}
 	}}
-	if err := send(httptrace.WithClientTrace(ctx, trace), apiClient(), apiServer+path, patch); err != nil {
+	if err := send(httptrace.WithClientTrace(ctx, trace), apiClient(), apiServer+path); err != nil {
 		return fmt.Errorf("%v %w", names.Load(), err)
 	}
 	return nil

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { stringify } from 'yaml';
-import { command, quote } from '../../../src/shell/quote.ts';
+import { command } from '../../../src/shell/quote.ts';
 import { read } from '../on-machine.ts';
 import type { Machine } from '../test-lab.ts';
 import { POD_CIDR } from './flannel.ts';
@@ -14,17 +14,6 @@ const DEADLINE_MS = 300_000;
 /** This check rejects cgroup v1, which lab machines may have. */
 const IGNORED = 'SystemVerification';
 
-/** A fault that users have caused with settings of kubeadm. */
-export type Flaw =
-  /** `advertise-address` of the first control plane in ClusterConfiguration. The endpoint is a stable name. */
-  | 'shared-advertise-address'
-  /**
-   * There is no load balancer, so `controlPlaneEndpoint` is the first control plane. kubeadm writes that everywhere.
-   */
-  | 'endpoint-of-one-node'
-  /** No fault, as far as kubeadm allows it: a stable name and no flag. */
-  | 'none';
-
 export interface KubeadmSecrets {
   readonly token: string;
   readonly certificateKey: string;
@@ -36,14 +25,9 @@ export function newSecrets(): KubeadmSecrets {
   return { token: `${hex(3)}.${hex(8)}`, certificateKey: hex(32) };
 }
 
-/** The endpoint of a cluster with this fault. */
-export function endpointOf(flaw: Flaw, first: Machine): string {
-  return flaw === 'endpoint-of-one-node'
-    ? `${first.address}:${API_SERVER_PORT}`
-    : `${STABLE_ENDPOINT.host}:${STABLE_ENDPOINT.port}`;
-}
+export const ENDPOINT = `${STABLE_ENDPOINT.host}:${STABLE_ENDPOINT.port}`;
 
-function initDocuments(first: Machine, flaw: Flaw, { token, certificateKey }: KubeadmSecrets): readonly object[] {
+function initDocuments(first: Machine, { token, certificateKey }: KubeadmSecrets): readonly object[] {
   return [
     {
       ...{
@@ -63,12 +47,12 @@ function initDocuments(first: Machine, flaw: Flaw, { token, certificateKey }: Ku
         clusterName: 'story',
         kubernetesVersion: `v${testedRelease().kubernetes}`,
       },
-      controlPlaneEndpoint: endpointOf(flaw, first),
+      controlPlaneEndpoint: ENDPOINT,
       networking: { podSubnet: POD_CIDR },
       apiServer: {
         extraArgs: [
           // Like in the faulty template: one line for all control planes, with the address of one.
-          ...(flaw === 'shared-advertise-address' ? [{ name: 'advertise-address', value: first.address }] : []),
+          { name: 'advertise-address', value: first.address },
           { name: 'audit-policy-file', value: AUDIT_POLICY },
           { name: 'audit-log-path', value: '-' },
         ],
@@ -93,22 +77,14 @@ function initDocuments(first: Machine, flaw: Flaw, { token, certificateKey }: Ku
   ];
 }
 
-/** Runs kubeadm init, with the variables that the user's shell has. */
-export async function kubeadmInit(
-  first: Machine,
-  flaw: Flaw,
-  secrets: KubeadmSecrets,
-  environment: Readonly<Record<string, string>> = {},
-): Promise<void> {
-  const text = initDocuments(first, flaw, secrets)
+export async function kubeadmInit(first: Machine, secrets: KubeadmSecrets): Promise<void> {
+  const text = initDocuments(first, secrets)
     .map((document) => stringify(document, { defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN' }))
     .join('---\n');
-  const exports = Object.entries(environment).map(([name, value]) => `export ${name}=${quote(value)}`);
-  await read(
-    first,
-    [`cat > ${CONFIG} <<'END'\n${text}END`, ...exports, `kubeadm init --config ${CONFIG} --upload-certs`].join('\n'),
-    { deadlineMs: DEADLINE_MS, isSecret: true },
-  );
+  await read(first, `cat > ${CONFIG} <<'END'\n${text}END\nkubeadm init --config ${CONFIG} --upload-certs`, {
+    deadlineMs: DEADLINE_MS,
+    isSecret: true,
+  });
 }
 
 /** The pin of the cluster's CA, in the format of kubeadm. */

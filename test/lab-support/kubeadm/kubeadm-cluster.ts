@@ -7,56 +7,33 @@ import { read } from '../on-machine.ts';
 import { cachedKubectl, kubectl, tryKubectl, type OperatorKubectl } from '../operator-kubectl.ts';
 import type { Machine } from '../test-lab.ts';
 import { flannelManifest } from './flannel.ts';
-import {
-  authorityPin,
-  endpointOf,
-  kubeadmInit,
-  kubeadmJoin,
-  newSecrets,
-  type Flaw,
-  type KubeadmSecrets,
-} from './init-and-join.ts';
+import { authorityPin, ENDPOINT, kubeadmInit, kubeadmJoin, newSecrets, type KubeadmSecrets } from './init-and-join.ts';
 import { testedRelease } from './install-machine.ts';
 
-/** A cluster that was made only with kubeadm. */
+/** A cluster that was made only with kubeadm. All control planes advertise the address of the first. */
 export interface KubeadmCluster {
   readonly machines: readonly Machine[];
-  readonly flaw: Flaw;
   readonly secrets: KubeadmSecrets;
   readonly pin: string;
   readonly kubeconfig: string;
-}
-
-export interface BuildOptions {
-  readonly machines: readonly Machine[];
-  readonly flaw: Flaw;
-  /** Directory of the caller for the kubeconfig. */
-  readonly directory: string;
-  /** Variables in the shell of kubeadm init only. */
-  readonly initEnvironment?: Readonly<Record<string, string>>;
 }
 
 /**
  * Creates a cluster on prepared machines: init on the first, then one join after another, then add-ons.
  * Resolves when everything is ready.
  */
-export async function buildKubeadmCluster({
-  machines,
-  flaw,
-  directory,
-  initEnvironment,
-}: BuildOptions): Promise<KubeadmCluster> {
+export async function buildKubeadmCluster(machines: readonly Machine[], directory: string): Promise<KubeadmCluster> {
   const [first, ...others] = machines.filter(({ role }) => role === 'control-plane');
   if (first === undefined) throw new Error('no control plane among the machines');
   const secrets = newSecrets();
-  await kubeadmInit(first, flaw, secrets, initEnvironment);
+  await kubeadmInit(first, secrets);
   const pin = await authorityPin(first);
   const kubeconfig = join(directory, 'admin.conf');
   writeFileSync(kubeconfig, await read(first, 'cat /etc/kubernetes/admin.conf', { isSecret: true }), { mode: 0o600 });
-  const cluster: KubeadmCluster = { machines, flaw, secrets, pin, kubeconfig };
+  const cluster: KubeadmCluster = { machines, secrets, pin, kubeconfig };
   const operator = await operatorBy(cluster, first);
   await applyAddons(operator, directory);
-  const joining = { endpoint: endpointOf(flaw, first), token: secrets.token, pin };
+  const joining = { endpoint: ENDPOINT, token: secrets.token, pin };
   const workers = machines.filter(({ role }) => role === 'worker').map((machine) => kubeadmJoin(machine, joining));
   for (const machine of others) await kubeadmJoin(machine, { ...joining, certificateKey: secrets.certificateKey });
   await Promise.all(workers);

@@ -4,7 +4,6 @@ import { startProbePods } from '../probe-pods.ts';
 import { argumentsOf } from '../process-starts.ts';
 import { allGood } from '../samples.ts';
 import type { Machine } from '../test-lab.ts';
-import type { Flaw } from './init-and-join.ts';
 import { buildKubeadmCluster, operatorBy, type KubeadmCluster } from './kubeadm-cluster.ts';
 import { STORY_LAB, raiseInstalledLab, restoreLab, saveLab } from './story-lab.ts';
 
@@ -26,9 +25,9 @@ export interface Story {
 }
 
 /** Creates a cluster only with kubeadm, and saves it. Each test starts from that state. */
-export async function beginStory(flaw: Flaw, directory: string): Promise<Story> {
+export async function beginStory(directory: string): Promise<Story> {
   const machines = await raiseInstalledLab();
-  const cluster = await buildKubeadmCluster({ machines, flaw, directory });
+  const cluster = await buildKubeadmCluster(machines, directory);
   await saveLab(STORY_LAB);
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   const first = controlPlanes[0]!;

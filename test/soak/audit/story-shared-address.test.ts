@@ -33,7 +33,7 @@ describe("a cluster of kubeadm's whose ClusterConfiguration has the address of o
   let story: Story;
 
   beforeAll(async () => {
-    story = await beginStory(CODE, directory);
+    story = await beginStory(directory);
   });
 
   afterAll(async () => clearLab(STORY_LAB));
