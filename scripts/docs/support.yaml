@@ -192,8 +192,8 @@ Build and change a cluster:
     long: [settings/lock-out]
   - what: Undo a rule of the firewall that closes the login, or flags of the kubelet in an upgrade
     simulated: [src/actions/kinds/way-back.test.ts, src/sim/node-system.test.ts]
-  - what: Change the virtual address, raise the quota of a full etcd
-    simulated: [src/sim/api-access.test.ts, src/sim/proven-changes.test.ts]
+  - what: Raise the quota of a full etcd
+    simulated: [src/sim/proven-changes.test.ts]
   - what: Stop an upgrade after which no pod starts
     simulated: [src/sim/upgrade-runtime.test.ts]
   - what: Stop at a kubelet that does not start or ends pods

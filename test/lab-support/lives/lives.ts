@@ -85,7 +85,7 @@ export const ODD_MACHINES: Life = {
     [
       ...[settings.changeDns, settings.changeProxyMode, settings.changeWorker, settings.tryBadKubeletFlag],
       ...[maintenance.drain, maintenance.uncordon],
-      ...[repairs.repairBinding, repairs.rebuildMember, repairs.rebuildWorker],
+      ...[repairs.repairBinding, repairs.repairKubelet, repairs.rebuildMember, repairs.rebuildWorker],
     ],
     [machines.shrink],
     [machines.reset(true)],

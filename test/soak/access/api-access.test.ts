@@ -284,4 +284,10 @@ describe('a cluster with a virtual address and single sign-on', () => {
     expect(await look()).toEqual(before);
     await isAsPlanned();
   });
+
+  it('fails new connections for at most 2 s while the holder of the address leaves', async () => {
+    const { name } = (await holders())[0]!;
+    const remove = () => run('node', 'remove', name, '--yes', '--source', 'go');
+    expect(await outageDuring('removal', remove)).toBeLessThanOrEqual(DURING_CHANGES_MS);
+  });
 });

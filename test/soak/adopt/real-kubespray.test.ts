@@ -167,6 +167,10 @@ describe.skipIf(!canRun)("one node with Kubespray's hardening settings", () => {
   it('stays hardened after its adoption', async () => {
     const cluster = await open();
     await untilServing(cluster.machine('cp-1'), 0);
+    // Kubespray adds this volume with `typha_secure`.
+    const spec = { template: { spec: { volumes: [{ name: 'pki', hostPath: { path: '/etc/kubernetes/ssl' } }] } } };
+    await kubectl(cluster.operator, ...SYSTEM, 'patch', 'daemonset/calico-node', '--patch', JSON.stringify({ spec }));
+    await kubectl(cluster.operator, ...SYSTEM, 'rollout', 'status', 'daemonset/calico-node');
     await cluster.run('adopt', '--allow', 'api-pause', ...UNATTENDED);
     await cluster.run('adopt', '--finish', '--yes');
     await expect(expectHardened(cluster.operator, [cluster.machine('cp-1')])).resolves.toBeUndefined();
@@ -176,6 +180,7 @@ describe.skipIf(!canRun)("one node with Kubespray's hardening settings", () => {
     const machines = await raiseLab({ ...HARDENED_LAB, workers: 1 });
     const cluster = await open();
     await cluster.run('node', 'add', `w-1=${cluster.machine('w-1').address}`, '--role', 'worker', ...UNATTENDED);
-    await expect(expectHardened(cluster.operator, machines)).resolves.toBeUndefined();
+    await expectHardened(cluster.operator, machines);
+    expect(await read(cluster.machine('w-1'), 'readlink /etc/kubernetes/ssl')).toBe('pki\n');
   });
 });

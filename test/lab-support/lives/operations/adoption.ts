@@ -1,18 +1,22 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from 'vitest';
 import { defaultVersion } from '../../../../src/catalogue/catalogue.ts';
 import type { ReportJson } from '../../../../src/contract/report.ts';
+import { manifestPath } from '../../../../src/facts/kubernetes-paths.ts';
 import { hostFlags, layoutOf, settleForeign } from '../../adoption/foreign-cluster.ts';
 import { buildLikeKubespray } from '../../adoption/kubespray-cluster.ts';
 import { spreadEtcd } from '../../adoption/spread-etcd.ts';
+import { rootOf } from '../../kubeadm/install-machine.ts';
 import { ask, read } from '../../on-machine.ts';
 import { KUBECTL, type LivingCluster } from '../living-cluster.ts';
 import type { Operation } from '../operation.ts';
-import { expectForgotten } from './nodes.ts';
+import { expectForgotten, power } from './nodes.ts';
 
 const NODES = ['cp-1', 'cp-2', 'cp-3', 'w-1'];
 /** A machine that has a member of etcd, and is no node. */
 const SEPARATE = 'w-2';
-const FAULT = 'shared-advertise-address';
+const FAULTS = ['shared-advertise-address', 'proxy-environment', 'token-endless'];
 
 const machinesOf = ({ nodes }: LivingCluster) => nodes.map(({ machine }) => machine);
 const through = (cluster: LivingCluster): readonly string[] => hostFlags(cluster.machine('cp-2'));
@@ -40,12 +44,16 @@ export const auditKubespray: Operation = {
     const foreign = { nodes: await cluster.entriesOf(NODES), kubernetes: { version: defaultVersion } };
     cluster.note({ foreign, hasSharedAddress: true });
     await buildLikeKubespray(machinesOf(cluster), cluster.directory);
+    await cluster.kubectl('-n kube-system set env daemonset/kube-proxy HTTP_PROXY=http://127.0.0.1:9');
+    await read(cluster.machine('cp-1'), 'kubeadm token create --ttl 0 > /dev/null');
     await settleForeign(machinesOf(cluster), cluster.directory);
     return {
       words: through(cluster),
       exitCode: 7,
       check: ({ stdout }) =>
-        expect((JSON.parse(stdout) as ReportJson).findings.map(({ code }) => code)).toContain(FAULT),
+        expect((JSON.parse(stdout) as ReportJson).findings.map(({ code }) => code)).toEqual(
+          expect.arrayContaining(FAULTS),
+        ),
     };
   },
 };
@@ -62,7 +70,9 @@ export const fixFindings: Operation = {
       expect(await cluster.kubectl('-n kube-system get configmap kubeadm-config -o yaml')).not.toContain(
         'advertise-address',
       );
-      expect((await cluster.start(['audit', ...through(cluster)]).ended).stdout).not.toContain(FAULT);
+      expect((await cluster.start(['audit', ...through(cluster)]).ended).stdout).not.toMatch(
+        new RegExp(FAULTS.join('|')),
+      );
     },
   }),
 };
@@ -103,17 +113,29 @@ export const undoAdoption: Operation = {
   },
 };
 
+/** The first try ends with a power cut of a new member of etcd that has no vote yet. */
+async function cutLearner(cluster: LivingCluster, words: readonly string[]): Promise<void> {
+  const [learner, { ended }] = [cluster.machine('cp-2'), cluster.start(['adopt', ...words])];
+  const isAdded = (): boolean => existsSync(join(rootOf(learner), manifestPath('etcd')));
+  await expect.poll(isAdded, { timeout: 600_000, interval: 50 }).toBe(true);
+  await power('cut', learner);
+  await power('start', learner);
+  expect((await ended).exitCode).toBe(6);
+}
+
 export const adoptWithEtcdElsewhere: Operation = {
-  name: 'adopt it with members of etcd on a worker and on a separate machine',
+  name: 'adopt it with members of etcd on a worker and on a separate machine, after a power cut',
   needs: 'foreign',
   leaves: 'adopting',
   command: 'adopt',
   prepare: async (cluster) => {
     const controlPlanes = cluster.controlPlanes.map(({ machine }) => machine);
     await spreadEtcd(controlPlanes, [cluster.machine('w-1'), cluster.machine(SEPARATE)]);
+    const words = ['--allow', 'adopt-untried,move-etcd', '--yes'];
+    await cutLearner(cluster, words);
     const expectWorkloads = await watchWorkloads(cluster);
     return {
-      words: ['--allow', 'adopt-untried,move-etcd', '--yes'],
+      words,
       check: async ({ hadOutage }) => {
         expect((await ask(cluster.machine('w-1'), 'systemctl is-active etcd')).stdout).toBe('inactive\n');
         // As the manual tells the owner of a separate machine.

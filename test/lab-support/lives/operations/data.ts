@@ -138,17 +138,14 @@ export const recover: Operation = {
   leaves: 'one member',
   command: 'recover',
   prepare: async (cluster, draw) => {
-    const [survivor, ...lost] = draw.shuffled('survivor', cluster.controlPlanes);
-    const [dead, isDamaged] = [lost[0]!, draw.one('variant', [true, false])];
+    const [survivor, dead, damaged] = draw.shuffled('survivor', cluster.controlPlanes);
     // The survivor may not have heard of the last writes.
     const losesWritesSinceMs = Date.now() - 5000;
-    await power('cut', dead.machine);
-    if (isDamaged) await read(lost[1]!.machine, 'rm -r /var/lib/etcd/member; pkill -KILL -x etcd');
-    else await power('cut', lost[1]!.machine);
-    const off = isDamaged ? [dead] : lost;
-    cluster.note({ off: off.map(({ name }) => name) });
+    await power('cut', dead!.machine);
+    await read(damaged!.machine, 'rm -r /var/lib/etcd/member; pkill -KILL -x etcd');
+    cluster.note({ dead: dead!.name });
     return {
-      words: [...off.flatMap(({ name }) => ['--dead', name]), '--allow', `recover=${cluster.name}`, '--yes'],
+      words: ['--dead', dead!.name, '--allow', `recover=${cluster.name}`, '--yes'],
       stops: 'everything',
       losesWritesSinceMs,
       check: async () => {
@@ -165,10 +162,10 @@ export const rejoinLost: Operation = {
   needs: 'one member',
   command: 'apply',
   prepare: async (cluster) => {
-    const off = cluster.notes['off'] as readonly string[];
-    for (const name of off) await power('start', cluster.machine(name));
+    const dead = cluster.notes['dead'] as string;
+    await power('start', cluster.machine(dead));
     return {
-      words: [...off.flatMap((name) => ['--allow', `rejoin=${name}`]), '--yes'],
+      words: ['--allow', `rejoin=${dead}`, '--yes'],
       // A second member stops the API until it has started.
       stops: 'API',
       check: () => cluster.must('audit'),

@@ -55,6 +55,7 @@ export const createOnOddMachines: Operation = {
     await cluster.begin(['cp-1'], {
       ssh: { user: SUDO_USER, jump: BASTION },
       controlPlane: { schedulable: true },
+      dns: { address: '10.96.0.3' },
       machines: { swap: 'disable', apiClients: [`${gatewayOf(cluster.lab.subnet)}/32`] },
     });
     const bundle = ['--out', at('bundle'), '--source', 'go', '--link', '--no-packages'];
@@ -89,6 +90,7 @@ export const grow: Operation = {
   ...growing,
   prepare: async (cluster, draw) => {
     const turn = await growing.prepare(cluster, draw);
+    cluster.edit(({ nodes }) => Object.assign(nodes[2]!, { containerd: { dataDir: '/srv/containerd' } }));
     const from = (source: string, target: string, port: number): Promise<boolean> =>
       reaches(cluster.machine(source), cluster.machine(target), port);
     return {

@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import { etcdMembers } from '../../etcd.ts';
 import { read } from '../../on-machine.ts';
+import { argumentsOf } from '../../process-starts.ts';
 import type { LivingCluster } from '../living-cluster.ts';
 import type { Operation } from '../operation.ts';
 import type { ReportJson } from '../../../../src/contract/report.ts';
@@ -23,6 +24,30 @@ export const repairFiles: Operation = {
     return {
       words: await advice(cluster, name),
       check: () => read(machine, `cd /etc/kubernetes; [ -s ${lost} ] && pidof kube-controller-manager`),
+    };
+  },
+};
+
+export const repairKubelet: Operation = {
+  name: 'repair a control plane whose kubelet has stopped before it saw a manifest, and whose Node object is gone',
+  command: 'apply',
+  prepare: async (cluster, draw) => {
+    const { name, machine } = draw.one('node', cluster.controlPlanes);
+    const [manifest, flag] = ['/etc/kubernetes/manifests/kube-scheduler.yaml', '--kube-api-qps=77'];
+    const flags = async (): Promise<readonly string[]> => (await argumentsOf(machine, 'kube-scheduler')).flat();
+    await read(machine, `sed -i 's/^\\( *- \\)kube-scheduler$/&\\n\\1${flag}/' ${manifest}`);
+    await expect.poll(flags, { timeout: 120_000, interval: 1000 }).toContain(flag);
+    await read(machine, `systemctl stop kubelet; sed -i /${flag}/d ${manifest}`);
+    await cluster.kubectl(`delete node ${name}`);
+    return {
+      words: await advice(cluster, name),
+      // Kubernetes deletes the pods of a deleted node.
+      stops: 'pods',
+      check: async () =>
+        expect([await flags(), await cluster.kubectl('get nodes -l node-role.kubernetes.io/control-plane')]).toEqual([
+          expect.not.arrayContaining([flag]),
+          expect.stringContaining(name),
+        ]),
     };
   },
 };
