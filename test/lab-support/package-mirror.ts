@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, join } from 'node:path';
@@ -33,7 +33,9 @@ export async function startMirror(scratch: string, address: string): Promise<Pac
       `Package: ${MIRRORED_PACKAGE}\nVersion: ${version}\nArchitecture: all\n` +
       'Maintainer: tests <tests@example.com>\nDescription: asks for a reboot\n';
     const [folder, name] = [join(scratch, 'package'), `driver-${version}.deb`];
-    mkdirSync(join(folder, 'DEBIAN'), { recursive: true, mode: 0o755 });
+    mkdirSync(join(folder, 'DEBIAN'), { recursive: true });
+    // dpkg rejects the setgid bit, which a folder may inherit.
+    chmodSync(join(folder, 'DEBIAN'), 0o755);
     writeFileSync(join(folder, 'DEBIAN/control'), control);
     writeFileSync(join(folder, MIRRORED_PACKAGE), version);
     writeFileSync(join(folder, 'DEBIAN/postinst'), '#!/bin/sh\n[ -z "$2" ] || touch /run/reboot-required\n', {
