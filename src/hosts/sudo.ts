@@ -28,7 +28,8 @@ export function remoteCommand(target: HostTarget, hasPassword: boolean): string 
   if (!needsSudo(target)) return LOADER;
   if (!hasPassword) return `exec ${command(...ENGLISH, 'sudo', '-n', '--', '/bin/sh', '-c', LOADER)}`;
   const told = `printf %s ${quote(SUDO_LETS_IN)} >&2; ${LOADER}`;
-  return `exec ${command(...ENGLISH, 'sudo', '-S', '-p', SUDO_ASKS, '--', '/bin/sh', '-c', told)}`;
+  // Some versions of uutils' env take `-S` for their own option, also after the command.
+  return `exec ${command(...ENGLISH, 'sudo', '--stdin', '-p', SUDO_ASKS, '--', '/bin/sh', '-c', told)}`;
 }
 
 interface Refusal {

@@ -46,6 +46,8 @@ export const createOnOddMachines: Operation = {
       await addSudoUser(machine, PASSWORD);
       await read(machine, `! command -v ufw > /dev/null || { ${UFW_ON}; }`);
     }
+    // The bundle has no packages.
+    await read(cluster.machine('cp-3'), 'dnf install -qy conntrack-tools haproxy perl-interpreter socat tar');
     // The plan deals with these, and a removal brings them back.
     await inflict(cluster.machine('cp-1'), 'lostAndFound', 'maskedRuntime', 'hostsFromVendorData');
     await plantForeignFiles(cluster.machine('w-1'));
