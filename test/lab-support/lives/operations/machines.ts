@@ -47,6 +47,7 @@ export const createOnOddMachines: Operation = {
       await read(machine, `! command -v ufw > /dev/null || { ${UFW_ON}; }`);
     }
     // The bundle has no packages.
+    await read(cluster.machine('cp-2'), 'apt-get update -qq && apt-get install -qqy conntrack ebtables haproxy socat');
     await read(cluster.machine('cp-3'), 'dnf install -qy conntrack-tools haproxy perl-interpreter socat tar');
     // The plan deals with these, and a removal brings them back.
     await inflict(cluster.machine('cp-1'), 'lostAndFound', 'maskedRuntime', 'hostsFromVendorData');
