@@ -93,7 +93,7 @@ export const grow: Operation = {
   ...growing,
   prepare: async (cluster, draw) => {
     const turn = await growing.prepare(cluster, draw);
-    cluster.edit(({ nodes }) => Object.assign(nodes[2]!, { containerd: { dataDir: '/srv/containerd' } }));
+    cluster.edit(({ nodes }) => Object.assign(nodes[2]!, { kubelet: { dataDir: '/srv/kubelet' } }));
     const from = (source: string, target: string, port: number): Promise<boolean> =>
       reaches(cluster.machine(source), cluster.machine(target), port);
     return {
