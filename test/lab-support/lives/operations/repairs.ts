@@ -67,13 +67,17 @@ export const repairBinding: Operation = {
 };
 
 export const rebuildMember: Operation = {
-  name: 'rebuild a member of etcd that has lost its data',
+  name: 'rebuild a member of etcd whose data is damaged',
   command: 'apply',
   prepare: async (cluster, draw) => {
     const { name, machine } = draw.one('node', cluster.controlPlanes);
     const idOf = async (): Promise<string> => (await etcdMembers(machine)).find((each) => each.name === name)!.id;
     const before = await idOf();
-    await read(machine, 'rm -r /var/lib/etcd/member; pkill -KILL -x etcd');
+    // Without any data, the first member may get a snapshot from the others by itself.
+    await read(
+      machine,
+      'cd /var/lib/etcd/member; pkill -STOP -x etcd; shred -n1 -s64K snap/db wal/*.wal; pkill -KILL -x etcd',
+    );
     return {
       words: await advice(cluster, name),
       hasTwoMembers: true,
