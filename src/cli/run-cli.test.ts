@@ -64,8 +64,8 @@ describe('help', () => {
 
       Maintain:
         os          maintain the operating system of the nodes
-        certs       list and renew the certificates of every node, and replace the CAs and the service account key
-        rotate      replace keys of a running cluster
+        certs       list and renew the certificates of every node
+        rotate      replace the CAs, the service account key or the encryption key
         etcd        maintain the cluster's etcd
 
       Back up and recover:
@@ -128,7 +128,7 @@ describe('help', () => {
         -o --output text|json         output format [default = text]
            --no-color                 print no colours, like NO_COLOR
            --dry-run                  only show the plan
-           --end-run RUN            end this run, which may still be active, and take its locks; the error about the lock shows its ID
+           --end-run RUN              end this run, which may still be active, and take its locks; the error about the lock shows its ID
            --stats                    after the run, show round trips and bytes for each machine
            --verify/--no-verify       run the checks of verify after a run that changed something [default = true]
         -y --yes                      do not ask before changing nodes

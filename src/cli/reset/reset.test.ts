@@ -117,7 +117,7 @@ describe('reset', () => {
     const world = resetting();
     const { stdout, exitCode, asked } = await run(world, [], { isTerminal: true, agrees });
     expect([exitCode, asked]).toEqual([code, ['Run this plan?']]);
-    expect(stdout).toContain('prepare the machine');
+    expect(stdout).toContain('--dry-run shows the details');
     expect(world.log.includes('apply')).toBe(agrees);
   });
 

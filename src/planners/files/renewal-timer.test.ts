@@ -135,7 +135,7 @@ it('installs the same bytes as running clusters have', () => {
     Object.fromEntries(files.map(({ path, mode, text }) => [path, `${mode} ${sha256(text).slice(0, 16)}`])),
     'Running clusters would get a plan. After a release, keep the old text, or add a default for the new one',
   ).toEqual({
-    '/usr/local/lib/kubewright/renew-certificates': '755 242ce8e394c76941',
+    '/usr/local/lib/kubewright/renew-certificates': '755 16e49e3b77b1765e',
     '/etc/systemd/system/kubewright-certificate-renewal.service': '644 e02a8b8198be2fea',
     '/etc/systemd/system/kubewright-certificate-renewal.timer': '644 654646f785ebc787',
   });

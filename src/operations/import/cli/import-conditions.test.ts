@@ -140,7 +140,7 @@ it.each([
   [pools('auto_assign: false'), /metallb_config \(b\)/],
   ['kube_webhook_token_auth: "{{ a | bool }}"', /may block adopt.*\n {2}kube_webhook_token_auth .*only Ansible knows/],
   [
-    'kube_encrypt_secret_data: "{{ a | bool }}"\nkube_encryption_algorithm: aescbc',
+    'kube_encrypt_secret_data: "{{ a | bool }}", kube_encryption_algorithm: aescbc',
     /may block adopt.*\n {2}kube_encryption_algorithm .*only Ansible knows whether/,
   ],
   ['containerd_version: 1.5.8', /may block adopt.*\n {2}containerd_version .*before 1.6/],
