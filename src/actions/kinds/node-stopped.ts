@@ -43,9 +43,9 @@ const MOUNTED_BELOW = ['/var/lib/kubelet', `${TASKS_DIR}/k8s.io`, '/run/containe
 /**
  * `kw_networks`: names of the pods' network namespaces. They come from the configuration of the containers and, if it
  * answers, from the runtime. Only the runtime knows those of pods whose containers have ended.
- * Other users of CNI plugins have similar names in the same directory.
+ * Other users of CNI plugins have similar names in the same directory. `kw_remove_networks NAME...` deletes them.
  */
-const NETWORKS = `
+export const NETWORKS = `
 kw_networks() {
   set -- /run/netns/cni-*; [ -e "$1" ] || return 0
   {
@@ -55,6 +55,12 @@ kw_networks() {
 && timeout ${limit(ASKED_SECONDS)} ${command(...CRICTL)} inspectp $pods 2>/dev/null || :
     fi
   } | grep -oE '/netns/cni-[A-Za-z0-9-]+"' | sed 's|^/netns/||; s|"$||' | sort -u
+}
+kw_remove_networks() {
+  for network; do
+    pod=/run/netns/$network
+    [ ! -e "$pod" ] || { umount "$pod" 2>/dev/null || umount -l "$pod" 2>/dev/null || :; rm -f "$pod"; }
+  done
 }`.trim();
 
 /**
@@ -138,8 +144,7 @@ export const nodeStoppedKind: Kind<NodeStoppedAction> = {
       `systemctl stop kubepods.slice 2>/dev/null || :`,
       KUBELET_DATA_SHELL,
       `for below in ${command(...MOUNTED_BELOW)} "$kw_kubelet_data"; do kw_unmount "$below"; done`,
-      'for network in $networks; do pod=/run/netns/$network; [ ! -e "$pod" ] || ' +
-        '{ umount "$pod" 2>/dev/null || umount -l "$pod" 2>/dev/null || :; rm -f "$pod"; }; done',
+      'kw_remove_networks $networks',
     ].join('\n'),
   }),
   predict: ({ units, others }, view) =>

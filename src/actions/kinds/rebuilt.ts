@@ -9,6 +9,7 @@ import { expectSpace } from './etcd-restored.ts';
 import { DAMAGED_DIR, SET_ASIDE_SHELL } from './files-recreated.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
+import { NETWORKS } from './node-stopped.ts';
 
 /** Gives a control plane a new etcd member, with the data of the others. An earlier step removes the old one. */
 export interface MemberRebuiltAction {
@@ -84,6 +85,7 @@ kw_set_aside "$kw_kubelet_data"/*_state /var/lib/kubelet/device-plugins/kubelet_
 /**
  * Volumes are mounted only inside containers, and end with them. The data is renamed and not copied, because it is
  * large. A rename does not cross a mount. Only the copy of an earlier rebuild is deleted.
+ * The networks of the pods go with their addresses, or a new pod would get an address that still answers.
  */
 const OF_CONTAINERD = `root=$(containerd config dump | sed -n "s/^root = ['\\"]\\(.*\\)['\\"]$/\\1/p")
 [ -d "$root" ] || { echo 'containerd does not name its data folder'; exit 1; }
@@ -91,14 +93,16 @@ const OF_CONTAINERD = `root=$(containerd config dump | sed -n "s/^root = ['\\"]\
 aside=$root/kubewright-damaged
 if grep -qF " $aside/" /proc/self/mounts; then echo "something is mounted below $aside"; exit 1; fi
 systemctl stop kubelet.service containerd.service
+${NETWORKS}
+networks=$(kw_networks)
 for p in /proc/[0-9]*; do
   grep -qs kubepods "$p/cgroup" || grep -qsa 'containerd-shim.*k8s\\.io' "$p/cmdline" || continue
   kill -KILL "\${p##*/}" 2> /dev/null || :
 done
-kw_unmount /run/containerd
+kw_unmount /run/containerd; kw_remove_networks $networks
 rm -rf --one-file-system "$aside" /run/containerd/io.containerd.*; mkdir -m 700 "$aside"
 for part in "$root"/io.containerd.*; do [ ! -e "$part" ] || mv -T "$part" "$aside/\${part##*/}"; done
-rm -f /var/lib/cni/networks/*/[0-9]*; sync -f "$root"`;
+rm -f /var/lib/cni/networks/*/[0-9a-f]*; sync -f "$root"`;
 
 export const stateSetAsideKind: MeansKind<StateSetAsideAction> = {
   words: ({ node, of }) => `move the state of ${of} on ${node} aside`,
