@@ -39,7 +39,8 @@ const markOf = (isUpgrade: true | undefined): string => (isUpgrade === true ? UP
 /** Prints `words` after a way back. If a pod started before the change, it adds whether one starts again. */
 export function triedAgainShell({ node, image }: Trial, words: string): string {
   return `${trialPodShell(node, image)}
-if { [ ! -e ${PASSED} ] && [ ! -e ${UPGRADE_UNPROVEN} ]; } || [ -n "\${kw_is_ending:-}" ]; then printf '%s\\n' ${quote(words)}
+if { [ ! -e ${PASSED} ] && [ ! -e ${UPGRADE_UNPROVEN} ]; } || [ -n "\${kw_is_ending:-}" ]; then
+  printf '%s\\n' ${quote(words)}
 elif ${takesPods(TRIAL_SECONDS)} && has_room && starts_pod; then
   printf '%s\\n' ${quote(`${words}, which starts pods again`)}
 else ${say(`${words}, but no new pod starts there`)}; fi`;

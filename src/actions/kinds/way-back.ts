@@ -15,7 +15,7 @@ export interface WayBackArmedAction {
   readonly kind: 'way-back-armed';
   readonly node: string;
   readonly back: WayBack;
-  /** What the step waits for after it has gone back: a pod with the pause image, or a component of the control plane. */
+  /** What the step waits for after it has gone back: a test pod, or a component of the control plane. */
   readonly proof: Pick<Trial, 'image'> | { readonly component: string; readonly health: ComponentHealth };
 }
 
@@ -33,8 +33,9 @@ export const UNDONE = 'kubewright has undone the change';
 function proofShell({ node, proof }: WayBackArmedAction): string {
   const words = `${UNDONE} on ${node}`;
   if ('image' in proof) return triedAgainShell({ node, ...proof }, words);
+  const awaited = quote(`${proof.component} to work with the old settings`);
   return `is_healthy() { ${healthShell(proof.health)}; }
-[ -n "\${kw_is_ending:-}" ] || kw_until ${HEALTHY_SECONDS} ${quote(`${proof.component} to work with the old settings`)} is_healthy
+[ -n "\${kw_is_ending:-}" ] || kw_until ${HEALTHY_SECONDS} ${awaited} is_healthy
 echo ${quote(words)}`;
 }
 
