@@ -26,8 +26,7 @@ import { rollOut } from '../drains/roll-out.ts';
 import { keepingPods, kubeletsAtOnce } from '../machine/keeping-pods.ts';
 import { FIELDS_OF_POLICIES, drainNeedOf, type DrainNeed } from './drained-fields.ts';
 import { canariesOf, isReady, provingPods } from '../machine/proving-pods.ts';
-import { isOpenOn } from '../machine/way-back.ts';
-import { withWayBack } from '../machine/way-back.ts';
+import { isOpenOn, withWayBack } from '../machine/way-back.ts';
 
 const kubeletStep = (node: string): string => `${node}/kubelet`;
 
