@@ -55,6 +55,7 @@ export const repairKubelet: Operation = {
 export const repairBinding: Operation = {
   name: 'give admin.conf its rights again',
   command: 'apply',
+  isInterruptible: false,
   prepare: async (cluster) => {
     const binding = 'clusterrolebinding kubeadm:cluster-admins';
     await cluster.kubectl(`delete ${binding} --wait=false`);
@@ -102,10 +103,11 @@ export const rebuildWorker: Operation = {
     const fields = '{.metadata.uid} {.metadata.annotations.kept} {.spec.unschedulable}';
     const marks = (): Promise<string> => cluster.kubectl(`get node ${name} -o 'jsonpath=${fields}'`);
     const before = await marks();
+    const others = await cluster.kubectl(`-n life get pods -o name --field-selector spec.nodeName!=${name}`);
     await read(machine, `mkdir -p /srv/volume; echo rows > /srv/volume/data; ${GARBLE_CONTAINERD}`);
     return {
-      // Both replicas of the web server may be on this node.
-      words: [...(await advice(cluster, name)), '--allow', `blocked-drain=${name}`],
+      // The budget blocks if both replicas of the web server are on this node.
+      words: [...(await advice(cluster, name)), ...(others === '' ? ['--allow', `blocked-drain=${name}`] : [])],
       stops: 'pods',
       check: async () => {
         expect([await marks(), await read(machine, 'cat /srv/volume/data; rm -r /srv/volume')]).toEqual([
