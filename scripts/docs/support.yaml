@@ -163,13 +163,13 @@ Add-ons:
     simulated: [test/artifacts/addon-changes.test.ts, test/soak/charts/changes.test.ts]
     note: With a real API server, but no pods.
   - what: A restore with add-ons, a failed Job, a StatefulSet that keeps its pods
-    simulated: [test/artifacts/addons.test.ts, test/artifacts/addon-changes.test.ts]
   - what: Manifests from a URL, nodes that pull pinned images
   - what: MetalLB, Traefik, local-path
     long: [charts/presets]
     note: Upstream's charts, with images built from source. Traefik 3.7.1 instead of 3.7.11.
   - what: Metrics for Prometheus
     simulated: [src/sim/kube-proxy.test.ts]
+    note: Only the setting of kube-proxy. No test scrapes a port.
 
 Build and change a cluster:
   - what: Create and verify a cluster
@@ -226,7 +226,7 @@ Build and change a cluster:
     every: [test/e2e/07-repairs.test.ts]
     long: [damage/three-control-planes, damage/one-control-plane, lives/machines]
   - what: Checks while an API server hangs
-    simulated: [src/sim/control-plane-down.test.ts]
+    simulated: [src/facts/api/api-questions.test.ts, src/app/look/first-whole-answer.test.ts]
   - what: Reset
     long: [lives/keys, lives/machines]
   - what: The page and bug reports

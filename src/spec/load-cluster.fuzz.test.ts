@@ -137,7 +137,7 @@ function faultsOfProblem({ line, column, path, message, why, fix }: Problem, lin
 }
 
 describe('any text gets an answer, each problem of it with a place', () => {
-  it('an edited example', { timeout: 120_000 }, () => {
+  it('an edited example', () => {
     fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 6 }), (edits) => {
         expect(faultsOfAnswer(apply(example, edits))).toEqual([]);
