@@ -119,10 +119,12 @@ Network:
   - what: Calico
     long: [network/calico]
     simulated: [test/soak/charts/public-charts.test.ts]
-    note: 3.31.7 with vxlan, built from source without eBPF code and BIRD.
+    note: 3.32.1 with vxlan, built from source without eBPF code and BIRD.
   - what: firewalld with ipvs and a DNS cache
     simulated: [src/sim/found-parts.test.ts]
-  - what: NetworkManager's settings, and firewall rules for BGP and other tunnels
+  - what: NetworkManager's settings
+    long: [network/calico]
+  - what: Firewall rules for BGP and other tunnels
     simulated: [src/sim/found-parts.test.ts, src/sim/calico.test.ts]
   - what: More reference CNI programs
   - what: Cilium

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { presetCharts } from '../../src/catalogue/presets.ts';
 import { kubewright, mustKubewright, type Ended } from './kubewright.ts';
 import { cachedKubectl, type OperatorKubectl } from './operator-kubectl.ts';
 import { scratchDirectory } from './scratch-directory.ts';
@@ -61,11 +62,9 @@ export class BundledCluster {
 }
 
 /** Calico's preset for lab containers, which must not load programs into the kernel of their host. */
-export function calicoSpec(calicoNetwork: object = {}): object {
+export function calicoSpec(calicoNetwork: object = {}, images: readonly string[] = []): object {
   const defaultFelixConfiguration = { enabled: true, usageReportingEnabled: false, xdpEnabled: false };
-  const calico = {
-    ...upstreamChart('tigera-operator'),
-    values: { defaultFelixConfiguration, installation: { calicoNetwork } },
-  };
+  const values = { defaultFelixConfiguration, installation: { calicoNetwork } };
+  const calico = { ...upstreamChart('tigera-operator'), version: presetCharts.calico.version, values, images };
   return { network: { plugin: 'calico' }, addons: { metricsServer: { enabled: false }, charts: { calico } } };
 }

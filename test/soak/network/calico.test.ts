@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readBackupObjects } from '../../../src/operations/backup/run/restore/backup-objects.ts';
 import { etcdctl } from '../../../src/shell/kubectl.ts';
 import { BundledCluster, calicoSpec } from '../../lab-support/bundled-cluster.ts';
+import { installPackage } from '../../lab-support/debian-packages.ts';
 import { askEach, read } from '../../lab-support/on-machine.ts';
 import { kubectl, type OperatorKubectl } from '../../lab-support/operator-kubectl.ts';
 import { applyPolicy, everyWay, untilOpen } from '../../lab-support/pod-reach.ts';
@@ -12,6 +13,8 @@ import { clearLab, raiseLab, type Machine, type TestLab } from '../../lab-suppor
 import { canRun } from '../../lab-support/upstream-charts.ts';
 
 const LAB: TestLab = { name: 'kwcalico', subnet: '10.88.141.0/24', controlPlanes: 1, workers: 1 };
+const IMAGE = 'docker.io/library/nginx:1.30.1-alpine';
+const LABELS = `ctr -n k8s.io images ls name==${IMAGE}`;
 
 /** The whole network of a machine, and its mounts and files with a name of Calico's, except the logs of steps. */
 const NETWORK = `ls /sys/class/net; ip route show table all; ip rule; ip -6 rule
@@ -31,8 +34,10 @@ describe.skipIf(!canRun("the test of Calico's preset", 'images'))("Calico's pres
   beforeAll(async () => {
     await clearLab(LAB);
     machines = await raiseLab(LAB);
+    await installPackage(machines[1]!, 'network-manager', cluster.folder);
+    await read(machines[1]!, 'systemctl start NetworkManager');
     bare = await askEach(machines, (machine) => read(machine, NETWORK));
-    await cluster.write(calicoSpec());
+    await cluster.write(calicoSpec({}, [IMAGE]));
     await cluster.bundle();
   });
   afterAll(() => clearLab(LAB));
@@ -42,6 +47,8 @@ describe.skipIf(!canRun("the test of Calico's preset", 'images'))("Calico's pres
     operator = await cluster.operator();
     expect(JSON.parse(await cluster.must('verify', '-o', 'json'))).toMatchObject({ ok: true, unknown: [] });
     expect(await read(machines[1]!, NETWORK)).toMatch(/vxlan\.calico[^]*blackhole[^]*-A FORWARD .*"cali:/);
+    expect(await read(machines[1]!, 'nmcli -t -f DEVICE,STATE device')).toContain('vxlan.calico:unmanaged');
+    expect(await read(machines[1]!, LABELS)).toContain('pinned');
   });
 
   it('enforces NetworkPolicies in both directions', async () => {
@@ -84,13 +91,14 @@ describe.skipIf(!canRun("the test of Calico's preset", 'images'))("Calico's pres
     expect(JSON.parse(status.stdout)).toMatchObject({ addons: [{ name: 'calico', state: 'unhealthy' }] });
   });
 
-  it('has a new MTU on all nodes when apply ends', async () => {
+  it('has a new MTU on all nodes when apply ends, and an image that it no longer names is unpinned', async () => {
     await cluster.write(calicoSpec({ mtu: 1300 }));
     await cluster.must('apply', '--yes', '--no-verify');
     const counts = 'jsonpath={.status.updatedNumberScheduled} {.status.numberReady}';
     expect(await kubectl(operator, '-n', 'calico-system', 'get', 'daemonset/calico-node', '-o', counts)).toBe('2 2');
     for (const machine of machines) expect(await read(machine, 'cat /sys/class/net/vxlan.calico/mtu')).toBe('1300\n');
     expect(JSON.parse(await cluster.must('plan', '-o', 'json'))).toMatchObject({ steps: [] });
+    expect(await read(machines[1]!, LABELS)).toMatch(/^(?![^]*pinned)[^]*nginx/);
   });
 
   it('leaves no link, route, rule or file after node remove', async () => {
