@@ -13,6 +13,7 @@ import { type Machine } from './test-lab.ts';
 
 const NAMESPACE = 'kubewright-client';
 const FOLDER = '/opt/kubewright-client';
+const SERVICE = `web.${NAMESPACE}.svc.cluster.local`;
 const PORT = 8080;
 /** The servers keep answering for this long after they were asked to end. */
 const SERVES_ON_SECONDS = 5;
@@ -44,11 +45,10 @@ export interface ClientReport {
  */
 export async function startClient(
   operator: OperatorKubectl,
-  { name }: Machine,
-  machines: readonly Machine[],
+  machine: Machine,
   version: string = defaultVersion,
+  leftOut: readonly ['api'?] = [],
 ): Promise<void> {
-  const machine = machines.find((each) => each.name === name)!;
   const program = join(`${operator.kubeconfig}.client`);
   const source = join(ROOT, 'test/lab-support/cluster-client/main.go');
   await promisify(execFile)('go', ['build', '-o', program, '-ldflags', '-s -w', source], {
@@ -61,7 +61,8 @@ export async function startClient(
     `mkdir -p ${FOLDER}; base64 -d >${FOLDER}/client <<'END'\n${bytes}\nEND\nchmod 755 ${FOLDER}/client`,
   );
   const file = `${operator.kubeconfig}.client.json`;
-  writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects(name, version) }));
+  const items = objects(machine.name, version, leftOut);
+  writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   await kubectl(operator, 'apply', '--filename', file);
   await kubectl(operator, '--namespace', NAMESPACE, 'rollout', 'status', 'deployment/web', '--timeout=120s');
   await kubectl(operator, '--namespace', NAMESPACE, 'rollout', 'status', 'daemonset/client', '--timeout=120s');
@@ -116,7 +117,7 @@ export async function stopClient(operator: OperatorKubectl): Promise<void> {
 }
 
 /** The namespace comes first. */
-function objects(node: string, version: string): readonly object[] {
+function objects(node: string, version: string, leftOut: readonly unknown[]): readonly object[] {
   const image = findRelease(version)!.images.agnhost;
   const metadata = (name: string): object => ({ name, namespace: NAMESPACE });
   const web = {
@@ -146,13 +147,9 @@ function objects(node: string, version: string): readonly object[] {
       {
         name: 'client',
         image,
-        command: [
-          `${FOLDER}/client`,
-          `web.${NAMESPACE}.svc.cluster.local`,
-          `http://web.${NAMESPACE}.svc.cluster.local./`,
-        ],
+        command: [`${FOLDER}/client`, SERVICE, `http://${SERVICE}./`, ...leftOut],
         volumeMounts: [{ name: 'client', mountPath: FOLDER }],
-        resources: PROBE_RESOURCES,
+        resources: { requests: { cpu: '300m' } },
       },
     ],
     volumes: [{ name: 'client', hostPath: { path: FOLDER } }],

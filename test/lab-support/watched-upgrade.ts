@@ -26,7 +26,7 @@ export async function failuresAtRest(
   version: KnownVersion,
   seconds: number,
 ): Promise<readonly ClientFailure[]> {
-  await startClient(cluster.operator, cluster.machine('w-1'), cluster.machines, version);
+  await startClient(cluster.operator, cluster.machine('w-1'), version);
   await goOn(cluster, AFTERWARDS);
   const fromMs = Date.now();
   await goOn(cluster, seconds * 10);

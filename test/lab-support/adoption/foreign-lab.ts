@@ -60,14 +60,8 @@ export function foreignLab(
     await build(nodes, directory);
     const operator = await settleForeign(nodes, directory);
     // A node that joins later has only the images of this release.
-    const version = await kubectl(
-      operator,
-      'get',
-      'nodes',
-      '-o',
-      'jsonpath={.items[0].status.nodeInfo.kubeletVersion}',
-    );
-    await startClient(operator, nodes.at(-1)!, nodes, version.slice(1));
+    const version = await kubectl(operator, 'get', 'nodes', '-o=jsonpath={.items[0].status.nodeInfo.kubeletVersion}');
+    await startClient(operator, nodes.at(-1)!, version.slice(1));
     const before = {
       layout: await layoutOf(nodes),
       containers: await workloadContainers(operator),

@@ -73,8 +73,8 @@ var (
 )
 
 func main() {
-	if len(os.Args) != 3 {
-		fmt.Fprintln(os.Stderr, "usage: client NAME URL")
+	if len(os.Args) < 3 {
+		fmt.Fprintln(os.Stderr, "usage: client NAME URL [KIND_TO_LEAVE_OUT]")
 		os.Exit(2)
 	}
 	name, url := os.Args[1], os.Args[2]
@@ -85,6 +85,7 @@ func main() {
 		},
 		"api": func(ctx context.Context) error { return askAPI(ctx, "/api/v1/namespaces/default") },
 	}
+	delete(tries, strings.Join(os.Args[3:], ""))
 	for range time.Tick(every) {
 		round := rounds.Load()
 		for kind, try := range tries {

@@ -65,7 +65,8 @@ export class StagedCluster {
     const { operator } = this;
     const machine = this.machine(clientNode);
     await stopClient(operator);
-    await startClient(operator, machine, this.#machines);
+    // With the handshakes for the API, four control planes with Calico starve the client on two cores.
+    await startClient(operator, machine, undefined, ['api']);
     const policy = await strangerKeptOut(operator, machine);
     const fromMs = await clientSettled(operator);
     const { samples } = await sampleDuring(work, 100, { policy });
