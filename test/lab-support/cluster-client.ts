@@ -149,7 +149,7 @@ function objects(node: string, version: string, leftOut: readonly unknown[]): re
         image,
         command: [`${FOLDER}/client`, SERVICE, `http://${SERVICE}./`, ...leftOut],
         volumeMounts: [{ name: 'client', mountPath: FOLDER }],
-        resources: { requests: { cpu: '300m' } },
+        resources: PROBE_RESOURCES,
       },
     ],
     volumes: [{ name: 'client', hostPath: { path: FOLDER } }],

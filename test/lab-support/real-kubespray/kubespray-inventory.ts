@@ -37,6 +37,7 @@ const CHOICES = {
 /** Containers share the kernel, the limits and the disk of this host. */
 const LAB_LIMITS = {
   kubelet_fail_cgroup_v1: false,
+  system_cpu_reserved: '50m',
   kubelet_protect_kernel_defaults: false,
   kubeadm_ignore_preflight_errors: ['SystemVerification'],
   kube_proxy_conntrack_max_per_core: 0,
