@@ -40,7 +40,8 @@ function podSpec(image: string): object {
         args: ['netexec', `--http-port=${PROBE_PORT}`, '--udp-port=-1'],
         ports: [{ containerPort: PROBE_PORT }],
         readinessProbe: { tcpSocket: { port: PROBE_PORT }, periodSeconds: 1 },
-        resources: { requests: { cpu: '5m', memory: '16Mi' }, limits: { memory: '128Mi' } },
+        // Other pods may have requested all that a node has, as after a drain. Without the 0, the limit would count.
+        resources: { requests: { memory: '0' }, limits: { memory: '128Mi' } },
         securityContext: CONTAINER_SECURITY,
         // Its server also runs any command with /bin/sh (`/shell`), for everybody who reaches it.
         // An empty folder hides that program.
