@@ -44,10 +44,8 @@ it('removes the namespace of its run, then its pods, and waits for neither', () 
       'trap clean EXIT',
     ),
   ).toBe(true);
-  expect(JSON.parse(probeManifest('agnhost:1', run))).toHaveProperty(
-    ['spec', 'template', 'metadata', 'labels', 'kubewright.dev/run'],
-    'verify-1',
-  );
+  const label = ['spec', 'template', 'metadata', 'labels', 'kubewright.dev/run'];
+  expect(JSON.parse(probeManifest('agnhost:1', run))).toHaveProperty(label, 'verify-1');
 });
 
 it('does not ask for metrics where there is no metrics-server', () =>
@@ -64,6 +62,7 @@ it('the probe may run on any node and may do nothing there', () => {
     spec: { template: { spec: Record<string, unknown> } };
   };
   expect(probe.kind).toBe('DaemonSet');
+  expect(probe.spec.template.spec, 'a full node').toHaveProperty('containers.0.resources.requests', { memory: '0' });
   expect(probe.spec.template.spec).toMatchObject({
     tolerations: [{ operator: 'Exists' }],
     automountServiceAccountToken: false,
