@@ -6,7 +6,8 @@ export interface NetworkManagerReloadedAction {
   readonly kind: 'network-manager-reloaded';
 }
 
-const RELOAD = 'systemctl reload NetworkManager.service';
+/** `systemctl reload` would also replace an /etc/resolv.conf that somebody else has written. */
+const RELOAD = 'nmcli general reload conf';
 
 export const networkManagerReloadedKind: MeansKind<NetworkManagerReloadedAction> = {
   words: () => 'reload NetworkManager',

@@ -14,7 +14,6 @@ import { canRun } from '../../lab-support/upstream-charts.ts';
 
 const LAB: TestLab = { name: 'kwcalico', subnet: '10.88.141.0/24', controlPlanes: 1, workers: 1 };
 const IMAGE = 'docker.io/library/nginx:1.30.1-alpine';
-const NM_SETTINGS = '/etc/NetworkManager/conf.d';
 const LABELS = `ctr -n k8s.io images ls name==${IMAGE}`;
 
 /** The whole network of a machine, and its mounts and files with a name of Calico's, except the logs of steps. */
@@ -35,7 +34,6 @@ describe.skipIf(!canRun("the test of Calico's preset", 'images'))("Calico's pres
   beforeAll(async () => {
     await clearLab(LAB);
     machines = await raiseLab(LAB);
-    await read(machines[1]!, `mkdir -p ${NM_SETTINGS}; printf '[main]\\ndns=none\\n' > ${NM_SETTINGS}/lab.conf`);
     await installPackage(machines[1]!, 'network-manager', cluster.folder);
     await read(machines[1]!, 'systemctl start NetworkManager');
     bare = await askEach(machines, (machine) => read(machine, NETWORK));
