@@ -318,7 +318,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     kube-proxy-rules | /usr/local/bin/kube-proxy --cleanup   # if old rules are left
     kube-proxy-switched | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache annotate node w-1 kubewright.dev/kube-proxy-due-
     plugin-ready
-    network-manager-reloaded | systemctl reload NetworkManager.service
+    network-manager-reloaded | nmcli general reload conf
     pki-linked | ln -sfnT pki /etc/kubernetes/ssl
     daemon-pods-ready | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=w-1
     component-running
