@@ -88,7 +88,7 @@ describe.skipIf(!canRun("the test of Calico's preset", 'images'))("Calico's pres
     for (const { stdout, stderr } of [applied, verified, status])
       expect(`${stdout}${stderr}`).toContain('Invalid Installation provided');
     expect([applied.exitCode, verified.exitCode]).not.toContain(0);
-    expect(JSON.parse(status.stdout)).toMatchObject({ addons: [{ name: 'calico', state: 'unhealthy' }] });
+    expect(JSON.parse(status.stdout)).toMatchObject({ addons: [{}, { name: 'calico', state: 'unhealthy' }] });
   });
 
   it('has a new MTU on all nodes when apply ends, and an image that it no longer names is unpinned', async () => {
