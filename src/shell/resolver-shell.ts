@@ -57,5 +57,5 @@ export const withoutClusterDns = (dns: string): string => `${command('export', `
 ${eachFile(String.raw`printf '%s\n' "$text" > "$file" || echo "$file still names the DNS of the cluster"`)}
 rm -f /etc/NetworkManager/conf.d/calico.conf /etc/NetworkManager/conf.d/k8s.conf
 ! systemctl is-active -q systemd-resolved.service || systemctl restart systemd-resolved.service
-! systemctl is-active -q NetworkManager.service || systemctl reload NetworkManager.service
+! systemctl is-active -q NetworkManager.service || nmcli general reload conf
 [ ! -f /etc/resolvconf/resolv.conf.d/head ] || resolvconf -u || :`;

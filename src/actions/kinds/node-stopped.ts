@@ -44,6 +44,7 @@ const MOUNTED_BELOW = ['/var/lib/kubelet', `${TASKS_DIR}/k8s.io`, '/run/containe
  * `kw_networks`: names of the pods' network namespaces. They come from the configuration of the containers and, if it
  * answers, from the runtime. Only the runtime knows those of pods whose containers have ended.
  * Other users of CNI plugins have similar names in the same directory. `kw_remove_networks NAME...` deletes them.
+ * It deletes the interface first, because a socket that still waits for its peer keeps a namespace for minutes.
  */
 export const NETWORKS = `
 kw_networks() {
@@ -59,6 +60,7 @@ kw_networks() {
 kw_remove_networks() {
   for network; do
     pod=/run/netns/$network
+    ip -n "$network" link delete eth0 2>/dev/null || :
     [ ! -e "$pod" ] || { umount "$pod" 2>/dev/null || umount -l "$pod" 2>/dev/null || :; rm -f "$pod"; }
   done
 }`.trim();

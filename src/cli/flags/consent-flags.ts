@@ -51,5 +51,6 @@ export const yesAliases = { ...fileAliases, y: 'yes' } as const;
  * Leaves out the one that permits a reset, because users must give it again each time.
  */
 export function consentWords(allow: readonly Consent[]): string {
-  return allow.flatMap((consent) => (consent.code === 'reset' ? [] : [` --allow ${wordsOfConsent(consent)}`])).join('');
+  const words = new Set(allow.filter(({ code }) => code !== 'reset').map((consent) => wordsOfConsent(consent)));
+  return [...words].map((word) => ` --allow ${word}`).join('');
 }
