@@ -25,7 +25,7 @@ function finished(files: Readonly<Record<string, string>>, otherDns: readonly st
     ...['/var/lib/kubelet', '/etc/resolv.conf', '/etc/resolvconf', '/etc/dhclient.conf', '/etc/dhcp'],
     ...['/etc/systemd/resolved.conf', '/etc/systemd/resolved.conf.d', '/etc/NetworkManager'],
   );
-  root.standIn('systemctl');
+  for (const program of ['systemctl', 'nmcli']) root.standIn(program);
   for (const [path, text] of Object.entries({ 'state/adoption/record.json': '{}', ...files })) {
     mkdirSync(dirname(root.at(path)), { recursive: true });
     writeFileSync(root.at(path), text);
