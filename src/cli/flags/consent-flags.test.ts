@@ -4,6 +4,9 @@ import { workloadWords } from '../../app/consents/allow.ts';
 import { WORKLOAD_CODES } from '../../facts/workloads/concern.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
+import { consentWords } from './consent-flags.ts';
+
+it('writes a word once', () => expect(consentWords([{ code: 'a' }, { code: 'a' }])).toBe(' --allow a'));
 
 const cases = allowRegistry.flatMap(({ commands, words }) => commands.map((command) => ({ command, words })));
 
