@@ -15,8 +15,8 @@ const NAMESPACE = 'kubewright-client';
 const FOLDER = '/opt/kubewright-client';
 const SERVICE = `web.${NAMESPACE}.svc.cluster.local`;
 const PORT = 8080;
-/** The servers keep answering for this long after they were asked to end. */
-const SERVES_ON_SECONDS = 5;
+/** The servers keep answering for this long after they were asked to end, so that the proxies can drop them first. */
+const SERVES_ON_SECONDS = { usual: 5, crowded: 15 };
 const CLIENT = { app: 'client' };
 const WEB = { app: 'web' };
 
@@ -47,7 +47,7 @@ export async function startClient(
   operator: OperatorKubectl,
   machine: Machine,
   version: string = defaultVersion,
-  leftOut: readonly ['api'?] = [],
+  host: keyof typeof SERVES_ON_SECONDS = 'usual',
 ): Promise<void> {
   const program = join(`${operator.kubeconfig}.client`);
   const source = join(ROOT, 'test/lab-support/cluster-client/main.go');
@@ -61,7 +61,7 @@ export async function startClient(
     `mkdir -p ${FOLDER}; base64 -d >${FOLDER}/client <<'END'\n${bytes}\nEND\nchmod 755 ${FOLDER}/client`,
   );
   const file = `${operator.kubeconfig}.client.json`;
-  const items = objects(machine.name, version, leftOut);
+  const items = objects(machine.name, version, host);
   writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   await kubectl(operator, 'apply', '--filename', file);
   await kubectl(operator, '--namespace', NAMESPACE, 'rollout', 'status', 'deployment/web', '--timeout=120s');
@@ -117,7 +117,7 @@ export async function stopClient(operator: OperatorKubectl): Promise<void> {
 }
 
 /** The namespace comes first. */
-function objects(node: string, version: string, leftOut: readonly unknown[]): readonly object[] {
+function objects(node: string, version: string, host: keyof typeof SERVES_ON_SECONDS): readonly object[] {
   const image = findRelease(version)!.images.agnhost;
   const metadata = (name: string): object => ({ name, namespace: NAMESPACE });
   const web = {
@@ -134,7 +134,7 @@ function objects(node: string, version: string, leftOut: readonly unknown[]): re
       {
         name: 'web',
         image,
-        args: ['netexec', `--http-port=${PORT}`, '--udp-port=-1', `--delay-shutdown=${SERVES_ON_SECONDS}`],
+        args: ['netexec', `--http-port=${PORT}`, '--udp-port=-1', `--delay-shutdown=${SERVES_ON_SECONDS[host]}`],
         readinessProbe: { httpGet: { path: '/', port: PORT }, periodSeconds: 1 },
         resources: PROBE_RESOURCES,
       },
@@ -147,7 +147,7 @@ function objects(node: string, version: string, leftOut: readonly unknown[]): re
       {
         name: 'client',
         image,
-        command: [`${FOLDER}/client`, SERVICE, `http://${SERVICE}./`, ...leftOut],
+        command: [`${FOLDER}/client`, SERVICE, `http://${SERVICE}./`, ...(host === 'crowded' ? ['api'] : [])],
         volumeMounts: [{ name: 'client', mountPath: FOLDER }],
         resources: PROBE_RESOURCES,
       },

@@ -65,8 +65,8 @@ export class StagedCluster {
     const { operator } = this;
     const machine = this.machine(clientNode);
     await stopClient(operator);
-    // With the handshakes for the API, four control planes with Calico starve the client on two cores.
-    await startClient(operator, machine, undefined, ['api']);
+    // On two cores, a proxy then needs up to 8 s to drop a server, and handshakes for the API would starve the client.
+    await startClient(operator, machine, undefined, 'crowded');
     const policy = await strangerKeptOut(operator, machine);
     const fromMs = await clientSettled(operator);
     const { samples } = await sampleDuring(work, 100, { policy });
