@@ -65,7 +65,7 @@ export class StagedCluster {
     const { operator } = this;
     const machine = this.machine(clientNode);
     await stopClient(operator);
-    // On two cores, a proxy then needs up to 8 s to drop a server, and handshakes for the API would starve the client.
+    // With Calico on two cores, requests reach an evicted server for 8 s, and handshakes for the API starve the client.
     await startClient(operator, machine, undefined, 'crowded');
     const policy = await strangerKeptOut(operator, machine);
     const fromMs = await clientSettled(operator);
