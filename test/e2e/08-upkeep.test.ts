@@ -11,12 +11,12 @@ import { etcdMembers } from '../lab-support/etcd.ts';
 import { hostPace } from '../lab-support/host-pace.ts';
 import { apiEndpoints } from '../lab-support/kubeadm/story.ts';
 import { failuresOf, nameInPods } from '../lab-support/kubeadm/story-tests.ts';
-import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
+import { mustKubewright } from '../lab-support/kubewright.ts';
 import { argumentsOf } from '../lab-support/process-starts.ts';
 import { machineOfInit } from '../lab-support/node-of-init.ts';
 import { kubectl, type OperatorKubectl } from '../lab-support/operator-kubectl.ts';
 import { offerName, startProbePods } from '../lab-support/probe-pods.ts';
-import { complaintsOf, eventsOf } from '../lab-support/run-events.ts';
+import { eventsOf } from '../lab-support/run-events.ts';
 import { allGood, sampleDuring } from '../lab-support/samples.ts';
 import { endSharedCluster, isControlPlane, operatorOf, sharedCluster } from '../lab-support/shared-cluster.ts';
 import { SHARED_LAB, raiseLab, readClusterFile, type Machine } from '../lab-support/test-lab.ts';
@@ -68,12 +68,11 @@ describe('a running cluster', () => {
       const attempts = { write: writer.send, members: await membersServe(2, controlPlanes) };
 
       const { result, samples } = await sampleDuring(
-        () => kubewright(['apply', '-f', file, '--yes', '--no-verify', '-o', 'json']),
+        () => mustKubewright(['apply', '-f', file, '--yes', '--no-verify', '-o', 'json']),
         500,
         attempts,
       );
 
-      expect(complaintsOf('apply', result)).toEqual([]);
       const [{ accepted, longestGapMs }, looks] = [writer.report(), samples.get('members')!];
       console.log(
         `${Math.round(result.seconds)} s; ${accepted} writes accepted, longest gap ${longestGapMs} ms; ` +
@@ -109,9 +108,8 @@ describe('a running cluster', () => {
       `remove=${first.name}`,
       '--no-verify',
     ];
-    const { result, samples } = await sampleDuring(() => kubewright(remove), 500 * hostPace(), everythingOf(remaining));
+    const { samples } = await sampleDuring(() => mustKubewright(remove), 500 * hostPace(), everythingOf(remaining));
 
-    expect(complaintsOf('node remove', result)).toEqual([]);
     expect(failuresOf(samples)).toEqual([]);
     await offerName(operator, AFTERWARDS);
     await allGood({ ...everythingOf(remaining), ...nameInPods(remaining, AFTERWARDS) }, WELL_WITHIN_MS);
@@ -142,7 +140,7 @@ describe('a running cluster', () => {
     await kubectl(operator, 'create', 'namespace', 'later');
 
     const allowed = ['restore', 'replace'].flatMap((code) => ['--allow', `${code}=${SHARED_LAB.name}`]);
-    const restored = await kubewright([
+    await mustKubewright([
       'restore',
       (JSON.parse(made.stdout) as BackupJson).path,
       '--identity',
@@ -153,9 +151,8 @@ describe('a running cluster', () => {
       ...allowed,
     ]);
 
-    expect(complaintsOf('restore', restored)).toEqual([]);
     expect(atob(await kubectl(operator, 'get', 'secret', 'password', '-o', 'jsonpath={.data.word}'))).toBe('xyzzy');
     expect(await kubectl(operator, 'get', 'namespace', 'later', '--ignore-not-found')).toBe('');
-    expect(complaintsOf('plan', await kubewright(['plan', '--exit-code', '-f', file]))).toEqual([]);
+    await mustKubewright(['plan', '--exit-code', '-f', file]);
   });
 });

@@ -2,6 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { collectText } from './collect-text.ts';
+import { complaintOf } from './run-events.ts';
 
 /** The checkout. */
 export const ROOT = join(import.meta.dirname, '..', '..');
@@ -66,13 +67,9 @@ export async function kubewright(args: readonly string[], options: RunOptions = 
   return startKubewright(args, options).ended;
 }
 
-/**
- * Runs kubewright for something that the test needs but does not judge.
- * Throws with its output if it does not end with 0.
- */
+/** Runs kubewright. Throws with the causes if it does not end with 0. */
 export async function mustKubewright(args: readonly string[], options: RunOptions = {}): Promise<Ended> {
   const ended = await kubewright(args, options);
-  if (ended.exitCode !== 0)
-    throw new Error(`kubewright ${args.join(' ')} ended with ${ended.exitCode}\n${ended.stderr}\n${ended.stdout}`);
+  if (ended.exitCode !== 0) throw new Error(complaintOf(`kubewright ${args.join(' ')}`, ended));
   return ended;
 }

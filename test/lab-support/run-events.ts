@@ -8,9 +8,11 @@ export function eventsOf(stdout: string): readonly EventJson[] {
   return stdout.split('\n').flatMap((line) => (line.includes('"kind":"Event"') ? [JSON.parse(line) as EventJson] : []));
 }
 
-/** Why a command failed, for the message of a test. Empty if it ended with 0. */
-export function complaintsOf(command: string, { exitCode, stdout, stderr }: Ended): readonly string[] {
-  if (exitCode === 0) return [];
-  const failed = stdout.split('\n').filter((line) => line.includes('"type":"step.failed"'));
-  return [[`${command} ended with ${exitCode}`, ...failed, stdout.slice(-SHOWN), stderr.slice(-SHOWN)].join('\n')];
+/** Why a command failed. The causes come first, because the summary of `make test` keeps only a few lines. */
+export function complaintOf(command: string, { exitCode, stdout, stderr }: Ended): string {
+  const causes = eventsOf(stdout.replace(/[^\n]*$/, '')).flatMap((event) =>
+    event.type === 'step.failed' ? [`${event.step}: ${event.code}: ${event.message}`, ...event.details] : [],
+  );
+  const ends = [stderr, stdout].map((text) => text.slice(-SHOWN).trim());
+  return [`${command} ended with ${exitCode}`, ...causes, ...ends].filter((text) => text !== '').join('\n');
 }

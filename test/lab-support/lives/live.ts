@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFailed } from 'vitest';
 import { keepFigures } from '../figures.ts';
 import { ROOT } from '../kubewright.ts';
 import { favourPods } from '../pod-weight.ts';
-import { complaintsOf } from '../run-events.ts';
+import { complaintOf } from '../run-events.ts';
 import { codeOfSavedCluster, untilServing } from '../saved-cluster.ts';
 import { keptText, stagedLab } from '../staged-lab.ts';
 import { forgetWritesSince, startClients } from './clients.ts';
@@ -99,7 +99,7 @@ async function carryOut(cluster: LivingCluster, { operation, interruption }: Vis
   });
   const pauses = await stopClients?.();
   cluster.log(`longest pauses: ${JSON.stringify(pauses)}`);
-  expect(ran.exitCode, complaintsOf(command, ran).join('\n')).toBe(turn.exitCode ?? 0);
+  expect(ran.exitCode, complaintOf(command, ran)).toBe(turn.exitCode ?? 0);
   if (turn.losesWritesSinceMs !== undefined) forgetWritesSince(cluster, turn.losesWritesSinceMs);
   await turn.check(ran);
   if (needs === 'bare') await ensureWorkload(cluster);

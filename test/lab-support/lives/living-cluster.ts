@@ -4,7 +4,7 @@ import { parse, stringify } from 'yaml';
 import { labList } from '../../../src/lab/lab-list.ts';
 import { startKubewright, type Ended, type Running } from '../kubewright.ts';
 import { ask, read } from '../on-machine.ts';
-import { complaintsOf } from '../run-events.ts';
+import { complaintOf } from '../run-events.ts';
 import { knowSecondAddress, secondAddressOf } from '../second-address.ts';
 import { machinesOf, readClusterFile, type Machine, type TestLab } from '../test-lab.ts';
 
@@ -175,7 +175,7 @@ export class LivingCluster {
   /** Throws unless the command ends with 0. */
   async must(...words: readonly string[]): Promise<Ended> {
     const ended = await this.start(words).ended;
-    if (ended.exitCode !== 0) throw new Error(complaintsOf(words.join(' '), ended).join('\n'));
+    if (ended.exitCode !== 0) throw new Error(complaintOf(words.join(' '), ended));
     return ended;
   }
 
