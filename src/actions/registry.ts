@@ -28,7 +28,7 @@ import { fileKind } from './kinds/file.ts';
 import { filesRecreatedKind } from './kinds/files-recreated.ts';
 import { firewallRulesKind } from './kinds/firewall-rules.ts';
 import { givenBackKind } from './kinds/given-back.ts';
-import { imagesKind, imagesReleasedKind } from './kinds/images.ts';
+import { imagesKind, imagesPinnedKind, imagesReleasedKind } from './kinds/images.ts';
 import { settingsBackKind, settingsKeptKind } from './kinds/kept-settings.ts';
 import { moduleKind, sysctlKind, sysctlRestoredKind } from './kinds/kernel.ts';
 import {
@@ -112,6 +112,7 @@ export const registry = {
   'addon-recorded': addonRecordedKind,
   'helm-release': helmReleaseKind,
   'helm-release-absent': helmReleaseAbsentKind,
+  'images-pinned': imagesPinnedKind,
   'images-released': imagesReleasedKind,
   'api-serving': apiServingKind,
   'address-free': addressFreeKind,

@@ -132,19 +132,34 @@ export interface ImagesReleasedAction {
   readonly images: readonly string[];
 }
 
-/** An empty value removes the label. */
-const unpin = (image: string): string =>
-  command('ctr', '-n', 'k8s.io', 'images', 'label', '--', image, 'io.cri-containerd.pinned=');
+/** Keeps the kubelet from removing those of the images that the host has. */
+export interface ImagesPinnedAction {
+  readonly kind: 'images-pinned';
+  readonly images: readonly string[];
+}
+
+function labelling(label: string): Pick<MeansKind<ImagesPinnedAction | ImagesReleasedAction>, 'details' | 'script'> {
+  const set = (image: string): string => command(...CTR, 'label', '--', image, label);
+  return {
+    details: ({ images }) => ({ command: images.map(set).join('\n') }),
+    script: ({ images }) => ({
+      shell: [
+        'all=$(ctr -n k8s.io images ls -q)',
+        ...images.map(
+          (image) => `! printf '%s\\n' "$all" | ${command('grep', '-qxF', '--', image)} || ${set(image)} > /dev/null`,
+        ),
+      ].join('\n'),
+    }),
+  };
+}
+
+export const imagesPinnedKind: MeansKind<ImagesPinnedAction> = {
+  words: ({ images }) => `pin ${count(images.length, 'image')}, so that a full disk does not remove them`,
+  ...labelling(PINNED),
+};
 
 export const imagesReleasedKind: MeansKind<ImagesReleasedAction> = {
   words: ({ images }) => `unpin ${count(images.length, 'image')} that no add-on needs any more`,
-  details: ({ images }) => ({ command: images.map(unpin).join('\n') }),
-  script: ({ images }) => ({
-    shell: [
-      'all=$(ctr -n k8s.io images ls -q)',
-      ...images.map(
-        (image) => `! printf '%s\\n' "$all" | ${command('grep', '-qxF', '--', image)} || ${unpin(image)} > /dev/null`,
-      ),
-    ].join('\n'),
-  }),
+  // An empty value removes the label.
+  ...labelling('io.cri-containerd.pinned='),
 };

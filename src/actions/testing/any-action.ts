@@ -91,6 +91,7 @@ const byKind: AnyFields<ActionKind> = {
     crds: fc.array(word),
     hooks: fc.record({ run: fc.boolean(), jobs: fc.array(objectRef) }),
   }),
+  'images-pinned': fc.record({ images: fc.array(word) }),
   'images-released': fc.record({ images: fc.array(word) }),
   'node-reporting': fc.record({ node }),
   'api-serving': fc.record({ node, address: fc.constantFrom('10.0.0.1', 'fd00::1'), server: word }),

@@ -114,7 +114,14 @@ function planMachine(adoption: Adoption, node: AdoptedNode, first: StepHandle | 
     isOfKubelet(each) ? [] : [withAdoptedHosts(planning, node, each)],
   );
   const guarded = keepingLogin(planning, context, own);
-  const actions = [recordGoal(adoption, node), ...adoptedFolders(node), ...guarded, ...keyGoals(adoption, node)];
+  const images = [...imageActions(planning, context), ...laterEtcd(adoption, node)];
+  const actions = [
+    recordGoal(adoption, node),
+    ...adoptedFolders(node),
+    ...guarded,
+    ...keyGoals(adoption, node),
+    pinning(images),
+  ];
   const machine = planning.board.add({
     id: `${found.name}/prepare`,
     title: 'record the old layout, and prepare the machine',
@@ -122,7 +129,6 @@ function planMachine(adoption: Adoption, node: AdoptedNode, first: StepHandle | 
     needs: after(first),
     actions,
   });
-  const images = [...imageActions(planning, context), ...laterEtcd(adoption, node)];
   return {
     machine,
     isRisky: checksLogin(guarded),
@@ -134,6 +140,12 @@ function planMachine(adoption: Adoption, node: AdoptedNode, first: StepHandle | 
       actions: images,
     }),
   };
+}
+
+/** An import pins its images. There is none if the node has them all, and later steps rely on them too. */
+function pinning(imports: readonly Planned<Action>[]): Planned<Action> {
+  const images = imports.flatMap(({ action }) => (action.kind === 'images' ? action.images : []));
+  return means({ kind: 'images-pinned', images: images.map(({ name }) => name) });
 }
 
 /**

@@ -26,6 +26,7 @@ export const adoptionExamples: readonly Action[] = [
     config: { text: 't1' },
   },
   { kind: 'etcd-joined', ...member, image: 'registry.k8s.io/etcd:3.6.8-0', config: [{ text: 't1' }] },
+  { kind: 'images-pinned', images: ['registry.k8s.io/etcd:3.6.8-0'] },
   { kind: 'etcd-lead-taken', member: 'c3a8239296249f0c', server: 'https://10.0.0.31:2379' },
   { kind: 'etcd-learner-absent', ...member },
   { kind: 'etcd-pod', node: 'cp-2', image: 'registry.k8s.io/etcd:3.6.8-0', config: [{ text: 't1' }], health },

@@ -9,6 +9,7 @@ import { buildLikeKubespray } from '../../adoption/kubespray-cluster.ts';
 import { spreadEtcd } from '../../adoption/spread-etcd.ts';
 import { rootOf } from '../../kubeadm/install-machine.ts';
 import { ask, read } from '../../on-machine.ts';
+import { complaintOf } from '../../run-events.ts';
 import { KUBECTL, type LivingCluster } from '../living-cluster.ts';
 import type { Operation } from '../operation.ts';
 import { expectForgotten, power } from './nodes.ts';
@@ -90,6 +91,7 @@ export const adopt: Operation = {
       check: async ({ hadOutage }) => {
         const kubelet = 'readlink /proc/$(systemctl show -p MainPID --value kubelet)/exe';
         for (const path of await cluster.onEach(cluster.nodes, kubelet)) expect(path).toContain('/kubewright/store/');
+        expect(await read(cluster.machine('cp-2'), 'ctr -n k8s.io images ls')).toMatch(/\/etcd:.*pinned=pinned/);
         await expectWorkloads(hadOutage);
       },
     };
@@ -117,7 +119,8 @@ export const undoAdoption: Operation = {
 async function cutLearner(cluster: LivingCluster, words: readonly string[]): Promise<void> {
   const [learner, { ended }] = [cluster.machine('cp-2'), cluster.start(['adopt', ...words])];
   const isAdded = (): boolean => existsSync(join(rootOf(learner), manifestPath('etcd')));
-  await expect.poll(isAdded, { timeout: 600_000, interval: 50 }).toBe(true);
+  const early = ended.then((end) => Promise.reject(new Error(complaintOf('adopt', end))));
+  await Promise.race([expect.poll(isAdded, { timeout: 600_000, interval: 50 }).toBe(true), early]);
   await power('cut', learner);
   await power('start', learner);
   expect((await ended).exitCode).toBe(6);
