@@ -19,6 +19,7 @@ it('says each action of an adoption in words', () => {
     point kubeconfig.conf of ConfigMap kube-system/kube-proxy to https://api.demo.kubewright.internal:7443
     let kubeadm issue certificates for etcd from /etc/ssl/etcd/ssl/ca.pem
     add an etcd member on cp-2 as a learner, and give it a vote when it has caught up
+    pin 1 image, so that a full disk does not remove them
     take over the leadership of etcd, if https://10.0.0.31:2379 has it
     remove the etcd learner that an interrupted run has left on cp-2, with its data
     stop etcd.service, and run its member as a static pod with the name cp-2
