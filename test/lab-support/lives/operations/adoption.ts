@@ -17,6 +17,7 @@ import { expectForgotten, power } from './nodes.ts';
 const NODES = ['cp-1', 'cp-2', 'cp-3', 'w-1'];
 /** A machine that has a member of etcd, and is no node. */
 const SEPARATE = 'w-2';
+const LEARNER = 'cp-2';
 const FAULTS = ['shared-advertise-address', 'proxy-environment', 'token-endless'];
 
 const machinesOf = ({ nodes }: LivingCluster) => nodes.map(({ machine }) => machine);
@@ -25,9 +26,10 @@ const layout = async (cluster: LivingCluster): Promise<object> =>
   Object.fromEntries(await layoutOf(machinesOf(cluster)));
 
 /** Returns a check that no container of a workload has restarted, and that the Secret from the beginning is there. */
-async function watchWorkloads(cluster: LivingCluster): Promise<(hadOutage: boolean) => Promise<void>> {
+async function watchWorkloads(cluster: LivingCluster, butOn = ''): Promise<(hadOutage: boolean) => Promise<void>> {
+  const pods = `pods -A -l 'app in (web,flannel)' --field-selector 'spec.nodeName!=${butOn}'`;
   const containers = (): Promise<string> =>
-    cluster.kubectl(`get pods -A -l 'app in (web,flannel)' -o 'jsonpath={..containerStatuses[*].containerID}'`);
+    cluster.kubectl(`get ${pods} -o 'jsonpath={..containerStatuses[*].containerID}'`);
   const before = await containers();
   return async (hadOutage) => {
     if (!hadOutage) expect(await containers(), 'the containers of workloads').toBe(before);
@@ -117,7 +119,7 @@ export const undoAdoption: Operation = {
 
 /** The first try ends with a power cut of a new member of etcd that has no vote yet. */
 async function cutLearner(cluster: LivingCluster, words: readonly string[]): Promise<void> {
-  const [learner, { ended }] = [cluster.machine('cp-2'), cluster.start(['adopt', ...words])];
+  const [learner, { ended }] = [cluster.machine(LEARNER), cluster.start(['adopt', ...words])];
   const isAdded = (): boolean => existsSync(join(rootOf(learner), manifestPath('etcd')));
   const early = ended.then((end) => Promise.reject(new Error(complaintOf('adopt', end))));
   await Promise.race([expect.poll(isAdded, { timeout: 600_000, interval: 50 }).toBe(true), early]);
@@ -135,10 +137,12 @@ export const adoptWithEtcdElsewhere: Operation = {
     const controlPlanes = cluster.controlPlanes.map(({ machine }) => machine);
     await spreadEtcd(controlPlanes, [cluster.machine('w-1'), cluster.machine(SEPARATE)]);
     const words = ['--allow', 'adopt-untried,move-etcd', '--yes'];
+    const expectWorkloads = await watchWorkloads(cluster, LEARNER);
     await cutLearner(cluster, words);
-    const expectWorkloads = await watchWorkloads(cluster);
     return {
       words,
+      // Those on the node that has lost its power.
+      stops: 'pods',
       check: async ({ hadOutage }) => {
         expect((await ask(cluster.machine('w-1'), 'systemctl is-active etcd')).stdout).toBe('inactive\n');
         // As the manual tells the owner of a separate machine.
