@@ -53,7 +53,7 @@ export async function mentionsOf(words: readonly string[], nodes: readonly Machi
       await read(controlPlane, `kubectl --kubeconfig /etc/kubernetes/admin.conf get ${kind} --all-namespaces -o json`),
     ) as Listed;
     // These are copies of earlier settings, which nothing reads.
-    for (const item of items.filter((each) => !JSON.stringify(each).includes('"kubewright.dev/kept-from":')))
+    for (const item of items.filter(({ metadata }) => !/-before-[0-9a-f]{10}$/.test(metadata.name)))
       found.push(
         ...excerpts(
           `${kind} ${item.metadata.namespace ?? ''}/${item.metadata.name}`,
