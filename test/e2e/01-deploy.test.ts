@@ -155,9 +155,7 @@ describe('apply on bare machines', () => {
     expect(locked).toEqual(
       artifacts.filter(({ name }) => !unused.includes(name)).map(({ name, sha256 }) => `${name} ${sha256}`),
     );
-    expect(
-      (await kubewright(['plan', '-f', clusterFile, '--source', `bundle:${bundle}`, '--exit-code'])).exitCode,
-    ).toBe(0);
+    await mustKubewright(['plan', '-f', clusterFile, '--source', `bundle:${bundle}`, '--exit-code']);
   });
 
   it('leaves no bootstrap token', async () => {

@@ -53,11 +53,8 @@ describe('apply again', () => {
   });
 
   it('has nothing to plan', async () => {
-    const { exitCode, stdout } = await kubewright(['plan', '-f', cluster.clusterFile, '--exit-code', '-o', 'json']);
-    expect({ exitCode, steps: (JSON.parse(stdout) as { readonly steps: readonly unknown[] }).steps }).toEqual({
-      exitCode: 0,
-      steps: [],
-    });
+    const { stdout } = await mustKubewright(['plan', '-f', cluster.clusterFile, '--exit-code', '-o', 'json']);
+    expect(JSON.parse(stdout)).toHaveProperty('steps', []);
   });
 
   it('asks each machine at most 3 times', () => {

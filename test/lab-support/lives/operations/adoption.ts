@@ -119,10 +119,10 @@ export const undoAdoption: Operation = {
 
 /** The first try ends with a power cut of a new member of etcd that has no vote yet. */
 async function cutLearner(cluster: LivingCluster, words: readonly string[]): Promise<void> {
-  const [learner, { ended }] = [cluster.machine(LEARNER), cluster.start(['adopt', ...words])];
+  const [learner, { child, ended }] = [cluster.machine(LEARNER), cluster.start(['adopt', ...words])];
   const isAdded = (): boolean => existsSync(join(rootOf(learner), manifestPath('etcd')));
-  const early = ended.then((end) => Promise.reject(new Error(complaintOf('adopt', end))));
-  await Promise.race([expect.poll(isAdded, { timeout: 600_000, interval: 50 }).toBe(true), early]);
+  await expect.poll(() => isAdded() || child.exitCode !== null, { timeout: 600_000, interval: 50 }).toBe(true);
+  if (child.exitCode !== null) throw new Error(complaintOf('adopt', await ended));
   await power('cut', learner);
   await power('start', learner);
   expect((await ended).exitCode).toBe(6);
