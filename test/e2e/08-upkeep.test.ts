@@ -64,7 +64,8 @@ describe('a running cluster', () => {
       );
       writeFileSync(file, String(document));
       const controlPlanes = [members[0]!, ...members.slice(1), joining] as const;
-      const writer = writerFor(operator.kubeconfig, controlPlanes);
+      // Writes to an API server that is not ready yet pile up, and on a busy host they keep it from starting.
+      const writer = writerFor(operator.kubeconfig, members);
       const attempts = { write: writer.send, members: await membersServe(2, controlPlanes) };
 
       const { result, samples } = await sampleDuring(
