@@ -2,11 +2,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { collectText } from './collect-text.ts';
-import { complaintOf } from './run-events.ts';
+import { eventsOf } from './run-events.ts';
 
 /** The checkout. */
 export const ROOT = join(import.meta.dirname, '..', '..');
 const BIN = join(ROOT, 'bin/kubewright');
+const SHOWN = 3000;
 
 /** The result of a run of kubewright, as its caller sees it. */
 export interface Ended {
@@ -72,4 +73,13 @@ export async function mustKubewright(args: readonly string[], options: RunOption
   const ended = await kubewright(args, options);
   if (ended.exitCode !== 0) throw new Error(complaintOf(`kubewright ${args.join(' ')}`, ended));
   return ended;
+}
+
+/** Why a command failed. The causes come first, because the summary of `make test` keeps only a few lines. */
+export function complaintOf(command: string, { exitCode, stdout, stderr }: Ended): string {
+  const causes = eventsOf(stdout.replace(/[^\n]*$/, '')).flatMap((event) =>
+    event.type === 'step.failed' ? [`${event.step}: ${event.code}: ${event.message}`, ...event.details] : [],
+  );
+  const ends = [stderr, stdout].map((text) => text.slice(-SHOWN).trim());
+  return [`${command} ended with ${exitCode}`, ...causes, ...ends].filter((text) => text !== '').join('\n');
 }

@@ -2,9 +2,8 @@ import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { labList } from '../../../src/lab/lab-list.ts';
-import { startKubewright, type Ended, type Running } from '../kubewright.ts';
+import { complaintOf, startKubewright, type Ended, type Running } from '../kubewright.ts';
 import { ask, read } from '../on-machine.ts';
-import { complaintOf } from '../run-events.ts';
 import { knowSecondAddress, secondAddressOf } from '../second-address.ts';
 import { machinesOf, readClusterFile, type Machine, type TestLab } from '../test-lab.ts';
 

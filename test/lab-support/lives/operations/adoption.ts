@@ -9,7 +9,7 @@ import { buildLikeKubespray } from '../../adoption/kubespray-cluster.ts';
 import { spreadEtcd } from '../../adoption/spread-etcd.ts';
 import { rootOf } from '../../kubeadm/install-machine.ts';
 import { ask, read } from '../../on-machine.ts';
-import { complaintOf } from '../../run-events.ts';
+import { complaintOf } from '../../kubewright.ts';
 import { KUBECTL, type LivingCluster } from '../living-cluster.ts';
 import type { Operation } from '../operation.ts';
 import { expectForgotten, power } from './nodes.ts';
