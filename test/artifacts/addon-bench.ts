@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
@@ -24,10 +24,9 @@ import { API_ACCESS } from '../../src/shell/api-requests.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { ALL_FEATURES } from '../../src/model/features.ts';
 import { LocalPrograms } from './local-programs.ts';
+import { EC_KEY, openssl } from '../lab-support/openssl.ts';
 
 const NEVER = new AbortController().signal;
-const openssl = (...words: readonly string[]): void => void execFileSync('openssl', words, { stdio: 'ignore' });
-const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
 
 type KillWhen = (output: string) => boolean | Promise<boolean>;
 
@@ -57,7 +56,7 @@ export class AddonBench {
     mkdirSync(this.at('programs'));
     for (const [name, path] of Object.entries(this.#programs)) symlinkSync(path, this.at('programs', name));
     const ca = local.root.at(CLUSTER_CA);
-    openssl('req', '-x509', ...NEW_KEY, '-days', '9', '-subj', '/CN=ca', '-keyout', local.at('ca.key'), '-out', ca);
+    openssl('req', '-x509', ...EC_KEY, '-days', '9', '-subj', '/CN=ca', '-keyout', local.at('ca.key'), '-out', ca);
     for (const [name, subject] of Object.entries({ apiserver: '/CN=api', admin: '/O=system:masters/CN=admin' })) {
       const extensions = [
         '-addext',
@@ -68,7 +67,7 @@ export class AddonBench {
       openssl(
         'req',
         '-x509',
-        ...NEW_KEY,
+        ...EC_KEY,
         '-subj',
         subject,
         '-CA',

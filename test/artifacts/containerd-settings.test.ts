@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
@@ -19,6 +19,7 @@ import { loadCluster } from '../../src/spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../src/spec/testing/cluster-texts.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
+import { selfSigned } from '../lab-support/openssl.ts';
 
 const scratch = scratchDirectory();
 
@@ -120,25 +121,7 @@ it('containerd starts with a missing default runtime, and the check notices that
 
 it('containerd trusts a private CA for its own host, and for no other', async () => {
   const [key, cert] = [join(scratch, 'key.pem'), join(scratch, 'cert.pem')];
-  const subject = ['-subj', '/CN=registry', '-addext', 'subjectAltName=IP:127.0.0.1'];
-  execFileSync(
-    'openssl',
-    [
-      'req',
-      '-x509',
-      '-newkey',
-      'ec',
-      '-pkeyopt',
-      'ec_paramgen_curve:P-256',
-      '-nodes',
-      '-keyout',
-      key,
-      '-out',
-      cert,
-      ...subject,
-    ],
-    { stdio: 'ignore' },
-  );
+  selfSigned('/CN=registry', { key, certificate: cert, names: 'IP:127.0.0.1' });
   const asked = new Set<string>();
   const listen = async (): Promise<string> => {
     const server = createServer(

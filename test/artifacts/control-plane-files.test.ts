@@ -1,4 +1,4 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -14,6 +14,7 @@ import { readFiles } from '../../src/spec/files/read-files.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { authenticationFor, startOidcServer, type OidcServer } from '../lab-support/oidc-server.ts';
 import { LocalPrograms } from './local-programs.ts';
+import { RSA_KEY, selfSigned } from '../lab-support/openssl.ts';
 
 const local = new LocalPrograms();
 const { root } = local;
@@ -100,25 +101,7 @@ function documents(): Readonly<Record<string, object>> {
 beforeAll(async () => {
   await local.prepare();
   oidc = await startOidcServer(at(''), '127.0.0.1');
-  execFileSync(
-    'openssl',
-    [
-      'req',
-      '-x509',
-      '-newkey',
-      'rsa:2048',
-      '-nodes',
-      '-days',
-      '9',
-      '-subj',
-      '/CN=ca',
-      '-keyout',
-      at('ca.key'),
-      '-out',
-      at('ca.crt'),
-    ],
-    { stdio: 'ignore' },
-  );
+  selfSigned('/CN=ca', { key: at('ca.key'), certificate: at('ca.crt'), type: RSA_KEY, days: 9 });
   flags = {
     'etcd-servers': local.startEtcd(),
     'secure-port': String(local.ports.api),

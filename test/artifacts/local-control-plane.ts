@@ -1,10 +1,9 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
 import type { LocalPrograms } from './local-programs.ts';
-
-const openssl = (...words: readonly string[]): void => void execFileSync('openssl', words, { stdio: 'ignore' });
+import { openssl } from '../lab-support/openssl.ts';
 
 /** Starts an API server with the CA and the kubeconfigs that scripts find on a control plane. */
 export async function serveAsControlPlane(local: LocalPrograms): Promise<void> {

@@ -8,11 +8,11 @@ import { TOKEN_SECRETS_SCRIPT, parseTokenSecrets } from '../../src/operations/ke
 import { keyIdOf, publicKeyBlocks } from '../../src/model/pem.ts';
 import { slotId, type Slot } from '../../src/plan/plan.ts';
 import { LocalPrograms } from './local-programs.ts';
+import { openssl, RSA_KEY, selfSigned } from '../lab-support/openssl.ts';
 
 const local = new LocalPrograms();
 const { root } = local;
 const at = (name: string): string => local.at(name);
-const openssl = (...words: readonly string[]): void => void execFileSync('openssl', words, { stdio: 'ignore' });
 const slot = (name: string): Slot<'text'> => ({ slot: slotId(name), type: 'text', secret: false, shown: name });
 const [key, publicKey] = [slot('key'), slot('pub')];
 let next: Readonly<Record<string, string>> = {};
@@ -73,21 +73,7 @@ function turn(state: Exclude<SaKeyState, 'old'>): void {
 beforeAll(async () => {
   await local.prepare();
   writeFileSync(root.at('extensions'), 'subjectAltName=IP:127.0.0.1\n');
-  openssl(
-    'req',
-    '-x509',
-    '-newkey',
-    'rsa:2048',
-    '-nodes',
-    '-days',
-    '9',
-    '-subj',
-    '/CN=ca',
-    '-keyout',
-    at('ca.key'),
-    '-out',
-    root.at(CLUSTER_CA),
-  );
+  selfSigned('/CN=ca', { key: at('ca.key'), certificate: root.at(CLUSTER_CA), type: RSA_KEY, days: 9 });
   for (const name of ['apiserver', 'apiserver-kubelet-client']) {
     openssl(
       'req',

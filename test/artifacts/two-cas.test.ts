@@ -5,6 +5,7 @@ import type { Action } from '../../src/actions/action.ts';
 import { parseApiClients, API_CLIENTS_SCRIPT } from '../../src/facts/api-clients.ts';
 import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
 import { LocalPrograms } from './local-programs.ts';
+import { RSA_KEY, selfSigned } from '../lab-support/openssl.ts';
 
 const EXTENSIONS = [
   '-n',
@@ -52,27 +53,7 @@ const manager = (signing: string, messages?: 'pipe'): ChildProcess =>
 beforeAll(async () => {
   await local.prepare();
   for (const name of ['old', 'new'])
-    execFileSync(
-      'openssl',
-      [
-        'req',
-        '-x509',
-        '-newkey',
-        'rsa:2048',
-        '-nodes',
-        '-days',
-        '9',
-        '-subj',
-        `/CN=${name}`,
-        '-keyout',
-        at(`${name}.key`),
-        '-out',
-        at(`${name}.crt`),
-      ],
-      {
-        stdio: 'ignore',
-      },
-    );
+    selfSigned(`/CN=${name}`, { key: at(`${name}.key`), certificate: at(`${name}.crt`), type: RSA_KEY, days: 9 });
   execFileSync('openssl', ['genrsa', '-out', at('sa.key'), '2048'], { stdio: 'ignore' });
   writeFileSync(root.at(CLUSTER_CA), readFileSync(at('old.crt'), 'utf8') + readFileSync(at('new.crt'), 'utf8'));
   writeFileSync(at('front-proxy-ca.crt'), readFileSync(at('new.crt')));

@@ -5,12 +5,12 @@ import type { Fleet } from '../../src/app/fleet/fleet.ts';
 import type { Host } from '../../src/hosts/host.ts';
 import { toHostId } from '../../src/plan/plan.ts';
 import { program, type HostBench } from '../protocol/host-bench.ts';
+import { EC_KEY, selfSigned } from './openssl.ts';
 
 /** Where the files of Kubernetes are on the machine of a bench. */
 export const kubernetesOf = ({ root }: HostBench): string => join(root, 'etc/kubernetes');
 
 const CAS = ['ca', 'front-proxy-ca', 'etcd/ca'];
-const EC = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
 /** Keys that encrypt Secrets, in a file that only this API server names. */
 export const ENCRYPTION_TEXT = '{"secret": "key-of-secrets"}\n';
 
@@ -22,25 +22,11 @@ export function writeKeys(bench: HostBench): void {
   const pki = join(kubernetesOf(bench), 'pki');
   mkdirSync(join(pki, 'etcd'), { recursive: true });
   for (const ca of CAS)
-    execFileSync(
-      'openssl',
-      [
-        'req',
-        '-x509',
-        ...EC,
-        '-days',
-        '10',
-        '-subj',
-        `/CN=${ca.replace('/', '-')}`,
-        '-keyout',
-        join(pki, `${ca}.key`),
-        '-out',
-        join(pki, `${ca}.crt`),
-      ],
-      {
-        stdio: 'ignore',
-      },
-    );
+    selfSigned(`/CN=${ca.replace('/', '-')}`, {
+      key: join(pki, `${ca}.key`),
+      certificate: join(pki, `${ca}.crt`),
+      days: 10,
+    });
   for (const name of ['sa.key', 'sa.pub']) writeFileSync(join(pki, name), `${name} of the cluster\n`);
   const encryption = join(bench.root, 'etc/kubewright/encryption.json');
   for (const [path, text] of [
@@ -65,7 +51,7 @@ export function certify(bench: HostBench, name: string): void {
     string,
   ];
   writeFileSync(extensions, 'subjectAltName=IP:127.0.0.1\nextendedKeyUsage=serverAuth,clientAuth\n');
-  execFileSync('openssl', ['req', '-new', ...EC, '-subj', `/CN=${name}`, '-keyout', key, '-out', request], {
+  execFileSync('openssl', ['req', '-new', ...EC_KEY, '-subj', `/CN=${name}`, '-keyout', key, '-out', request], {
     stdio: 'ignore',
   });
   const by = ['-CA', join(folder, 'ca.crt'), '-CAkey', join(folder, 'ca.key'), '-CAcreateserial', '-days', '10'];

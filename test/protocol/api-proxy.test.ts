@@ -1,4 +1,4 @@
-import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:https';
@@ -11,6 +11,7 @@ import { membership } from '../../src/model/membership.ts';
 import { API_PROXY_CA, apiProxyFiles } from '../../src/planners/files/api-proxy.ts';
 import { API_PROXY_SOCKET } from '../../src/shell/remote-paths.ts';
 import { pollUntil } from '../../src/util/poll.ts';
+import { selfSigned } from '../lab-support/openssl.ts';
 
 const HOST = 'api.demo.kubewright.internal';
 const SYSTEM_PATH = `${process.env['PATH'] ?? ''}:/usr/sbin`;
@@ -21,33 +22,12 @@ const ended: (() => unknown)[] = [];
 beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), 'kw-proxy-'));
   for (const name of ['cluster', 'stranger'])
-    execFileSync(
-      'openssl',
-      [
-        ...[
-          'req',
-          '-x509',
-          '-newkey',
-          'ec',
-          '-pkeyopt',
-          'ec_paramgen_curve:prime256v1',
-          '-nodes',
-          '-days',
-          '2',
-          '-subj',
-          `/CN=${name}`,
-        ],
-        ...[
-          '-addext',
-          `subjectAltName=DNS:${HOST}`,
-          '-keyout',
-          join(directory, `${name}.key`),
-          '-out',
-          join(directory, `${name}.crt`),
-        ],
-      ],
-      { stdio: 'ignore' },
-    );
+    selfSigned(`/CN=${name}`, {
+      key: join(directory, `${name}.key`),
+      certificate: join(directory, `${name}.crt`),
+      days: 2,
+      names: `DNS:${HOST}`,
+    });
 });
 afterEach(async () => {
   for (const end of ended.splice(0)) await end();

@@ -1,9 +1,9 @@
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeRoot } from '../testing/run-compiled.ts';
 import { runMoved } from '../testing/run-moved.ts';
 import type { PeerCertificateAction } from './peer-certificate.ts';
+import { openssl, RSA_KEY, selfSigned } from '../../../test/lab-support/openssl.ts';
 
 // Starts programs, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
@@ -21,8 +21,6 @@ const joining: PeerCertificateAction = {
 const final: PeerCertificateAction = { ...joining, temporary: [], others: ['10.0.0.82'] };
 
 let root: FakeRoot;
-const openssl = (...words: readonly string[]): string =>
-  execFileSync('openssl', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
 const at = (file: string): string => root.at(PKI, file);
 const shown = (...words: readonly string[]): string => openssl('x509', '-noout', ...words, '-in', at('peer.crt'));
 
@@ -32,21 +30,7 @@ const run = (action: PeerCertificateAction) => runMoved(root, action, ['/etc/kub
 beforeEach(() => {
   root = new FakeRoot();
   mkdirSync(root.at(PKI), { recursive: true });
-  openssl(
-    'req',
-    '-x509',
-    '-newkey',
-    'rsa:2048',
-    '-nodes',
-    '-days',
-    '2',
-    '-subj',
-    '/CN=etcd-ca',
-    '-keyout',
-    at('ca.key'),
-    '-out',
-    at('ca.crt'),
-  );
+  selfSigned('/CN=etcd-ca', { key: at('ca.key'), certificate: at('ca.crt'), type: RSA_KEY, days: 2 });
 });
 afterEach(() => root.remove());
 

@@ -5,6 +5,7 @@ import { slotId, type Planned, type Slot } from '../../plan/plan.ts';
 import type { Action } from '../action.ts';
 import { hostileWords } from '../testing/any-values.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
+import { selfSigned } from '../../../test/lab-support/openssl.ts';
 
 // Starts programs and tests many cases, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
@@ -189,27 +190,7 @@ describe('slots', () => {
   });
 
   it('files and the pin are read as they are; the pin is that of kubeadm: sha256 of the public key', () => {
-    execFileSync(
-      'openssl',
-      [
-        'req',
-        '-x509',
-        '-newkey',
-        'ec',
-        '-pkeyopt',
-        'ec_paramgen_curve:prime256v1',
-        '-nodes',
-        '-subj',
-        '/CN=kubernetes',
-        '-keyout',
-        root.at('ca.key'),
-        '-out',
-        root.at('ca.crt'),
-      ],
-      {
-        stdio: 'ignore',
-      },
-    );
+    selfSigned('/CN=kubernetes', { key: root.at('ca.key'), certificate: root.at('ca.crt') });
     const files = ['ca.crt', 'ca.key'].map((name) => ({ path: root.at(name), slot: slot(`pki/${name}`) }));
     const run = root.run([
       means({ kind: 'read-files', title: 'all', files, pin: { path: root.at('ca.crt'), slot: slot('ca-pin') } }),

@@ -11,6 +11,7 @@ import { recordedRequests } from '../testing/recorded-answers.ts';
 import { hostScript } from './host-script.ts';
 import { parseHost } from './parse-host.ts';
 import { sectionsOf } from './sections.ts';
+import { selfSigned } from '../../../test/lab-support/openssl.ts';
 
 vi.setConfig({ testTimeout: 30_000 });
 
@@ -69,27 +70,11 @@ describe('the script', () => {
   );
 
   it('brings the certificate and leaves the key, of a file with both and of a kubeconfig', () => {
-    execFileSync(
-      'openssl',
-      [
-        'req',
-        '-x509',
-        '-newkey',
-        'ec',
-        '-pkeyopt',
-        'ec_paramgen_curve:prime256v1',
-        '-nodes',
-        '-subj',
-        '/O=system:nodes/CN=system:node:n1',
-        '-addext',
-        'subjectAltName=DNS:n1,IP:10.0.0.1',
-        '-keyout',
-        at('key'),
-        '-out',
-        at('crt'),
-      ],
-      { stdio: 'ignore' },
-    );
+    selfSigned('/O=system:nodes/CN=system:node:n1', {
+      key: at('key'),
+      certificate: at('crt'),
+      names: 'DNS:n1,IP:10.0.0.1',
+    });
     execFileSync('sh', ['-c', `cat '${at('key')}' '${at('crt')}' > '${at('both.pem')}'`]);
     writeFileSync(
       at('by-path.conf'),

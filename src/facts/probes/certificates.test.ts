@@ -6,27 +6,18 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { PRINT_CERTIFICATES, certificateFact, parseCertificates } from './certificates.ts';
 import { regularFiles } from './awk-program.ts';
 import { command } from '../../shell/quote.ts';
+import { selfSigned } from '../../../test/lab-support/openssl.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'kw-certificates-'));
 const at = (name: string): string => join(root, name);
 afterAll(() => rmSync(root, { recursive: true }));
 
 beforeAll(() => {
-  const names = 'subjectAltName=DNS:n1,IP:10.0.0.1,IP:fd00::a:0:0:1,IP:::1';
-  const request = [
-    'req',
-    '-x509',
-    '-newkey',
-    'ec',
-    '-pkeyopt',
-    'ec_paramgen_curve:prime256v1',
-    '-nodes',
-    '-subj',
-    '/CN=n1',
-    '-addext',
-    names,
-  ];
-  execFileSync('openssl', [...request, '-keyout', at('key'), '-out', at('a.crt')], { stdio: 'ignore' });
+  selfSigned('/CN=n1', {
+    key: at('key'),
+    certificate: at('a.crt'),
+    names: 'DNS:n1,IP:10.0.0.1,IP:fd00::a:0:0:1,IP:::1',
+  });
 });
 
 it('reads each file, also after one that ends without a newline', () => {

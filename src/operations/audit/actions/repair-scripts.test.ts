@@ -12,6 +12,7 @@ import { FakeRoot } from '../../../actions/testing/run-compiled.ts';
 import { configMapEntry } from '../../../actions/kinds/config-map-entry.ts';
 import { BACKUP_DIR } from '../../../shell/remote-paths.ts';
 import { servingNamesKind } from '../../../actions/kinds/serving-names.ts';
+import { selfSigned } from '../../../../test/lab-support/openssl.ts';
 
 // Starts programs, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
@@ -215,26 +216,12 @@ describe('the server of a kubeconfig', () => {
 });
 
 describe('the pair that an API server serves with', () => {
-  const OPENSSL = [
-    'req',
-    '-x509',
-    '-newkey',
-    'ec',
-    '-pkeyopt',
-    'ec_paramgen_curve:prime256v1',
-    '-nodes',
-    '-subj',
-    '/CN=old',
-    '-days',
-    '1',
-  ];
-
   it(
     'is kept once for each pair that lay there: ' +
       'the old key is not overwritten by a run that comes after one that died',
     () => {
       const [certificate, key] = [root.at('apiserver.crt'), root.at('apiserver.key')];
-      execFileSync('openssl', [...OPENSSL, '-keyout', key, '-out', certificate], { stdio: 'ignore' });
+      selfSigned('/CN=old', { key, certificate, days: 1 });
       const [oldCertificate, oldKey] = [readFileSync(certificate, 'utf8'), readFileSync(key, 'utf8')];
       const place = servingNamesKind.script({
         ...{

@@ -20,6 +20,7 @@ import { inspectScript } from './inspect-script.ts';
 import type { AuditFacts } from './audit-facts.ts';
 import { parseDiscovered } from './parse-discovered.ts';
 import { parseInspected } from './parse-inspected.ts';
+import { selfSigned } from '../../../../test/lab-support/openssl.ts';
 
 const STARTS_MS = 60_000;
 /** The uid of a pod from the API, as systemd writes it. */
@@ -60,29 +61,7 @@ function process(
 /** A key and a self-signed certificate. */
 function pair(path: string, name: string): void {
   mkdirSync(dirname(at(path)), { recursive: true });
-  execFileSync(
-    'openssl',
-    [
-      'req',
-      '-x509',
-      '-newkey',
-      'ec',
-      '-pkeyopt',
-      'ec_paramgen_curve:prime256v1',
-      '-nodes',
-      '-days',
-      '30',
-      '-subj',
-      `/CN=${name}`,
-      '-addext',
-      'subjectAltName=DNS:k1,IP:10.0.0.1',
-      '-keyout',
-      at(`${path}.key`),
-      '-out',
-      at(`${path}.crt`),
-    ],
-    { stdio: 'ignore' },
-  );
+  selfSigned(`/CN=${name}`, { key: at(`${path}.key`), certificate: at(`${path}.crt`), names: 'DNS:k1,IP:10.0.0.1' });
 }
 
 /** Runs a script as a machine would, on the tree in `root`. */

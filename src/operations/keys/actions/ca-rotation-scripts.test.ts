@@ -27,6 +27,7 @@ import { slotId, type Slot } from '../../../plan/plan.ts';
 import type { Action } from '../../../actions/action.ts';
 import { FakeRoot, type CompiledRun } from '../../../actions/testing/run-compiled.ts';
 import { TERMS, kubeadmCerts, loginWith, validFor } from '../../../actions/testing/kubeadm-certs.ts';
+import { EC_KEY, openssl, RSA_KEY, selfSigned } from '../../../../test/lab-support/openssl.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -34,8 +35,6 @@ const MANIFEST = manifestPath('kube-controller-manager');
 const PROXY_CA = '/etc/kubewright/ca.crt';
 const proxy = { unit: 'proxy.service', ca: PROXY_CA };
 const slot = (name: string): Slot<'text'> => ({ slot: slotId(name), type: 'text', secret: false, shown: name });
-const openssl = (...words: readonly string[]): string =>
-  execFileSync('openssl', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
 
 let root: FakeRoot;
 const text = (path: string): string => readFileSync(root.at(path), 'utf8');
@@ -73,22 +72,8 @@ beforeEach(() => {
   root.moves('/etc/kubernetes', '/etc/kubewright', '/var/lib/kubelet', '/run/kubewright');
   for (const [file, name] of Object.entries(CLUSTER_CAS)) {
     mkdirSync(root.at(PKI_DIR, file, '..'), { recursive: true });
-    const type = file === 'ca' ? ['rsa:2048'] : ['ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1'];
-    openssl(
-      'req',
-      '-x509',
-      '-newkey',
-      ...type,
-      '-nodes',
-      '-days',
-      '9',
-      '-subj',
-      `/CN=${name}`,
-      '-keyout',
-      root.at(`${PKI_DIR}/${file}.key`),
-      '-out',
-      root.at(`${PKI_DIR}/${file}.crt`),
-    );
+    const [key, certificate] = [root.at(`${PKI_DIR}/${file}.key`), root.at(`${PKI_DIR}/${file}.crt`)];
+    selfSigned(`/CN=${name}`, { key, certificate, type: file === 'ca' ? RSA_KEY : EC_KEY, days: 9 });
   }
   write(
     MANIFEST,

@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
@@ -27,6 +27,7 @@ import { compileActions } from '../../../actions/compile.ts';
 import { inputName } from '../../../actions/kind.ts';
 import { IS_CURRENT } from '../../../actions/kinds/renewal-shell.ts';
 import { TERMS, kubeadmCerts, loginWith, validFor } from '../../../actions/testing/kubeadm-certs.ts';
+import { openssl, selfSigned } from '../../../../test/lab-support/openssl.ts';
 
 // Starts programs, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
@@ -60,20 +61,10 @@ function standIn(program: string, shell: string): void {
 }
 
 const calls = (): readonly string[] => readFileSync(at('calls'), 'utf8').trim().split('\n');
-const openssl = (...words: readonly string[]): string =>
-  execFileSync('openssl', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
 
 /** A new self-signed certificate. */
 function selfSigned(name: string, path: string): void {
-  openssl(
-    ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '1'],
-    '-subj',
-    `/CN=${name}`,
-    '-keyout',
-    at(`${path}.key`),
-    '-out',
-    at(`${path}.crt`),
-  );
+  selfSigned(`/CN=${name}`, { key: at(`${path}.key`), certificate: at(`${path}.crt`), days: 1 });
 }
 
 interface Ended {

@@ -1,16 +1,14 @@
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { NEW_SA_KEY, NEW_SA_PUBLIC_KEY, SA_KEY, SA_ROTATION_DIR } from '../facts/sa-keys.ts';
 import type { Action } from '../../../actions/action.ts';
 import { FakeRoot, type CompiledRun } from '../../../actions/testing/run-compiled.ts';
+import { openssl } from '../../../../test/lab-support/openssl.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 
 let root: FakeRoot;
 const run = (action: Action): CompiledRun => root.run([{ role: 'means', action }]);
-const openssl = (...words: readonly string[]): string =>
-  execFileSync('openssl', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
 
 beforeEach(() => {
   root = new FakeRoot();
