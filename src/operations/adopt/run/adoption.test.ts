@@ -58,6 +58,16 @@ describe.each(['kubespray', 'kubeadm'] as const)('a cluster in the layout of %s'
     expect((await preview(after, loaded)).plan.steps).toEqual([]);
   });
 
+  it('pins the images of each node, also those that it has already', () => {
+    const pins = planned.plan.steps.flatMap(({ id, actions }) =>
+      actions.flatMap(({ action }) => (action.kind === 'images-pinned' ? [[id, action.images.join(' ')]] : [])),
+    );
+    expect(Object.fromEntries(pins)).toMatchObject({
+      'cp-2/prepare': expect.stringContaining('/etcd:'),
+      'w-1/prepare': expect.stringContaining('/pause:'),
+    });
+  });
+
   it('gets its old layout back, and is foreign again', async () => {
     const world = copyWorld(after, loaded.cluster);
     expect(await run(undoOn, world, loaded)).toEqual([]);
