@@ -8,7 +8,9 @@ import type { Machine } from './test-lab.ts';
 
 const DEADLINE_MS = 120_000;
 const SHOWN = 2000;
-const SHELL_SETTINGS = 'export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+/** A cache of kubectl in root's home would look like a trace of kubewright. */
+const SHELL_SETTINGS =
+  'export LC_ALL=C KUBECACHEDIR=/run/test-cache PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 export interface AskOptions {
   readonly deadlineMs?: number;

@@ -7,8 +7,7 @@ import { ask, read } from '../on-machine.ts';
 import { knowSecondAddress, secondAddressOf } from '../second-address.ts';
 import { machinesOf, readClusterFile, type Machine, type TestLab } from '../test-lab.ts';
 
-export const KUBECTL =
-  'kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/life-cache --request-timeout 20s';
+export const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout 20s';
 /** The commands that get programs and images. */
 const WITH_SOURCE = /^(apply|plan|restore|adopt|node (add|remove|replace|move))( |$)/;
 
