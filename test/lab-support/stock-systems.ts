@@ -64,6 +64,9 @@ const OF_NETWORK_MANAGER =
 /** firewalld writes these files with each permanent change. `RULES` compares what the zones contain. */
 const OF_ZONES = /\/etc\/firewalld\/zones\/public\.xml/;
 
+/** A reboot alone changes these: units that run only in the first boot after an update, and a random key. */
+const OF_REBOOT = /unit (ldconfig|systemd-(journal-catalog-update|sysusers|update-done))\.service|\/tcp_fastopen_key:/;
+
 async function raise({ name, subnet, controlPlanes, workers }: StockLab): Promise<readonly Machine[]> {
   for (const [index, { system }] of [...controlPlanes, ...workers].entries()) {
     const counts = [
@@ -101,7 +104,8 @@ export async function changesSince(machine: Machine, before: MachineState): Prom
   };
   const changes = listingChanges(before.contents, now.contents).filter(
     (change) =>
-      !LEFT_BY_RESET.test(change) && !OF_NETWORK_MANAGER.test(change) && !OF_ZONES.test(change) && !isOfPackage(change),
+      ![LEFT_BY_RESET, OF_NETWORK_MANAGER, OF_ZONES, OF_REBOOT].some((known) => known.test(change)) &&
+      !isOfPackage(change),
   );
   return [...changes, ...(now.rules === before.rules ? [] : [`rules: ${now.rules}`])].map(
     (change) => `${machine.name}: ${change}`,
