@@ -63,7 +63,7 @@ function standIn(program: string, shell: string): void {
 const calls = (): readonly string[] => readFileSync(at('calls'), 'utf8').trim().split('\n');
 
 /** A new self-signed certificate. */
-function selfSigned(name: string, path: string): void {
+function newPair(name: string, path: string): void {
   selfSigned(`/CN=${name}`, { key: at(`${path}.key`), certificate: at(`${path}.crt`), days: 1 });
 }
 
@@ -115,7 +115,7 @@ describe('a kubelet with an expired certificate', () => {
     return made.slots['kubelet-certificate_w-1'] ?? '';
   }
 
-  beforeEach(() => selfSigned('kubernetes', `${PKI}/ca`));
+  beforeEach(() => newPair('kubernetes', `${PKI}/ca`));
 
   it('gets one for its own new key, which never leaves it, and starts', async () => {
     writeFileSync(at(KUBELET_CONF), 'users:\n- user:\n    client-certificate-data: QUJD\n    client-key-data: QUJD\n');
@@ -151,7 +151,7 @@ describe('a kubelet with an expired certificate', () => {
       exitCode: 1,
       lines: [expect.stringContaining('not for the key of this kubelet')],
     });
-    selfSigned('another', `${PKI}/ca`);
+    newPair('another', `${PKI}/ca`);
     expect((await place(own)).exitCode).not.toBe(0);
     expect(() => readlinkSync(at(CURRENT))).toThrow('ENOENT');
   });
@@ -166,7 +166,7 @@ describe('expired certificates of a control plane', () => {
   const made = (pem: string): readonly string[] => [pem, pem, loginWith(pem)].map((text) => text.trim());
 
   beforeEach(() => {
-    selfSigned('old', `${PKI}/ca`);
+    newPair('old', `${PKI}/ca`);
     for (const ending of ['crt', 'key']) writeFileSync(at(`${SERVING}.${ending}`), OLD, { mode: 0o640 });
     writeFileSync(at(ADMIN_CONF), loginWith(OLD));
     standIn('kubeadm', kubeadmCerts(machine, NEW));
@@ -217,7 +217,7 @@ describe('expired certificates of a control plane', () => {
     ['ca', false],
     ['other', true],
   ])('take their names from a running API server only if the CA has signed them: %s', async (shown, isCreated) => {
-    selfSigned('other', `${PKI}/other`);
+    newPair('other', `${PKI}/other`);
     standIn('timeout', `cat ${at(`${PKI}/${shown}.crt`)}`);
     writeFileSync(at(`${SERVING}.crt`), '');
     expect(await write()).toMatchObject({ exitCode: 0 });
@@ -242,9 +242,9 @@ it.each([
 
 describe('the certificate that a port shows', () => {
   async function checked(shown: string): Promise<Ended> {
-    selfSigned('server', '/etc/kubernetes/pki/etcd/server');
-    selfSigned('client', '/etc/kubernetes/pki/etcd/healthcheck-client');
-    selfSigned('old', '/etc/kubernetes/pki/old');
+    newPair('server', '/etc/kubernetes/pki/etcd/server');
+    newPair('client', '/etc/kubernetes/pki/etcd/healthcheck-client');
+    newPair('old', '/etc/kubernetes/pki/old');
     const read = (path: string): Buffer => readFileSync(at(`${PKI}/${path}`));
     const server = createServer({
       cert: read(`${shown}.crt`),
