@@ -65,7 +65,10 @@ const OF_NETWORK_MANAGER =
 const OF_ZONES = /\/etc\/firewalld\/zones\/public\.xml/;
 
 /** A reboot alone changes these: units that run only in the first boot after an update, and a random key. */
-const OF_REBOOT = /unit (ldconfig|systemd-(journal-catalog-update|sysusers|update-done))\.service|\/tcp_fastopen_key:/;
+const OF_REBOOT = new RegExp(
+  'changed: (unit (ldconfig|systemd-(journal-catalog-update|sysusers|update-done))\\.service: ' +
+    'loaded active exited -> loaded inactive dead$|setting /proc/sys/net/ipv4/tcp_fastopen_key: )',
+);
 
 async function raise({ name, subnet, controlPlanes, workers }: StockLab): Promise<readonly Machine[]> {
   for (const [index, { system }] of [...controlPlanes, ...workers].entries()) {
