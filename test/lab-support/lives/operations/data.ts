@@ -138,7 +138,11 @@ export const recover: Operation = {
   leaves: 'one member',
   command: 'recover',
   prepare: async (cluster, draw) => {
-    const [survivor, dead, damaged] = draw.shuffled('survivor', cluster.controlPlanes);
+    // Without any data, the member that founded etcd gets a snapshot from the survivor, and the quorum is back.
+    const nodes = draw.shuffled('survivor', cluster.controlPlanes);
+    const manifests = await cluster.onEach(nodes, 'cat /etc/kubernetes/manifests/etcd.yaml');
+    const damaged = nodes.findLast((_node, index) => manifests[index]!.includes('--initial-cluster-state=existing'));
+    const [survivor, dead] = nodes.filter((node) => node !== damaged);
     // The survivor may not have heard of the last writes.
     const losesWritesSinceMs = Date.now() - 5000;
     await power('cut', dead!.machine);
