@@ -1,4 +1,4 @@
-import { access, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { access, chmod, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import { runProgram } from '../process/run-program.ts';
@@ -61,7 +61,9 @@ export async function putSavedBack(lab: string, signal: AbortSignal): Promise<vo
  * Keeps whiteouts and their attributes.
  */
 async function copyMachine(from: string, to: string, signal: AbortSignal): Promise<void> {
-  await mkdir(to, { recursive: true, mode: 0o755 });
+  await mkdir(to, { recursive: true });
+  // Clears an inherited setgid bit, which cp would pass to every directory.
+  await chmod(to, 0o755);
   const { upper, data } = machinePathsIn(from);
   await runProgram('cp', ['-a', '--reflink=auto', upper, data, to], { signal });
 }
