@@ -142,7 +142,7 @@ function planMachine(adoption: Adoption, node: AdoptedNode, first: StepHandle | 
   };
 }
 
-/** An import pins its images. There is none if the node has them all, and later steps rely on them too. */
+/** Only an import pins images, and a node that has them all gets no import. Later steps need these images too. */
 function pinning(imports: readonly Planned<Action>[]): Planned<Action> {
   const images = imports.flatMap(({ action }) => (action.kind === 'images' ? action.images : []));
   return means({ kind: 'images-pinned', images: images.map(({ name }) => name) });
