@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { pollUntil } from '../../../src/util/poll.ts';
-import { listDamages } from '../../lab-support/damage/list-damages.ts';
+import { KUBECTL, listDamages } from '../../lab-support/damage/list-damages.ts';
 import { meetDamages } from '../../lab-support/damage/meet-damages.ts';
 import { mustKubewright } from '../../lab-support/kubewright.ts';
-import { ask } from '../../lab-support/on-machine.ts';
+import { ask, read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { clearLab, raiseLab, SINGLE_LAB, writeClusterFile } from '../../lab-support/test-lab.ts';
+import { clearLab, raiseLab, SINGLE_LAB, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
 /** No other control plane can help, so each of these takes the whole API down. */
 const RESULTS = {
@@ -19,15 +19,31 @@ const RESULTS = {
 };
 
 const folder = scratchDirectory();
+const clusterFile = join(folder, 'cluster.yaml');
+const APPLY = ['apply', '--yes', '--source', 'go', '-f', clusterFile];
+let machines: readonly Machine[];
 
+beforeAll(async () => {
+  await clearLab(SINGLE_LAB);
+  machines = await raiseLab(SINGLE_LAB);
+  await writeClusterFile(SINGLE_LAB.name, clusterFile, {}, { backup: { everyHours: 1 } });
+  await mustKubewright(APPLY);
+});
 afterAll(() => clearLab(SINGLE_LAB));
 
+// Without its Node object, the node gets no plan of repairs. So the usual plan must write the manifest.
+it('gets back its Node object, the scheduler and CoreDNS with one apply', async () => {
+  const lost = 'node/cp-1 deployment/coredns';
+  await read(
+    machines[0]!,
+    `rm /etc/kubernetes/manifests/kube-scheduler.yaml; ${KUBECTL} -n kube-system delete ${lost}`,
+  );
+  await mustKubewright(APPLY);
+  await read(machines[0]!, `pidof kube-scheduler && ${KUBECTL} -n kube-system get ${lost}`);
+  await mustKubewright(['apply', '--check', '--source', 'go', '-f', clusterFile]);
+});
+
 it('repairs the only control plane, from a snapshot if its data is lost', { timeout: 3_600_000 }, async () => {
-  const clusterFile = join(folder, 'cluster.yaml');
-  await clearLab(SINGLE_LAB);
-  const machines = await raiseLab(SINGLE_LAB);
-  await writeClusterFile(SINGLE_LAB.name, clusterFile, {}, { backup: { everyHours: 1 } });
-  await mustKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
   const hasSnapshot = async (): Promise<true | undefined> =>
     (await ask(machines[0]!, 'ls /var/lib/kubewright/snapshots/*.db')).exitCode === 0 || undefined;
   await pollUntil(hasSnapshot, { what: 'the first snapshot', deadlineMs: 180_000, everyMs: 2000 });
