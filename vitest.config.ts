@@ -108,6 +108,8 @@ export default defineConfig({
           name: 'artifacts',
           chaiConfig,
           include: ['test/artifacts/**/*.test.ts'],
+          // These tests often wait for a program. On two cores, the default is one worker.
+          maxWorkers: 2,
           testTimeout: 5 * MINUTE_MS,
           hookTimeout: LAB_TIMEOUT_MS,
         },
