@@ -63,8 +63,8 @@ export function summarise(results: readonly CheckResult[]): void {
     const reason = why === undefined ? '' : `   ${why}`;
     console.log(`${name.padEnd(width)}${counts.join('')}${seconds.toFixed(1).padStart(9)} s${reason}`);
   }
-  for (const { name, skippedFiles = [] } of results)
-    for (const file of skippedFiles) console.log(`SKIPPED [${name}] ${file}`);
+  for (const { name, skippedParts = [] } of results)
+    for (const part of skippedParts) console.log(`SKIPPED [${name}] ${part}`);
   for (const { name, failures = [] } of results)
     for (const failure of failures) console.log(`FAILED [${name}] ${failure}`);
   const total = (key: 'passed' | 'failed' | 'skipped'): number =>

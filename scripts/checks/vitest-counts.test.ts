@@ -45,7 +45,7 @@ describe('vitestCounts', () => {
       'skipped tests alone',
       report(['passed', 'skipped']),
       0,
-      { passed: 0, failed: 1, skipped: 1, skippedFiles: ['0.test.ts'], why: 'there is no test to run' },
+      { passed: 0, failed: 1, skipped: 1, skippedParts: ['0.test.ts'], why: 'there is no test to run' },
     ],
     [
       'tests that did not run',
@@ -97,4 +97,15 @@ describe('vitestCounts', () => {
     });
     expect(vitestCounts(text, 1).failures).toEqual(['a.test.ts\n    Cannot find module']);
   });
+});
+
+it('names a group of which no test ran, although others of its file did', () => {
+  const tests = [
+    { fullName: 'a', ancestorTitles: [], status: 'passed' },
+    { fullName: 'b', ancestorTitles: ['upgrade'], status: 'skipped' },
+    { fullName: 'c', ancestorTitles: ['reset'], status: 'skipped' },
+    { fullName: 'd', ancestorTitles: ['reset'], status: 'passed' },
+  ];
+  const text = JSON.stringify({ testResults: [{ name: 'x.test.ts', status: 'passed', assertionResults: tests }] });
+  expect(vitestCounts(text, 0).skippedParts).toEqual(['x.test.ts > upgrade']);
 });

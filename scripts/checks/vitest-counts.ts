@@ -12,6 +12,7 @@ interface FileResult {
   readonly message?: string;
   readonly assertionResults: readonly {
     readonly fullName: string;
+    readonly ancestorTitles?: readonly string[];
     readonly status: string;
     readonly failureMessages?: readonly string[];
   }[];
@@ -26,8 +27,8 @@ export interface Counts {
   readonly failed: number;
   /** Tests that did not run. Absent if there are none. */
   readonly skipped?: number;
-  /** Files of which no test ran. Absent if there are none. */
-  readonly skippedFiles?: readonly string[];
+  /** Each file of which no test ran, and each such group as `FILE > GROUP`. Absent if there are none. */
+  readonly skippedParts?: readonly string[];
   /** The reason for a failure that no single test reports. */
   readonly why?: string;
   /**
@@ -49,10 +50,8 @@ export function vitestCounts(report: string | undefined, exitCode: number): Coun
   const tests = parsed.testResults.flatMap(({ assertionResults }) => assertionResults);
   const passed = tests.filter(({ status }) => status === 'passed').length;
   const skipped = tests.filter(isSkipped).length;
-  const skippedFiles = parsed.testResults
-    .filter(({ status, assertionResults }) => status !== 'failed' && assertionResults.every(isSkipped))
-    .map(({ name }) => relative('.', name));
-  const counted = { passed, ...(skipped > 0 && { skipped }), ...(skippedFiles.length > 0 && { skippedFiles }) };
+  const skippedParts = parsed.testResults.filter(({ status }) => status !== 'failed').flatMap(skippedPartsOf);
+  const counted = { passed, ...(skipped > 0 && { skipped }), ...(skippedParts.length > 0 && { skippedParts }) };
   const failures = parsed.testResults.flatMap(({ name, status, message = '', assertionResults }) => {
     const file = relative('.', name);
     const failed = assertionResults
@@ -68,6 +67,15 @@ export function vitestCounts(report: string | undefined, exitCode: number): Coun
 }
 
 const isSkipped = ({ status }: { readonly status: string }): boolean => status !== 'passed' && status !== 'failed';
+
+function skippedPartsOf({ name, assertionResults: tests }: FileResult): readonly string[] {
+  const file = relative('.', name);
+  if (tests.every(isSkipped)) return [file];
+  const groups = new Set(tests.flatMap(({ ancestorTitles = [] }) => ancestorTitles.slice(0, 1)));
+  return [...groups]
+    .filter((group) => tests.filter(({ ancestorTitles }) => ancestorTitles?.[0] === group).every(isSkipped))
+    .map((group) => `${file} > ${group}`);
+}
 
 function withCause(failure: string, message: string): string {
   const lines = stripVTControlCharacters(message)

@@ -81,7 +81,7 @@ Installation:
 
 Releases and sizes:
   - what: Kubernetes 1.36
-    every: [test/e2e/01-deploy.test.ts, test/e2e/10-upgrade.test.ts]
+    every: [test/e2e/01-deploy.test.ts, test/e2e/09-stock-systems.test.ts]
     note: 1.36.3 and 1.36.8.
   - what: Kubernetes 1.35 and 1.37
     long: [lives/nodes, upgrade/two-minors]
@@ -212,7 +212,7 @@ Build and change a cluster:
   - what: Other files of the control plane
     simulated: [test/artifacts/control-plane-files.test.ts]
   - what: Patch upgrade
-    every: [test/e2e/10-upgrade.test.ts]
+    every: [test/e2e/09-stock-systems.test.ts]
     note: Skipped on a host that would have to build the second release.
   - what: Minor upgrade
     long: [lives/nodes, upgrade/two-minors]

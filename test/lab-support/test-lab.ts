@@ -41,9 +41,6 @@ export const HOSTILE_LAB: TestLab = { name: 'kwhostile', subnet: '10.88.245.0/24
 /** For damages of the only control plane. */
 export const SINGLE_LAB: TestLab = { name: 'kwsingle', subnet: '10.88.209.0/24', controlPlanes: 1, workers: 0 };
 
-/** For an upgrade to a patch release. */
-export const PATCH_LAB: TestLab = { name: 'kwpatch', subnet: '10.88.231.0/24', controlPlanes: 1, workers: 1 };
-
 /** For an upgrade over two minor versions. */
 export const TWO_MINORS_LAB: TestLab = { name: 'kwminors', subnet: '10.88.230.0/24', controlPlanes: 3, workers: 2 };
 

@@ -1,6 +1,7 @@
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { parseDocument } from 'yaml';
 import { makerInCache } from '../../src/app/releases/choose-maker.ts';
 import { knownRelease } from '../../src/app/releases/settle-release.ts';
 import type { MakerName } from '../../src/artifacts/maker.ts';
@@ -8,13 +9,12 @@ import { upstreamProblem } from '../../src/artifacts/upstream/reachability.ts';
 import { knownVersions, release } from '../../src/catalogue/catalogue.ts';
 import type { ArtifactLockJson } from '../../src/contract/artifact-lock.ts';
 import type { ReleaseListJson } from '../../src/contract/release-list.ts';
-import { kubewright, mustKubewright, type Ended } from '../lab-support/kubewright.ts';
-import { cachedKubectl, kubectlJson, type OperatorKubectl } from '../lab-support/operator-kubectl.ts';
-import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import { PATCH_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../lab-support/test-lab.ts';
+import { kubewright, mustKubewright, type Ended } from './kubewright.ts';
+import { cachedKubectl, kubectlJson, type OperatorKubectl } from './operator-kubectl.ts';
 
-/** The catalogue lacks the second release, so kubewright must ask its kubeadm. */
-const [FROM, TO] = ['1.36.3', '1.36.8'] as const;
+export const FROM = '1.36.3';
+/** The catalogue lacks this release, so kubewright must ask its kubeadm. */
+const TO = '1.36.8';
 
 /** A second build would not fit into CI, so the release must be in the cache, or come from its publishers. */
 async function sourceAtHand(): Promise<MakerName | undefined> {
@@ -25,7 +25,8 @@ async function sourceAtHand(): Promise<MakerName | undefined> {
 }
 
 const source = await sourceAtHand();
-const FROM_SOURCE = ['--source', source ?? 'go'];
+/** Flags for the first `apply` too, so that both releases have one source. */
+export const FROM_SOURCE = ['--source', source ?? 'go'];
 const DOWNLOADED_WITHIN_MS = 20 * 60_000;
 if (source === undefined) console.log(`to test the upgrade, run: bin/kubewright artifacts ensure --kubernetes ${TO}`);
 
@@ -42,62 +43,61 @@ interface Nodes {
   }[];
 }
 
-describe.skipIf(source === undefined)(`a cluster goes from ${FROM} to ${TO}`, () => {
-  const directory = scratchDirectory();
-  const clusterFile = join(directory, 'cluster.yaml');
+/** Pods that no upgrade replaces, and how often their containers have started again. */
+async function stayingPods(operator: OperatorKubectl): Promise<readonly string[]> {
+  const { items } = await kubectlJson<Pods>(operator, 'get', 'pods', '--namespace', 'kube-flannel');
+  return items
+    .map(
+      ({ metadata, status }) =>
+        `${metadata.name} ${metadata.uid} ` + String(status.containerStatuses?.map(({ restartCount }) => restartCount)),
+    )
+    .sort();
+}
+
+/** Tests the upgrade of the running cluster of this file, which has these nodes. */
+export function testPatchUpgrade(clusterFile: string, nodes: readonly string[]): void {
+  describe.skipIf(source === undefined)(`a cluster goes from ${FROM} to ${TO}`, () => {
+    upgrade(clusterFile, nodes);
+  });
+}
+
+function upgrade(clusterFile: string, nodes: readonly string[]): void {
+  const directory = dirname(clusterFile);
   const kubeconfig = join(directory, 'kubeconfig');
-  let machines: readonly Machine[] = [];
   let operator: OperatorKubectl;
   const run = (...words: readonly string[]): Promise<Ended> => kubewright([...words, '-f', clusterFile]);
-  const write = (version: string): Promise<void> =>
-    writeClusterFile(PATCH_LAB.name, clusterFile, {}, { kubernetes: { version } });
-  /** Pods that no upgrade replaces, and how often their containers have started again. */
-  const stayingPods = async (): Promise<readonly string[]> => {
-    const { items } = await kubectlJson<Pods>(operator, 'get', 'pods', '--namespace', 'kube-flannel');
-    return items
-      .map(
-        ({ metadata, status }) =>
-          `${metadata.name} ${metadata.uid} ` +
-          String(status.containerStatuses?.map(({ restartCount }) => restartCount)),
-      )
-      .sort();
-  };
 
   beforeAll(() => mustKubewright(['artifacts', 'ensure', '--kubernetes', TO, ...FROM_SOURCE]), DOWNLOADED_WITHIN_MS);
 
   beforeAll(async () => {
-    await clearLab(PATCH_LAB);
-    machines = await raiseLab(PATCH_LAB);
-    await write(FROM);
-    await mustKubewright(['apply', '-f', clusterFile, '--yes', ...FROM_SOURCE]);
     await mustKubewright(['kubeconfig', '-f', clusterFile, '--out', kubeconfig]);
     operator = { program: await cachedKubectl(), kubeconfig };
   });
 
-  afterAll(() => clearLab(PATCH_LAB));
-
   it('with one apply, while the pods stay where they are', async () => {
     expect(knownVersions()).not.toContain(TO);
-    const before = await stayingPods();
-    expect(before).toHaveLength(machines.length);
-    await write(TO);
+    const before = await stayingPods(operator);
+    expect(before).toHaveLength(nodes.length);
+    const document = parseDocument(await readFile(clusterFile, 'utf8'));
+    document.setIn(['spec', 'kubernetes', 'version'], TO);
+    await writeFile(clusterFile, String(document));
     const applied = await run('apply', '--yes', ...FROM_SOURCE);
     expect(applied.exitCode, `${applied.stdout.slice(-5000)}\n${applied.stderr}`).toBe(0);
-    console.log(`upgrade of ${machines.length} nodes from ${FROM} to ${TO}: ${applied.seconds.toFixed(1)} s`);
+    console.log(`upgrade of ${nodes.length} nodes from ${FROM} to ${TO}: ${applied.seconds.toFixed(1)} s`);
     expect(applied.stdout).not.toContain('drain');
-    expect(await stayingPods()).toEqual(before);
+    expect(await stayingPods(operator)).toEqual(before);
   });
 
   it('and runs the new version on every node', async () => {
     const { items } = await kubectlJson<Nodes>(operator, 'get', 'nodes');
     expect(items.map(({ metadata, status }) => `${metadata.name} ${status.nodeInfo.kubeletVersion}`)).toEqual(
-      machines.map(({ name }) => `${name} v${TO}`),
+      nodes.map((name) => `${name} v${TO}`),
     );
     const { exitCode, stdout, stderr } = await run('versions', ...FROM_SOURCE, '-o', 'json');
     expect(exitCode, stderr).toBe(0);
     const { releases } = JSON.parse(stdout) as ReleaseListJson;
-    expect(releases.filter(({ nodes }) => nodes.length > 0)).toMatchObject([
-      { version: TO, supported: true, cached: true, nodes: machines.map(({ name }) => name) },
+    expect(releases.filter((each) => each.nodes.length > 0)).toMatchObject([
+      { version: TO, supported: true, cached: true, nodes },
     ]);
   });
 
@@ -110,4 +110,4 @@ describe.skipIf(source === undefined)(`a cluster goes from ${FROM} to ${TO}`, ()
     const planned = await run('plan', '--details', '--exit-code');
     expect(planned.exitCode, planned.stdout).toBe(0);
   });
-});
+}
