@@ -39,7 +39,8 @@ it('gets back its Node object, the scheduler and CoreDNS with one apply', async 
     `rm /etc/kubernetes/manifests/kube-scheduler.yaml; ${KUBECTL} -n kube-system delete ${lost}`,
   );
   await mustKubewright(APPLY);
-  await read(machines[0]!, `pidof kube-scheduler && ${KUBECTL} -n kube-system get ${lost}`);
+  const found = await ask(machines[0]!, `pidof kube-scheduler && ${KUBECTL} -n kube-system get ${lost}`);
+  expect(found).toMatchObject({ exitCode: 0 });
   await mustKubewright(['apply', '--check', '--source', 'go', '-f', clusterFile]);
 });
 
