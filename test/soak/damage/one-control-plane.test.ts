@@ -36,7 +36,7 @@ it('gets back its Node object, the scheduler and CoreDNS with one apply', async 
   const lost = 'node/cp-1 deployment/coredns';
   await read(
     machines[0]!,
-    `rm /etc/kubernetes/manifests/kube-scheduler.yaml; ${KUBECTL} -n kube-system delete ${lost}`,
+    `rm /etc/kubernetes/manifests/kube-scheduler.yaml && ${KUBECTL} -n kube-system delete ${lost}`,
   );
   await mustKubewright(APPLY);
   const found = await ask(machines[0]!, `pidof kube-scheduler && ${KUBECTL} -n kube-system get ${lost}`);

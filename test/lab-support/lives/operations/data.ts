@@ -138,7 +138,7 @@ export const recover: Operation = {
   leaves: 'one member',
   command: 'recover',
   prepare: async (cluster, draw) => {
-    // Without any data, the member that founded etcd gets a snapshot from the survivor, and the quorum is back.
+    // The damaged member must have joined. The founder would get its data back from the survivor, and with it a quorum.
     const nodes = draw.shuffled('survivor', cluster.controlPlanes);
     const manifests = await cluster.onEach(nodes, 'cat /etc/kubernetes/manifests/etcd.yaml');
     const damaged = nodes.findLast((_node, index) => manifests[index]!.includes('--initial-cluster-state=existing'));
