@@ -39,6 +39,15 @@ describe('etcd data that was moved away, while the kubelet is stopped', () => {
   });
 });
 
+it('an etcd member that somebody has removed is reported, while other changes arrive', async () => {
+  const ill = new DamagedCluster(labelling('w-1'));
+  const cluster = ill.world.cluster!;
+  cluster.members = cluster.members.filter(({ name }) => name !== 'cp-3');
+  ill.world.machine('cp-3').etcdMemberId = undefined;
+  expect(await ill.apply()).toMatchObject({ exitCode: 4, next: 'kubewright apply --allow rebuild=cp-3' });
+  expect([labelOn(ill, 'w-1'), cluster.members.length]).toEqual(['fast', 2]);
+});
+
 describe('a Corefile with a zone of the user', () => {
   const COREFILE = ['kube-system/coredns', 'Corefile'] as const;
   const ERROR = "/etc/coredns/Corefile:2 - Error during parsing: Unknown directive 'hots'";

@@ -29,13 +29,15 @@ interface Known extends Pick<DepartureContext, 'dead' | 'reinstalled'> {
   readonly cluster: Cluster;
   /** The cluster, if one runs. */
   readonly trusted: Snapshot['cluster'] | undefined;
+  /** Members that wait for a repair. That is milder than leaving and joining again. */
+  readonly damaged?: ReadonlyMap<string, string> | undefined;
 }
 
 /** Separates the changes that planners carry out from those that are rejected. */
 export function sortChanges(
   changes: readonly Change[],
   board: DraftBoard,
-  { cluster, trusted, ...said }: Known,
+  { cluster, trusted, damaged, ...said }: Known,
 ): SortedChanges {
   const authority = trusted?.state === 'known' ? authorityOf(board.reading(trusted.value.via)) : undefined;
   const addresses = new Set(cluster.nodes.map(({ name, address }) => address.openFor(name)));
@@ -44,6 +46,7 @@ export function sortChanges(
   const answers = changes.flatMap((change): readonly Departure[] => {
     if (change.change === 'leaves') return [judgeLeaving(board, change, context)];
     if (change.change === 'rejoins') return [judgeRejoining(board, change, context)];
+    if (change.change === 'strange' && change.isMember && damaged?.has(change.node) === true) return [];
     const returning =
       change.change === 'strange'
         ? judgeReturning(board, { node: change.node, role: roles.get(change.node) ?? 'worker' }, context)

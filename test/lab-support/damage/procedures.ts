@@ -120,6 +120,8 @@ const replacedMember: Procedure = {
   manual: `${TASKS}/configure-upgrade-etcd/#replacing-a-failed-etcd-member`,
   begin: async ({ cp1, cp3 }) => {
     const id = await etcdctl(cp1, `member list | grep -F ${peerURL(cp3)} | cut -d, -f1`);
+    // The manual first stops the API server that has only this member.
+    await shell(cp3, `mv ${MANIFESTS}/kube-apiserver.yaml .`, "await '! pgrep -x kube-apiserver'");
     await shell(cp3, `mv ${MANIFESTS}/etcd.yaml .`, "await '! pgrep -x etcd'", `mv ${MEMBER} .`);
     await etcdctl(cp1, `member remove ${id}`);
   },

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { defaultVersion, release } from '../../../src/catalogue/catalogue.ts';
-import { exitCodes } from '../../../src/errors/codes.ts';
 import { quote } from '../../../src/shell/quote.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { ASIDE, PROCEDURES, shell, type Nodes } from '../../lab-support/damage/procedures.ts';
@@ -99,7 +98,8 @@ it.each(PROCEDURES.map((procedure) => [procedure.name, procedure] as const))(
     const halfway = await work();
 
     const exitCode = await apply(`${name}: ${manual}`);
-    expect([null, exitCodes.internal, exitCodes.usage]).not.toContain(exitCode);
+    // It may skip what is broken, but must not reject the whole file.
+    expect([0, 4]).toContain(exitCode);
     expect(await work()).toEqual(halfway);
 
     await finish(nodes);

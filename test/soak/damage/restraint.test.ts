@@ -135,20 +135,22 @@ it('starts nothing while the data of etcd is moved away, and no member founds a 
 });
 
 it('restarts etcd whose disk was full, and advises no restore', async () => {
-  const fill = `mount -t tmpfs -o size=400m none ${MEMBER}; cp -a member/. ${MEMBER}; rm -f ${MEMBER}/wal/*.tmp`;
+  // Without free blocks, etcd runs until its files grow. Without free inodes, it fails at each start.
+  const [snap, logs] = [`${MEMBER}/snap`, '/var/log/pods/kube-system_etcd-*/etcd/*.log'];
   await onPlanes(
     STOP_ETCD,
-    `cp -a ${MEMBER} .`,
-    fill,
-    `rm -r member; cat /dev/zero > ${MEMBER}/filler || :`,
+    `cp -a ${snap} .; mount -t tmpfs -o nr_inodes=20 none ${snap}; cp -a snap/. ${snap}`,
+    `for n in $(seq 20); do touch ${snap}/filler-$n || break; done`,
     'systemctl start kubelet',
+    `await 'grep -q "member/snap.*no space left" ${logs}'`,
   );
-  const failures = "$(crictl ps -a --name '^etcd$' -o json | grep -m 1 attempt | tr -dc 0-9)";
-  await onPlanes(
-    `first=${failures}; has_failed() { [ "${failures}" -ge $((first + 2)) ] && ! pgrep -x etcd; }; await has_failed`,
-  );
-  await onPlanes(`rm ${MEMBER}/filler`);
-  expect(await run('plan')).not.toMatch(/kubewright restore|--allow/);
+  // A kubelet forgets its back-off when it starts, so this must grow until it outlasts the commands below.
+  for (const wait of ['40s', '1m20s'])
+    await onPlanes(`await 'journalctl -u kubelet --since -1min | grep -q "back-off ${wait} .*container=etcd"'`);
+  await onPlanes(`rm ${snap}/filler-*`);
+  const plan = await run('plan');
+  expect(plan).toContain('restart etcd');
+  expect(plan).not.toMatch(/kubewright restore|--allow/);
   await run('apply --yes');
   // The data is now in memory.
   mustRestore = true;
