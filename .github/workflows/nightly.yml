@@ -39,8 +39,6 @@ jobs:
           cache: false
       - name: Make room for the disks of the machines
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
-      - name: Let packets between the machines pass Docker's rules
-        run: sudo iptables --policy FORWARD ACCEPT
       - run: sudo env "PATH=$PATH" make test-publishers "OS=$OS" "PLUGIN=$PLUGIN" "SUITE=$SUITE"
         timeout-minutes: 340
       - uses: actions/upload-artifact@v6
@@ -80,8 +78,6 @@ jobs:
           cache: false
       - name: Make room for the disks of the machines
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
-      - name: Let packets between the machines pass Docker's rules
-        run: sudo iptables --policy FORWARD ACCEPT
       - run: sudo env "PATH=$PATH" "KUBEWRIGHT_TEST_SEED=$SEED" make soak "TOPIC=lives/$LIFE"
         timeout-minutes: 240
       - if: always()

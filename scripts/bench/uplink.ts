@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { bridgeAlias } from '../../src/lab/lab-names.ts';
+import { networkName } from '../../src/lab/lab-names.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 
 /** The workstation's line to the machines of a lab. */
@@ -8,12 +8,12 @@ export interface Uplink {
   readonly limit: (megabits: number) => Promise<unknown>;
 }
 
-/** The bridge of the lab is the uplink: packets between machines pass it, but do not leave by it. */
+/** The host's link to the lab. Packets between machines do not pass it. */
 export async function uplinkOf(lab: string): Promise<Uplink> {
-  const { stdout } = await runProgram('ip', ['-json', 'link', 'show', 'type', 'bridge']);
+  const { stdout } = await runProgram('ip', ['-json', 'link', 'show']);
   const links = JSON.parse(stdout) as readonly { readonly ifname: string; readonly ifalias?: string }[];
-  const link = links.find(({ ifalias }) => ifalias === bridgeAlias(lab))?.ifname;
-  if (link === undefined) throw new Error(`lab ${lab} has no bridge`);
+  const link = links.find(({ ifalias }) => ifalias === networkName(lab))?.ifname;
+  if (link === undefined) throw new Error(`lab ${lab} has no network`);
   return {
     sentBytes: () => Number(readFileSync(`/sys/class/net/${link}/statistics/tx_bytes`, 'utf8')),
     limit: (megabits) =>

@@ -56,10 +56,7 @@ async function fillCpuset(parent: string, directory: string): Promise<void> {
   await writeFile(join(directory, 'cgroup.clone_children'), '1');
 }
 
-/**
- * A machine gets only the controllers that the top cgroup enables for its children.
- * Untested on hosts with only cgroup v2. It was tried only on hybrid hosts, where nothing needs enabling.
- */
+/** A machine gets only the controllers that the top cgroup enables for its children. */
 async function handDownControllers(hierarchy: Hierarchy): Promise<void> {
   const available = (await readFile(join(hierarchy.mountPoint, 'cgroup.controllers'), 'utf8')).trim().split(' ');
   const wanted = V2_CONTROLLERS.filter((controller) => available.includes(controller));

@@ -9,8 +9,8 @@ import { requireLabHost } from './lab-requirements.ts';
 import { readLabState, readLabStates, type LabState } from './lab-state.ts';
 import { cutMachine } from './machine-cut.ts';
 import { unmountUnder } from './mounts.ts';
-import { removeBridge } from './network.ts';
 import { removeNspawnDirectories } from './nspawn-remains.ts';
+import { leaveHost } from './lab-host.ts';
 
 const MACHINES_AT_ONCE = 8;
 
@@ -26,10 +26,10 @@ export async function labDown(name: string, run: LabRun): Promise<void> {
     const machines = await machinesLeft(name);
     const wasThere = machines.length > 0 || existsSync(labPaths(name).directory);
     await Promise.all(machines.map((machine) => limit(() => cutMachine({ lab: name, name: machine }, run.signal))));
-    await removeBridge(name);
     const state = await knownState(name);
     if (state) await removeNspawnDirectories(state.index);
     await removeFiles(labPaths(name).directory);
+    await leaveHost(name, run);
     run.onProgress?.({ message: wasThere ? `removed lab ${name}` : await noSuchLab(name) });
   });
 }

@@ -15,12 +15,20 @@ export interface LabProgress {
 }
 
 /** Runs `change` while no other process changes this lab. If a process died with the lock, the lock is free. */
-export async function withLabLock<T>(lab: string, run: LabRun, change: () => Promise<T>): Promise<T> {
-  const lock = await acquireLock(join(`${labsDirectory()}.locks`, lab), {
+export function withLabLock<T>(lab: string, run: LabRun, change: () => Promise<T>): Promise<T> {
+  return withLock({ directory: join(`${labsDirectory()}.locks`, lab), subject: `lab ${lab}` }, run, change);
+}
+
+export async function withLock<T>(
+  { directory, subject }: { readonly directory: string; readonly subject: string },
+  run: LabRun,
+  change: () => Promise<T>,
+): Promise<T> {
+  const lock = await acquireLock(directory, {
     signal: run.signal,
     isDone: async () => false,
     onWait: (owner) =>
-      run.onProgress?.({ message: `waiting for process ${owner.pid} on ${owner.host}, which changes lab ${lab}` }),
+      run.onProgress?.({ message: `waiting for process ${owner.pid} on ${owner.host}, which changes ${subject}` }),
   });
   try {
     return await change();

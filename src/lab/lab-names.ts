@@ -51,24 +51,24 @@ export function machineOfCgroup(lab: string, cgroup: string): string | undefined
 }
 
 /**
- * Bridge of the lab with this index. Interface names have at most 15 characters,
+ * The lab's bridge, and the host's link to it. Interface names have at most 15 characters,
  * so the lab's name is in the link's alias.
  */
 export function bridgeName(index: number): string {
   return `kw${index}-br`;
 }
 
-/** The alias that marks a bridge as this lab's. */
-export function bridgeAlias(lab: string): string {
+/** The lab's network namespace, and the alias that marks the host's link as this lab's. */
+export function networkName(lab: string): string {
   return `${CGROUP_PREFIX}${lab}`;
 }
 
-/** Name of the machine in systemd-nspawn. It is short, because the host's end of the link is named after it. */
+/** Name of the machine in systemd-nspawn. It is short, because the outer end of the link is named after it. */
 export function nspawnName(index: number, machine: string): string {
   return `kw${index}-${machine}`;
 }
 
-/** The host's end of the machine's link. `systemd-nspawn --network-bridge` chooses this name. */
+/** The outer end of the machine's link. `systemd-nspawn --network-bridge` chooses this name. */
 export function linkName(index: number, machine: string): string {
   return `vb-${nspawnName(index, machine)}`;
 }

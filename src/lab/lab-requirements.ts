@@ -27,6 +27,7 @@ const PROGRAMS: readonly Need[] = [
   { path: 'ssh', aptPackage: 'openssh-client' },
   { path: 'ssh-keygen', aptPackage: 'openssh-client' },
   { path: 'ip', aptPackage: 'iproute2' },
+  { path: 'nsenter', aptPackage: 'util-linux' },
 ];
 const VM_PROGRAMS: readonly Need[] = [
   { path: QEMU, aptPackage: 'qemu-system-x86' },

@@ -6,15 +6,16 @@ import { setFrozen } from './cgroups.ts';
 import { isCloudSystem } from './cloud/cloud-images.ts';
 import { withLabLock, type LabRun } from './lab-lock.ts';
 import { consoleTail, machineProcesses, observeMachine, type LabMachine } from './lab-machine.ts';
-import { bridgeName, cgroupName, linkName, type MachineRef } from './lab-names.ts';
+import { cgroupName, type MachineRef } from './lab-names.ts';
 import { requireLabHost } from './lab-requirements.ts';
 import { sshArguments } from './lab-ssh.ts';
 import { requireLabState, rootfsOf, systemOf, type LabMachineState, type LabState } from './lab-state.ts';
 import { startMachine } from './machine-start.ts';
-import { attachLink, ensureBridge } from './network.ts';
+import { attachLink } from './network.ts';
 import { requireRootfs } from './rootfs.ts';
 import { sshAnswers } from './ssh-banner.ts';
 import { waitUntil } from './wait-until.ts';
+import { prepareHost } from './lab-host.ts';
 
 const START_TIMEOUT_MS = 120_000;
 /** An emulated machine boots in about a minute, if it has a processor for itself. */
@@ -41,7 +42,7 @@ export async function startMachines(
   const machines = lab.machines.filter((machine) => names.includes(machine.name));
   if (machines.some(({ isVm }) => isVm)) await requireLabHost({ isVm: true });
   for (const rootfs of new Set(names.map((name) => rootfsOf(lab, name)))) await requireRootfs(lab.name, rootfs);
-  if (!(await ensureBridge(lab)))
+  if (!(await prepareHost(lab, run)))
     throw new AppError('lab-failed', `another lab now uses the bridge of lab ${lab.name}`, {
       hint: `remove the lab with: kubewright lab down --name ${lab.name}`,
     });
@@ -56,7 +57,7 @@ async function startAndWait(lab: LabState, machine: LabMachineState, run: LabRun
   if (wasRunning) {
     // A killed `lab save` may have left the machine paused.
     await setFrozen(cgroupName(ref), false, signal);
-    await attachLink(linkName(lab.index, machine.name), bridgeName(lab.index));
+    await attachLink(lab, machine.name);
   } else await startMachine(lab, machine, run);
   await waitUntil(() => answersOrFails(ref, machine.address), {
     what: `the SSH server of ${machine.name} to answer`,

@@ -1,6 +1,6 @@
 import { withLabLock, type LabRun } from './lab-lock.ts';
 import { consoleTail, machineProcesses } from './lab-machine.ts';
-import { linkName, type MachineRef } from './lab-names.ts';
+import type { MachineRef } from './lab-names.ts';
 import { machinePaths } from './lab-paths.ts';
 import { requireLabHost } from './lab-requirements.ts';
 import { requireLabState } from './lab-state.ts';
@@ -62,7 +62,6 @@ export async function labCut(machine: MachineRef, run: LabRun): Promise<void> {
     await cutMachine(machine, run.signal);
     // The kernel sometimes keeps the network of dead processes for minutes.
     // It would then reject connections in the machine's name.
-    const { index } = await requireLabState(machine.lab);
-    await removeLink(linkName(index, machine.name));
+    await removeLink(await requireLabState(machine.lab), machine.name);
   });
 }

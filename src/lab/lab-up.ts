@@ -1,4 +1,4 @@
-import { mkdir, statfs, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, statfs } from 'node:fs/promises';
 import { AppError } from '../errors/app-error.ts';
 import { topCgroups } from './cgroups.ts';
 import { isCloudSystem } from './cloud/cloud-images.ts';
@@ -23,28 +23,9 @@ import { readLabState, readLabStates, systemOf, writeLabState, type LabState } f
 import type { LabMachine } from './lab-machine.ts';
 import { ensureLabKey, ensureMachineFiles, writeKnownHosts } from './machine-files.ts';
 import { checkMountablePath } from './mounts.ts';
-import { bridgeNames, ensureBridge } from './network.ts';
+import { hostLinkNames } from './network.ts';
 import { ensureRootfs } from './rootfs.ts';
-
-/**
- * Kernel limits that all machines on a host share, because they apply per user and all machines run as root. Three or
- * four machines with Kubernetes use up the defaults for one machine (128 instances). systemd then fails at boot with
- * "Too many open files".
- */
-const LEAST = { 'fs.inotify.max_user_instances': 8192, 'fs.inotify.max_user_watches': 1_048_576 } as const;
-
-/**
- * Raises limits that are too low and reports it. Never lowers any. The values stay until the next boot of this host.
- */
-async function raiseKernelLimits(run: LabRun): Promise<void> {
-  for (const [name, least] of Object.entries(LEAST)) {
-    const path = `/proc/sys/${name.replaceAll('.', '/')}`;
-    const now = Number(await readFile(path, 'utf8'));
-    if (now >= least) continue;
-    await writeFile(path, String(least));
-    run.onProgress?.({ message: `raised ${name} of this host from ${now} to ${least}, because lab machines share it` });
-  }
-}
+import { prepareHost } from './lab-host.ts';
 
 export interface LabRequest {
   readonly name: string;
@@ -75,7 +56,6 @@ export async function labUp(request: LabRequest, run: LabRun): Promise<readonly 
   await checkStorage(request.name);
   return withLabLock(request.name, run, async () => {
     const lab = await ensureState(request, run);
-    await raiseKernelLimits(run);
     await ensureLabKey(lab.name);
     for (const machine of lab.machines) await ensureMachineFiles(lab, machine, run);
     await writeKnownHosts(lab);
@@ -150,10 +130,10 @@ async function newState(request: LabRequest, run: LabRun): Promise<LabState> {
   const taken = [...others.map((other) => other.subnet), ...(await hostRanges())];
   if (request.subnet !== undefined) checkSubnet(request.subnet, taken);
   const usedIndexes = new Set(others.map((other) => other.index));
-  const usedBridges = new Set(await bridgeNames());
+  const usedLinks = new Set(await hostLinkNames());
   for (let index = 0; index <= MAX_LAB_INDEX; index += 1) {
     const subnet = request.subnet ?? chooseSubnet(index, taken);
-    if (subnet === undefined || usedIndexes.has(index) || usedBridges.has(bridgeName(index))) continue;
+    if (subnet === undefined || usedIndexes.has(index) || usedLinks.has(bridgeName(index))) continue;
     const lab: LabState = {
       name: request.name,
       index,
@@ -165,7 +145,7 @@ async function newState(request: LabRequest, run: LabRun): Promise<LabState> {
       machines: [],
     };
     await writeLabState(lab);
-    if (await ensureBridge(lab)) return lab;
+    if (await prepareHost(lab, run)) return lab;
   }
   throw new AppError('lab-failed', 'all ranges for labs are in use', {
     hint: 'name another one with --subnet, such as 10.88.200.0/24',

@@ -31,6 +31,11 @@ const HOST_KERNEL_MASKS: Readonly<Record<string, string>> = {
   'etc/sysctl.d/99-protect-links.conf': '',
   'etc/systemd/system/systemd-binfmt.service': '',
 };
+/** A container sees the host's devices, and would announce them all to the host again. Only its links are its own. */
+const OWN_DEVICES = {
+  'etc/systemd/system/systemd-udev-trigger.service.d/lab.conf':
+    '[Service]\nExecStart=\nExecStart=-udevadm trigger --action=add --subsystem-match=net\n',
+};
 /** systemd-nspawn makes its own `/sys/fs`, without this mount point. Calico's agent does not start without it. */
 const BPF_FOLDER = { 'etc/tmpfiles.d/lab.conf': 'd /sys/fs/bpf\n' };
 
@@ -103,7 +108,7 @@ export function identityFiles(lab: LabState, machine: BuiltMachine): Readonly<Re
   return {
     'etc/hostname': `${name}\n`,
     ...describeSystem(system).networkFiles(name, linkOf(lab, machine)),
-    ...(isVm ? { 'etc/fstab': VM_FSTAB } : { ...HOST_KERNEL_MASKS, ...BPF_FOLDER }),
+    ...(isVm ? { 'etc/fstab': VM_FSTAB } : { ...HOST_KERNEL_MASKS, ...OWN_DEVICES, ...BPF_FOLDER }),
   };
 }
 

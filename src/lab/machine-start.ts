@@ -12,7 +12,8 @@ import { rootfsOf, systemOf, type LabMachineState, type LabState } from './lab-s
 import { launcherScript } from './launcher-script.ts';
 import { DATA_DIRECTORIES } from './machine-files.ts';
 import { mountRoot } from './mounts.ts';
-import { removeLink } from './network.ts';
+import { inNetwork, removeLink } from './network.ts';
+import { removeNspawnDirectories } from './nspawn-remains.ts';
 import { chooseAccelerator } from './vm/choose-accelerator.ts';
 import { prepareVm } from './vm/vm-command.ts';
 
@@ -24,9 +25,12 @@ export async function startMachine(lab: LabState, machine: LabMachineState, run:
   const cgroup = cgroupName({ lab: lab.name, name: machine.name });
   const link = linkName(lab.index, machine.name);
   await removeCgroup(cgroup);
-  await removeLink(link);
+  await removeLink(lab, machine.name);
+  await removeNspawnDirectories(lab.index, machine.name);
   const argv = await prepare(lab, machine, run);
-  await launch(machinePaths(lab.name, machine.name).consoleLog, launcherScript(await ensureCgroup(cgroup), link), argv);
+  const script = launcherScript(await ensureCgroup(cgroup), link);
+  const { consoleLog } = machinePaths(lab.name, machine.name);
+  await launch(consoleLog, inNetwork(lab.name, ['/bin/sh', '-c', script, 'sh', ...argv]));
 }
 
 async function prepare(
@@ -50,10 +54,10 @@ async function prepare(
   return prepareVm(lab, machine, accelerator);
 }
 
-async function launch(consoleLog: string, script: string, argv: readonly string[]): Promise<void> {
+async function launch(consoleLog: string, [program, ...args]: readonly [string, ...string[]]): Promise<void> {
   const log = await open(consoleLog, 'a');
   try {
-    const child = spawn('/bin/sh', ['-c', script, 'sh', ...argv], {
+    const child = spawn(program, args, {
       detached: true,
       cwd: '/',
       stdio: ['ignore', log.fd, log.fd],

@@ -1,106 +1,124 @@
+import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { AppError } from '../errors/app-error.ts';
 import { runProgram } from '../process/run-program.ts';
+import { allowMissing } from '../util/allow-missing.ts';
 import { gatewayOf } from './lab-addresses.ts';
-import { bridgeAlias, bridgeName } from './lab-names.ts';
+import { bridgeName, linkName, networkName } from './lab-names.ts';
 import type { LabState } from './lab-state.ts';
 
 interface Link {
   readonly ifname: string;
   readonly ifalias?: string;
+  readonly linkinfo?: { readonly info_kind?: string };
+}
+
+type Lab = Pick<LabState, 'name' | 'index'>;
+type Argv = readonly [string, ...string[]];
+
+/** The bridge's port that leads to the host. */
+const UPLINK = 'host';
+const [EXISTS, MISSING] = ['File exists', 'Cannot find device'];
+
+const namespaceOf = (lab: string): string => `/run/netns/${networkName(lab)}`;
+
+/** Makes a command run where the lab's bridge is. Earlier versions have put that on the host itself. */
+export function inNetwork(lab: string, argv: Argv): Argv {
+  return existsSync(namespaceOf(lab)) ? ['nsenter', `--net=${namespaceOf(lab)}`, ...argv] : argv;
 }
 
 /**
- * Creates the lab's bridge with its address and enables it. Returns false if another lab has a bridge with this name.
+ * Creates the lab's bridge in its own network namespace, where the host's firewall does not see the packets between
+ * machines. The host reaches it through a link of the same name. Returns false if another lab has that link.
  */
-export async function ensureBridge(lab: Pick<LabState, 'name' | 'index' | 'subnet'>): Promise<boolean> {
-  const bridge = bridgeName(lab.index);
-  const found = (await bridges()).find((link) => link.ifname === bridge);
-  if (found?.ifalias !== undefined && found.ifalias !== bridgeAlias(lab.name)) return false;
-  // If two labs want the same name at once, the kernel decides.
-  // A bridge without an alias is from a killed run of kubewright.
-  if (!found && !(await addBridge(bridge))) return false;
-  await runProgram('ip', ['link', 'set', 'dev', bridge, 'alias', bridgeAlias(lab.name)]);
-  await isolate(bridge);
-  await runProgram('ip', ['address', 'replace', `${gatewayOf(lab.subnet)}/24`, 'dev', bridge]);
-  await runProgram('ip', ['link', 'set', 'dev', bridge, 'up']);
+export async function ensureNetwork(lab: Lab & Pick<LabState, 'subnet'>): Promise<boolean> {
+  const name = bridgeName(lab.index);
+  const found = (await links()).find(({ ifname }) => ifname === name);
+  // A link without an alias is from a killed run.
+  if (found?.ifalias !== undefined && found.ifalias !== networkName(lab.name)) return false;
+  if (found === undefined) {
+    await ensureNamespace(lab.name);
+    const peer = ['peer', 'name', UPLINK, 'netns', networkName(lab.name)];
+    if (!(await change(['ip', 'link', 'add', 'name', name, 'type', 'veth', ...peer], EXISTS))) return false;
+  }
+  await change(['ip', 'link', 'set', 'dev', name, 'alias', networkName(lab.name)]);
+  if (found?.linkinfo?.info_kind !== 'bridge') {
+    await change(inNetwork(lab.name, ['ip', 'link', 'add', 'name', name, 'up', 'type', 'bridge']), EXISTS);
+    await change(inNetwork(lab.name, ['ip', 'link', 'set', 'dev', UPLINK, 'master', name, 'up']));
+  }
+  await isolate(name);
+  await change(['ip', 'address', 'replace', `${gatewayOf(lab.subnet)}/24`, 'dev', name]);
+  await change(['ip', 'link', 'set', 'dev', name, 'up']);
   return true;
 }
 
-async function addBridge(bridge: string): Promise<boolean> {
-  const { exitCode, stderr } = await runProgram('ip', ['link', 'add', 'name', bridge, 'type', 'bridge'], {
-    expect: 'any',
-  });
-  if (exitCode === 0 || stderr.includes('File exists')) return exitCode === 0;
-  throw new AppError('lab-failed', `bridge ${bridge} cannot be created`, { details: [stderr.trim()] });
+/** The file alone proves nothing: it stays after a killed run, and after a boot if /run is on a disk. */
+async function ensureNamespace(lab: string): Promise<void> {
+  const entered = await runProgram('nsenter', [`--net=${namespaceOf(lab)}`, 'true'], { expect: 'any' });
+  if (entered.exitCode === 0) return;
+  await removeNamespace(lab);
+  await change(['ip', 'netns', 'add', networkName(lab)]);
+}
+
+async function removeNamespace(lab: string): Promise<void> {
+  if (existsSync(namespaceOf(lab))) await change(['ip', 'netns', 'delete', networkName(lab)]);
 }
 
 /**
  * Lets the machines reach only this host and each other.
- * Packets from the bridge are not forwarded, even if the host forwards others.
+ * Their packets are not forwarded, even if the host forwards others.
  */
-async function isolate(bridge: string): Promise<void> {
-  await writeFile(`/proc/sys/net/ipv4/conf/${bridge}/forwarding`, '0');
+async function isolate(link: string): Promise<void> {
+  await writeFile(`/proc/sys/net/ipv4/conf/${link}/forwarding`, '0');
   // Missing on a kernel without IPv6.
-  await writeFile(`/proc/sys/net/ipv6/conf/${bridge}/disable_ipv6`, '1', { flag: 'r+' }).catch(
-    (cause: NodeJS.ErrnoException) => {
-      if (cause.code !== 'ENOENT') throw cause;
-    },
-  );
+  await writeFile(`/proc/sys/net/ipv6/conf/${link}/disable_ipv6`, '1', { flag: 'r+' }).catch(allowMissing);
 }
 
-/** Names of all bridges on this host. */
-export async function bridgeNames(): Promise<readonly string[]> {
-  return (await bridges()).map((link) => link.ifname);
+export async function hostLinkNames(): Promise<readonly string[]> {
+  return (await links()).map(({ ifname }) => ifname);
 }
 
-/**
- * Removes the lab's bridge and every link on it. It finds the bridge by its alias, so it does not need the lab's state.
- */
-export async function removeBridge(lab: string): Promise<void> {
-  for (const { ifname } of (await bridges()).filter((link) => link.ifalias === bridgeAlias(lab))) {
-    for (const member of await links(['master', ifname])) await removeLink(member.ifname);
-    await removeLink(ifname);
-  }
+/** The labs that have a network on this host, whoever has their files. */
+export async function connectedLabs(): Promise<readonly string[]> {
+  const prefix = networkName('');
+  return (await links()).flatMap(({ ifalias }) => (ifalias?.startsWith(prefix) ? ifalias.slice(prefix.length) : []));
 }
 
-/**
- * Connects a running machine's link to its lab's bridge again, if the bridge is new.
- * A machine that is just starting has no link yet, and will connect itself.
- */
-export async function attachLink(link: string, bridge: string): Promise<void> {
-  const { exitCode, stderr } = await runProgram('ip', ['link', 'set', 'dev', link, 'master', bridge], {
-    expect: 'any',
+/** It finds the host's link by its alias, so it does not need the lab's state. */
+export async function removeNetwork(lab: string): Promise<void> {
+  for (const link of (await links()).filter(({ ifalias }) => ifalias === networkName(lab)))
+    for (const { ifname } of [...(await links('master', link.ifname)), link])
+      await change(['ip', 'link', 'delete', 'dev', ifname], MISSING);
+  await removeNamespace(lab);
+}
+
+/** Connects a running machine to its bridge again. One that is just starting has no link yet, and connects itself. */
+export async function attachLink({ name, index }: Lab, machine: string): Promise<void> {
+  const link = linkName(index, machine);
+  await change(inNetwork(name, ['ip', 'link', 'set', 'dev', link, 'master', bridgeName(index)]), MISSING);
+}
+
+/** Disconnects a running machine from its bridge. The link stays up at both ends, but packets reach nobody. */
+export async function detachLink({ name, index }: Lab, machine: string): Promise<void> {
+  await change(inNetwork(name, ['ip', 'link', 'set', 'dev', linkName(index, machine), 'nomaster']));
+}
+
+/** After a power cut, the outer end of a machine's link remains for a moment, and would block the next start. */
+export async function removeLink({ name, index }: Lab, machine: string): Promise<void> {
+  await change(inNetwork(name, ['ip', 'link', 'delete', 'dev', linkName(index, machine)]), MISSING);
+}
+
+/** Returns false if the command fails with the `tolerated` message. */
+async function change([program, ...args]: Argv, tolerated?: string): Promise<boolean> {
+  const { exitCode, stderr } = await runProgram(program, args, { expect: 'any', env: { LC_ALL: 'C' } });
+  if (exitCode === 0 || (tolerated !== undefined && stderr.includes(tolerated))) return exitCode === 0;
+  throw new AppError('lab-failed', "the lab's network cannot be changed", {
+    details: [[program, ...args].join(' '), stderr.trim()],
   });
-  if (exitCode === 0 || isNoSuchLink(stderr)) return;
-  throw new AppError('lab-failed', `link ${link} cannot be attached to bridge ${bridge}`, { details: [stderr.trim()] });
 }
 
-/** Disconnects a running machine's link from its bridge. The link stays up at both ends, but packets reach nobody. */
-export async function detachLink(link: string): Promise<void> {
-  await runProgram('ip', ['link', 'set', 'dev', link, 'nomaster']);
-}
-
-function isNoSuchLink(stderr: string): boolean {
-  return stderr.includes('Cannot find device');
-}
-
-/**
- * Removes a link if it exists. After a power cut, the host's end of a machine's link remains for a moment, and would
- * block the next start.
- */
-export async function removeLink(name: string): Promise<void> {
-  const { exitCode, stderr } = await runProgram('ip', ['link', 'delete', 'dev', name], { expect: 'any' });
-  if (exitCode === 0 || isNoSuchLink(stderr)) return;
-  throw new AppError('lab-failed', `link ${name} cannot be removed`, { details: [stderr.trim()] });
-}
-
-async function bridges(): Promise<readonly Link[]> {
-  return links(['type', 'bridge']);
-}
-
-async function links(filter: readonly string[]): Promise<readonly Link[]> {
-  const { stdout } = await runProgram('ip', ['-json', 'link', 'show', ...filter]);
+async function links(...filter: readonly string[]): Promise<readonly Link[]> {
+  const { stdout } = await runProgram('ip', ['-json', '-details', 'link', 'show', ...filter]);
   // If there is no link, some versions print nothing, and some print an array of empty objects.
   return (JSON.parse(stdout.trim() || '[]') as readonly Partial<Link>[]).filter(
     (link): link is Link => link.ifname !== undefined,

@@ -71,6 +71,8 @@ const DETAIL_LINES = 20;
 export interface RootfsChoice {
   readonly system: BuiltSystem;
   readonly isVm: boolean;
+  /** More than the system has by itself. */
+  readonly extras?: Traits;
 }
 
 /** The id contains a digest of the recipe, so that each recipe has its own cache entry. */
@@ -94,9 +96,9 @@ export function rootfsId(choice: RootfsChoice = { system: DEFAULT_SYSTEM, isVm: 
   );
 }
 
-function traitsOf({ system, isVm }: RootfsChoice): readonly Traits[] {
+function traitsOf({ system, isVm, extras }: RootfsChoice): readonly Traits[] {
   const description = describeSystem(system);
-  return [...(isVm ? [vmTraits(description)] : []), ...(description.traits ? [description.traits] : [])];
+  return [isVm ? vmTraits(description) : undefined, description.traits, extras].filter((each) => each !== undefined);
 }
 
 /**
