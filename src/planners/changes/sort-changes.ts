@@ -29,15 +29,13 @@ interface Known extends Pick<DepartureContext, 'dead' | 'reinstalled'> {
   readonly cluster: Cluster;
   /** The cluster, if one runs. */
   readonly trusted: Snapshot['cluster'] | undefined;
-  /** Members that wait for a repair. That is milder than leaving and joining again. */
-  readonly damaged?: ReadonlyMap<string, string> | undefined;
 }
 
 /** Separates the changes that planners carry out from those that are rejected. */
 export function sortChanges(
   changes: readonly Change[],
   board: DraftBoard,
-  { cluster, trusted, damaged, ...said }: Known,
+  { cluster, trusted, ...said }: Known,
 ): SortedChanges {
   const authority = trusted?.state === 'known' ? authorityOf(board.reading(trusted.value.via)) : undefined;
   const addresses = new Set(cluster.nodes.map(({ name, address }) => address.openFor(name)));
@@ -46,9 +44,9 @@ export function sortChanges(
   const answers = changes.flatMap((change): readonly Departure[] => {
     if (change.change === 'leaves') return [judgeLeaving(board, change, context)];
     if (change.change === 'rejoins') return [judgeRejoining(board, change, context)];
-    if (change.change === 'strange' && change.isMember && damaged?.has(change.node) === true) return [];
+    // The plan leaves out the steps of a strange member, so that one could not join again.
     const returning =
-      change.change === 'strange'
+      change.change === 'strange' && !change.isMember
         ? judgeReturning(board, { node: change.node, role: roles.get(change.node) ?? 'worker' }, context)
         : undefined;
     if (returning !== undefined) return [trusted === undefined ? withoutControlPlane(returning) : returning];

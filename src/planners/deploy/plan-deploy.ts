@@ -167,7 +167,6 @@ function draftDeploy(input: DeployInput): Drafted {
     trusted: isRunning ? snapshot.cluster : undefined,
     dead,
     reinstalled,
-    damaged: input.damaged,
   });
   const planning = planningOf(input, board, start, {
     ca: isRunning ? readAuthority(board, contexts, snapshot) : undefined,
