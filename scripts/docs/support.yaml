@@ -59,6 +59,16 @@ Systems:
     simulated: [test/protocol/any-workstation.test.ts]
     note: Without Apple's ssh, tar, ps and file system.
   - what: WSL as the workstation
+  - what: A lab on a host with cgroup v1
+    every: [test/e2e/01-deploy.test.ts]
+    note: Debian 12 with another kernel. Whole clusters.
+  - what: A lab on stock Debian 12, with Docker and ufw
+    long: [systems/lab-host]
+    note: Debian's cloud kernel, under emulation. A container runs as a worker, and passes the preflight of `kubeadm init`. No control plane runs there.
+  - what: A lab on stock Debian 13, with Docker and ufw
+    long: [systems/lab-host]
+    note: The same kind of host. Containers start and reach each other, without Kubernetes.
+  - what: A lab on Ubuntu 24.04
   - what: Labs with KVM
 
 Installation:
@@ -66,6 +76,8 @@ Installation:
     simulated: [test/soak/install/executable.test.ts]
     note: With Node 20, buildah and a local base of Debian 12, without nodes. Signatures are from a test CA.
   - what: A cluster that the executable builds
+    long: [install/cluster]
+    note: One control plane and one worker, with Node 24 in the executable.
   - what: The executable on macOS or arm64, and the image on its default base
   - what: npm, from the packed file or a git URL
     simulated: [test/artifacts/installed-package.test.ts]
