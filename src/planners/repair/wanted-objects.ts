@@ -39,6 +39,7 @@ import { APPLIED_ANNOTATION } from '../../actions/kinds/objects.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 import { objectDigests, type ObjectSetting } from '../machine/applied-copy.ts';
 import { agreedOn, type Observed } from './applied-source.ts';
+import { mergePatch } from '../settings/merge-patch.ts';
 
 export type Wanted = Pick<DamageInput, 'workloads' | 'objects' | 'entries'>;
 
@@ -119,9 +120,17 @@ function objectsOfParts(
   return own.flatMap((part) => {
     const [documents, workload] = [part.documents(context), mainWorkloadOf(part)];
     const isApplied = workloads[workload]?.annotations[APPLIED_ANNOTATION] === digestOf(documents);
-    return isApplied ? (documents as unknown as readonly PlainObject[]).map((each) => wanted(each, workload)) : [];
+    return isApplied
+      ? (documents as unknown as readonly PlainObject[]).map((each) => wanted(withDefaults(each), workload))
+      : [];
   });
 }
+
+/** The API server fills in this port, and an edit of it breaks the add-on just as an edit of our own fields does. */
+const withDefaults = (document: PlainObject): PlainObject =>
+  document.kind === 'APIService'
+    ? { ...document, ...mergePatch({ spec: { service: { port: 443 } } }, { ...document }) }
+    : document;
 
 /** The ports that the probes of CoreDNS name. Older versions of kubeadm give the probes their numbers. */
 const PROBE_PORTS = [

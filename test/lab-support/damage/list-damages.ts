@@ -96,6 +96,9 @@ const KINDS = [
   ...['namespaces', 'roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'],
 ];
 
+/** These namespaces have the objects of the test, and those that a finished `verify` is still deleting. */
+const PASSING = ['default', 'kubewright-verify'];
+
 /** Kubernetes creates its own objects again by itself. */
 function isMadeByDeployer({ kind, metadata: { name, managedFields = [] } }: Listed, all: readonly Listed[]): boolean {
   if (kind === 'ServiceAccount') return all.some(({ spec }) => spec?.template?.spec.serviceAccountName === name);
@@ -134,7 +137,9 @@ function editsOf({ kind, data = {}, spec }: Listed): Readonly<Record<string, str
 async function damagesOfObjects(machine: Machine): Promise<readonly Damage[]> {
   const listed = await read(machine, `${KUBECTL} get ${KINDS.join()} -A -o json --show-managed-fields`);
   const { items } = JSON.parse(listed) as { readonly items: readonly Listed[] };
-  const made = items.filter((each) => isMadeByDeployer(each, items) && each.metadata.namespace !== 'default');
+  const made = items.filter(
+    (each) => isMadeByDeployer(each, items) && !PASSING.includes(each.metadata.namespace ?? each.metadata.name),
+  );
   return made.flatMap((object) => {
     const { kind, metadata } = object;
     const names = `set -- -n ${metadata.namespace ?? 'default'} ${quote(`${kind}/${metadata.name}`)}`;
