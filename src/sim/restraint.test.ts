@@ -5,6 +5,7 @@ import { KUBELET_CLIENT_CERTIFICATE, manifestPath } from '../facts/kubernetes-pa
 import { edits } from './testing/edits.ts';
 import { asidePath } from './testing/sim-exam.ts';
 import { ScriptFailed } from './work.ts';
+import { mergePatch } from '../planners/settings/merge-patch.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -260,4 +261,22 @@ it('control planes without manifests and data count for the stopped majority', a
   }
   expect((await ill.apply()).next).toContain('was the data moved');
   expect(ill.world.machine('cp-3').isRunning(KUBELET)).toBe(false);
+});
+
+it('an APIService gets the port back that the API server had filled in', async () => {
+  const [ill, name] = [new DamagedCluster(), 'apiservice/v1beta1.metrics.k8s.io'];
+  const edit = { spec: { service: { port: 444 } }, status: { conditions: [{ status: 'False' }] } };
+  ill.objects.set(name, mergePatch({ ...ill.world.cluster!.objects[name] }, edit));
+  expect(await ill.causes()).toMatchObject([
+    { command: 'kubewright apply', evidence: [expect.stringContaining('port is 444, and should be 443')] },
+  ]);
+});
+
+it('verify looks again at a failed check that a missing binding cannot explain', async () => {
+  const ill = new DamagedCluster();
+  ill.objects.delete('clusterrolebinding/kubeadm:get-nodes');
+  ill.answers = (node, sections) => (node === 'cp-2' ? { ...sections, processes: '' } : sections);
+  const codes = (await ill.verify()).findings.map(({ code }) => code);
+  expect(codes[0]).toBe('object-damaged');
+  expect(ill.world.said).toContain('looking at the machines again, because a check failed');
 });

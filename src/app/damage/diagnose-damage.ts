@@ -39,7 +39,7 @@ export interface DiagnosisRequest extends ComparisonRequest {
   readonly named?: readonly string[] | undefined;
   /** Called before a wait for components that start. */
   readonly onWaiting?: () => void;
-  /** `diagnoseSettled` also waits for pods of add-ons that start. */
+  /** `diagnoseSettled` also waits for pods of add-ons that start, unless something else is down. */
   readonly waitsForPods?: boolean;
   readonly timeoutMs?: number;
 }
@@ -93,11 +93,12 @@ export async function diagnoseSettled<L>(
   const latePod = (): string | undefined => (request.waitsForPods === true ? startingPod(last.seen) : undefined);
   const isAwaited = ({ node = '', isStarting }: Damage): boolean =>
     isStarting === true && request.awaited?.includes(node) === true;
+  const causes = (): readonly Damage[] => last.damages.filter(({ isDown }) => isDown || request.waitsForPods !== true);
   const isSettled = (): boolean =>
-    (hasCause(last) && !last.damages.some(isAwaited)) || (last.damages.length === 0 && latePod() === undefined);
+    (hasCause(causes()) && !causes().some(isAwaited)) || (causes().length === 0 && latePod() === undefined);
   if (isSettled()) return last;
   request.onWaiting?.();
-  request.onProgress?.(`waiting, because ${last.damages[0]?.title ?? `the pod ${latePod() ?? ''} is not ready yet`}`);
+  request.onProgress?.(`waiting, because ${causes()[0]?.title ?? `the pod ${latePod() ?? ''} is not ready yet`}`);
   const again = async (): Promise<true | undefined> => {
     const look = await lookAgain();
     const named = last.damages.flatMap(({ node }) => node ?? []);
@@ -123,8 +124,7 @@ export async function isMajorityBroken(look: FirstLook, request: DiagnosisReques
 }
 
 /** Whether something is broken for a reason that no wait removes. */
-const hasCause = ({ damages }: Pick<Diagnosis, 'damages'>): boolean =>
-  damages.some(({ isStarting }) => isStarting !== true);
+const hasCause = (damages: readonly Damage[]): boolean => damages.some(({ isStarting }) => isStarting !== true);
 
 /** A node that does not answer has no exam. The first look has told what is known about it. */
 async function examine(

@@ -135,7 +135,8 @@ async function withSecondLook(
   const { snapshot, podView, expected } = input;
   const late = unexplainedPods(report, podView, snapshot);
   const isUnexplained = late.length > 0;
-  const named = diagnosis.damages.length > 0 ? undefined : blamedNodes(report, diagnosis);
+  // Damage that only shows at the next start explains no failed check.
+  const named = diagnosis.damages.some(({ isDown }) => isDown) ? undefined : blamedNodes(report, diagnosis);
   if (!isUnexplained && named === undefined) return report;
   const why = isUnexplained ? 'a probe pod did not start' : 'a check failed';
   request.onProgress(`looking at the machines again, because ${why}`);

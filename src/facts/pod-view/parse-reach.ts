@@ -28,7 +28,11 @@ function parseApi(sections: ReadonlyMap<string, string>, name: string): Fact<Api
     return known({ isReady: false, detail: answer.complaint || `curl ended with ${answer.exitCode}` });
   const lines = linesOf(answer.output);
   const status = lines.at(-1) ?? '';
-  const body = lines.slice(0, -1).join(' ');
+  // A server that is not ready also lists dozens of checks that pass.
+  const body = lines
+    .slice(0, -1)
+    .filter((line) => !line.startsWith('[+]'))
+    .join(' ');
   return known({ isReady: status === '200' && body === 'ok', detail: `HTTP ${status}: ${body}` });
 }
 

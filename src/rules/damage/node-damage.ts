@@ -1,7 +1,7 @@
 import type { Exam } from '../../facts/damage/exam.ts';
 import { FLAW_WORDS, type Flaws } from '../../facts/damage/flaws.ts';
 import { expiredKey, kubeletExpiredKey } from '../../facts/expiring-certificates.ts';
-import { KUBELET_CONFIG, manifestPath, HOSTS_FILE } from '../../facts/kubernetes-paths.ts';
+import { KUBELET_CONFIG, manifestPath, HOSTS_FILE, STATIC_PODS } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { parseManifest } from '../../facts/probes/manifests.ts';
 import { viewOfHost } from '../../facts/observed.ts';
@@ -71,7 +71,9 @@ function ofLink(patient: Examined, broken: BrokenLink, exam: Exam, round: Round)
   const [remedy, ...stronger] = outside ? [outside] : remediesOf(patient, { ...broken, flaws, ownFlaws }, round);
   // The exam needs some of kubewright's own files, so it may be wrong about a component that runs.
   const isDoubtful = state === 'starting' ? hasFlaws : Object.keys(certain).length > 0 && quote === '';
-  const { title, lines } = wordsOfLink(node, broken, exam, round);
+  // Without its manifest, a pod's last error is from before.
+  const isGone = STATIC_PODS.some((pod) => pod === link && flaws[manifestPath(pod)] === 'missing');
+  const { title, lines } = wordsOfLink(node, isGone ? { ...broken, quote: '' } : broken, exam, round);
   return {
     ...(isDoubtful && !hasProvenLoss(broken) ? ofFiles(node) : { code: codeOf(link), node, title }),
     ...{ link, stronger, isDown: true },

@@ -38,6 +38,8 @@ export const controlPlaneAuthority: VerifyRule = defineRule({
 interface Answer {
   readonly asker: string;
   readonly isRight: boolean;
+  /** The server itself has answered that it is not ready. */
+  readonly isOfServer: boolean;
   readonly line: string;
 }
 
@@ -45,6 +47,13 @@ const OF_ASKER = {
   title: 'the node does not reach the API server of a control plane that others reach',
   fix: 'check the network and the firewall between the two nodes, and compare /etc/kubernetes/pki/ca.crt of the node with that of a control plane',
 };
+
+/** It is about no node: the askers have reached the server, and a minority is not believed about it. */
+const PASSING = {
+  severity: 'warning',
+  title: 'an API server was ready for most nodes, but not for all',
+  fix: 'run kubewright verify again. If this repeats, check the load and the disk of that control plane',
+} as const;
 
 /**
  * Judges the answers that all hosts got from this control plane.
@@ -57,7 +66,12 @@ function judgeApi(controlPlane: ExpectedNode, input: VerifyInput): readonly Verd
       apis[controlPlane.name] ?? { state: 'unknown', why: 'it was not asked' },
       { node: asker, what: `/readyz of ${controlPlane.name}` },
       ({ isReady, detail }) => {
-        answers.push({ asker, isRight: isReady, line: `asked from ${asker} at ${controlPlane.address}: ${detail}` });
+        answers.push({
+          asker,
+          isRight: isReady,
+          isOfServer: detail.startsWith('HTTP 5'),
+          line: `asked from ${asker} at ${controlPlane.address}: ${detail}`,
+        });
         return [];
       },
     ),
@@ -72,9 +86,15 @@ function judgeApi(controlPlane: ExpectedNode, input: VerifyInput): readonly Verd
       ...unseen,
     ];
   return [
-    ...failures.flatMap(({ asker, line }) =>
-      complainOf([line], asker === controlPlane.name ? { node: asker } : { node: asker, ...OF_ASKER }),
+    ...complainOf(
+      failures.flatMap(({ isOfServer, line }) => (isOfServer ? line : [])),
+      PASSING,
     ),
+    ...failures
+      .filter(({ isOfServer }) => !isOfServer)
+      .flatMap(({ asker, line }) =>
+        complainOf([line], asker === controlPlane.name ? { node: asker } : { node: asker, ...OF_ASKER }),
+      ),
     ...unseen,
   ];
 }
@@ -94,6 +114,7 @@ export function downServers(input: VerifyInput): readonly string[] {
 export const apiReadyz: VerifyRule = defineRule({
   code: 'api-not-ready',
   severity: 'error',
+  grades: 'it is a warning if the server tells only some nodes that it is not ready',
   title: 'the API server of a control plane does not answer at its own address',
   why: 'the cluster runs on the other control planes, and tolerates one failure less',
   fix: 'on the node, check crictl ps -a --name kube-apiserver and its log in /var/log/pods. Check also that port 6443 is open between the nodes',

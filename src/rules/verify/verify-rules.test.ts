@@ -4,7 +4,7 @@ import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { accessCases } from '../testing/access-cases.ts';
-import { withFileText, withPodView, withProxy } from '../testing/broken-inputs.ts';
+import { withApis, withFileText, withPodView, withProxy } from '../testing/broken-inputs.ts';
 import { clusterCases } from '../testing/cluster-cases.ts';
 import {
   healthyClusterFacts,
@@ -319,4 +319,13 @@ describe('with a worker on hold', () => {
     expect(verifyFindings(input).findings.some(({ node }) => node === undefined)).toBe(true);
     expect(verifyFindings(held(input)).findings).toMatchObject([{ code: 'node-held' }]);
   });
+});
+
+it('blames no node that an API server has told that it is not ready', () => {
+  const { findings } = verifyFindings(
+    withApis(['cp-3', 'w-1'], 'cp-2', { isReady: false, detail: 'HTTP 500: [-]etcd' }),
+  );
+  expect(findings.map(({ code, severity, node }) => [code, severity, node])).toEqual([
+    ['api-not-ready', 'warning', undefined],
+  ]);
 });

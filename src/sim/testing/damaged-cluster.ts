@@ -33,6 +33,8 @@ import { examOf, fileHealthOf, type Sections } from './sim-exam.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
 import { SERVED_SCRIPT } from '../../facts/damage/served-cluster.ts';
 import type { DeployStep } from '../../planners/board/step-types.ts';
+import { verifyCluster } from '../../app/inspect/verify.ts';
+import type { ReportJson } from '../../contract/report.ts';
 
 const worker = (number: number): ClusterEntry['nodes'][number] => ({
   ...{ name: `w-${number}`, address: `10.0.0.2${number}` },
@@ -122,6 +124,12 @@ export class DamagedCluster implements SimDamage {
     const { input } = await clock.drive(firstLook(loaded, sourceAtHand(release, artifacts), context));
     const request = { ...context, cluster: loaded.cluster, comparesData: true };
     return (await clock.drive(diagnoseDamage(input, request))).damages.map((each) => findingOfDamage(each));
+  }
+
+  /** `kubewright verify`, without test pods. */
+  verify(): Promise<ReportJson> {
+    const request = { ...this.#context({ kind: 'preview' }), cluster: clusterOf(this.#entry), withPods: false };
+    return this.world.clock.drive(verifyCluster(request));
   }
 
   plan(...allow: readonly string[]): Promise<PlannedCluster> {
