@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { SimFault } from './repair-effects.ts';
 import { DamagedCluster } from './testing/damaged-cluster.ts';
+import { known } from '../plan/fact.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -43,6 +44,20 @@ describe('a containerd that hangs', () => {
     await ill.apply(['rebuild=w-1']);
     expect(ill.emptied).toEqual(['w-1']);
   });
+});
+
+it('a containerd that has lost its images gets them, and no restart that would wait for pods in vain', async () => {
+  const ill = new DamagedCluster();
+  const machine = ill.world.machine('cp-2');
+  const lost = known({});
+  machine.facts = { ...machine.facts, images: lost };
+  const error = '\nsandbox|msg="RunPodSandbox failed" error="failed to pull image \\"registry.k8s.io/pause:3.10.2\\""';
+  ill.answers = (name, sections) =>
+    name === 'cp-2' && machine.facts.images === lost
+      ? { ...sections, processes: '', node: `${sections['node']}${error.repeat(2)}` }
+      : sections;
+  expect(await ill.causes()).toMatchObject([{ title: 'containerd runs, but starts no pod on cp-2' }]);
+  expect((await ill.plan()).json.steps[0]!.id).toBe('cp-2/images');
 });
 
 describe('etcd that crashes on all control planes', () => {

@@ -58,10 +58,12 @@ function isRestartInVain({ name }: Examined, broken: BrokenLink, { input }: Roun
   return hasProvenLoss(broken) || (isWaiting && !haveOthersQuorum(name, input));
 }
 
-function lacksImage(patient: Examined, { link, state }: BrokenLink): boolean {
+/** The image of a static pod, or that of sandboxes, without which containerd starts no pod at all. */
+function lacksImage(patient: Examined, { link, state, quote }: BrokenLink): boolean {
   const [pod, { images }] = [STATIC_PODS.find((name) => name === link), patient.host];
-  if (pod === undefined || state !== 'absent' || images.state !== 'known') return false;
-  return !(imageIn(textOn(patient, manifestPath(pod)) ?? '') in images.value);
+  const ofPod = pod && state === 'absent' ? imageIn(textOn(patient, manifestPath(pod)) ?? '') : undefined;
+  const image = state === 'unable' ? /failed to pull image "([^"]+)"/.exec(quote)?.[1] : ofPod;
+  return image !== undefined && images.state === 'known' && !(image in images.value);
 }
 
 function byEtcdManifest(patient: Examined, { link, state }: BrokenLink, round: Round): readonly Remedy[] {
