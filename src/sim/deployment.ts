@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { PREVIEW, TRIAL } from '../app/consents/consents.ts';
 import { planWithArtifacts } from './plan-with-artifacts.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
+import { firstMode } from '../app/deploy/plan-mode.ts';
 import type { Restoring } from '../app/deploy/restoring.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import type { Fleet } from '../app/fleet/fleet.ts';
@@ -146,9 +147,8 @@ export function planFor(
     onProgress,
     purpose: collect ? TRIAL : PREVIEW,
     dead,
-    changed,
     until,
-    restoring,
+    mode: restoring === undefined ? firstMode(loaded, changed) : { kind: 'restore', restoring },
   });
 }
 

@@ -1,6 +1,7 @@
 import { planWithSources } from '../app/deploy/plan-cluster.ts';
-import type { PlanContext, PlannedCluster } from '../app/deploy/plan-context.ts';
-import type { Between } from '../app/deploy/plan-stage.ts';
+import type { PlannedCluster, PlanRequest } from '../app/deploy/plan-context.ts';
+import type { Between } from '../app/deploy/choose-version.ts';
+import { firstMode, type PlanMode } from '../app/deploy/plan-mode.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import { sourceAtHand, type ArtifactSource } from '../app/releases/artifact-source.ts';
 import { everyRelease } from '../catalogue/catalogue.ts';
@@ -16,7 +17,7 @@ export type MadeFor = (version: string) => {
 export function planWithArtifacts(
   loaded: LoadedCluster,
   madeFor: MadeFor,
-  context: PlanContext,
+  { mode = firstMode(loaded), ...request }: PlanRequest & { readonly mode?: PlanMode },
 ): Promise<PlannedCluster> {
   const sourceOf = (version: string): ArtifactSource => {
     const { release, artifacts } = madeFor(version);
@@ -27,5 +28,6 @@ export function planWithArtifacts(
     return version && { version, why: 'the newest one that is known' };
   };
   const between = { choose, sourceOf: async (version: string) => sourceOf(version) };
+  const context = { ...request, mode };
   return planWithSources(loaded, { last: sourceOf(loaded.cluster.wide.kubernetesVersion), between }, context);
 }

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { compareWith } from '../../scripts/catalogue/minor-entry.ts';
 import { PREVIEW } from '../../src/app/consents/consents.ts';
 import { planCluster } from '../../src/app/deploy/plan-cluster.ts';
+import { firstMode } from '../../src/app/deploy/plan-mode.ts';
 import { refuseUnfitRelease } from '../../src/app/deploy/refuse-unfit-release.ts';
 import { sourceAtHand } from '../../src/app/releases/artifact-source.ts';
 import { askRelease } from '../../src/app/releases/ask-release.ts';
@@ -158,7 +159,7 @@ function loadedWith(newest: Minor, spec: string, version: string = defaultVersio
 describe.runIf(nativeArchitecture() === 'amd64')('a plan', () => {
   function plan(loaded: ReturnType<typeof loadedWith>, world = new SimWorld(loaded.cluster, new VirtualClock())) {
     const context = { fleet: new SimOperator(world).fleet, signal, onProgress: () => undefined, purpose: PREVIEW };
-    return planCluster(loaded, { ...context, source: { source: 'go' } });
+    return planCluster(loaded, { ...context, mode: firstMode(loaded), source: { source: 'go' } });
   }
 
   it('for the next minor version passes with the defaults', async () => {

@@ -10,9 +10,11 @@ import { concernedFleet } from '../look/concerned-fleet.ts';
 import { partListsOf } from '../look/part-lists-of.ts';
 import { refuseUnreviewed } from '../refusals/refuse-unreviewed.ts';
 import { HostKeyPins } from './host-key-pins.ts';
-import type { PlanContext, PlannedCluster } from './plan-context.ts';
+import type { PlanContext, PlannedCluster, PlanRequest } from './plan-context.ts';
+import { firstMode, type Changed } from './plan-mode.ts';
 import type { verifyApplied } from './verify-applied.ts';
 import type { RunResult } from '../../engine/run-result.ts';
+import type { Attempt } from '../../rules/damage/choose-remedy.ts';
 import { COSTLY_REPAIR } from '../../rules/damage/costs.ts';
 import type { Purpose } from '../consents/consents.ts';
 
@@ -26,7 +28,8 @@ export interface DeployVerbs {
   readonly verifyApplied: () => Promise<{ readonly verifyApplied: typeof verifyApplied }>;
 }
 
-export interface DeployRequest extends Omit<PlanContext, 'onArtifact' | 'reached'> {
+export interface DeployRequest extends Omit<PlanRequest, 'onArtifact'> {
+  readonly changed?: Changed;
   /** Default: true. Whether the checks of `verify` follow a run that changed something. */
   readonly verify?: boolean | undefined;
   /** Only steps of this plan may run. */
@@ -40,24 +43,23 @@ export interface DeployRequest extends Omit<PlanContext, 'onArtifact' | 'reached
  */
 export function deployOperation(
   loaded: LoadedCluster,
-  { verify = true, reviewed, planWith, ...request }: DeployRequest,
+  { verify = true, reviewed, planWith, changed, ...request }: DeployRequest,
   verbs: DeployVerbs,
 ): Operation<PlannedCluster> {
-  const { fleet, signal, onProgress, changed, until } = request;
-  const context: PlanContext = {
-    ...request,
-    purpose: purposeFor(reviewed, request.purpose),
-    onArtifact: artifactNarrator(onProgress),
-  };
+  const { fleet, signal, onProgress, until } = request;
+  const [purpose, mode] = [purposeFor(reviewed, request.purpose), firstMode(loaded, changed)];
+  const context: PlanContext = { ...request, purpose, mode, onArtifact: artifactNarrator(onProgress) };
   const planner = async (): Promise<PlanWith> => planWith ?? (await verbs.plan()).planCluster;
   // By then, the file has its edits, and the nodes have joined or left.
   const { edited: _written, ...saved } = loaded;
-  const contextAt = (reached: string | undefined): PlanContext =>
-    reached === undefined ? context : { ...context, dead: undefined, changed: undefined, reached };
-  const planNext = async (reached: string): Promise<PlannedCluster> => (await planner())(saved, contextAt(reached));
+  const planAgain = async (reached: string | undefined, repaired: readonly Attempt[] = []): Promise<PlannedCluster> => {
+    const plan = await planner();
+    return reached === undefined
+      ? plan(saved, { ...context, mode: { kind: 'apply', changed, repaired } })
+      : plan(saved, { ...context, mode: { kind: 'next-version', repaired }, dead: undefined });
+  };
   const planRest = async (repair: PlannedCluster, result: RunResult, reached?: string): Promise<PlannedCluster> => {
-    const repaired = attemptsAfter(repair, result);
-    const rest = await (await planner())(saved, { ...contextAt(reached), repaired });
+    const rest = await planAgain(reached, attemptsAfter(repair, result));
     // It needs all kinds of actions, which the start of a command must not load.
     if (reviewed !== undefined)
       (await import('../refusals/refuse-unreviewed-rest.ts')).refuseUnreviewedRest(rest.plan, rest.json);
@@ -94,7 +96,7 @@ export function deployOperation(
     },
     verify: (planned) => (verify && isWorthVerifying(planned) ? checksAfter(planned, context, verbs) : undefined),
     // With `until` or a reviewed plan, the user has allowed only one plan.
-    planNext: until === undefined && reviewed === undefined ? planNext : undefined,
+    planNext: until === undefined && reviewed === undefined ? planAgain : undefined,
     planRest,
   };
 }
@@ -126,8 +128,8 @@ function checksAfter(planned: PlannedCluster, { fleet, signal }: PlanContext, ve
 }
 
 function isWorthVerifying(planned: PlannedCluster): boolean {
-  const { json, repaired, refused } = planned;
-  const changes = json.steps.length > 0 || repaired !== undefined;
+  const { json, repaired = [], refused } = planned;
+  const changes = json.steps.length > 0 || repaired.length > 0;
   // The faults of a plan with skipped steps are known, and the checks would only wait for them.
   const staysBroken = json.faults !== undefined && refused.length > 0;
   return changes && json.isRepair === undefined && !staysBroken && !awaitsNetworkPlugin(planned);

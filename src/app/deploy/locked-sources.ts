@@ -1,4 +1,3 @@
-import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { lockOf, readLock, refuseDifferences, underLock } from '../artifacts/artifact-lock.ts';
 import { clusterUpstream } from '../artifacts/cluster-upstream.ts';
@@ -9,28 +8,36 @@ import type { ArtifactSource, SourceWish } from '../releases/artifact-source.ts'
 import { releaseBetween } from '../releases/release-between.ts';
 import { knownRelease } from '../releases/settle-release.ts';
 import { sourceForVersion, sourceToCheck } from '../releases/source-for-version.ts';
-import type { PlanContext, PlannedCluster } from './plan-context.ts';
-import type { Sources } from './plan-stage.ts';
+import type { PlanRequest, PlannedCluster } from './plan-context.ts';
+import type { Sources } from './choose-version.ts';
 import { refuseUnfitRelease } from './refuse-unfit-release.ts';
 
 export interface LockedSources extends Sources {
-  readonly lockedAddons: ArtifactLockJson['addons'];
   /** Adds the lock file that pins the artifacts of the plan, if the existing one does not. */
   readonly withNewLock: (planned: PlannedCluster) => PlannedCluster;
 }
 
+async function underLockFile({ path, cluster }: LoadedCluster, context: PlanRequest) {
+  const file = await readLock(path);
+  const upstream = clusterUpstream(cluster, file?.lock, allowedIn(context.purpose));
+  return { file, withLock: { ...context, lock: file?.lock, upstream } };
+}
+
+/** A source for early checks, if only its kubeadm knows the release. Otherwise undefined. */
+export async function presumedSource(loaded: LoadedCluster, context: PlanRequest): Promise<ArtifactSource | undefined> {
+  if (context.source?.source === 'bundle') return undefined;
+  const { withLock } = await underLockFile(loaded, context);
+  const wanted = loaded.cluster.wide.kubernetesVersion;
+  const known = await knownRelease(wanted, withLock);
+  return known === undefined ? sourceToCheck(wanted, context.source, withLock) : undefined;
+}
+
 /**
  * Chooses the sources of artifacts, and holds them to `cluster.lock`. A difference stops a run.
- * Other plans only report it. `beforeAsking` runs if only its kubeadm knows the release.
+ * Other plans only report it.
  */
-export async function lockedSources(
-  loaded: LoadedCluster,
-  context: PlanContext,
-  beforeAsking?: (presumed: ArtifactSource) => Promise<void>,
-): Promise<LockedSources> {
-  const file = await readLock(loaded.path);
-  const upstream = clusterUpstream(loaded.cluster, file?.lock, allowedIn(context.purpose));
-  const withLock = { ...context, lock: file?.lock, upstream };
+export async function lockedSources(loaded: LoadedCluster, context: PlanRequest): Promise<LockedSources> {
+  const { file, withLock } = await underLockFile(loaded, context);
   const sourceOf = (version: string): Promise<ArtifactSource> => sourceForVersion(version, context.source, withLock);
   const locked = (source: ArtifactSource): ArtifactSource => {
     if (file?.lock === undefined) return source;
@@ -38,10 +45,7 @@ export async function lockedSources(
       differences.forEach((line) => context.onProgress(`differs from ${file.path}: ${line}`));
     return underLock(source, file.lock, context.purpose.kind === 'run' ? refuseDifferences(file, loaded.path) : say);
   };
-  const wanted = loaded.cluster.wide.kubernetesVersion;
-  if (context.source?.source !== 'bundle' && (await knownRelease(wanted, withLock)) === undefined)
-    await beforeAsking?.(await sourceToCheck(wanted, context.source, withLock));
-  const source = await sourceOf(wanted);
+  const source = await sourceOf(loaded.cluster.wide.kubernetesVersion);
   context.onProgress(`artifacts: ${source.words}`);
   return {
     last: locked(source),

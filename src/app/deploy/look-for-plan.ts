@@ -28,7 +28,7 @@ import { refuseDisputed } from '../refusals/refuse-disputed.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
 import { publishedFor, type ArtifactSource } from '../releases/artifact-source.ts';
 import type { PlanContext } from './plan-context.ts';
-import { NO_RESTORE } from './restoring.ts';
+import { changedIn, restoringIn } from './plan-mode.ts';
 
 /** The result of one look at the machines. */
 export interface Look {
@@ -57,7 +57,8 @@ export async function firstLook(
   source: ArtifactSource,
   context: PlanContext,
 ): Promise<Look> {
-  const { purpose, restoring = NO_RESTORE } = context;
+  const { purpose, mode } = context;
+  const restoring = restoringIn(mode);
   const { release, names } = source;
   const published = cluster.wide.pull && publishedFor(source, cluster.wide.pull);
   const secrets = new Map([...operatorSecrets(cluster), ...restoring.secrets]);
@@ -73,7 +74,7 @@ export async function firstLook(
     reinstalled: purpose.kind === 'run' ? reinstalledOf(purpose.consents) : undefined,
     restoration: restoring.restoration,
   };
-  const looked = concernedFleet(cluster, context.fleet, context.changed);
+  const looked = concernedFleet(cluster, context.fleet, changedIn(mode));
   context.onProgress(`looking at ${count(looked.size, 'machine')}`);
   return lookAgain({ input, published, secrets, looked, fleet: looked }, context);
 }
@@ -82,7 +83,6 @@ export async function firstLook(
 export async function lookAgain(before: BeforeLook, context: PlanContext): Promise<Look> {
   const { input, looked, fleet } = before;
   const { cluster } = input;
-  const { restoring = NO_RESTORE } = context;
   const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes, ...repairProbes];
   const isBroken = (snapshot: Snapshot): Promise<boolean> =>
     isMajorityBroken({ snapshot, release: input.release }, { cluster, fleet: looked, signal: context.signal });
@@ -92,7 +92,7 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   if (concernsOthers(before, seen, context))
     return lookAgain({ ...before, looked: context.fleet, fleet: context.fleet }, context);
   refuseDisputed(cluster.nodes, seen);
-  const { snapshot, restoration } = await restoring.judge(seen);
+  const { snapshot, restoration } = await restoringIn(context.mode).judge(seen);
   refuseForeignCluster(cluster.nodes, snapshot);
   const whole = await withLeavingMachines(cluster, snapshot, { ...context, fleet, probes });
   return {
@@ -104,11 +104,8 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
 }
 
 /** After a look at only some machines, this may run the planner: only a plan shows whether others have work too. */
-function concernsOthers(
-  { input, looked }: BeforeLook,
-  snapshot: Snapshot,
-  { fleet, changed = new Set() }: PlanContext,
-): boolean {
+function concernsOthers({ input, looked }: BeforeLook, snapshot: Snapshot, { fleet, mode }: PlanContext): boolean {
+  const changed = changedIn(mode) ?? new Set();
   return (
     looked !== fleet &&
     !isEnough(input.cluster, { looked, changed, snapshot }, () => planDeploy({ ...input, snapshot }))

@@ -6,6 +6,7 @@ import { SimWorld } from '../../sim/sim-world.ts';
 import { TRIAL } from '../consents/consents.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
 import { planCluster } from './plan-cluster.ts';
+import { firstMode } from './plan-mode.ts';
 
 it('rejects a new cluster of an old release before it gets the kubeadm of that release', async () => {
   const nodes = [{ name: 'cp-1', role: 'control-plane', address: '10.0.0.11' }];
@@ -20,5 +21,6 @@ it('rejects a new cluster of an old release before it gets the kubeadm of that r
   const world = new SimWorld(loaded.cluster, new VirtualClock());
   const onProgress = (line: string): void => expect(line).not.toContain('asking kubeadm');
   const context = { fleet: new SimOperator(world).fleet, signal: never(), onProgress, purpose: TRIAL };
-  await expect(planCluster(loaded, { ...context, source: { source: 'go' } })).rejects.toThrow('but creates none');
+  const planning = planCluster(loaded, { ...context, mode: firstMode(loaded), source: { source: 'go' } });
+  await expect(planning).rejects.toThrow('but creates none');
 });

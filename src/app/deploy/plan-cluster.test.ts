@@ -14,6 +14,7 @@ import { sourceAtHand, type ArtifactSource } from '../releases/artifact-source.t
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { planCluster } from './plan-cluster.ts';
+import { firstMode } from './plan-mode.ts';
 
 const release = findRelease('1.36.3') as Release;
 const loaded: LoadedCluster = {
@@ -100,6 +101,7 @@ async function planOn(
     signal: new AbortController().signal,
     onProgress,
     artifacts,
+    mode: firstMode(loaded),
     purpose: allowed === undefined ? PREVIEW : ({ kind: 'run', consents: { allowed } } as const),
   };
   const result = await planCluster(loaded, context).catch((error: unknown) => error);
@@ -176,6 +178,7 @@ it('refuses machines that are to fetch what is published nowhere, before it look
       fleet,
       signal: new AbortController().signal,
       onProgress: () => undefined,
+      mode: firstMode(loaded),
       purpose: PREVIEW,
       artifacts: sourceAtHand(release, made),
     },

@@ -30,11 +30,12 @@ import { refuseWhatCannotBe, unseenMachines } from '../refusals/refuse-plan.ts';
 import { refuseUnallowed } from '../refusals/refuse-unallowed.ts';
 import { refuseOlderRelease, refuseUnknownEtcd } from '../refusals/refuse-versions.ts';
 import type { ArtifactSource } from '../releases/artifact-source.ts';
-import { lockedSources } from './locked-sources.ts';
+import { chooseVersion, type Sources, type Stage } from './choose-version.ts';
+import { lockedSources, presumedSource } from './locked-sources.ts';
 import { firstLook, lookAgain, type Look } from './look-for-plan.ts';
 import { oldPluginNotice } from './old-plugin-notice.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
-import { planStage, type Sources } from './plan-stage.ts';
+import { repairedIn } from './plan-mode.ts';
 import { withAddons } from './plan-with-addons.ts';
 import { preflight, type Passed } from './preflight.ts';
 import type { LeftDamage } from './left-damage.ts';
@@ -45,17 +46,13 @@ export async function planCluster(loaded: LoadedCluster, given: PlanContext): Pr
   const context = checkedContext(loaded, given);
   sayWhatIsLeft(loaded.cluster.wide.name, context);
   if (context.artifacts !== undefined) return planWithSources(loaded, { last: context.artifacts }, context);
-  const sources = await lockedSources(loaded, context, (presumed) => refuseEarly(loaded, presumed, context));
-  const lastVersion = loaded.cluster.wide.kubernetesVersion;
-  const planned = await planWithSources(loaded, sources, {
-    ...context,
-    lockedAddons: sources.lockedAddons,
-    lastVersion,
-  });
-  return withTransferSize(sources.withNewLock(planned));
+  const presumed = await presumedSource(loaded, context);
+  if (presumed !== undefined) await refuseEarly(loaded, presumed, context);
+  const sources = await lockedSources(loaded, context);
+  return withTransferSize(sources.withNewLock(await planWithSources(loaded, sources, context)));
 }
 
-/** The first half of the way of a plan. It decides what to plan: a repair, a version on the way, or the file. */
+/** The way of a plan starts here. Its stages are numbered. */
 export function planWithSources(loaded: LoadedCluster, sources: Sources, given: PlanContext): Promise<PlannedCluster> {
   return withOneRefusal(given.purpose, async (purpose) => {
     const context = { ...given, purpose };
@@ -68,34 +65,49 @@ export function planWithSources(loaded: LoadedCluster, sources: Sources, given: 
     if (repair !== undefined) return repair;
     if (costly !== undefined && look.input.snapshot.cluster.state !== 'known') return costly;
 
-    // 3. Choose the version: the next minor version on the way, or else the one in the file.
     try {
-      refuseUnknownEtcd(sources.last.release);
-      const flags = checkNextMinorConsent(loaded.minor, look.input, context);
-      const planOnTheWay = async (at: LoadedCluster, source: ArtifactSource, isTrial: boolean) => {
-        const own = isTrial ? { ...context, ...SILENT_TRIAL } : context;
-        return planVersion(at, source, await firstLook(at, source, own), { ...own, left });
-      };
-      const planned =
-        (await planStage(loaded, look.input.snapshot, { ...context, ...sources, plan: planOnTheWay })) ??
-        (await planVersion(loaded, sources.last, look, { ...context, left }));
+      const planned = await planChanges({ loaded, sources, look, left }, context);
       if (costly !== undefined && planned.plan.steps.length === 0) return costly;
       refuseMissingFlags(purpose);
       await sources.refuseUnfit?.(look.input, planned.json.changes ?? []);
-      return { ...withFlagsAndFaults(planned, flags, left), repaired: context.repaired };
+      return { ...planned, repaired: repairedIn(context.mode) };
     } catch (error) {
       throw left.explain(error, ` -f ${quote(loaded.path)}`);
     }
   });
 }
 
-/** The second half. It plans for exactly the version in `loaded`. */
+/** What is known before the version is chosen. `loaded` and `look` are for the version in the file. */
+interface Start {
+  readonly loaded: LoadedCluster;
+  readonly sources: Sources;
+  readonly look: Look;
+  readonly left: LeftDamage;
+}
+
+async function planChanges(start: Start, context: PlanContext): Promise<PlannedCluster> {
+  const { loaded, sources, look, left } = start;
+
+  // 3. Choose the version: the next minor version on the way, or else the one in the file.
+  refuseUnknownEtcd(sources.last.release);
+  const flags = checkNextMinorConsent(loaded.minor, look.input, context);
+  const stage = await chooseVersion(loaded, look.input.snapshot, sources, context);
+  if (stage !== undefined) {
+    if (context.purpose.kind === 'run') await obtainLastVersion(stage, start, context);
+    const planned = await planStage(stage, start, context);
+    if (planned.plan.steps.length > 0 || !stage.isOptional) return withFlagsAndFaults(planned, flags, left);
+  }
+  return withFlagsAndFaults(await planVersion({ loaded, source: sources.last }, look, start, context), flags, left);
+}
+
+/** Plans for exactly the version in `loaded`. */
 async function planVersion(
-  loaded: LoadedCluster,
-  source: ArtifactSource,
+  { loaded, source }: Pick<Stage, 'loaded' | 'source'>,
   first: Look,
-  { left, ...context }: PlanContext & { readonly left: LeftDamage },
+  { loaded: file, sources: { lockedAddons }, left }: Start,
+  context: PlanContext,
 ): Promise<PlannedCluster> {
+  const lastVersion = file.cluster.wide.kubernetesVersion;
   const { cluster } = loaded;
 
   // 4. Judge the machines, before anything is built.
@@ -105,7 +117,7 @@ async function planVersion(
   // 5. Get programs, images and charts.
   const { obtained, look } = await obtainArtifacts(loaded, source, first, context);
   const { aside, published, fleet } = look;
-  const addons = await withAddons(loaded, look, { ...context, source, obtained, fleet });
+  const addons = await withAddons(loaded, look, { ...context, source, obtained, fleet, lockedAddons, lastVersion });
   const { snapshot } = addons.input;
 
   // 6. Plan. Earlier runs of the planner only decide what to observe or fetch, so they lack these inputs.
@@ -116,7 +128,7 @@ async function planVersion(
 
   // 7. Find the harm that needs `--allow`.
   const addonFlags = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
-  const notice = oldPluginNotice(addons.input, context.lastVersion ?? cluster.wide.kubernetesVersion);
+  const notice = oldPluginNotice(addons.input, lastVersion);
   if (notice !== undefined) context.onProgress(notice);
   sayUnknownNodes(look.input, answer.removals, context);
   const judged = await refuseUnallowed(answer, cluster, snapshot, { ...context, fleet });
@@ -149,6 +161,26 @@ async function planVersion(
 
 const SILENT_TRIAL = { purpose: TRIAL, onProgress: (): void => undefined };
 
+async function planStage(stage: Stage, start: Start, context: PlanContext): Promise<PlannedCluster> {
+  const look = await firstLook(stage.loaded, stage.source, context);
+  const planned = await planVersion(stage, look, start, context);
+  return { ...planned, json: { ...planned.json, stages: stage.versions } };
+}
+
+/** If the last version cannot be had, nothing changes. Otherwise the cluster would stay halfway. */
+async function obtainLastVersion(stage: Stage, start: Start, context: PlanContext): Promise<void> {
+  const [{ last }, { input }] = [start.sources, start.look];
+  const seen = { cluster: input.cluster, snapshot: input.snapshot, release: last.release };
+  const wanted = wantedBy(seen, artifactsForPlan(last, seen), last);
+  const missing = await last.countMissing(wanted);
+  if (missing > 0) {
+    // The errors of the first plan must come before work that can take a quarter of an hour.
+    await planStage(stage, start, { ...context, ...SILENT_TRIAL });
+    context.onProgress(gettingWords(missing, last, wanted));
+  }
+  await last.obtain(wanted);
+}
+
 const wordOf = (flag: string): string => flag.replace('--allow ', '');
 
 function withFlagsAndFaults(planned: PlannedCluster, flags: readonly string[], { faults }: LeftDamage): PlannedCluster {
@@ -163,7 +195,7 @@ function withFlagsAndFaults(planned: PlannedCluster, flags: readonly string[], {
 /** Throws what needs no exact release. Asking its kubeadm may take a build of some minutes. */
 async function refuseEarly(loaded: LoadedCluster, presumed: ArtifactSource, context: PlanContext): Promise<void> {
   // When a restore looks at the machines, it may ask the user questions. So it must look only once.
-  if (context.restoring !== undefined) return;
+  if (context.mode.kind === 'restore') return;
   const look = await firstLook(loaded, presumed, context);
   refuseOlderRelease(loaded, look.input);
   checkNextMinorConsent(loaded.minor, look.input, { ...context, onProgress: () => undefined });
@@ -177,11 +209,11 @@ async function refuseEarly(loaded: LoadedCluster, presumed: ArtifactSource, cont
  * Drops consents that were only for an earlier version.
  */
 function checkedContext({ cluster }: LoadedCluster, context: PlanContext): PlanContext {
-  const { purpose, reached } = context;
+  const { purpose, mode } = context;
   if (purpose.kind === 'run') checkConsents(cluster, purpose.consents);
   checkDead(cluster, context.dead ?? []);
   checkUntil(cluster, context.until);
-  return purpose.kind === 'run' && reached !== undefined
+  return purpose.kind === 'run' && mode.kind === 'next-version'
     ? { ...context, purpose: { kind: 'run', consents: consentsForNext(purpose.consents) } }
     : context;
 }
@@ -190,9 +222,9 @@ function checkedContext({ cluster }: LoadedCluster, context: PlanContext): PlanC
 function sayUnknownNodes(
   { cluster, snapshot }: Look['input'],
   removals: readonly Removal[],
-  { purpose, restoring, reached, onProgress }: PlanContext,
+  { purpose, mode, onProgress }: PlanContext,
 ): void {
-  if (purpose.kind !== 'run' || restoring !== undefined || reached !== undefined) return;
+  if (purpose.kind !== 'run' || mode.kind === 'restore' || mode.kind === 'next-version') return;
   const members = snapshot.cluster.state === 'known' ? Object.keys(snapshot.cluster.value.nodes) : [];
   const nodes = [...cluster.nodes.map(({ name }) => name), ...members, ...removals.map(({ node }) => node)];
   for (const line of unknownNodeLines(purpose.consents, nodes)) onProgress(line);

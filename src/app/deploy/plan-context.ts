@@ -5,41 +5,26 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { Reach } from '../fleet/fleet.ts';
 import type { BootContext } from '../look/observe-booted.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
-import type { Restoring } from './restoring.ts';
+import type { PlanMode } from './plan-mode.ts';
 import type { Attempt } from '../../rules/damage/choose-remedy.ts';
 
-export interface PlanContext extends BootContext {
+/** The connections and the flags of a command. */
+export interface PlanRequest extends BootContext {
   readonly onArtifact?: (event: ArtifactEvent) => void;
   /** Opens the machines of nodes that leave. Without it, kubewright reaches only those in the fleet. */
   readonly reach?: Reach | undefined;
   /** Nodes that will not come back. They are removed although their machines are unreachable. */
   readonly dead?: readonly string[] | undefined;
-  /**
-   * The only nodes that have changed since the last `apply`, if the caller knows them.
-   * Other workers are then not looked at, if possible.
-   */
-  readonly changed?: ReadonlySet<string> | undefined;
   /** The only worker that an upgrade changes in this run. Default: all workers. */
   readonly until?: string | undefined;
   /** Default: chosen automatically. */
   readonly source?: SourceWish | undefined;
-  /**
-   * The version that an upgrade over several minor versions has reached in this run.
-   * Consents for earlier versions do not count for the next one.
-   */
-  readonly reached?: string | undefined;
-  /** The damage that earlier plans of this command have tried to repair. */
-  readonly repaired?: readonly Attempt[] | undefined;
-  /** A backup that becomes the contents of the cluster. */
-  readonly restoring?: Restoring | undefined;
-  /** What the lock pins of charts and manifests. */
-  readonly lockedAddons?: readonly LockedAddonJson[] | undefined;
-  /** The version in the cluster file, if the plan may reach only one on the way to it. */
-  readonly lastVersion?: string | undefined;
-  /** Add-ons that the command itself takes over, without `--allow`. */
-  readonly takenOver?: readonly string[];
   /** Replaces every other source. */
   readonly artifacts?: ArtifactSource;
+}
+
+export interface PlanContext extends PlanRequest {
+  readonly mode: PlanMode;
 }
 
 /** A plan for a cluster file. */
@@ -48,8 +33,8 @@ export interface PlannedCluster extends RunnablePlan {
   readonly obtained: ObtainedArtifacts;
   /** `--allow` flags that `apply` needs for this plan. Empty if the plan will run, because they were given. */
   readonly consentsNeeded: readonly string[];
-  /** The repairs of earlier plans of the command. Absent if there are none. */
-  readonly repaired?: readonly Attempt[] | undefined;
+  /** The repairs of earlier plans of the command. */
+  readonly repaired?: readonly Attempt[];
   /** The repairs of this plan. */
   readonly attempts?: readonly Attempt[];
   /** Reports what can be seen only after the plan has run. */

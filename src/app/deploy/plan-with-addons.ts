@@ -25,9 +25,10 @@ export interface WithAddons {
 export async function withAddons(
   loaded: LoadedCluster,
   { input, aside, secrets }: Look,
-  context: AddonPlanContext & Pick<PlanContext, 'takenOver'>,
+  context: AddonPlanContext & Pick<PlanContext, 'mode'>,
 ): Promise<WithAddons> {
-  const { obtained, takenOver = [] } = context;
+  const { obtained, mode } = context;
+  const takenOver = mode.kind === 'hand-over' ? mode.addons : [];
   const { cluster } = input.snapshot;
   if (
     loaded.cluster.addonSpecs === undefined &&

@@ -12,6 +12,7 @@ import { runnableFor } from '../plans/runnable-plan.ts';
 import type { ArtifactSource } from '../releases/artifact-source.ts';
 import { lookAgain, type Look } from './look-for-plan.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
+import { changedIn, repairedIn } from './plan-mode.ts';
 import { chooseRemedy } from '../../rules/damage/choose-remedy.ts';
 import { COSTLY_REPAIR } from '../../rules/damage/costs.ts';
 import { allowedIn } from '../consents/consents.ts';
@@ -51,11 +52,12 @@ export async function planRepairStage(
   first: Look,
   context: PlanContext,
 ): Promise<RepairStage> {
+  const { mode, purpose } = context;
   // A restore replaces what is broken.
-  if (context.restoring !== undefined) return { look: first, left: new LeftDamage() };
-  if (loaded.edited !== undefined || context.takenOver !== undefined) return withoutRepairs(first, context);
+  if (mode.kind === 'restore') return { look: first, left: new LeftDamage() };
+  if (mode.kind === 'edit' || mode.kind === 'hand-over') return withoutRepairs(first, context);
   const { look, seen, damages: found } = await diagnose(first, context);
-  const { repaired = [], purpose } = context;
+  const { repaired } = mode;
   const chosen = found.map((each) => chooseRemedy(each, repaired, (remedy) => isAsked(remedy, each.node, context)));
   const { input, obtained } = await inputFor(chosen, { look, seen, source }, context);
   const damages = chosen.length === 0 ? [] : withContentCosts(input, chosen);
@@ -83,18 +85,18 @@ export async function planRepairStage(
 }
 
 /** A command that edits the file has its own task. But its plan must not make a costly repair on the way. */
-async function withoutRepairs(look: Look, { signal, onProgress, changed }: PlanContext): Promise<RepairStage> {
+async function withoutRepairs(look: Look, { signal, onProgress, mode }: PlanContext): Promise<RepairStage> {
   const request = { cluster: look.input.cluster, fleet: look.looked, signal, onProgress };
   const { damages } = await diagnoseDamage(look.input, request);
-  const withheld = damages.filter((each) => isWithheld(each, true) && !changed?.has(each.node ?? ''));
+  const withheld = damages.filter((each) => isWithheld(each, true) && !changedIn(mode)?.has(each.node ?? ''));
   return { look, left: new LeftDamage([], withheld) };
 }
 
 /** Asks the nodes that look ill, and those that were just repaired. Only a rebuild compares the members' data. */
 function diagnose(first: Look, context: PlanContext): Promise<Diagnosis & { readonly look: Look }> {
   const looks = { lookAgain: () => lookAgain(first, context), factsOf: ({ input }: Look) => input };
-  const { signal, onProgress, repaired = [] } = context;
-  const awaited = repaired.flatMap(({ damage }) => damage.node ?? []);
+  const { signal, onProgress, mode } = context;
+  const awaited = repairedIn(mode).flatMap(({ damage }) => damage.node ?? []);
   const comparesData = isGiven(context, 'rebuild');
   const { cluster } = first.input;
   const request = { cluster, fleet: first.looked, signal, onProgress, comparesData, awaited, named: awaited };
@@ -136,7 +138,7 @@ function plannedOf(
     json: { ...toJson(cluster.wide.name, plan), isRepair: true, faults: damages.map(findingOfDamage), allow },
     consentsNeeded: allow.map((word) => `--allow ${word}`),
     artifacts: filesOf(rest.obtained),
-    repaired: context.repaired,
+    repaired: repairedIn(context.mode),
     attempts,
   };
 }

@@ -17,7 +17,7 @@ async function apply(
       planCluster: async (loaded, context) => {
         contexts.push(context);
         const planned = await planCluster!(loaded, context);
-        if (context.reached !== undefined) return second === undefined ? planned : second();
+        if (context.mode.kind === 'next-version') return second === undefined ? planned : second();
         return { ...planned, json: { ...planned.json, stages: ['1.36.3', '1.37.2'] } };
       },
     };
@@ -39,7 +39,7 @@ describe('an upgrade over two minor versions', () => {
       'this plan upgrades the cluster to 1.36.3. apply verifies that, then plans the upgrade to 1.37.2\n',
     );
     expect(stderr).toContain('the cluster has Kubernetes 1.36.3 now. Planning the upgrade to 1.37.2');
-    expect(contexts.map(({ reached }) => reached)).toEqual([undefined, '1.36.3']);
+    expect(contexts.map(({ mode }) => mode.kind)).toEqual(['apply', 'next-version']);
   });
 
   it('asks for each, and stays at the first one if the second is declined', async () => {

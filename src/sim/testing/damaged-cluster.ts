@@ -170,7 +170,8 @@ export class DamagedCluster implements SimDamage {
   #context(purpose: Purpose, operator = new SimOperator(this.world)): PlanContext {
     settleWorld(this.world);
     const fleet = new Map([...operator.fleet].map(([name, host]) => [name, this.#answering(name, host)]));
-    return { fleet, purpose, signal: never(), onProgress: (line) => void this.world.said.push(line) };
+    const mode = { kind: 'apply', changed: undefined, repaired: [] } as const;
+    return { fleet, purpose, mode, signal: never(), onProgress: (line) => void this.world.said.push(line) };
   }
 
   #answering(name: string, host: Host): Host {

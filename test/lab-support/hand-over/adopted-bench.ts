@@ -6,7 +6,8 @@ import { writeLock } from '../../../src/app/artifacts/artifact-lock.ts';
 import type { Purpose } from '../../../src/app/consents/consents.ts';
 import type { DeployVerbs, PlanWith } from '../../../src/app/deploy/deploy-operation.ts';
 import { planWithArtifacts, type MadeFor } from '../../../src/sim/plan-with-artifacts.ts';
-import type { PlanContext, PlannedCluster } from '../../../src/app/deploy/plan-context.ts';
+import type { PlanContext, PlannedCluster, PlanRequest } from '../../../src/app/deploy/plan-context.ts';
+import { firstMode } from '../../../src/app/deploy/plan-mode.ts';
 import { verifyApplied } from '../../../src/app/deploy/verify-applied.ts';
 import { readClusterFile, type LoadedCluster } from '../../../src/app/files/cluster-file.ts';
 import { saveEditedFile } from '../../../src/app/files/save-edited-file.ts';
@@ -86,7 +87,7 @@ export class AdoptedBench {
     return { ...host, read };
   }
 
-  #context(): PlanContext {
+  #context(): PlanRequest {
     const context = contextOf(new SimOperator(this.world));
     const fleet = new Map([...context.fleet].map(([id, host]) => [id, this.#withRealAddons(host)]));
     return { ...context, fleet, onProgress: (line) => this.said.push(line) };
@@ -104,7 +105,8 @@ export class AdoptedBench {
   };
 
   async plan(more: Partial<PlanContext> = {}): Promise<PlannedCluster> {
-    return this.#planCluster(await this.loaded(), { ...this.#context(), ...more });
+    const loaded = await this.loaded();
+    return this.#planCluster(loaded, { ...this.#context(), mode: firstMode(loaded), ...more });
   }
 
   /** Plans a hand-over. For a run, it also writes the files. */

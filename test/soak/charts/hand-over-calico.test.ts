@@ -138,7 +138,7 @@ describe.skipIf(isSkipped)("Kubespray's default add-ons", () => {
     bench.world = new SimWorld(loaded.cluster, new VirtualClock());
     bench.world.countOnFrom(old);
     bench.world.backup = old.cluster;
-    const planned = await bench.plan({ restoring });
+    const planned = await bench.plan({ mode: { kind: 'restore', restoring } });
     expect(planned.json.addons).toBeUndefined();
     await bench.run({ ...planned, ownFiles: new Map([[restoring.restoration!.blob.artifact, '/backup']]) });
     expect((await bench.plan()).json.steps).toEqual([]);

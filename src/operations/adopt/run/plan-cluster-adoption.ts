@@ -25,7 +25,7 @@ import { gettingWords, cniProgramsFrom, neededArtifacts } from '../../../app/art
 import { artifactRefsOf, filesOf } from '../../../app/artifacts/planned-artifact-refs.ts';
 import { wantedBy } from '../../../app/artifacts/wanted-artifacts.ts';
 import { lockedSources } from '../../../app/deploy/locked-sources.ts';
-import type { PlanContext, PlannedCluster } from '../../../app/deploy/plan-context.ts';
+import type { PlanRequest, PlannedCluster } from '../../../app/deploy/plan-context.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { runnableFor } from '../../../app/plans/runnable-plan.ts';
@@ -43,7 +43,7 @@ export interface PlannedAdoption extends PlannedCluster {
 }
 
 /** Checks the cluster and plans its conversion. Changes nothing. Throws `refused` with the report of the check. */
-export async function planClusterAdoption(given: LoadedCluster, context: PlanContext): Promise<PlannedAdoption> {
+export async function planClusterAdoption(given: LoadedCluster, context: PlanRequest): Promise<PlannedAdoption> {
   const { purpose } = context;
   const check = await checkAdoption(given, context, purpose.kind === 'run' ? purpose.consents.allowed : []);
   const loaded = await passed(check, context);
@@ -61,7 +61,7 @@ export async function planClusterAdoption(given: LoadedCluster, context: PlanCon
   };
 }
 
-async function passed({ loaded, report, flags }: AdoptionCheck, { purpose }: PlanContext): Promise<LoadedCluster> {
+async function passed({ loaded, report, flags }: AdoptionCheck, { purpose }: PlanRequest): Promise<LoadedCluster> {
   const errors = report.findings.filter(({ severity }) => severity === 'error');
   if (errors.length > 0 || loaded === undefined)
     throw new AppError(
@@ -84,7 +84,7 @@ async function planWith(
   loaded: LoadedCluster,
   check: AdoptionCheck,
   source: ArtifactSource,
-  context: PlanContext,
+  context: PlanRequest,
 ): Promise<PlannedCluster> {
   const { cluster, desired } = loaded;
   const { release } = source;
@@ -141,7 +141,7 @@ async function obtain(
   { cluster }: LoadedCluster,
   found: FoundCluster,
   source: ArtifactSource,
-  { onProgress }: PlanContext,
+  { onProgress }: PlanRequest,
 ): Promise<PlannedCluster['obtained']> {
   const image = found.nodes.some(getsEtcdPod) ? etcdImageFor(etcdVersionsOf(found), source.release) : 'etcd';
   if (image === undefined)

@@ -2,7 +2,7 @@ import { lookAtAll } from '../../../../adoptable/run/look-for-adoption.ts';
 import { artifactNarrator } from '../../../../app/artifacts/artifact-narrator.ts';
 import { checkAddonConsents, type AddonConsent } from '../../../../app/consents/addon-consents.ts';
 import { deployOperation, type DeployRequest, type DeployVerbs } from '../../../../app/deploy/deploy-operation.ts';
-import type { PlanContext, PlannedCluster } from '../../../../app/deploy/plan-context.ts';
+import type { PlanRequest, PlannedCluster } from '../../../../app/deploy/plan-context.ts';
 import { readClusterFile, type LoadedCluster } from '../../../../app/files/cluster-file.ts';
 import type { Operation } from '../../../../app/flow/operation.ts';
 import { toJson } from '../../../../app/plans/plan-json.ts';
@@ -49,7 +49,8 @@ export function handOverOperation(
       const own = { loaded: edited, files, notes: draft.notes, edits };
       if (writeOnly) return { ...withoutSteps(edited, snapshot), ...own };
       const { planCluster } = await verbs.plan();
-      const context = { ...request, takenOver: draft.names, onArtifact: artifactNarrator(request.onProgress) };
+      const mode = { kind: 'hand-over', addons: draft.names } as const;
+      const context = { ...request, mode, onArtifact: artifactNarrator(request.onProgress) };
       const planned = await files.withCopies(edited.cluster.addonSpecs ?? [], (addonSpecs) =>
         planCluster({ ...edited, cluster: { ...edited.cluster, addonSpecs } }, context),
       );
@@ -67,7 +68,7 @@ export function handOverOperation(
 
 async function lookAndDraft(
   loaded: LoadedCluster,
-  context: PlanContext,
+  context: PlanRequest,
 ): Promise<{ readonly snapshot: Snapshot; readonly draft: HandOverDraft; readonly edits: readonly string[] }> {
   const { snapshot, facts } = await lookAtAll(loaded.cluster, [], context);
   const state = adoptionStateOf(facts);
@@ -94,7 +95,7 @@ async function withText(loaded: LoadedCluster, text: string, signal: AbortSignal
   return { ...read, edited: { before: loaded.text, after: text } };
 }
 
-function checked(planned: PlannedCluster, names: readonly string[], context: PlanContext): PlannedCluster {
+function checked(planned: PlannedCluster, names: readonly string[], context: PlanRequest): PlannedCluster {
   const { json } = planned;
   refuseOtherChanges(json, names);
   const flags = checkAddonConsents(consentsForEffects(json.addons ?? []), context.purpose, context.onProgress);

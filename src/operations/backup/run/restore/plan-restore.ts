@@ -15,7 +15,7 @@ import { count } from '../../../../util/count.ts';
 import { nameRanges } from '../../../../util/name-ranges.ts';
 import { unfit } from '../read-backup.ts';
 import type { LoadedCluster } from '../../../../app/files/cluster-file.ts';
-import type { PlanContext, PlannedCluster } from '../../../../app/deploy/plan-context.ts';
+import type { PlanRequest, PlannedCluster } from '../../../../app/deploy/plan-context.ts';
 import { planCluster } from '../../../../app/deploy/plan-cluster.ts';
 import { awaitedAddons } from './awaited-addons.ts';
 import { fitToFile } from './fit-to-file.ts';
@@ -33,7 +33,7 @@ const SNAPSHOT_FILE = 'etcd-snapshot';
 const LEAST_BUMP = 1_000_000_000;
 const WRITES_PER_SECOND = 2000;
 
-export interface RestoreContext extends PlanContext {
+export interface RestoreContext extends PlanRequest {
   /** The user has named the cluster on the machines, which the backup may replace. */
   readonly mayReplace: boolean;
 }
@@ -72,7 +72,8 @@ export async function planRestore(
     };
   };
   const restoring = { restoration, secrets: secretsOf(backup, defaults), judge };
-  const planned = await planCluster({ ...loaded, cluster: withoutHolds(loaded.cluster) }, { ...context, restoring });
+  const mode = { kind: 'restore', restoring } as const;
+  const planned = await planCluster({ ...loaded, cluster: withoutHolds(loaded.cluster) }, { ...context, mode });
   return {
     ...withWorkloads(planned),
     ownFiles: new Map([[SNAPSHOT_FILE, backup.snapshot.path]]),
