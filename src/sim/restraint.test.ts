@@ -121,6 +121,65 @@ describe('a reviewed plan that only repairs', () => {
   });
 });
 
+describe('a reviewed plan with the repair of a worker', () => {
+  const HUNG = { of: 'containerd.service', state: 'hung' } as const;
+
+  function hung(edit: (entry: ClusterEntry) => ClusterEntry, curedBy: 'restart' | 'rebuild' = 'rebuild') {
+    const ill = new DamagedCluster(edit);
+    ill.fail('w-1', { ...HUNG, curedBy });
+    return ill;
+  }
+
+  it('brings the other changes although the repair keeps failing', async () => {
+    const ill = hung(labelling('w-2'));
+    const { json, refused } = await ill.plan();
+    const ends = [await ill.apply([], json), await ill.apply([], (await ill.plan()).json)];
+    expect([labelOn(ill, 'w-2'), ...ends.map(({ exitCode }) => exitCode)]).toEqual(['fast', 4, 4]);
+    expect(ends[0]!.next).toBe('kubewright apply --allow rebuild=w-1');
+    expect([json.steps[0]!.id, json.isRepair, refused]).toEqual(['w-1/repair', undefined, []]);
+  });
+
+  it.each([
+    ['a kubelet setting', 'w-3/kubelet'],
+    ['a worker joins', 'w-8/join'],
+    ['a patch release', 'w-3/upgrade-kubelet'],
+  ] as const)('shows and brings %s', async (name, step) => {
+    const ill = hung(edits[name].file);
+    const { json } = await ill.plan();
+    const { done } = await ill.apply([], json);
+    expect(done).toContain(step);
+    expect(json.steps.map(({ id }) => id)).toEqual(expect.arrayContaining([...done]));
+  });
+
+  it('succeeds with all changes if the repair does', async () => {
+    const ill = hung(labelling('w-2'), 'restart');
+    const { exitCode } = await ill.apply([], (await ill.plan()).json);
+    expect([exitCode, labelOn(ill, 'w-2')]).toEqual([0, 'fast']);
+  });
+
+  it('runs no change that came after the review', async () => {
+    const ill = hung(labelling('w-3'));
+    const { exitCode } = await ill.apply([], (await hung(labelling('w-2')).plan()).json);
+    expect([exitCode, labelOn(ill, 'w-3')]).toEqual([5, undefined]);
+  });
+
+  it('has only the repair if the other changes are rejected', async () => {
+    expect((await hung((entry) => ({ ...entry, version: '1.35.12' })).plan()).json.isRepair).toBe(true);
+  });
+
+  it.each([
+    '/usr/local/bin/runc',
+    '/etc/kubernetes/kubelet.conf',
+    '/var/lib/kubelet/config.yaml',
+    '/etc/kubernetes/pki/ca.crt',
+  ])('has only the repair if the only difference is a lost %s', async (path) => {
+    const ill = new DamagedCluster();
+    ill.world.machine('w-1').remove(path);
+    const { json } = await ill.plan();
+    expect(json.isRepair, json.steps.map(({ id }) => id).join()).toBe(true);
+  });
+});
+
 describe('a worker whose kubelet systemd does not start', () => {
   const REFUSED = { of: KUBELET, state: 'refused', error: 'ConditionPathExists=/x' } as const;
 

@@ -62,7 +62,7 @@ export function deployOperation(
     const rest = await planAgain(reached, attemptsAfter(repair, result));
     // It needs all kinds of actions, which the start of a command must not load.
     if (reviewed !== undefined)
-      (await import('../refusals/refuse-unreviewed-rest.ts')).refuseUnreviewedRest(rest.plan, rest.json);
+      (await import('../refusals/refuse-unreviewed-rest.ts')).refuseUnreviewedRest(rest.plan, rest.json, reviewed);
     return rest;
   };
   const pins = HostKeyPins.of(loaded, {

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { builtInChanges } from '../../addons/run/built-in-changes.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { bytesToSend } from '../../artifacts/packed-artifacts.ts';
+import { AppError } from '../../errors/app-error.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
 import { heldWork } from '../../planners/deploy/held-work.ts';
 import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
@@ -40,6 +41,7 @@ import { withAddons } from './plan-with-addons.ts';
 import { preflight, type Passed } from './preflight.ts';
 import type { LeftDamage } from './left-damage.ts';
 import { planRepairStage } from './repair-stage.ts';
+import { repairWithRest } from './repair-with-rest.ts';
 
 /** Looks at every machine and plans the changes to reach the state in the cluster file. Changes nothing. */
 export async function planCluster(loaded: LoadedCluster, given: PlanContext): Promise<PlannedCluster> {
@@ -61,7 +63,9 @@ export function planWithSources(loaded: LoadedCluster, sources: Sources, given: 
     const first = await firstLook(loaded, sources.last, context);
 
     // 2. Repair before all else.
-    const { repair, costly, look, left } = await planRepairStage(loaded, sources.last, first, context);
+    const { repair, costly, look, left, leftOnFailure } = await planRepairStage(loaded, sources.last, first, context);
+    if (repair !== undefined && leftOnFailure !== undefined)
+      return previewRepair(repair, { loaded, sources, look, left: leftOnFailure }, context);
     if (repair !== undefined) return repair;
     if (costly !== undefined && look.input.snapshot.cluster.state !== 'known') return costly;
 
@@ -160,6 +164,21 @@ async function planVersion(
 }
 
 const SILENT_TRIAL = { purpose: TRIAL, onProgress: (): void => undefined };
+
+/** An error of the other changes must not hide the repair, which may remove its cause. */
+async function previewRepair(repair: PlannedCluster, start: Start, context: PlanContext): Promise<PlannedCluster> {
+  try {
+    const planned = repairWithRest(repair, await planChanges(start, context));
+    if (planned === repair) return repair;
+    await start.sources.refuseUnfit?.(start.look.input, planned.json.changes ?? []);
+    context.onProgress('the repair runs first. apply then plans again, and a repaired worker may need more steps');
+    return planned;
+  } catch (error) {
+    if (!(error instanceof AppError) || error.code === 'internal' || error.code === 'interrupted') throw error;
+    context.onProgress(`only the repair can be planned now: ${error.message}`);
+    return repair;
+  }
+}
 
 async function planStage(stage: Stage, start: Start, context: PlanContext): Promise<PlannedCluster> {
   const look = await firstLook(stage.loaded, stage.source, context);

@@ -13,7 +13,7 @@ import type { ArtifactSource } from '../releases/artifact-source.ts';
 import { lookAgain, type Look } from './look-for-plan.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import { changedIn, repairedIn } from './plan-mode.ts';
-import { chooseRemedy } from '../../rules/damage/choose-remedy.ts';
+import { chooseRemedy, type Attempt } from '../../rules/damage/choose-remedy.ts';
 import { COSTLY_REPAIR } from '../../rules/damage/costs.ts';
 import { allowedIn } from '../consents/consents.ts';
 import { LeftDamage } from './left-damage.ts';
@@ -26,6 +26,8 @@ export interface RepairStage {
   /** Only in a preview: the repairs that `--allow repair` would add. It is shown if there is nothing else to do. */
   readonly costly?: PlannedCluster | undefined;
   readonly left: LeftDamage;
+  /** Only in the preview of a repair of workers: the damage that is left if it fails. */
+  readonly leftOnFailure?: LeftDamage | undefined;
 }
 
 const isGiven = ({ purpose }: PlanContext, code: string, name?: string): boolean =>
@@ -41,9 +43,15 @@ const isCostly = ({ allow }: Damage): boolean => allow?.code === COSTLY_REPAIR;
 const isWithheld = (damage: Damage, lacksConsent: boolean): boolean =>
   damage.isLeftAlone ?? damage.isSplit ?? (lacksConsent && isCostly(damage));
 
+const isOfWorker = ({ node }: Damage, { cluster }: Look['input']): boolean =>
+  cluster.nodes.some(({ name, role }) => name === node && role === 'worker');
+
 /** Only the API shows whether a worker is cordoned, and no repair of a worker brings the API back. */
-const awaitsApi = ({ node }: Damage, { cluster, snapshot }: Look['input']): boolean =>
-  snapshot.cluster.state !== 'known' && cluster.nodes.some(({ name, role }) => name === node && role === 'worker');
+const awaitsApi = (damage: Damage, input: Look['input']): boolean =>
+  input.snapshot.cluster.state !== 'known' && isOfWorker(damage, input);
+
+const isUnasked = (damage: Damage, context: PlanContext): boolean =>
+  damage.allow !== undefined && !isAsked(damage, damage.node, context);
 
 /** Finds what is broken, and plans the repairs that may run. */
 export async function planRepairStage(
@@ -58,30 +66,45 @@ export async function planRepairStage(
   if (mode.kind === 'edit' || mode.kind === 'hand-over') return withoutRepairs(first, context);
   const { look, seen, damages: found } = await diagnose(first, context);
   const { repaired } = mode;
-  const chosen = found.map((each) => chooseRemedy(each, repaired, (remedy) => isAsked(remedy, each.node, context)));
+  const chosenAfter = (tried: readonly Attempt[]): readonly Damage[] =>
+    found.map((each) => chooseRemedy(each, tried, (remedy) => isAsked(remedy, each.node, context)));
+  const chosen = chosenAfter(repaired);
   const { input, obtained } = await inputFor(chosen, { look, seen, source }, context);
   const damages = chosen.length === 0 ? [] : withContentCosts(input, chosen);
   if (repaired.length === 0) sayUnusedConsents(damages, context);
-  const unasked = damages.filter((each) => each.allow !== undefined && !isAsked(each, each.node, context));
+  const unasked = damages.filter((each) => isUnasked(each, context));
   const planWithout = (withheld: readonly Damage[]): PlannedCluster | undefined => {
     const due = damages.filter((each) => !withheld.includes(each) && !awaitsApi(each, look.input));
     const repairs = due.length === 0 ? undefined : planRepairs(input, due, withheld);
     return repairs?.attempts.length ? plannedOf(repairs, { loaded, look, damages, obtained }, context) : undefined;
   };
-  // Pods need some time after a repair. The usual plan waits for them.
-  const left = damages
-    .filter(({ code }) => code !== 'addon-down' || repaired.length === 0)
-    .map((each) => (unasked.includes(each) || awaitsApi(each, look.input) ? each : beyondRepair(each, look.input)));
   const isPreview = purpose.kind === 'preview';
+  const repair = planWithout(isPreview ? unasked.filter(isCostly) : unasked);
+  const attempts = repair?.attempts;
   return {
     look,
-    repair: planWithout(isPreview ? unasked.filter(isCostly) : unasked),
+    repair,
     costly: isPreview && unasked.some(isCostly) ? planWithout([]) : undefined,
-    left: new LeftDamage(
-      left,
-      left.filter((each) => isWithheld(each, unasked.includes(each))),
-    ),
+    left: leftOf(damages, repaired, look, context),
+    leftOnFailure:
+      isPreview && attempts?.every(({ damage }) => isOfWorker(damage, look.input))
+        ? leftOf(withContentCosts(input, chosenAfter(attempts)), attempts, look, context)
+        : undefined,
   };
+}
+
+function leftOf(
+  damages: readonly Damage[],
+  tried: readonly Attempt[],
+  { input }: Look,
+  context: PlanContext,
+): LeftDamage {
+  // Pods need some time after a repair. The usual plan waits for them.
+  const left = damages
+    .filter(({ code }) => code !== 'addon-down' || tried.length === 0)
+    .map((each) => (isUnasked(each, context) || awaitsApi(each, input) ? each : beyondRepair(each, input)));
+  const withheld = left.filter((each) => isWithheld(each, isUnasked(each, context)));
+  return new LeftDamage(left, withheld);
 }
 
 /** A command that edits the file has its own task. But its plan must not make a costly repair on the way. */

@@ -2,20 +2,20 @@ import { kindOf } from '../../actions/kinds.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
-import { shorten } from './refuse-unreviewed.ts';
+import { shorten, unreviewedOf } from './refuse-unreviewed.ts';
 
-/** A reviewed repair covers nothing else. Only waits and checks may follow it. */
-export function refuseUnreviewedRest(plan: DeployPlan, { faults = [] }: PlanJson): void {
-  const left = plan.steps.filter(({ actions }) => actions.some(({ action }) => !kindOf(action).onlyWaits()));
+/** Only reviewed steps, waits and checks may follow a reviewed repair. */
+export function refuseUnreviewedRest(plan: DeployPlan, { steps, faults = [] }: PlanJson, reviewed: PlanJson): void {
+  const waits = plan.steps.filter(({ actions }) => actions.every(({ action }) => kindOf(action).onlyWaits()));
+  const waiting = new Set<string>(waits.map(({ id }) => id));
+  const work = steps.filter(({ id }) => !waiting.has(id));
+  const left = unreviewedOf(work, reviewed);
   if (left.length === 0) return;
   const ofBroken = faults.some(({ node }) => node)
     ? '. If it has only the same repair again, put a broken worker on hold, or run apply without --plan'
     : '';
   throw new AppError('refused', 'the remaining steps need a new plan', {
-    details: [
-      ...faults.map(({ title, fix }) => `${title}: ${fix}`),
-      ...shorten(left.map(({ id, title }) => `not reviewed: ${id}: ${title}`)),
-    ],
+    details: [...faults.map(({ title, fix }) => `${title}: ${fix}`), ...shorten(left)],
     hint: `review the new plan: kubewright plan --details${ofBroken}`,
   });
 }

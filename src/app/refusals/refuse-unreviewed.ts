@@ -10,16 +10,21 @@ const SHOWN = 10;
  * interrupted run can continue. The error names the facts that have changed since the review.
  */
 export function refuseUnreviewed(plan: PlanJson, reviewed: PlanJson): void {
-  const before = new Map(reviewed.steps.map((step) => [step.id, step]));
   const others = [
     ...(plan.cluster === reviewed.cluster ? [] : [`the reviewed plan is for the cluster ${reviewed.cluster}`]),
-    ...plan.steps.flatMap((step) => unreviewedIn(step, before.get(step.id) ?? before.get(formerId(step)))),
+    ...unreviewedOf(plan.steps, reviewed),
   ];
   if (others.length === 0) return;
   throw new AppError('refused', 'this plan is not the reviewed one; nothing was changed', {
     details: [...shorten(others), ...shorten(changesSince(plan, reviewed))],
     hint: 'review the new plan: kubewright plan --details',
   });
+}
+
+/** One line for each of these steps, or of their actions, that the reviewed plan lacks. */
+export function unreviewedOf(steps: readonly PlanStepJson[], reviewed: PlanJson): readonly string[] {
+  const before = new Map(reviewed.steps.map((step) => [step.id, step]));
+  return steps.flatMap((step) => unreviewedIn(step, before.get(step.id) ?? before.get(formerId(step))));
 }
 
 /** The id that plans of kubewright 0.1.0 have for the step. */
