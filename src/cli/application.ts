@@ -30,8 +30,8 @@ export function buildCli({ name, version, text }: CliIdentity): Application<CliC
   const root = groupedRoutes({
     groups: { ...commandGroups, Tools: { ...commandGroups.Tools, version: versionCommand(name, version) } },
     docs: describeCommand({
-      brief: 'builds and keeps highly available Kubernetes clusters on your own machines',
-      text: 'Builds and keeps highly available Kubernetes clusters on your own machines, over SSH, with upstream kubeadm, from one file.',
+      brief: 'builds and maintains highly available Kubernetes clusters on bare metal or VMs',
+      text: 'Builds and maintains highly available Kubernetes clusters on bare metal or VMs, over SSH, with upstream kubeadm, from one file.',
       examples: [
         'kubewright init                 write a first cluster file',
         'kubewright plan                 show what apply would do',

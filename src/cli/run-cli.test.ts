@@ -31,7 +31,7 @@ describe('help', () => {
         kubewright [COMMAND] --help
         kubewright --version
 
-      Builds and keeps highly available Kubernetes clusters on your own machines, over SSH, with upstream kubeadm, from one file.
+      Builds and maintains highly available Kubernetes clusters on bare metal or VMs, over SSH, with upstream kubeadm, from one file.
 
       EXAMPLES
         kubewright init                 write a first cluster file
@@ -44,7 +44,7 @@ describe('help', () => {
       Write the cluster file:
         init        write a first cluster file with comments
         explain     describe a key of the cluster file, and show its value
-        validate    check the cluster file and the local files that it names
+        validate    check the cluster file and the local files that it refers to
 
       Build and change:
         plan        show what apply would do
@@ -65,20 +65,20 @@ describe('help', () => {
       Maintain:
         os          maintain the operating system of the nodes
         certs       list and renew the certificates of every node
-        rotate      replace the CAs, the service account key or the encryption key
+        rotate      rotate the CAs, the service account key or the encryption key
         etcd        maintain the cluster's etcd
 
       Back up and recover:
         backup      write and check encrypted backups of the cluster
-        restore     create the cluster again from a backup
-        recover     bring the API back after most control planes were lost
+        restore     restore the cluster from a backup
+        recover     bring the API back after etcd has lost its quorum
 
       Bring a cluster over:
         import      write a cluster file from a Kubespray inventory
         adopt       adopt a running cluster that Kubespray or kubeadm made
 
       Tools:
-        artifacts   manage the programs and images for nodes
+        artifacts   manage the binaries and images for nodes
         lab         create machines on this host to try kubewright
         schema      print the JSON Schema of the cluster file, for editors
         completion  print the completion script for a shell
@@ -95,51 +95,46 @@ describe('help', () => {
   it('describes a command', async () => {
     expect((await runOnBench(['apply', '--help'])).stdout).toMatchInlineSnapshot(`
       "USAGE
-        kubewright apply [--file FILE] [--dry-run] [--no-verify] [--yes] [--source SOURCE] [--accept-host-keys] [--boot-timeout SECONDS] [--check] [--allow CODE[=NAME]]... [--plan FILE] [--dead NODE]... [--until NODE]
-        kubewright apply --help
+        kubewright apply [FLAGS]
 
-      Checks all machines, shows the plan, asks, and carries it out. An error of the check stops it. To continue despite a warning, pass --allow.
-      If something fails, run it again. It looks at the machines and continues from there.
-      A run that changed something ends with the checks of verify, which start a pod on each node. Their result decides the exit code. --no-verify skips them.
-      The first run writes the digests of all binaries and images into cluster.lock, next to the cluster file. Later runs use the same ones. See kubewright artifacts lock --help.
-      A user other than root (ssh.user in the cluster file) becomes root with sudo. kubewright tries a password on one machine first, and once on each.
-      Ctrl-C starts no new step and waits for running ones. A second Ctrl-C ends kubewright, and running steps finish on their nodes.
+      Creates the cluster, or changes, upgrades and repairs it to match the cluster file. It shows the plan and asks before it changes a node.
 
       EXAMPLES
         kubewright apply
         kubewright apply --check
         kubewright apply -f prod.yaml --yes
-        kubewright apply --no-verify
         kubewright apply --yes --plan plan.json
-        kubewright apply --source bundle:bundle
-        kubewright apply --yes --allow swap-on=w-1
         kubewright apply --allow remove=w-3
-        kubewright apply --dead cp-2
-        kubewright apply --until w-1
-        kubewright apply --ask-sudo-password
-        kubewright apply --yes --sudo-password-file /run/secrets/sudo
-        kubewright apply --yes -o json > events.jsonl
+
+      Preflight errors stop the run before any change. To continue despite a warning, pass --allow.
+      If something fails, run it again. It inspects the nodes and continues from there.
+      A run that changed something ends with the checks of verify, which start a pod on each node. Their result decides the exit code. --no-verify skips them.
+      The first run writes the digests of all binaries and images into cluster.lock, next to the cluster file. Later runs use the same ones. See kubewright artifacts lock --help.
+      A user other than root (ssh.user in the cluster file) becomes root with sudo. kubewright tries a password on one node first, and once on each.
+      Ctrl-C starts no new step and waits for running ones. A second Ctrl-C exits at once, and running steps finish on their nodes.
 
       FLAGS
+           --dry-run               only show the plan
+           --verify/--no-verify    run the checks of verify after a run that changed something [default = true]
+        -y --yes                   do not ask before changing nodes
+           --check                 only run the preflight checks
+           --allow CODE[=NAME]...  permit a risk that the plan reports; the error lists each code that the run needs [several times, or with ","]
+           --plan FILE             run only the steps of this reviewed plan; plan -o json writes it
+           --dead NODE...          remove this node, which is no longer in the cluster file, without its machine: it will not come back [several times, or with ","]
+           --until NODE            upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run
+
+      SHARED FLAGS
         -f --file FILE                cluster file, or - for standard input [default = cluster.yaml]
            --ask-sudo-password        ask once for the sudo password of users other than root
            --sudo-password-file FILE  read the sudo password from the first line of this file or pipe
            --sudo-password-env NAME   read the sudo password from this environment variable
         -o --output text|json         output format [default = text]
            --no-color                 print no colours, like NO_COLOR
-           --dry-run                  only show the plan
-           --end-run RUN              end this run, which may still be active, and take its locks; the error about the lock shows its ID
-           --stats                    after the run, show round trips and bytes for each machine
-           --verify/--no-verify       run the checks of verify after a run that changed something [default = true]
-        -y --yes                      do not ask before changing nodes
+           --end-run RUN              abort this run, which may still be active, and take its locks; the error about the lock shows its ID
+           --stats                    after the run, show round trips and bytes for each node
            --source SOURCE            where binaries and images come from: go, upstream or bundle:DIR; by default kubewright chooses one and reports it
            --accept-host-keys         accept unknown SSH host keys of new machines; a run pins them in cluster.lock
            --boot-timeout SECONDS     how long to wait for new machines; by default 180 for SSH and 900 for cloud-init
-           --check                    only check the machines
-           --allow CODE[=NAME]...     permit a risk that the plan reports; the refusal lists each code that the run needs [several times, or with ","]
-           --plan FILE                carry out only what this reviewed plan contains; plan -o json writes it
-           --dead NODE...             remove this node, which is no longer in the cluster file, without its machine: it will not come back [several times, or with ","]
-           --until NODE               upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run
         -h --help                     print this help
            --                         end of the flags
       "
@@ -151,7 +146,6 @@ describe('help', () => {
       "USAGE
         kubewright lab ssh [--name LAB] MACHINE
         kubewright lab ssh [--name LAB] MACHINE -- COMMAND...
-        kubewright lab ssh --help
 
       Logs in to a machine as root, or runs a command there. Its exit code is that of the command.
 
@@ -160,13 +154,15 @@ describe('help', () => {
         kubewright lab ssh demo/cp-1 -- crictl ps
         kubewright lab ssh --name demo w-1 -- journalctl --unit kubelet
 
-      FLAGS
-           --name LAB  name of the lab; not needed with LAB/MACHINE, or if there is only one lab
-        -h --help      print this help
-           --          end of the flags
-
       ARGUMENTS
         MACHINE...  machine, such as cp-1 or demo/cp-1; add -- and a command to run one
+
+      FLAGS
+           --name LAB  name of the lab; not needed with LAB/MACHINE, or if there is only one lab
+
+      SHARED FLAGS
+        -h --help  print this help
+           --      end of the flags
       "
     `);
   });
@@ -210,33 +206,26 @@ describe('help', () => {
   });
 
   it.each([
-    ['plan', '  -f --file FILE                       cluster file, or - for standard input [default = cluster.yaml]'],
     [
       'plan',
-      '  kubewright plan [--file FILE] [--source SOURCE] [--accept-host-keys] ' +
-        '[--dead NODE]... [--until NODE] [--exit-code] [--details]',
+      'SHARED FLAGS\n  -f --file FILE                cluster file, or - for standard input [default = cluster.yaml]',
     ],
-    ['status', '     --interval SECONDS         with --watch: seconds between two updates [default = 5]'],
-    [
-      'reset',
-      '  kubewright reset [--file FILE] [--node NAME[=ADDRESS]]... [--dry-run] [--allow CODE[=NAME]]... [--yes]',
-    ],
-    ['kubeconfig', '     --merge [FILE]             add it to this kubeconfig'],
+    ['plan', '  kubewright plan [FLAGS]\n'],
+    ['status', '     --interval SECONDS  with --watch: seconds between two updates [default = 5]'],
+    ['reset', '     --node NAME[=ADDRESS]...  reset only'],
+    ['kubeconfig', '     --merge [FILE]   add it to this kubeconfig'],
     ['audit', '  kubewright audit --explain CODE'],
     ['init', '  kubewright init [--control-plane [NAME=]ADDRESS]... [--worker [NAME=]ADDRESS]... '],
     ['artifacts', '  kubewright artifacts ensure [NAME...]\n'],
     ['artifacts', '  kubewright artifacts bundle --out DIR\n'],
-    [
-      'artifacts ensure',
-      '  kubewright artifacts ensure [--kubernetes VERSION] [--source go|upstream] [--arch amd64|arm64]... [NAME...]\n',
-    ],
+    ['artifacts ensure', '  kubewright artifacts ensure [NAME...] [FLAGS]\n'],
     ['artifacts ensure', 'ARGUMENTS\n  [NAME...]  an artifact'],
     ['artifacts bundle', '     --packages/--no-packages  include the Debian packages that nodes need [default = true]'],
     [
       'artifacts bundle',
       '  -o --out DIR                 folder for the bundle; complete files in it are kept [required]',
     ],
-    ['lab start', '  kubewright lab start [--name LAB] MACHINE\n'],
+    ['lab start', '  kubewright lab start MACHINE [FLAGS]\n'],
     ['completion', '  kubewright completion SHELL\n'],
   ])('of %s says what flags and arguments take: %j', async (command, line) => {
     expect((await runOnBench([...command.split(' '), '--help'])).stdout).toContain(line);

@@ -21,12 +21,12 @@ export interface AllowList {
 export const membershipWords = [
   { code: 'remove', takes: '=NODE', meaning: 'remove a node that is no longer in the cluster file' },
   { code: 'rejoin', takes: '=NODE', meaning: 'let a node leave the cluster and join again' },
-  { code: 'reinstalled', takes: '=NODE', meaning: 'join a machine that was installed again in place of the node' },
+  { code: 'reinstalled', takes: '=NODE', meaning: 'join a reinstalled machine in place of the node' },
 ] as const satisfies readonly AllowWord[];
 
 export const workloadWords = [
   { code: 'blocked-drain', takes: '[=NODE]', meaning: 'try a drain although some pods cannot move' },
-  { code: 'pod-loss', takes: '[=NODE]', meaning: 'end pods that nothing starts again' },
+  { code: 'pod-loss', takes: '[=NODE]', meaning: 'terminate pods that no controller recreates' },
   { code: 'data-loss', takes: '[=NODE]', meaning: 'continue although data on the node is lost' },
 ] as const satisfies readonly AllowWord[];
 
@@ -73,7 +73,7 @@ export const resetAllows = {
     { code: 'reset', takes: '=CLUSTER', meaning: 'confirm the reset, with --yes. With --node, name each node instead' },
     { code: 'unreachable', takes: '=NODE', meaning: 'continue without this machine' },
     { code: 'left-behind', takes: '=NODE', meaning: 'continue although this node is not in the file' },
-    { code: 'containers', takes: '=NODE', meaning: 'also end containers of other software there' },
+    { code: 'containers', takes: '=NODE', meaning: 'also terminate containers of other software there' },
   ],
 } as const satisfies AllowList;
 

@@ -54,7 +54,7 @@ const ensure = buildCommand<ArtifactFlags, string[]>({
   parameters,
   docs: describeCommand({
     brief: 'download or build what is missing in the cache',
-    text: 'Downloads or builds binaries and images. Without names, it gets everything for a cluster. If it is interrupted, run it again. A build takes about 15 minutes on 2 cores, once.',
+    text: 'Downloads or builds binaries and images. Without names, it gets everything for a cluster. If it is interrupted, run it again. A build takes 15 to 35 minutes on 2 cores, once.',
     examples: [
       'kubewright artifacts ensure',
       'kubewright artifacts ensure kubeadm kubelet',
@@ -115,10 +115,10 @@ const bundle = buildCommand<BundleFlags, []>({
     aliases: { o: 'out', f: 'file' },
   },
   docs: describeCommand({
-    brief: 'make a folder for offline deployments',
+    brief: 'make a folder for air-gapped (offline) deployments',
     text: [
       'Makes a folder with everything that nodes need: binaries, images and Debian packages, each with its sha256. If it is interrupted, run it again.',
-      'Carry the folder to the offline workstation. kubewright apply --source bundle:DIR checks every file before it changes a node, and opens only SSH connections.',
+      'Copy the folder to the air-gapped workstation. kubewright apply --source bundle:DIR checks every file before it changes a node, and opens only SSH connections.',
     ].join('\n'),
     usage: [
       '--out DIR [--file FILE | ' +
@@ -185,10 +185,10 @@ const prune = buildCommand<PruneFlags, []>({
 export const artifactsCommands = buildRouteMap<string, CliContext>({
   routes: { ensure, list, verify, bundle, lock, prune },
   docs: describeCommand({
-    brief: 'manage the programs and images for nodes',
+    brief: 'manage the binaries and images for nodes',
     text:
-      'Manages the programs and images that nodes get. They are in a cache ' +
-      '($KUBEWRIGHT_CACHE, or ~/.cache/kubewright). $KUBEWRIGHT_UPSTREAM_MIRROR names a mirror for source upstream, ' +
+      'Manages the binaries and images that nodes get. They are in a cache ' +
+      '($KUBEWRIGHT_CACHE, or ~/.cache/kubewright). $KUBEWRIGHT_UPSTREAM_MIRROR sets a mirror for source upstream, ' +
       'and $KUBEWRIGHT_UPSTREAM_DIGESTS a file with your own sha256 sums.',
     examples: ['kubewright artifacts list', 'kubewright artifacts ensure'],
   }),

@@ -25,11 +25,11 @@ export const initCommand = buildCommand<InitFlags, []>({
         ...text,
         optional: true,
         placeholder: 'CIDR',
-        brief: 'network of the nodes, if an asked machine has several',
+        brief: 'CIDR of the nodes, if a host has several private addresses',
       },
       acceptHostKeys: {
         ...hostKeysFlag.acceptHostKeys,
-        brief: 'accept unknown SSH host keys of asked machines, and write them into the file',
+        brief: 'accept unknown SSH host keys when init logs in, and write them into the file',
       },
       ...sudoFlags,
       kubernetesVersion: {
@@ -51,13 +51,13 @@ export const initCommand = buildCommand<InitFlags, []>({
         ...text,
         optional: true,
         placeholder: 'CIDR',
-        brief: 'IPv4 range of the pods, which cannot change later',
+        brief: 'IPv4 pod CIDR, which cannot change later',
       },
       serviceCidr: {
         ...text,
         optional: true,
         placeholder: 'CIDR',
-        brief: 'IPv4 range of the services, which cannot change later',
+        brief: 'IPv4 service CIDR, which cannot change later',
       },
       out: { ...text, default: 'cluster.yaml', placeholder: 'FILE', brief: 'output file, or - for standard output' },
       force: { kind: 'boolean', optional: true, withNegated: false, brief: 'replace an existing file' },
@@ -100,7 +100,7 @@ export const validateCommand = buildCommand<ValidateFlags, []>({
     aliases: fileAliases,
   },
   docs: describeCommand({
-    brief: 'check the cluster file and the local files that it names',
+    brief: 'check the cluster file and the local files that it refers to',
     text: [
       'Checks the cluster file, its lock, files of the control plane, manifests, local charts, values and secrets.',
       'It connects to no node and downloads nothing. It exits with 3 if it finds an error, and lists what it could not check.',
@@ -161,7 +161,7 @@ export const schemaCommand = buildCommand<object, []>({
       'Prints the JSON Schema of the cluster file. Editors use it to complete keys, to explain them, and to mark errors.',
       'For editors with the YAML language server, put this into the first line of the cluster file: ' +
         '# yaml-language-server: $schema=cluster.schema.json',
-      'plan and apply also check what a schema cannot, such as overlapping ranges, before they open a connection.',
+      'plan and apply also check what a schema cannot, such as overlapping CIDRs, before they open a connection.',
     ].join('\n'),
     examples: [
       'kubewright schema > cluster.schema.json',

@@ -97,7 +97,7 @@ const remove = buildCommand<RemoveFlags, string[]>({
   },
   docs: describeCommand({
     brief: 'remove nodes from the cluster file and from the cluster',
-    text: `Removes nodes from the cluster file. ${LIKE_APPLY} Their pods move to other nodes first, and their machines get back what was there before.`,
+    text: `Removes nodes from the cluster file. ${LIKE_APPLY}\nkubewright drains the nodes first, and then restores their machines to the state before the join.`,
     examples: [
       'kubewright node remove w-3',
       'kubewright node remove cp-1 w-2 --yes',
@@ -142,7 +142,7 @@ const replace = buildCommand<ReplaceFlags, [string]>({
         optional: true,
         placeholder: 'NAME=ADDRESS',
         brief:
-          'new machine, with the old name or another one; by default the machine at the old address, which was installed again',
+          'new machine, with the old name or another one; by default the machine at the old address, which was reinstalled',
       },
       dead: {
         kind: 'boolean',

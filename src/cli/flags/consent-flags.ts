@@ -35,7 +35,7 @@ const MOST_EXPLAINED = 4;
 
 function briefOf({ words, hasPreflight }: AllowList): string {
   if (words.length > MOST_EXPLAINED || hasPreflight === true)
-    return 'permit a risk that the plan reports; the refusal lists each code that the run needs';
+    return 'permit a risk that the plan reports; the error lists each code that the run needs';
   return words.map((word) => `${formOf(word)}: ${word.meaning}`).join('; ');
 }
 

@@ -30,16 +30,10 @@ export function flagNotes(flag: Flag): readonly string[] {
   ];
 }
 
-/** The words of a usage line. Optional ones are in brackets. */
-export function usageWords(
-  { flags = {}, positional }: CommandParameters,
-  isNamed: (name: string) => boolean,
-): readonly string[] {
-  const ofFlags = Object.entries(flags).filter(
-    ([name, flag]) => flag.hidden !== true && (isNamed(name) || !isOptional(flag)),
-  );
+/** The words of a usage line: the required flags, and the arguments. Optional arguments are in brackets. */
+export function usageWords({ flags = {}, positional }: CommandParameters): readonly string[] {
   return [
-    ...ofFlags.map(([name, flag]) => usageOfFlag(name, flag)),
+    ...Object.entries(flags).flatMap(([name, flag]) => (isOptional(flag) ? [] : flagWords(name, flag))),
     ...argumentsOf(positional).map(({ words, isNeeded }) => (isNeeded ? words : `[${words}]`)),
   ];
 }
@@ -62,12 +56,6 @@ export function argumentsOf(positional: CommandParameters['positional']): readon
     }));
   const { parameter, minimum = 0 } = positional;
   return [{ words: `${parameter.placeholder ?? 'VALUE'}...`, brief: parameter.brief, isNeeded: minimum > 0 }];
-}
-
-/** A flag that is on by default is shown in the form that turns it off. */
-function usageOfFlag(name: string, flag: Flag): string {
-  const words = isNegatable(flag) ? `--no-${kebab(name)}` : flagWords(name, flag).replace(/\.\.\.$/, '');
-  return `${isOptional(flag) ? `[${words}]` : words}${isVariadic(flag) ? '...' : ''}`;
 }
 
 function valueWords(flag: Flag): string | undefined {

@@ -70,7 +70,7 @@ export const endRunFlag = {
     parse: String,
     optional: true,
     placeholder: 'RUN',
-    brief: 'end this run, which may still be active, and take its locks; the error about the lock shows its ID',
+    brief: 'abort this run, which may still be active, and take its locks; the error about the lock shows its ID',
   },
   takeOver: { kind: 'parsed', parse: String, optional: true, hidden: true, brief: 'the old name of --end-run' },
 } as const;
@@ -81,7 +81,7 @@ export const statsFlag = {
     kind: 'boolean',
     optional: true,
     withNegated: false,
-    brief: 'after the run, show round trips and bytes for each machine',
+    brief: 'after the run, show round trips and bytes for each node',
   },
 } as const;
 

@@ -7,8 +7,8 @@ import {
 import { paintFor, type Paint } from '../../render/paint.ts';
 import type { CliContext } from '../context.ts';
 import { argumentsOf, flagNotes, flagWords, usageWords, type CommandParameters } from '../flags/flag-words.ts';
-import { commonFlags, statsFlag, endRunFlag } from '../flags/flags.ts';
-import { sudoFlags } from '../flags/login-flags.ts';
+import { commonFlags, endRunFlag, fileFlag, sourceFlag, statsFlag } from '../flags/flags.ts';
+import { bootTimeoutFlag, hostKeysFlag, sudoFlags } from '../flags/login-flags.ts';
 import type { Docs } from './describe.ts';
 
 type Given<
@@ -27,17 +27,24 @@ export function buildCommand<
   return {
     ...command,
     // For lists of commands: only the words that are required.
-    formatUsageLine: ({ prefix }) => [...prefix, ...usageWords(parameters, () => false)].join(' '),
+    formatUsageLine: ({ prefix }) => [...prefix, ...usageWords(parameters)].join(' '),
     formatHelp: (args) => commandHelp({ parameters, text, usage }, args),
   };
 }
 
 type HelpArguments = Parameters<Command<CliContext>['formatHelp']>[0];
 
-/** Flags that many commands share. They appear in the list of flags, but would make usage lines hard to read. */
-const OF_MANY: ReadonlySet<string> = new Set(
-  Object.keys({ ...commonFlags, ...sudoFlags, ...endRunFlag, ...statsFlag }),
-);
+/** Flags that mean the same in many commands. A command that changes one lists it among its own. */
+const SHARED: readonly object[] = [
+  fileFlag,
+  commonFlags,
+  sourceFlag,
+  sudoFlags,
+  hostKeysFlag,
+  bootTimeoutFlag,
+  endRunFlag,
+  statsFlag,
+].flatMap((flags) => Object.values<object>(flags));
 
 /** Data for the help of a command. */
 export interface Helped {
@@ -55,29 +62,23 @@ function commandHelp({ parameters, text, usage }: Helped, args: HelpArguments): 
   const { headers } = args.text;
   const paint = paintFor(args.ansiColor);
   const prefix = args.prefix.join(' ');
-  const usages = usage ?? [usageWords(parameters, (name) => !OF_MANY.has(name)).join(' ')];
+  const usages = usage ?? [[...usageWords(parameters), ...(parameters.flags ? ['[FLAGS]'] : [])].join(' ')];
   const further = args.additionalFlags.filter(({ hidden }) => hidden !== true);
-  const section = (title: string, lines: readonly string[]): string =>
-    [paint.underline(title), ...lines.map((line) => `  ${line}`)].join('\n');
-  const words = argumentsOf(parameters.positional);
+  const section = (title: string, lines: readonly string[]): readonly string[] =>
+    lines.length === 0 ? [] : [[paint.underline(title), ...lines].join('\n  ')];
+  const usageLines = usages.map((line) => `${prefix} ${line}`.trimEnd());
+  const positional = argumentsOf(parameters.positional).map(({ words, brief, isNeeded }): Row => [
+    isNeeded ? words : `[${words}]`,
+    brief,
+  ]);
+  const own = flagRows(parameters, (flag) => !SHARED.includes(flag));
+  const shared = [...flagRows(parameters, (flag) => SHARED.includes(flag)), ...furtherRows(further, args)];
   const sections = [
-    section(
-      headers.usage,
-      [...usages, ...further.map(({ name }) => `--${name}`)].map((line) => `${prefix} ${line}`.trimEnd()),
-    ),
+    ...section(headers.usage, usageLines),
     text,
-    section(headers.flags, columns([...flagRows(parameters), ...furtherRows(further, args)], paint)),
-    ...(words.length === 0
-      ? []
-      : [
-          section(
-            headers.arguments,
-            columns(
-              words.map(({ words: name, brief, isNeeded }) => [isNeeded ? name : `[${name}]`, brief]),
-              paint,
-            ),
-          ),
-        ]),
+    ...section(headers.arguments, columns(positional, paint)),
+    ...section(headers.flags, columns(own, paint)),
+    ...section('SHARED FLAGS', columns(shared, paint)),
   ];
   return `${sections.join('\n\n')}\n`;
 }
@@ -86,9 +87,12 @@ type Row = readonly [words: string, brief: string];
 
 const ALIAS = '-x '.length;
 
-function flagRows({ flags = {}, aliases = {} }: CommandParameters): readonly Row[] {
+function flagRows(
+  { flags = {}, aliases = {} }: CommandParameters,
+  isListed: (flag: object) => boolean,
+): readonly Row[] {
   return Object.entries(flags)
-    .filter(([, flag]) => flag.hidden !== true)
+    .filter(([, flag]) => flag.hidden !== true && isListed(flag))
     .map(([name, flag]) => {
       const [alias] = Object.entries(aliases).find(([, of]) => of === name) ?? [];
       const notes = flagNotes(flag);

@@ -77,7 +77,7 @@ const up = buildCommand<LabUpFlags, []>({
         parse: String,
         optional: true,
         placeholder: 'CIDR',
-        brief: 'IPv4 /24 range; by default an unused one',
+        brief: 'IPv4 /24 CIDR; by default an unused one',
       },
       os: {
         kind: 'enum',
@@ -105,7 +105,7 @@ const up = buildCommand<LabUpFlags, []>({
   docs: describeCommand({
     brief: 'create a lab or add machines, and start them',
     text:
-      'Creates a lab, or adds missing machines, and starts all of them. It ends when each answers on SSH.\n' +
+      'Creates a lab, or adds missing machines, and starts all of them. It returns when each answers on SSH.\n' +
       `Systems: ${BUILT_SYSTEMS.join(', ')}.\n` +
       `Upstream's cloud images: ${CLOUD_SYSTEMS.join(', ')}.`,
     examples: [
@@ -184,7 +184,7 @@ const cut = buildCommand<LabChoiceFlags, [string]>({
   parameters: onMachine,
   docs: describeCommand({
     brief: 'cut the power of a machine',
-    text: 'Cuts the power of a machine: everything on it ends at once, and nothing is written to disk.',
+    text: 'Cuts the power of a machine: everything on it stops at once, and nothing is written to disk.',
     examples: ['kubewright lab cut cp-1'],
   }),
 });

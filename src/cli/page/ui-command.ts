@@ -26,8 +26,8 @@ export const uiCommand = buildCommand<UiFlags, []>({
   docs: describeCommand({
     brief: 'show the cluster, the plan and the runs in a browser',
     text: [
-      'Serves a web UI with the state of the cluster, the plan for the cluster file, and the running and earlier runs from this workstation. The web UI changes nothing.',
-      'It listens only on 127.0.0.1, and prints an address with a secret token. Everyone on this workstation who knows that address can read the web UI. Ctrl-C ends it.',
+      'Serves a web UI with the state of the cluster, the plan for the cluster file, and the running and earlier runs from this workstation. It is read-only.',
+      'It listens only on 127.0.0.1, and prints an address with a secret token. Everyone on this workstation who knows that address can read the web UI. Ctrl-C stops it.',
     ].join('\n'),
     examples: ['kubewright ui', 'kubewright ui -f prod.yaml --port 8443 --no-open'],
   }),

@@ -46,7 +46,7 @@ export const resetCommand = buildCommand<ResetFlags, []>({
   docs: describeCommand({
     brief: 'remove the cluster and restore its machines',
     text: [
-      'Shows what it would stop, remove and restore on each machine, and what stays. Then it asks. It knows the earlier state from a ledger on each machine.',
+      'Removes the cluster, and restores each machine to the state that its ledger has recorded. It first shows what it deletes and what stays, and asks.',
       'All objects and keys of the cluster are lost. Data in hostPath and local volumes stays on the machines, such as that of local-path in /opt/local-path-provisioner. You can use the machines again at once.',
       'Directories that were empty before the cluster, such as /var/lib/containerd, are emptied completely. kubewright does not reset machines without a ledger, and lists containers of other software. If something fails, run it again.',
     ].join('\n'),
@@ -55,9 +55,7 @@ export const resetCommand = buildCommand<ResetFlags, []>({
       'kubewright reset -f prod.yaml',
       'kubewright reset -f prod.yaml --yes --allow reset=prod',
       'kubewright reset --yes --allow reset=prod --allow unreachable=w-3',
-      'kubewright reset --yes --allow reset=prod --allow containers=w-1',
       'kubewright reset --node w-3=10.0.0.23',
-      'kubewright reset --dry-run -o json',
     ],
   }),
 });

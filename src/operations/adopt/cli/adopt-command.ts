@@ -39,7 +39,12 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
         withNegated: false,
         brief: 'only list what is converted, what stays, and what prevents the adoption',
       },
-      undo: { kind: 'boolean', optional: true, withNegated: false, brief: 'restore the old layout; no data is lost' },
+      undo: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'roll back to the old layout; no data is lost',
+      },
       finish: {
         kind: 'boolean',
         optional: true,
@@ -50,7 +55,7 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
         kind: 'boolean',
         optional: true,
         withNegated: false,
-        brief: 'after --finish, make the network plugin, DNS and metrics-server add-ons of the cluster file',
+        brief: 'after --finish, make the CNI plugin, DNS and metrics-server add-ons of the cluster file',
       },
       writeOnly: {
         kind: 'boolean',
@@ -66,8 +71,8 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
   docs: describeCommand({
     brief: 'adopt a running cluster that Kubespray or kubeadm made',
     text: [
-      "Converts the control planes and the kubelets to kubewright's layout, one node after another. It drains nothing, and containers keep running. The network plugin and other add-ons stay yours until --hand-over.",
-      'Some parts, such as ipvs, a DNS cache or Cilium, were adopted only in a simulation. They need --allow adopt-untried, and --check names them.',
+      "Adopts a running cluster that Kubespray or kubeadm made. It converts the control planes and the kubelets to kubewright's layout, one node at a time. It drains nothing, and containers keep running. The CNI plugin and other add-ons stay yours until --hand-over.",
+      'Some parts, such as ipvs, NodeLocal DNSCache or Cilium, were adopted only in a simulation. They need --allow adopt-untried, and --check lists them.',
       'It first writes every running setting into the cluster file, and stops if one has no place there. After an interruption, run it again.',
       'Until --finish, --undo restores the old layout, and kubewright rejects other commands that change the cluster, except etcd defrag.',
       'etcd on other machines moves to the control planes if there are at least three. That needs --allow move-etcd, and --undo is not possible afterwards.',
@@ -78,7 +83,6 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
       'kubewright adopt --host root@10.0.0.11',
       'kubewright adopt --undo',
       'kubewright adopt --finish',
-      'kubewright adopt --hand-over',
     ],
   }),
 });

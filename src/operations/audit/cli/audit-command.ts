@@ -27,7 +27,7 @@ export const auditCommand = buildCommand<AuditFlags, []>({
         optional: true,
         variadic: ',',
         placeholder: 'USER@ADDRESS',
-        brief: 'a control plane; kubewright finds the other machines through it',
+        brief: 'a control plane; kubewright finds the other nodes through it',
       },
       file: {
         kind: 'parsed',
@@ -61,7 +61,7 @@ export const auditCommand = buildCommand<AuditFlags, []>({
         parse: parseTarget,
         optional: true,
         placeholder: 'VERSION',
-        brief: 'only report what stands in the way of an upgrade to this version of Kubernetes',
+        brief: 'only report what blocks an upgrade to this version of Kubernetes',
       },
       explain: {
         kind: 'parsed',
@@ -75,7 +75,7 @@ export const auditCommand = buildCommand<AuditFlags, []>({
         kind: 'boolean',
         optional: true,
         withNegated: false,
-        brief: 'repair what was found: show the plan, ask, carry it out, and look again',
+        brief: 'repair what was found: show the plan, ask, apply it, and audit again',
       },
       only: {
         kind: 'parsed',
@@ -105,7 +105,7 @@ export const auditCommand = buildCommand<AuditFlags, []>({
   docs: describeCommand({
     brief: 'find faults that will break a cluster later, in any kubeadm cluster',
     text: [
-      'Finds settings that let a cluster fail when one node goes. It works on clusters of kubeadm, Kubespray and kubewright, and needs no cluster file.',
+      'Finds settings that let a cluster fail when one node is lost. It works on clusters of kubeadm, Kubespray and kubewright, and needs no cluster file.',
       'It changes nothing. It also reports what it could not see, which does not change the exit code.',
       '--upgrade reports what would stop an upgrade or be lost in it, and whether adopt would accept the cluster. It downloads nothing. -o markdown prints a report to pass on.',
       '--fix repairs what it can while the cluster serves, one control plane after another, and keeps what it replaces. For the rest, it prints the manual steps.',
@@ -119,13 +119,10 @@ export const auditCommand = buildCommand<AuditFlags, []>({
     ],
     examples: [
       'kubewright audit --host root@10.0.0.11',
-      'kubewright audit --host ops@10.0.0.11 --ask-sudo-password',
       'kubewright audit --fail-on warning',
       'kubewright audit --host root@10.0.0.11 --upgrade 1.37 -o markdown > upgrade.md',
       'kubewright audit --explain shared-advertise-address',
-      "kubewright audit --host root@10.0.0.11 -o json | jq '.findings[].code'",
       'kubewright audit --fix --dry-run --host root@10.0.0.11',
-      'kubewright audit --fix --yes --only shared-advertise-address --host root@10.0.0.11',
     ],
   }),
 });

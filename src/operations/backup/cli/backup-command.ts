@@ -33,14 +33,14 @@ const create = buildCommand<BackupFlags, []>({
         optional: true,
         variadic: true,
         placeholder: 'KEY',
-        brief: 'public key of age (age1...) whose secret key can decrypt the backup; can be repeated',
+        brief: 'age public key (age1...) whose secret key can decrypt the backup; can be repeated',
       },
       recipientsFile: {
         kind: 'parsed',
         parse: String,
         optional: true,
         placeholder: 'FILE',
-        brief: 'file with such keys, one a line',
+        brief: 'file with such keys, one per line',
       },
       ...fileFlag,
       ...sudoFlags,
@@ -51,9 +51,9 @@ const create = buildCommand<BackupFlags, []>({
   docs: describeCommand({
     brief: 'write an encrypted backup of the cluster',
     text: [
-      'Writes one encrypted file with a snapshot of etcd, the keys of the cluster, the cluster file and its lock file. It changes nothing on the nodes, and needs no API server.',
+      'Writes one encrypted file with an etcd snapshot, the keys of the cluster, the cluster file and its lock file. It changes nothing on the nodes, and needs no API server.',
       'For S3, the credentials and the address come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.',
-      'Only the secret key of a recipient can decrypt it. age-keygen -o backup.key makes a pair of keys and prints the recipient. Keep the secret key elsewhere than the backups.',
+      'Only the secret key of a recipient can decrypt it. age-keygen -o backup.key makes a key pair and prints the recipient. Keep the secret key separate from the backups.',
     ].join('\n'),
     usage: ['--out DIR --recipient age1... [--file FILE]', '--out DIR --recipients-file FILE [--file FILE]'],
     examples: [
@@ -102,7 +102,7 @@ const list = buildCommand<CommonFlags & FileFlag & SudoFlags, []>({
   loader: async () => (await import('./backup.ts')).list,
   parameters: { flags: { ...fileFlag, ...sudoFlags, ...commonFlags }, aliases: fileAliases },
   docs: describeCommand({
-    brief: 'list the snapshots of etcd on the control planes',
+    brief: 'list the etcd snapshots on the control planes',
     text: 'Lists what spec.backup, upgrades and restores have saved on the control planes, the oldest first. kubewright restore accepts these names.',
     examples: ['kubewright backup list'],
   }),
@@ -125,10 +125,10 @@ const defrag = buildCommand<CarryOutFlags, []>({
   loader: async () => (await import('./etcd.ts')).defragEtcd,
   parameters: { flags: unverifiedFlags, aliases: { ...fileAliases, y: 'yes' } },
   docs: describeCommand({
-    brief: "give back free space in etcd's database, and end the alarm NOSPACE",
+    brief: 'defragment the etcd database, and disarm the NOSPACE alarm',
     text: [
       'Defragments the database of one etcd member after another, the leader last. A member does not answer meanwhile, for about 5 seconds per GB, so the others must have a quorum. Members that would gain little are left out.',
-      'If etcd has reached its quota and accepts no changes, the command also removes old revisions first, and disarms the alarm at the end.',
+      'If etcd has reached its quota and accepts no changes, the command also compacts old revisions first, and disarms the alarm at the end.',
     ].join('\n'),
     examples: ['kubewright etcd defrag --dry-run', 'kubewright etcd defrag'],
   }),

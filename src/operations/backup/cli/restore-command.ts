@@ -49,20 +49,20 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
     },
   },
   docs: describeCommand({
-    brief: 'create the cluster again from a backup',
+    brief: 'restore the cluster from a backup',
     text: [
       'Creates the cluster of the cluster file with the objects and keys of a backup. The machines may be new ones with other names and addresses, or those of the old cluster.',
       'It checks the whole backup before it connects to any machine. Then it shows the plan and asks. If something fails, run it again.',
       'If the old cluster still runs on the machines, or parts of it, --allow replace=CLUSTER stops it first. Its data stays on the machines.',
       'Nodes, their pods, leases and events are not restored. Controllers create their pods again. Data in volumes is not part of a backup.',
-      'The file must ask for the version of Kubernetes in the backup. You can upgrade afterwards.',
+      'The file must have the Kubernetes version of the backup. You can upgrade afterwards.',
     ].join('\n'),
     examples: [
-      'kubewright restore cp-3:before-1.37.2-etcd-3.6.8 --allow replace=demo',
       'kubewright restore backups/demo-2026-01-31T120000Z.tar.age --identity backup.key --dry-run',
       'kubewright restore backups/demo-2026-01-31T120000Z.tar.age --identity backup.key -f new-machines.yaml',
       'kubewright restore backups/demo-2026-01-31T120000Z.tar.age --identity backup.key --allow replace=demo',
       'kubewright restore backups/demo-2026-01-31T120000Z.tar.age --identity backup.key --yes --allow restore=demo',
+      'kubewright restore cp-3:before-1.37.2-etcd-3.6.8 --allow replace=demo',
     ],
   }),
 });
@@ -85,9 +85,10 @@ export const recoverCommand = buildCommand<RecoverFlags, []>({
     aliases: { ...fileAliases, y: 'yes' },
   },
   docs: describeCommand({
-    brief: 'bring the API back after most control planes were lost',
+    brief: 'bring the API back after etcd has lost its quorum',
     text: [
-      'Finds out which members of etcd are alive and how recent their data is. If it is enough to start a machine, it reports that and changes nothing.',
+      'Brings the API back after most control planes were lost, and etcd has no quorum.',
+      'It finds out which etcd members are alive and how recent their data is. If it is enough to start a machine, it reports that and changes nothing.',
       'Otherwise etcd continues with one member: the reachable one with the most recent data. Clients reach only its control plane, and the others stop. The old data of all of them is kept on their machines.',
       'Writes that only lost members had are gone. Name each control plane that will never come back with --dead. Afterwards, kubewright apply joins new control planes.',
     ].join('\n'),

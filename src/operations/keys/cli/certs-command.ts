@@ -65,18 +65,18 @@ const ca = buildCommand<RotateCaFlags, []>({
     flags: {
       ...unverifiedFlags,
       prepare: wish(
-        'only let all nodes trust the new CAs, so that people can get new kubeconfigs before the old ones end',
+        'only let all nodes trust the new CAs, so that users can get new kubeconfigs before the old ones stop working',
       ),
       ...namedClusterFlags('rotate-ca', rotateCaAllows),
     },
     aliases: { ...fileAliases, y: 'yes' },
   },
   docs: describeCommand({
-    brief: 'replace the CAs of a running cluster',
+    brief: 'rotate the CAs of a running cluster',
     text: [
-      'Makes new CAs for the cluster, for etcd and for the front proxy, and issues all certificates again, also those of kubelets. kubewright rotate sa-key replaces the key for service account tokens.',
+      'Makes new CAs for the cluster, for etcd and for the front proxy, and issues all certificates again, also those of kubelets. kubewright rotate sa-key rotates the key for service account tokens.',
       'The cluster keeps working. First every node trusts the old and the new CAs, then all certificates change, and then the old CAs are removed. Each round starts when all nodes have passed the one before. It takes about 10 minutes for three control planes.',
-      'Workloads whose service accounts have permissions in the API restart, one pod after another. Kubeconfigs of people stop working. To replace them first, run the command with --prepare. New kubeconfigs then work before and after the rest.',
+      'Workloads whose service accounts have permissions in the API restart, one pod after another. The kubeconfigs of users stop working. To replace them first, run the command with --prepare. New kubeconfigs then work before and after the rest.',
       'All nodes must be reachable. If the command is interrupted, run it again: it continues.',
     ].join('\n'),
     examples: [
@@ -92,20 +92,18 @@ const saKey = buildCommand<RotateSaKeyFlags, []>({
   parameters: {
     flags: {
       ...unverifiedFlags,
-      prepare: wish(
-        'only let API servers accept the new key, so that programs outside of the cluster can learn it first',
-      ),
-      keepOld: wish('stop while old tokens still work, so that people can replace theirs'),
+      prepare: wish('only let API servers accept the new key, so that clients outside the cluster can learn it first'),
+      keepOld: wish('stop while old tokens still work, so that users can replace theirs'),
       ...namedClusterFlags('rotate-sa-key', rotateSaKeyAllows),
     },
     aliases: { ...fileAliases, y: 'yes' },
   },
   docs: describeCommand({
-    brief: 'replace the key that signs service account tokens',
+    brief: 'rotate the key that signs service account tokens',
     text: [
-      'Makes a new key for the tokens with which pods log in to the API, and gives all pods new tokens. Pods keep running.',
-      'First every API server accepts the new key too, then all of them sign with it, and then the old key is removed. Each round starts when all API servers have passed the one before. It takes about 12 minutes for three control planes. For five minutes, it waits for programs that read their token only from time to time.',
-      'Tokens that people made stop working, and so do copies of tokens in Secrets. To replace them first, run the command with --keep-old, and later without it.',
+      'Makes a new key for the tokens with which pods authenticate to the API, and gives all pods new tokens. Pods keep running.',
+      'First every API server accepts the new key too, then all of them sign with it, and then the old key is removed. Each round starts when all API servers have passed the one before. It takes about 12 minutes for three control planes. For five minutes, it waits for clients that read their token only from time to time.',
+      'Tokens that users created stop working, and so do copies of tokens in Secrets. To replace them first, run the command with --keep-old, and later without it.',
       'All nodes must be reachable. If the command is interrupted, run it again: it continues.',
     ].join('\n'),
     examples: [
@@ -137,11 +135,11 @@ const encryptionKey = buildCommand<CarryOutFlags, []>({
     aliases: { ...fileAliases, y: 'yes' },
   },
   docs: describeCommand({
-    brief: 'replace the key with which API servers encrypt Secrets in etcd',
+    brief: 'rotate the key with which API servers encrypt Secrets in etcd',
     text: [
       'Adds a new key on every control plane, encrypts all Secrets with it, and removes the old key. The API servers keep running, and Secrets stay readable. It takes about three minutes, because API servers look for new keys once a minute.',
-      'All control planes must be reachable. If the command is interrupted, run it again: it finishes the replacement.',
-      'Backups of kubewright contain their key. If you take snapshots of etcd yourself, keep a copy of /etc/kubewright/api-server/encryption.json with each.',
+      'All control planes must be reachable. If the command is interrupted, run it again: it finishes the rotation.',
+      'Backups of kubewright contain their key. If you take etcd snapshots yourself, keep a copy of /etc/kubewright/api-server/encryption.json with each.',
     ].join('\n'),
     examples: [
       'kubewright rotate encryption-key --dry-run',
@@ -154,8 +152,8 @@ const encryptionKey = buildCommand<CarryOutFlags, []>({
 export const rotateCommands = buildRouteMap<string, CliContext>({
   routes: { ca, 'sa-key': saKey, 'encryption-key': encryptionKey },
   docs: describeCommand({
-    brief: 'replace the CAs, the service account key or the encryption key',
-    text: 'Replaces keys of a running cluster, without an interruption.',
+    brief: 'rotate the CAs, the service account key or the encryption key',
+    text: 'Rotates the keys of a running cluster, without downtime.',
     examples: ['kubewright rotate ca', 'kubewright rotate sa-key', 'kubewright rotate encryption-key'],
   }),
 });

@@ -35,7 +35,7 @@ const rebootFlags = {
     parse: parseMinutes,
     default: String(REBOOT_MINUTES),
     placeholder: 'MINUTES',
-    brief: 'time for a machine to come back from its reboot',
+    brief: 'time for a node to come back from its reboot',
   },
   ...allowFlag(maintenanceAllows),
   ...carryOutFlags,
@@ -44,7 +44,7 @@ const rebootFlags = {
 const positional = { kind: 'array', parameter: nodeParameter } as const;
 
 const IN_TURNS =
-  'Control planes go one after another, and only while etcd can spare them. Workers follow in the batches of spec.rollout. A node that does not come back stops the run. The same command continues an interrupted run.';
+  'The run is rolling: one control plane at a time, and only while etcd keeps its quorum. Workers follow in the batches of spec.rollout. A node that does not come back stops the run. The same command continues an interrupted run.';
 
 const reboot = buildCommand<RebootFlags, string[]>({
   loader: async () => (await import('./maintenance.ts')).reboot,
@@ -63,8 +63,8 @@ const reboot = buildCommand<RebootFlags, string[]>({
     positional,
   },
   docs: describeCommand({
-    brief: 'drain nodes, reboot them, and let them take pods again',
-    text: `Drains each node, reboots it, and uncordons it when it works again. ${IN_TURNS}`,
+    brief: 'drain, reboot and uncordon nodes',
+    text: `Drains each node, reboots it, and uncordons it when it works again.\n${IN_TURNS}`,
     examples: [
       'kubewright node reboot w-1',
       'kubewright node reboot --pool storage',
@@ -77,8 +77,8 @@ const drain = buildCommand<DrainFlags, string[]>({
   loader: async () => (await import('./maintenance.ts')).drain,
   parameters: { flags: { ...choiceFlags, ...allowFlag(maintenanceAllows), ...unverifiedFlags }, aliases, positional },
   docs: describeCommand({
-    brief: 'move the pods of nodes away, and keep new ones away',
-    text: 'Cordons the nodes, and moves their pods within their disruption budgets. The plan names pods that cannot move. The nodes stay cordoned until kubewright node uncordon.',
+    brief: 'cordon nodes, and evict their pods',
+    text: 'Cordons the nodes, and evicts their pods as their PodDisruptionBudgets allow. The plan lists pods that cannot move. The nodes stay cordoned until kubewright node uncordon.',
     examples: ['kubewright node drain w-1', 'kubewright node drain --pool storage --dry-run'],
   }),
 });
@@ -87,8 +87,8 @@ const uncordon = buildCommand<ChoiceFlags, string[]>({
   loader: async () => (await import('./maintenance.ts')).uncordon,
   parameters: { flags: { ...choiceFlags, ...unverifiedFlags }, aliases, positional },
   docs: describeCommand({
-    brief: 'let nodes take pods again',
-    text: 'Lets cordoned nodes take pods again. Pods that have moved away do not come back by themselves.',
+    brief: 'make nodes schedulable again',
+    text: 'Makes cordoned nodes schedulable again. Evicted pods do not come back by themselves.',
     examples: ['kubewright node uncordon w-1', 'kubewright node uncordon --all'],
   }),
 });
@@ -110,7 +110,7 @@ const update = buildCommand<UpdateFlags, string[]>({
   },
   docs: describeCommand({
     brief: "update the distribution's packages, and reboot where needed",
-    text: `Updates the packages of all nodes, or of the named ones, with apt or dnf. The plan lists the versions, and exactly those are installed. Each node is drained first, and reboots if its system asks for it. ${IN_TURNS}`,
+    text: `Updates the packages of all nodes, or of the named ones, with apt or dnf. The plan lists the versions, and exactly those are installed. Each node is drained first, and reboots if its system asks for it.\n${IN_TURNS}`,
     examples: [
       'kubewright os update --dry-run',
       'kubewright os update',
