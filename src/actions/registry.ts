@@ -54,7 +54,10 @@ import { kubeletAddressesKind, kubeletSettingsKind } from './kinds/kubelet-setti
 import { kubeletPreparedKind, kubeletVersionKind } from './kinds/kubelet-version.ts';
 import { ledgerClosedKind } from './kinds/ledger-closed.ts';
 import { leftoversClearedKind } from './kinds/leftovers-cleared.ts';
-import { dataFolderKind, modeKind, selinuxKind, swapOffKind } from './kinds/machine-state.ts';
+import { dataFolderKind } from './kinds/data-folder.ts';
+import { modeKind } from './kinds/mode.ts';
+import { selinuxKind } from './kinds/selinux.ts';
+import { swapOffKind } from './kinds/swap-off.ts';
 import { memberAbsentKind, nodeAbsentKind } from './kinds/membership.ts';
 import { networkClearedKind } from './kinds/network-cleared.ts';
 import { nodeDrainedKind } from './kinds/node-drained.ts';

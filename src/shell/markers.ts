@@ -27,9 +27,3 @@ export function parseMarker(line: string, nonce: string): Marker | undefined {
   if (type === 'slot') return { type: 'slot', slot: subject, base64: rest };
   return { type: type === 'started' ? 'started' : 'finished', index: Number(subject) };
 }
-
-/** The file among the inputs of a running script in which the workstation reports its new login: `yes` or `no`. */
-export const LOGIN_MARK = 'new-login';
-
-/** How long a node waits for that report. A lost connection alone takes 15 s to notice. */
-export const LOGIN_SECONDS = 60;

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { LOGIN_MARK } from '../../src/shell/markers.ts';
+import { LOGIN_MARK } from '../../src/shell/login-mark.ts';
 import { UNTIL_SHELL } from '../../src/shell/time-limit.ts';
 import { request, startHostBench, type HostBench } from './host-bench.ts';
 

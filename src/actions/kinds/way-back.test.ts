@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { means } from '../../planners/board/step-types.ts';
-import { LOGIN_MARK } from '../../shell/markers.ts';
+import { LOGIN_MARK } from '../../shell/login-mark.ts';
 import type { Action } from '../action.ts';
 import { hostForTest, OURS, put, values, write } from '../testing/ledger-steps.ts';
 import type { FakeRoot } from '../testing/run-compiled.ts';

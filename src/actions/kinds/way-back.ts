@@ -1,4 +1,4 @@
-import { LOGIN_MARK, LOGIN_SECONDS } from '../../shell/markers.ts';
+import { LOGIN_MARK, LOGIN_SECONDS } from '../../shell/login-mark.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { MeansKind } from '../kind.ts';
 import { healthShell, type ComponentHealth } from './component-running.ts';

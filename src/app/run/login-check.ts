@@ -3,7 +3,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { Host, HostRunEvent, RunName } from '../../hosts/host.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import type { DeployStep } from '../../planners/board/step-types.ts';
-import { LOGIN_SECONDS } from '../../shell/markers.ts';
+import { LOGIN_SECONDS } from '../../shell/login-mark.ts';
 
 const WAY_THROUGH =
   'correct os.files, os.sysctls, os.packages or the firewall in the cluster file. To close this login on purpose, first add the new one and set it in spec.ssh (user, port or identityFile), then close the old one';

@@ -1,4 +1,4 @@
-import { LOGIN_MARK } from '../../shell/markers.ts';
+import { LOGIN_MARK } from '../../shell/login-mark.ts';
 import type { HostLayout } from '../../shell/remote-paths.ts';
 import { program } from './prelude.ts';
 

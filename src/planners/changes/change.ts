@@ -90,7 +90,7 @@ const CLAIMED_SETTINGS: readonly string[] = [
   'spec.kubelet.config.',
   // settings/plan-kube-proxy.ts
   'spec.kubeProxy.config.',
-  // deploy/phases/switch-kube-proxy.ts
+  // deploy/phases/settings.ts
   'spec.kubeProxy.mode',
   // built-ins/plan-built-ins.ts
   'spec.addons.',
