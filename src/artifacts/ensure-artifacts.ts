@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import type { Release } from '../catalogue/release.ts';
@@ -40,7 +41,10 @@ export async function ensureGraph(
   options: EnsureArtifactsOptions,
 ): Promise<ReadonlyMap<ArtifactName, Artifact>> {
   const stop = new AbortController();
-  const started = startGraph(graph, names, { ...options, signal: AbortSignal.any([options.signal, stop.signal]) });
+  const signal = AbortSignal.any([options.signal, stop.signal]);
+  // Each download listens.
+  setMaxListeners(0, signal);
+  const started = startGraph(graph, names, { ...options, signal });
   try {
     const entries = [...started].map(async ([name, artifact]) => [name, await artifact] as const);
     return new Map(await Promise.all(entries));

@@ -68,8 +68,17 @@ export function refuseDownloads(failed: readonly AppError[], offered: readonly O
   ];
   const hints = new Set([...failures.flatMap(({ hint }) => hint ?? []), ...(offers[0] ? [howToAccept(offers)] : [])]);
   throw new AppError('artifact-failed', `kubewright cannot ${parts.join(', and cannot ')}`, {
-    details: [...lines, ...offers.map(lineOf)],
+    details: [...oncePerCause([...lines]), ...offers.map(lineOf)],
     hint: [...hints].join('; '),
+  });
+}
+
+/** A server that is unreachable fails in the same way for each path. A file that it lacks keeps its own line. */
+function oncePerCause(lines: readonly string[]): readonly string[] {
+  const causeOf = (line: string): string => line.replaceAll(/(:\/\/[^/\s]+)\S*(?= could not be downloaded:)/g, '$1');
+  return [...new Set(lines.map(causeOf))].map((cause) => {
+    const [first = cause, ...others] = lines.filter((line) => causeOf(line) === cause);
+    return others.length === 0 ? first : `${first}; the same for ${count(others.length, 'more download')}`;
   });
 }
 

@@ -46,6 +46,20 @@ const graph = () =>
 const obtain = (...names: readonly ArtifactName[]) => ensureGraph(graph(), names, { signal: never });
 const pathEnding = (end: string): string => [...upstream.files.keys()].find((path) => path.endsWith(end)) ?? '';
 
+it('reports an unreachable server once, and without a warning of Node', async () => {
+  const closed = await startUpstream();
+  await closed.close();
+  const warnings: string[] = [];
+  const onWarning = ({ name }: Error): void => void warnings.push(name);
+  process.on('warning', onWarning);
+  const sites = { ...closed.sites, isClosed: true };
+  const unreachable = makerGraph('upstream', known, { root: join(root, 'cache'), sites, trust });
+  const error = await ensureGraph(unreachable, clusterArtifacts, { signal: never }).catch((cause: unknown) => cause);
+  process.off('warning', onWarning);
+  expect.soft(warnings).toEqual([]);
+  expect(error).toMatchObject({ details: [expect.stringMatching(/ECONNREFUSED.*; the same for \d+ more downloads$/)] });
+});
+
 describe('a mirror', () => {
   const MIRROR = 'https://mirror.example.com/all';
 
