@@ -3,7 +3,7 @@ import { demoSource } from './demo-source.ts';
 
 it.each([
   [true, 'upstream', /servers are reachable.* downloads .* about a minute/],
-  [false, 'go', /are unreachable.* builds .* about 15 minutes/],
+  [false, 'go', /are unreachable.* builds .* 15 to 35 minutes/],
 ])(
   'with an empty cache and reachable publishers: %s, the demo takes source %s and says how long that takes',
   async (isReachable, maker, words) => {

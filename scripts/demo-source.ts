@@ -6,7 +6,7 @@ const WORK: Readonly<Record<MakerName, string>> = {
   upstream:
     'downloads programs and images from their publishers. ' +
     'They have some hundred megabytes, which takes about a minute at 100 Mbit/s',
-  go: 'builds programs and images from Go modules. That takes about 15 minutes on 2 cores, once',
+  go: 'builds programs and images from Go modules. That takes 15 to 35 minutes on 2 cores, once',
 };
 
 /** The source of the demo's programs and images, with a sentence on the reason and the time that it takes. */

@@ -21,6 +21,7 @@ export const wordsOf = ({ words, hasPreflight }: AllowList): readonly AllowWord[
 
 /** Throws `usage` unless the list has this word, and the word has the name that it needs. */
 export function checkWord(list: AllowList, consent: Consent): void {
+  if (list.ignored?.includes(consent.code) === true) return;
   const word = list.words.find(({ code }) => code === consent.code);
   // Any rule counts, because it may have been a warning in an earlier release.
   const isRule = list.hasPreflight === true && isOfPreflight(consent);

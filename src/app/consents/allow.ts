@@ -12,6 +12,8 @@ export interface AllowWord {
 export interface AllowList {
   readonly commands: readonly string[];
   readonly words: readonly AllowWord[];
+  /** Codes that earlier releases offered. They permit nothing, and are no error. */
+  readonly ignored?: readonly string[];
   /** The commands also accept the code of each rule of preflight. */
   readonly hasPreflight?: true;
   /** A word without its name is no error, because scripts for earlier releases may have one. It permits nothing. */

@@ -122,7 +122,7 @@ function lockedMaker(maker: MakerName | undefined): ChosenMaker | undefined {
 }
 
 const COST: Readonly<Record<MakerName, string>> = {
-  go: 'the first build takes about 15 minutes on 2 cores',
+  go: 'the first build takes 15 to 35 minutes on 2 cores',
   upstream: 'the first download has some hundred megabytes',
 };
 

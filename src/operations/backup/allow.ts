@@ -13,5 +13,9 @@ export const restoreAllows: AllowList = {
 
 export const recoverAllows: AllowList = {
   commands: ['recover'],
-  words: [{ code: 'recover', takes: '=CLUSTER', meaning: 'confirm the recovery, with --yes' }, ...workloadWords],
+  words: [
+    { code: 'recover', takes: '=CLUSTER', meaning: 'confirm the recovery, with --yes' },
+    ...workloadWords.filter(({ code }) => code !== 'blocked-drain'),
+  ],
+  ignored: ['blocked-drain'],
 };

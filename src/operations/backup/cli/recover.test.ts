@@ -33,6 +33,11 @@ const run = (world: ReturnType<typeof recovering>, words: readonly string[], opt
   runOnBench(['recover', ...words], { verbs: world.verbs, ...options });
 
 describe('recover', () => {
+  it('does not offer blocked-drain, but accepts it from older scripts', async () => {
+    expect((await run(recovering(), ['--help'])).stdout).not.toContain('blocked-drain');
+    expect((await run(recovering(), ['--dry-run', '--allow', 'blocked-drain'])).exitCode).toBe(0);
+  });
+
   it('with --dry-run shows the plan and changes nothing', async () => {
     const world = recovering();
     const { stdout, exitCode } = await run(world, ['--dry-run', '--dead', 'cp-2,cp-3']);
