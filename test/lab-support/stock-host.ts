@@ -24,7 +24,7 @@ const EXTRAS: Traits = {
   script: `${addCloudUser(USER)}\nsystemctl --quiet disable docker.service docker.socket containerd.service`,
 };
 
-export function stockHostRootfs(system: BuiltSystem): Promise<string> {
+function stockHostRootfs(system: BuiltSystem): Promise<string> {
   return ensureRootfs({ system, isVm: true, extras: EXTRAS }, { signal: new AbortController().signal });
 }
 
