@@ -16,14 +16,13 @@ function stockHost({ hasModule = true } = {}) {
     mkdirSync(dirname(path(name)), { recursive: true });
     writeFileSync(path(name), `${value}\n`);
   };
-  const run = async (program: string) => {
-    if (program === 'rmmod') rmSync(path('net.bridge'), { recursive: true });
-    else if (hasModule) for (const name of ['ip', 'ip6', 'arp']) set(`net.bridge.bridge-nf-call-${name}tables`, 1);
+  const modprobe = async () => {
+    if (hasModule) for (const name of ['ip', 'ip6', 'arp']) set(`net.bridge.bridge-nf-call-${name}tables`, 1);
     return hasModule;
   };
   const stock = { [INSTANCES]: 128, [WATCHES]: 2_000_000, 'kernel.panic': 0, 'vm.overcommit_memory': 0 };
   for (const [name, value] of Object.entries(stock)) set(name, value);
-  const kernel = { settings, recordFile: join(settings, 'run/kernel.json'), run };
+  const kernel = { settings, recordFile: join(settings, 'run/kernel.json'), modprobe };
   const told: string[] = [];
   const tell = (line: string) => void told.push(line);
   return { kernel, get, set, told, up: () => prepareKernel(kernel, tell), down: () => restoreKernel(kernel, tell) };
@@ -40,7 +39,7 @@ it('lists every change before the first one, and only once', async () => {
     'the lab raises fs.inotify.max_user_instances from 128 to 8192',
     'its machines may change kernel.panic from 0 to 10',
     'its machines may change vm.overcommit_memory from 0 to 1',
-    "the lab loads the module br_netfilter, and turns it off for the host's own bridges",
+    "the lab loads the module br_netfilter until the next boot, and turns it off for the host's own bridges",
   ]);
   expect([INSTANCES, WATCHES, FILTER].map(get)).toEqual(['8192', '2000000', '0']);
 });
@@ -51,7 +50,7 @@ it('restores the values from before the first lab', async () => {
   set('kernel.panic', 10);
   await up();
   await down();
-  expect([INSTANCES, 'kernel.panic', FILTER].map(get)).toEqual(['128', '0', undefined]);
+  expect([INSTANCES, 'kernel.panic', FILTER].map(get)).toEqual(['128', '0', '0']);
   set('kernel.panic', 10);
   await down();
   expect(get('kernel.panic')).toBe('10');
@@ -69,10 +68,18 @@ it('keeps what somebody has set meanwhile', async () => {
 
 it('leaves a module alone that was loaded before', async () => {
   const { kernel, get, up, down } = stockHost();
-  await kernel.run('modprobe');
+  await kernel.modprobe();
   await up();
   await down();
   expect(get(FILTER)).toBe('1');
+});
+
+it("frees the host's bridges after a run that died right after modprobe", async () => {
+  const { kernel, get, up } = stockHost();
+  const modprobe = () => kernel.modprobe().then(() => Promise.reject(new Error('killed')));
+  await expect(prepareKernel({ ...kernel, modprobe }, () => undefined)).rejects.toThrow('killed');
+  await up();
+  expect(get(FILTER)).toBe('0');
 });
 
 it('continues on a kernel without the module', async () => {

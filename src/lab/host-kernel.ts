@@ -10,8 +10,8 @@ export interface HostKernel {
   readonly settings: string;
   /** Has the values from before the first lab. */
   readonly recordFile: string;
-  /** Returns false if the program fails. */
-  readonly run: (program: 'modprobe' | 'rmmod', module: string) => Promise<boolean>;
+  /** Returns false if it fails. */
+  readonly modprobe: (module: string) => Promise<boolean>;
 }
 
 type Tell = (message: string) => void;
@@ -36,12 +36,13 @@ const MODULE = 'br_netfilter';
 /** The module brings these switches, turned on, and so would send the host's own bridges through its firewall. */
 const BRIDGE_SWITCHES = ['iptables', 'ip6tables', 'arptables'].map((name) => `net.bridge.bridge-nf-call-${name}`);
 
-const recordSchema = z.object({ before: z.record(z.string(), z.string()), hasLoadedModule: z.boolean() });
+/** `isLoading`: a killed run may have loaded the module, and left its switches on. */
+const recordSchema = z.object({ before: z.record(z.string(), z.string()), isLoading: z.boolean().default(false) });
 type KernelRecord = z.infer<typeof recordSchema>;
 
 /** Lists what changes for lab containers, records the old values, and then changes them. It lowers no limit. */
 export async function prepareKernel(kernel: HostKernel, tell: Tell): Promise<void> {
-  const { before, hasLoadedModule } = await readRecord(kernel);
+  const { before, isLoading } = await readRecord(kernel);
   const raised: (readonly [name: string, value: string])[] = [];
   for (const [name, value] of LAB_VALUES) {
     const now = await readSetting(kernel, name);
@@ -53,29 +54,28 @@ export async function prepareKernel(kernel: HostKernel, tell: Tell): Promise<voi
     if (isLimit) raised.push([name, value]);
   }
   const lacksModule = (await readSwitches(kernel)).every((value) => value === undefined);
-  if (lacksModule) tell(`the lab loads the module ${MODULE}, and turns it off for the host's own bridges`);
-  await writeRecord(kernel, { before, hasLoadedModule: hasLoadedModule || lacksModule });
+  if (lacksModule)
+    tell(`the lab loads the module ${MODULE} until the next boot, and turns it off for the host's own bridges`);
+  await writeRecord(kernel, { before, isLoading: isLoading || lacksModule });
   for (const [name, value] of raised) await writeSetting(kernel, name, value);
-  if (!lacksModule) return;
-  if (await kernel.run('modprobe', MODULE)) for (const name of BRIDGE_SWITCHES) await writeSetting(kernel, name, '0');
-  else {
-    await writeRecord(kernel, { before, hasLoadedModule: false });
-    tell(`modprobe ${MODULE} has failed, so flannel cannot run in lab containers`);
-  }
+  if (!lacksModule && !isLoading) return;
+  if (await kernel.modprobe(MODULE)) for (const name of BRIDGE_SWITCHES) await writeSetting(kernel, name, '0');
+  else tell(`modprobe ${MODULE} has failed, so flannel cannot run in lab containers`);
+  await writeRecord(kernel, { before, isLoading: false });
 }
 
-/** Restores what still has the lab's value. Any other value is somebody's later choice. */
+/**
+ * Restores what still has the lab's value. Any other value is somebody's later choice.
+ * The module stays, because the kernel does not show whether other containers have begun to use it.
+ */
 export async function restoreKernel(kernel: HostKernel, tell: Tell): Promise<void> {
-  const { before, hasLoadedModule } = await readRecord(kernel);
+  const { before } = await readRecord(kernel);
   for (const [name, value] of LAB_VALUES) {
     const old = before[name];
     if (old === undefined || (await readSetting(kernel, name)) !== value) continue;
     await writeSetting(kernel, name, old);
     tell(`restored ${name} to ${old}`);
   }
-  // `modprobe --remove` would also unload the module `bridge`, which deletes all bridges of the host.
-  if (hasLoadedModule && (await readSwitches(kernel)).every((value) => value === '0'))
-    tell((await kernel.run('rmmod', MODULE)) ? `unloaded ${MODULE}` : `${MODULE} cannot be unloaded`);
   await rm(kernel.recordFile, { force: true });
 }
 
@@ -98,7 +98,7 @@ async function writeSetting(kernel: HostKernel, name: string, value: string): Pr
 async function readRecord({ recordFile }: HostKernel): Promise<KernelRecord> {
   const text = await readFile(recordFile, 'utf8').catch(allowMissing);
   try {
-    return text === undefined ? { before: {}, hasLoadedModule: false } : recordSchema.parse(JSON.parse(text));
+    return text === undefined ? { before: {}, isLoading: false } : recordSchema.parse(JSON.parse(text));
   } catch (cause) {
     throw new AppError('lab-failed', `${recordFile} is damaged`, {
       hint: 'delete it. The kernel settings of this host then stay as they are until its next boot',

@@ -15,8 +15,8 @@ const LOCK = { directory: join(SHARED, 'lock'), subject: 'this host for a lab' }
 const KERNEL: HostKernel = {
   settings: '/proc/sys',
   recordFile: join(SHARED, 'kernel.json'),
-  run: (program, module) =>
-    runProgram(program, [module], { env: { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` } }).then(
+  modprobe: (module) =>
+    runProgram('modprobe', [module], { env: { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` } }).then(
       () => true,
       () => false,
     ),

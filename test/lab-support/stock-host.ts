@@ -10,12 +10,12 @@ import { addCloudUser, type Traits } from '../../src/lab/systems/traits.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { quote } from '../../src/shell/quote.ts';
 import { ROOT } from './kubewright.ts';
-import { read } from './on-machine.ts';
+import { sshArguments } from '../../src/lab/lab-ssh.ts';
 import { raiseLab, type Machine, type TestLab } from './test-lab.ts';
 
 const USER = 'ada';
 const [NVM, CHECKOUT] = [`/home/${USER}/.nvm/bin`, `/home/${USER}/kubewright`];
-const SLOW = { deadlineMs: 20 * 60_000 };
+const DEADLINE_MS = 20 * 60_000;
 
 /** Docker and ufw are installed, but off. */
 const EXTRAS: Traits = {
@@ -52,8 +52,15 @@ export async function addStockHost(lab: TestLab, system: BuiltSystem): Promise<M
   return (await raiseLab(lab)).at(-1)!;
 }
 
-export const asRoot = (host: Machine, ...lines: readonly string[]): Promise<string> =>
-  read(host, ['set -e', ...lines].join('\n'), SLOW);
+/** It has no keepalives, because an emulated machine may be silent for long. */
+export async function asRoot(host: Machine, ...lines: readonly string[]): Promise<string> {
+  const script = ['set -e', ...lines].join('\n');
+  const shared = ['ControlMaster=auto', 'ControlPersist=60', `ControlPath=${labPaths(host.lab).directory}/%h`];
+  const args = [...shared.flatMap((option) => ['-o', option]), ...sshArguments(host, [script])];
+  const { exitCode, stdout, stderr } = await runProgram('ssh', args, { deadlineMs: DEADLINE_MS, expect: 'any' });
+  if (exitCode !== 0) throw new Error(`on ${host.name}: exit code ${exitCode} of ${script}\n${stdout}${stderr}`);
+  return stdout;
+}
 
 /** Runs shell in the checkout, as a user with sudo whose Node is only on their own PATH. */
 export function asUser(host: Machine, script: string): Promise<string> {
@@ -62,7 +69,8 @@ export function asUser(host: Machine, script: string): Promise<string> {
 }
 
 /** These change by themselves. */
-const COUNTERS = /^(fs\.(.*-(nr|state)|quota\.)|kernel\.(random\.|ns_last_pid|pty\.nr)|.*nf_conntrack_count)/;
+const COUNTERS =
+  /^(fs\.(.*-(nr|state)|quota\.)|kernel\.(random\.|ns_last_pid|pty\.nr|tainted|perf_event_max)|.*rss_key|.*nf_conntrack_count)/;
 
 export interface HostState {
   readonly sysctls: Readonly<Record<string, string>>;

@@ -17,6 +17,13 @@ const WORKER = { name: 'w-1', address: '10.88.151.21', role: 'worker' } as const
 const FILTER = 'net.bridge.bridge-nf-call-iptables';
 const ROUTED = ['-i eth0 -o kw0-br', '-i kw0-br -o eth0'].map((way) => `FORWARD ${way} -j ACCEPT`);
 
+/** Only the pods that every node needs run under emulation. */
+const SETTINGS = {
+  machines: {},
+  addons: { metricsServer: { enabled: false } },
+  dns: { nodeSelector: { 'node-role.kubernetes.io/control-plane': '' } },
+};
+
 const folder = scratchDirectory();
 let [host, controlPlane] = [] as unknown as [Machine, Machine];
 let before: HostState;
@@ -31,6 +38,7 @@ async function lab(words: string): Promise<string> {
 const labUp = (workers: number) => lab(`up --control-planes 0 --workers ${workers} --subnet ${INNER.subnet}`);
 
 async function labDown(): Promise<void> {
+  await asRoot(host, ...ROUTED.map((rule) => `iptables -D ${rule} || :`));
   await lab('down --name demo');
   // Modules that the kernel has loaded on demand add settings.
   expect(await stateOf(host)).toMatchObject(before);
@@ -38,8 +46,10 @@ async function labDown(): Promise<void> {
 
 async function kubewright(name: string, nodes: readonly object[], ...words: readonly string[]): Promise<string> {
   const file = join(folder, `${name}.yaml`);
-  await writeClusterFile(OUTER.name, file, {}, { nodes, machines: {}, addons: { metricsServer: { enabled: false } } });
-  const { stdout, seconds } = await mustKubewright([...words, '-f', file], { env: { KUBEWRIGHT_TIMEOUT_FACTOR: '5' } });
+  await writeClusterFile(OUTER.name, file, {}, { nodes, ...SETTINGS });
+  const { stdout, seconds } = await mustKubewright([...words, '-f', file], {
+    env: { KUBEWRIGHT_TIMEOUT_FACTOR: '10' },
+  });
   console.log(`${words.join(' ')}: ${Math.round(seconds)} s`);
   return stdout;
 }
@@ -50,7 +60,7 @@ async function connectLabs(): Promise<void> {
   const key = quote(readFileSync(`${identityFile}.pub`, 'utf8'));
   await asRoot(
     host,
-    ...ROUTED.map((rule) => `iptables -I ${rule}`),
+    ...ROUTED.map((rule) => `iptables -C ${rule} || iptables -I ${rule}`),
     'sysctl net.ipv4.conf.kw0-br.forwarding=1',
     `printf %s ${key} >> ${INNER.folder}/machines/w-1/root/root/.ssh/authorized_keys`,
   );
@@ -75,13 +85,18 @@ async function plannedInit(): Promise<string> {
 function runsKubernetes(): void {
   let init = '';
 
-  it('has a machine that joins a cluster, and whose pods reach services', async () => {
+  const first = { name: 'cp-1', address: '10.88.150.11', role: 'control-plane' };
+
+  it('has a machine that passes our preflight as a control plane', async () => {
     await lab('cut demo/w-2');
     await connectLabs();
     init = await plannedInit();
-    const first = { name: controlPlane.name, address: controlPlane.address, role: controlPlane.role };
-    // CoreDNS then stays on the faster node.
-    await kubewright('cluster', [first], 'apply', '--yes', '--no-verify');
+    expect(init).toContain('kind: InitConfiguration');
+  });
+
+  it('has a machine that joins a cluster, and whose pods reach services', async () => {
+    // The guest has no time service.
+    await asRoot(host, `date -s @${Date.now() / 1000}`);
     await kubewright('cluster', [first, WORKER], 'apply', '--yes', '--no-verify');
     const report = JSON.parse(await kubewright('cluster', [first, WORKER], 'verify', '-o', 'json')) as object;
     expect(report).toMatchObject({ ok: true, unknown: [] });
@@ -94,7 +109,6 @@ function runsKubernetes(): void {
     expect(await asRoot({ ...WORKER, lab: OUTER.name, name: 'inner' }, `${script} 2>&1`)).toMatch(
       /WARNING SystemVerification.*kernel config/,
     );
-    await asRoot(host, ...ROUTED.map((rule) => `iptables -D ${rule}`));
   });
 }
 
@@ -125,12 +139,12 @@ describe.each(['debian-12', 'debian-13'] as const)('a lab on a stock %s', (syste
     expect(await asRoot(host, `sysctl -n ${FILTER}`)).toBe('0\n');
     await lab('cut demo/w-1');
     await lab('start demo/w-1');
-    await labDown();
-    expect((await stateOf(host)).sysctls[FILTER]).toBeUndefined();
   });
 
+  it('leaves a host without Docker as it was', labDown);
+
   it('has machines that reach each other, although Docker and ufw drop forwarded packets', async () => {
-    await asRoot(host, 'ufw allow 22/tcp', 'ufw --force enable', 'systemctl start docker');
+    await asRoot(host, 'rmmod br_netfilter', 'ufw allow 22/tcp', 'ufw --force enable', 'systemctl start docker');
     before = await stateOf(host);
     expect(before.firewall).toContain('-P FORWARD DROP');
     expect(before.sysctls[FILTER]).toBe('1');
