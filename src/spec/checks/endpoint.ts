@@ -29,6 +29,7 @@ export const checkEndpoint: Check = (file) => {
       ? []
       : [
           ...ofNode(file, 'virtualAddress', virtualAddress),
+          ...ofLogin(file, virtualAddress),
           ...unusable(file, virtualAddress),
           ...boundElsewhere(file, virtualAddress),
         ]),
@@ -51,6 +52,15 @@ function ofNode(file: PartlyClusterFile, key: string, host: string | undefined):
           message: `${host} belongs to node ${nodeWords(owner)}`,
         },
       ];
+}
+
+/** An external address may also forward a port to SSH, but the virtual one moves between machines. */
+function ofLogin(file: PartlyClusterFile, address: string): readonly SpecFinding[] {
+  const owner = placedNodes(file).find(({ node }) => node.ssh?.host === address && node.address !== address);
+  if (owner === undefined) return [];
+  const message = `${address} is the SSH address of node ${nodeWords(owner)}`;
+  const fix = "choose a free address, or write the node's own address as its ssh.host";
+  return [{ code: 'endpoint-of-node', path: VIRTUAL_ADDRESS, message, fix }];
 }
 
 function unusable({ spec }: PartlyClusterFile, address: string): readonly SpecFinding[] {

@@ -172,6 +172,18 @@ it.each([
   expect(reasons(found, await load(text))).toBe('');
 });
 
+it("adopt keeps none of Kubespray's defaults from the file if the cluster has other values", async () => {
+  const cluster = both(
+    flag('etcd', 'heartbeat-interval', '120'),
+    flag('kube-scheduler', 'bind-address', '0.0.0.0'),
+  )(found);
+  const completed = (file: typeof draft) =>
+    readCluster(file, { found: cluster, snapshot }, new Notes()).loaded!.cluster.wide;
+  const { text } = await importWith({ cluster_name: 'demo' });
+  expect(text).toContain('heartbeat-interval: "250"');
+  expect(completed(await load(text))).toEqual(completed(draft));
+});
+
 it("import and adopt agree on the --allow for Kubespray's defaults", async () => {
   const { report } = await importWith({});
   const { flags, report: checked } = await checkOn(world);

@@ -23,6 +23,16 @@ it('starts with what a new cluster lacks, and only counts variables without a co
   expect(report).toMatchInlineSnapshot(`
     "left out: dashboard_enabled, cert_manager_enabled, cert_manager_dns_config  group_vars/all.yml:8 and 2 other places  import does not convert this add-on. Add it under spec.addons
     note: b-1: neither in kube_node nor in kube_control_plane, so not in spec.nodes
+    note: a new cluster differs from these defaults of Kubespray
+      reserved resources: none, instead of 600m CPU, 768Mi memory, disk and PIDs
+      shutdown: a node takes its pods out of their services, instead of the kubelet's grace period of 60s
+      drains: the defaults of spec.rollout.drain, instead of 300s for a pod and 360s for a node
+      CoreDNS: no autoscaler. Set spec.dns.replicas
+      SELinux: not set to permissive. If your machines enforce it, set spec.machines.selinux
+      kubelets: no protectKernelDefaults, so they set the same kernel settings themselves
+      API servers: they reach kubelets by address instead of by DNS name
+      containerd: by default, pods need no capability for ping and for ports below 1024
+      Calico: the defaults of the preset, which include usage reports
     converted: kube_version, kube_proxy_mode
     not listed: 9 variables without a consequence
     verdict: import found nothing that blocks adopt. adopt --check decides
@@ -46,6 +56,7 @@ it.each([
   ['', THREE, []],
   ['kube_network_plugin: cilium', THREE, ['needs --allow adopt-untried']],
   ['kube_version: 1.34.1', THREE, ['needs --allow readiness-pause']],
+  ['', THREE.replace('w-1 ', 'w-1 kube_version=1.34.1 '), ['needs --allow readiness-pause']],
   ['kube_version: ""', THREE, ['may need --allow adopt-untried', 'may need --allow readiness-pause']],
   ['kube_vip_enabled: "{{ a | bool }}"', THREE, ['may need --allow adopt-untried']],
   ['', HOSTS, ['needs --allow adopt-untried', 'needs --allow api-pause']],

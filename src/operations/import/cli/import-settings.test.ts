@@ -55,7 +55,9 @@ it('carries settings over, for all nodes or for one, and leaves out those that t
     apiServer: {
       extraArgs: { 'enable-admission-plugins': 'NodeRestriction,AlwaysPullImages', 'max-requests-inflight': 800 },
     },
-    etcd: { extraArgs: { 'quota-backend-bytes': '4294967296' } },
+    controllerManager: { extraArgs: { 'bind-address': '::', 'node-monitor-grace-period': '40s' } },
+    scheduler: { extraArgs: { 'bind-address': '::' } },
+    etcd: { extraArgs: expect.objectContaining({ 'quota-backend-bytes': '4294967296' }) },
   });
   expect(spec).toMatchObject({
     endpoint: { external: '192.0.2.100:8443' },

@@ -29,6 +29,7 @@ describe('import', () => {
     const { spec } = await imported({ 'hosts.ini': HOSTS, 'group_vars/k8s_cluster.yml': variables.join('\n') });
     expect(spec?.['dns']).toEqual({
       domain: 'prod.example',
+      address: '10.233.0.3',
       replicas: 3,
       resources: { requests: { cpu: '100m', memory: '70Mi' }, limits: { memory: '1Gi' } },
       upstreams: ['192.0.2.53'],
@@ -62,11 +63,33 @@ describe('import', () => {
           plugin: flannel
           podCIDR: 10.233.64.0/18
           serviceCIDR: 10.233.0.0/18
+        dns:
+          address: 10.233.0.3
+          resources:
+            requests:
+              cpu: 100m
+              memory: 70Mi
+            limits:
+              memory: 300Mi
         addons:
           metricsServer:
             enabled: false
         ssh:
           user: ops
+        controlPlane:
+          controllerManager:
+            extraArgs:
+              bind-address: "::"
+              node-monitor-grace-period: 40s
+          scheduler:
+            extraArgs:
+              bind-address: "::"
+          etcd:
+            extraArgs:
+              heartbeat-interval: "250"
+              election-timeout: "5000"
+              snapshot-count: "100000"
+              auto-compaction-retention: "8"
         kubelet:
           listenOn: node-address
         nodes:
@@ -83,10 +106,19 @@ describe('import', () => {
       "
     `);
     expect(report).toMatchInlineSnapshot(`
-      "left out: metallb_enabled  group_vars/k8s_cluster.yml:2  import does not convert this add-on. Add it under spec.addons
+      "left out: metallb_enabled  group_vars/k8s_cluster.yml:2  import takes only the pools on layer 2 in metallb_config. Write addresses in spec.addons.loadBalancer, and other settings as values of spec.addons.charts.metallb
       note: cp-1: no ip in the inventory. Kubespray took the address of the default route, so check the address in the file
       note: db: only etcd runs here, so these hosts are not in spec.nodes. kubewright does not log in to them
       note: cp-1: no etcd member runs here. kubewright runs one on every control plane
+      note: a new cluster differs from these defaults of Kubespray
+        reserved resources: none, instead of 600m CPU, 768Mi memory, disk and PIDs
+        shutdown: a node takes its pods out of their services, instead of the kubelet's grace period of 60s
+        drains: the defaults of spec.rollout.drain, instead of 300s for a pod and 360s for a node
+        CoreDNS: no autoscaler. Set spec.dns.replicas
+        SELinux: not set to permissive. If your machines enforce it, set spec.machines.selinux
+        kubelets: no protectKernelDefaults, so they set the same kernel settings themselves
+        API servers: they reach kubelets by address instead of by DNS name
+        containerd: by default, pods need no capability for ping and for ports below 1024
       TODO for a new cluster: version, address. adopt asks the running cluster
       converted: kube_network_plugin, kube_proxy_mode
       not listed: 3 variables without a consequence
@@ -236,7 +268,9 @@ describe('import', () => {
       'hosts.ini': HOSTS,
       'group_vars/all.yml': 'dns_domain: "{{ cluster_name }}"\nmetallb_enabled: false',
     });
-    expect(report).toMatch(/^(note: .*\n)+converted: kube_version\nnot listed: 2 variables with Kubespray's default\n/);
+    expect(report).toMatch(
+      /^(note: .*\n)+( {2}.*\n)+converted: kube_version\nnot listed: 2 variables with Kubespray's default\n/,
+    );
   });
 
   it.each<[Files, string]>([

@@ -19,23 +19,26 @@ export async function runImport(this: CliContext, { out, ...flags }: ImportFlags
   const { terminal } = this;
   const { importInventory } = await this.verbs.import();
   const imported = await importInventory(inventory, { ...flags, signal: this.interruption.signal });
-  const { text, nodeCount, leftOut, notes, converted } = imported;
+  const { text, nodeCount, leftOut, notes, otherDefaults, converted } = imported;
   const isFile = out !== STANDARD_OUTPUT;
   if (isFile) await writeNewClusterFile(out, text);
   else terminal.stdout.write(text);
   for (const { names, places, why } of leftOut)
     say(terminal, `left out: ${names.join(', ')}  ${placeOf(places)}  ${why}`);
   for (const note of notes) say(terminal, `note: ${note}`);
+  if (otherDefaults.length > 0) say(terminal, 'note: a new cluster differs from these defaults of Kubespray');
+  for (const line of otherDefaults) say(terminal, `  ${line}`);
   const todos = imported.todos.filter(({ keyForAdopt }) => keyForAdopt === undefined);
   for (const todo of todos) say(terminal, `${isFile ? `${out}:` : 'line '}${todo.line}: TODO: ${todo.text}`);
   for (const line of adoptTodoLines(imported)) say(terminal, line);
   if (converted.length > 0) say(terminal, `converted: ${converted.join(', ')}`);
   for (const line of countLines(imported)) say(terminal, line);
   const check = `kubewright adopt --check -f ${quote(out)}`;
+  const next = todos.length === 0 ? check : `resolve ${count(todos.length, 'TODO')}, then run ${check}`;
   if (isFile)
     say(
       terminal,
-      `wrote ${out} with ${count(nodeCount, 'node')}; next: ${todos.length === 0 ? check : `resolve ${count(todos.length, 'TODO')}, then run ${check}`}`,
+      `wrote ${out} with ${count(nodeCount, 'node')}${imported.isVersionRejected ? '' : `; next: ${next}`}`,
     );
   for (const line of verdictLines(imported)) say(terminal, line);
 }

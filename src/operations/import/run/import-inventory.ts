@@ -1,11 +1,12 @@
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { minors } from '../../../catalogue/catalogue.ts';
+import { defaultVersion, everyRelease, minorOf, minors, release } from '../../../catalogue/catalogue.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import type { VariableFiles } from '../inventory/ansible/host-variables.ts';
 import { readSources } from '../inventory/ansible/read-sources.ts';
 import { convertInventory, type Imported } from '../inventory/kubespray/convert-inventory.ts';
 import { addKubesprayGroups } from '../inventory/kubespray/groups.ts';
+import type { Installed } from '../inventory/kubespray/versions.ts';
 import { InventoryFiles } from './inventory-files.ts';
 
 interface ImportRequest {
@@ -47,7 +48,20 @@ export async function importInventory(path: string, { signal, name, playbookDir 
     inventory.notes.push(
       `skipped ${files.skipped.join(', ')}, as Ansible does: no group or host has this name, or another file or folder for it comes first`,
     );
-  return convertInventory(inventory, variables, { path, folder: resolve(folder), name, minors, home: homedir() });
+  return convertInventory(inventory, variables, {
+    path,
+    folder: resolve(folder),
+    name,
+    installedWith,
+    minors,
+    home: homedir(),
+  });
+}
+
+/** Only the kubeadm of a release knows its etcd, so a recorded release of the same minor version stands in. */
+function installedWith(kubernetes: string): Installed {
+  return (everyRelease.findLast(({ minor }) => minor === minorOf(kubernetes)?.minor) ?? release(defaultVersion))
+    .versions;
 }
 
 /** Playbooks are usually one or two folders above their inventory. */

@@ -17,7 +17,9 @@ import { Draft, withText } from './draft.ts';
 import { isDefault } from './is-default.ts';
 import { leftOutOf, shownName, type LeftOut } from './left-out.ts';
 import { Machine, type Found } from './machine.ts';
+import { otherDefaultsOf } from './other-defaults.ts';
 import { consentsOf, obstaclesOf, type NeededConsent, type Obstacle } from './verdict.ts';
+import { kubernetesOf, leaveVersions, whyVersionBlocks, type Installed } from './versions.ts';
 import { writeDraft, type WrittenDraft } from './write-draft.ts';
 
 const OF_HOSTS = /^(ansible_|(access_)?ip6?$|etcd_member_name$)/;
@@ -27,6 +29,8 @@ export interface Imported extends WrittenDraft {
   readonly nodeCount: number;
   /** Skipped input, and differences between the cluster and the file, one line each. */
   readonly notes: readonly string[];
+  /** Defaults of Kubespray that a new cluster does not have, one line each. */
+  readonly otherDefaults: readonly string[];
   readonly leftOut: readonly LeftOut[];
   /** The number of definitions that only repeat a default of Kubespray. */
   readonly defaultCount: number;
@@ -35,6 +39,7 @@ export interface Imported extends WrittenDraft {
   /** The other variables that are in the file, without those for addresses and logins. */
   readonly converted: readonly string[];
   readonly obstacles: readonly Obstacle[];
+  readonly isVersionRejected: boolean;
   readonly consents: readonly NeededConsent[];
   /** Variables that may exist and were not read, one line each. They could change every part of a verdict. */
   readonly unread: readonly string[];
@@ -47,13 +52,14 @@ interface ConvertOptions extends LoadOptions {
   readonly folder: string;
   /** Of the cluster. */
   readonly name: string | undefined;
+  readonly installedWith: (kubernetes: string) => Installed;
 }
 
 /** Makes a cluster file from an inventory that has Kubespray's groups. Throws `inventory-invalid`. */
 export function convertInventory(
   inventory: Inventory,
   files: readonly VariableFiles[],
-  { path, folder, name: clusterName, ...loadOptions }: ConvertOptions,
+  { path, folder, name: clusterName, installedWith, ...loadOptions }: ConvertOptions,
 ): Imported {
   const draft = new Draft();
   const dictionariesOf = readHostVariables(inventory, files);
@@ -87,15 +93,19 @@ export function convertInventory(
   draftDualStack(draft, nodes, first);
   draftPresets(draft, first);
   draftSystem(draft, nodes, first);
+  leaveVersions(draft, [...nodes, etcd], installedWith(kubernetesOf(first)));
   const written = writeDraft(draft, loadOptions);
+  const isVersionRejected = draft.rejected.some(({ code }) => code === 'version-unknown');
   const hasSettings = [...inventory.definitions].some(({ name }) => !OF_HOSTS.test(name));
   return {
     ...written,
     ...fatesOf(inventory, draft, nodes, machines.filter(isEtcdMember)),
     nodeCount: nodes.length,
     notes: [...differencesOf(machines, first), ...new Set(draft.notes), ...inventory.notes],
-    obstacles: obstaclesOf(machines, draft),
-    consents: consentsOf(machines, first),
+    otherDefaults: otherDefaultsOf(draft, nodes, first),
+    obstacles: obstaclesOf(machines, draft, whyVersionBlocks(first, loadOptions.minors)),
+    isVersionRejected,
+    consents: isVersionRejected ? [] : consentsOf(machines, first),
     unread: hasSettings || inventory.unread.length > 0 ? inventory.unread : [NO_VARIABLES],
   };
 }

@@ -1,6 +1,7 @@
 import { daysOfPeriod, LIFETIME_DAYS, RENEWAL_DAYS } from '../../../../model/certificates.ts';
 import { DEFAULT_DNS_DOMAIN } from '../../../../model/dns.ts';
 import { ALL_NODES } from '../../../../model/kubelet-filter.ts';
+import { addressInRange, parseRange } from '../../../../model/ranges.ts';
 import { plainVersion } from '../../../../util/plain-version.ts';
 import { isTrue, isUnknown, textOf } from '../ansible/variable.ts';
 import { draftFiles } from './draft-files.ts';
@@ -65,6 +66,7 @@ function draftEndpoint(draft: Draft, first: Machine): void {
   // Without a load balancer, Kubespray puts the name only into the certificate.
   const external = balancer.size === 0 ? undefined : (name ?? address);
   if (external !== undefined) draftExternal(draft, external, balancer.get('port') ?? first.take('kube_apiserver_port'));
+  else if (!balancer.has('address')) for (const found of balancer.values()) draft.leave(found, 'it has no address');
   const others = [name, address, unlessVirtual(floating)].filter((found) => found !== undefined);
   draftCertSans(draft, [
     ...others.filter(({ value }) => value !== external?.value),
@@ -184,33 +186,39 @@ function draftLifetime(draft: Draft, first: Machine): void {
 
 const DNS = ['spec', 'dns'];
 
-/** Kubespray's variables for the resources of CoreDNS, with their defaults (roles/kubernetes-apps/ansible). */
-const RESOURCES = [
-  ['dns_cpu_requests', ['requests', 'cpu'], '100m'],
-  ['dns_memory_requests', ['requests', 'memory'], '70Mi'],
-  ['dns_cpu_limit', ['limits', 'cpu'], undefined],
-  ['dns_memory_limit', ['limits', 'memory'], '300Mi'],
-] as const;
+const RESOURCES = {
+  dns_cpu_requests: ['requests', 'cpu'],
+  dns_memory_requests: ['requests', 'memory'],
+  dns_cpu_limit: ['limits', 'cpu'],
+  dns_memory_limit: ['limits', 'memory'],
+};
 
 /** Writes `spec.dns`. The address of the DNS cache stays out, because a new cluster has no such cache. */
 function draftDns(draft: Draft, first: Machine): void {
   const clusterDomain = first.take('dns_domain');
   if (clusterDomain?.value !== DEFAULT_DNS_DOMAIN) draft.set([...DNS, 'domain'], clusterDomain, 'needed');
-  draft.set([...DNS, 'address'], first.take('skydns_server'));
+  draft.set([...DNS, 'address'], first.take('skydns_server') ?? thirdServiceAddress(first));
   if (['manual', 'none'].includes(textOf(first.peek('dns_mode')) ?? '')) return draftUsersDns(draft, first);
   draft.set(
     [...DNS, 'replicas'],
     asYaml(first.take(first.isOn('enable_dns_autoscaler') ? 'dns_min_replicas' : 'coredns_replicas')),
   );
-  // The file's resources replace all defaults, so one variable brings the others with it.
-  if (RESOURCES.some(([name]) => first.peek(name) !== undefined))
-    for (const [name, path, value] of RESOURCES)
-      draft.set([...DNS, 'resources', ...path], first.take(name) ?? (value && { value }));
+  for (const [name, path] of Object.entries(RESOURCES)) draft.set([...DNS, 'resources', ...path], first.take(name));
   for (const server of draft.itemsOf(first.take('upstream_dns_servers')))
     draft.set([...DNS, 'upstreams'], server, 'item');
   draftZones(draft, first);
   draftPlacement(draft, first);
-  draft.set([...DNS, 'extraPlugins'], first.take('coredns_additional_configs'));
+  const zone = first.takeSwitch('enable_coredns_k8s_external')
+    ? first.takeOrDefault('coredns_k8s_external_zone')
+    : undefined;
+  const external = zone && withText(zone, (name) => `k8s_external ${name}`);
+  draft.setLines([...DNS, 'extraPlugins'], [first.take('coredns_additional_configs'), external]);
+}
+
+function thirdServiceAddress(first: Machine): Found | undefined {
+  const range = textOf(first.peek('kube_service_addresses')) ?? '';
+  const value = parseRange(range) && addressInRange(range, 3);
+  return value === undefined ? undefined : { value };
 }
 
 /** Kubespray has the selector as a line of YAML. */

@@ -3,7 +3,7 @@ import { classifyField, classifyFlag, withValue } from '../../../../model/flag-t
 import { KERNEL_DEFAULTS } from '../../../../model/kernel-settings.ts';
 import { LISTEN_SETTINGS, ON_NODE_ADDRESS } from '../../../../model/listen-on.ts';
 import type { DocumentPath } from '../../../../spec/document-path.ts';
-import { isEmpty, isList, isUnknown, textOf } from '../ansible/variable.ts';
+import { fieldOf, isEmpty, isList, isUnknown, textOf } from '../ansible/variable.ts';
 import { usesOidcFlags } from './draft-files.ts';
 import { isControlPlane } from './draft-nodes.ts';
 import { asYaml, settingAt, withText, type Draft, type Setting } from './draft.ts';
@@ -64,8 +64,6 @@ const ETCD: Names = {
   metrics: 'etcd_metrics',
   'log-level': 'etcd_log_level',
 };
-/** etcd rejects a timeout of less than five heartbeats, so one variable brings the default of the other. */
-const ETCD_TIMING = ['etcd_heartbeat_interval', 'etcd_election_timeout'];
 const OWN_ADDRESS = /^\{\{ *(main_)?ip *\}\}$/;
 /** Only the unit of etcd gets these. */
 const ETCD_UNIT: Names = { 'cipher-suites': 'etcd_tls_cipher_suites', 'max-wals': 'etcd_max_wals' };
@@ -90,14 +88,10 @@ export function draftComponents(draft: Draft, nodes: readonly Machine[], etcd: M
   );
   if (nodes.filter(isControlPlane).every(({ groups }) => groups.has('kube_node')))
     draft.set(['spec', 'controlPlane', 'schedulable'], { value: true });
-  if (etcd.isChanged('etcd_data_dir'))
-    draft.set(['spec', 'controlPlane', 'etcd', 'dataDir'], etcd.take('etcd_data_dir'));
+  draft.set(['spec', 'controlPlane', 'etcd', 'dataDir'], etcd.take('etcd_data_dir'));
   const isUnit = etcd.peek('etcd_deployment_type') !== 'kubeadm';
-  const hasTiming = ETCD_TIMING.some((name) => etcd.peek(name) !== undefined);
-  for (const [flag, name] of Object.entries({ ...ETCD, ...(isUnit && ETCD_UNIT) })) {
-    const found = hasTiming && ETCD_TIMING.includes(name) ? etcd.takeOrDefault(name) : etcd.take(name);
-    draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], joined(found));
-  }
+  for (const [flag, name] of Object.entries({ ...ETCD, ...(isUnit && ETCD_UNIT) }))
+    draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], joined(etcd.take(name)));
   spreadWithListeners(
     draft,
     ['spec'],
@@ -145,8 +139,12 @@ function flagsOf(draft: Draft, node: Machine): readonly Setting[] {
     const flags = new Map([
       ...Object.entries(names).map(([flag, name]) => [flag, joined(node.take(name))] as const),
       ['feature-gates', joined(gateListOf(node, `kube_${word}`))] as const,
-      ...draft.entriesOf(node.take(`kube_kubeadm_${word}_extra_args`)),
     ]);
+    for (const [flag, found] of draft.entriesOf(node.take(`kube_kubeadm_${word}_extra_args`))) {
+      const replaced = flags.get(flag);
+      if (replaced !== undefined) draft.leave(replaced, `kube_kubeadm_${word}_extra_args sets the same flag`);
+      flags.set(flag, found);
+    }
     return [...flags].flatMap(([flag, found]): readonly Setting[] => {
       if (found === undefined) return [];
       const { scope } = withValue(classifyFlag(CONTROL_PLANE_PROGRAMS[component], flag), found.value);
@@ -241,17 +239,24 @@ function namedFields(draft: Draft, node: Machine): readonly Setting[] {
   ];
 }
 
-/** Kubespray writes all four amounts of a scope, so one variable brings the defaults of the others. */
+const AMOUNTS = ['kube', 'system'].flatMap((scope) =>
+  ['cpu', 'memory', 'ephemeral-storage', 'pid'].map((resource) => ({
+    name: `${scope}_${resource.replace('-', '_')}_reserved`,
+    path: [`${scope}Reserved`, resource],
+  })),
+);
+
+/** Kubespray always writes all amounts, so one setting brings the defaults of the others. */
 function reservationsOf(node: Machine): readonly Setting[] {
-  const pinsCpus = node.peek('kubelet_cpu_manager_policy') === 'static';
-  const resources = ['cpu', 'memory', 'ephemeral-storage', 'pid'];
-  return ['kube', 'system'].flatMap((scope) => {
-    const nameOf = (resource: string): string => `${scope}_${resource.replace('-', '_')}_reserved`;
-    const isNamed = resources.some((resource) => node.peek(nameOf(resource)) !== undefined);
-    if (!isNamed && !pinsCpus && !node.isOn(`${scope}_reserved`)) return [];
-    return resources.flatMap((resource) => {
-      const found = node.takeOrDefault(nameOf(resource));
-      return settingAt([`${scope}Reserved`, resource], found && withText(found));
-    });
+  const extra = node.peek('kubelet_config_extra_args');
+  const pinsCpus = (fieldOf(extra, 'cpuManagerPolicy') ?? node.peek('kubelet_cpu_manager_policy')) === 'static';
+  const hasField = ['kubeReserved', 'systemReserved', 'reservedSystemCPUs', 'reservedMemory'].some(
+    (field) => fieldOf(extra, field) !== undefined,
+  );
+  const hasGroup = node.isOn('kube_reserved') || node.isOn('system_reserved');
+  if (!pinsCpus && !hasField && !hasGroup && !AMOUNTS.some(({ name }) => node.isChanged(name))) return [];
+  return AMOUNTS.flatMap(({ name, path }) => {
+    const found = node.takeOrDefault(name);
+    return settingAt(path, found && withText(found));
   });
 }

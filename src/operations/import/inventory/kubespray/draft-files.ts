@@ -1,6 +1,6 @@
 import { parseDocument } from 'yaml';
 import type { ControlPlaneFileKey } from '../../../../model/control-plane-files.ts';
-import { isDictionary, isEmpty, isUnknown, itemsIn, textOf } from '../ansible/variable.ts';
+import { isDictionary, isUnknown, itemsIn, textOf } from '../ansible/variable.ts';
 import { plainOf, whyUnwritable, withText, type Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 
@@ -36,9 +36,7 @@ export function draftFiles(draft: Draft, first: Machine): void {
   }
   if (first.takeSwitch('kube_apiserver_use_authentication_config_file')) draftAuthentication(draft, first);
   draftAdmission(draft, first);
-  const scheduler = ['profiles', 'extenders', 'config_extra_opts']
-    .map((name) => first.take(`kube_scheduler_${name}`))
-    .map((found) => (found && isEmpty(found.value) ? undefined : found));
+  const scheduler = ['profiles', 'extenders', 'config_extra_opts'].map((name) => first.take(`kube_scheduler_${name}`));
   const [profiles, extenders, others] = scheduler.map(valueOf);
   draftFile(draft, 'scheduler', scheduler, () => ({
     apiVersion: 'kubescheduler.config.k8s.io/v1',
@@ -147,7 +145,7 @@ function pluginOf(first: Machine, name: string): AdmissionPlugin | undefined {
   if (name === 'EventRateLimit') return eventRateLimitOf(first);
   if (name === 'PodSecurity' && first.isOn('kube_pod_security_use_default')) return podSecurityOf(first);
   const from = (variable: string, configure: (value: unknown) => object): AdmissionPlugin | undefined => {
-    const found = first.isChanged(variable) ? first.take(variable) : undefined;
+    const found = first.take(variable);
     return found && { name, configuration: configure(valueOf(found)), used: [found] };
   };
   if (name === 'PodNodeSelector')
@@ -182,7 +180,7 @@ function eventRateLimitOf(first: Machine): AdmissionPlugin {
   };
 }
 
-/** The defaults are those of Kubespray. */
+/** The defaults are those of Kubespray, except that they pin no version. */
 function podSecurityOf(first: Machine): AdmissionPlugin {
   const used: (Found | undefined)[] = [first.take('kube_pod_security_use_default')];
   const setting = (name: string, otherwise: unknown): unknown => {

@@ -37,7 +37,7 @@ const WITHOUT_FILES =
   'your workstation downloads binaries from dl.k8s.io and github.com. If it does not reach them, write spec.distribution.fileMirror';
 
 function draftRepository(draft: Draft, registry: string, found: Found | undefined): void {
-  if (found === undefined || found.value === registry) return;
+  if (found === undefined) return;
   const [host = '', ...path] = (textOf(found.value) ?? '').split('/').filter((part) => part !== '');
   const written = (name: string, key: string): readonly string[] =>
     draft.settings.flatMap(({ path: at, found: { value } }) =>

@@ -78,6 +78,18 @@ export class Draft {
     this.settings.push({ path, found: { ...found, value }, ...(kind !== undefined && { kind }) });
   }
 
+  /** Writes one text with a line for each value. If the loader rejects it, all of them are left out. */
+  setLines(path: DocumentPath, values: readonly (Found | undefined)[]): void {
+    const lines: Found[] = [];
+    for (const found of values.filter((each) => each !== undefined)) {
+      const why = whyUnwritable(found.value) ?? (typeof found.value === 'string' ? undefined : 'it is not a text');
+      if (why === undefined) lines.push(found);
+      else this.leave(found, why);
+    }
+    const value = lines.map((found) => textOf(found.value)).join('\n');
+    for (const found of lines) this.settings.push({ path, found: { ...found, value } });
+  }
+
   leave({ variable, part }: Found, why: string): void {
     if (variable !== undefined) this.left.push({ variable, part, why });
   }

@@ -1,11 +1,10 @@
-import { isEmpty, isTrue, isUnknown, textOf } from '../ansible/variable.ts';
+import { isTrue, isUnknown, textOf } from '../ansible/variable.ts';
 import type { Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 
 /** A component's own list replaces the common one, unless it is empty. */
 export function gateListOf(node: Machine, prefix: string): Found | undefined {
-  const own = node.take(`${prefix}_feature_gates`);
-  return own === undefined || isEmpty(own.value) ? node.take('kube_feature_gates') : own;
+  return node.take(`${prefix}_feature_gates`, 'kube_feature_gates');
 }
 
 export function gatesOf(

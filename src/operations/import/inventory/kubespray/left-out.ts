@@ -2,7 +2,6 @@ import { secretIn } from '../../../../spec/shown-value.ts';
 import { isSecretName } from '../ansible/resolve-references.ts';
 import { isUnknown, placeWords, textOf, type Value, type Variable } from '../ansible/variable.ts';
 import type { Draft } from './draft.ts';
-import { isDefault } from './is-default.ts';
 import type { Machine } from './machine.ts';
 
 /** Whether Kubespray may use a part on this node. */
@@ -36,6 +35,7 @@ const PARTS: readonly (readonly [start: string, isUsed: IsUsed])[] = [
   ['flannel_', withChoice('kube_network_plugin', 'flannel')],
   ['crio_', withChoice('container_manager', 'crio')],
   ['nodelocaldns_', withSwitch('enable_nodelocaldns')],
+  ['coredns_k8s_external_', withSwitch('enable_coredns_k8s_external')],
   ['kube_oidc_', withSwitch('kube_oidc_auth')],
 ];
 
@@ -55,6 +55,7 @@ const SAME_VALUES: ReadonlyMap<string, string> = new Map([
   ['ansible_become_method', 'sudo'],
   ['ansible_become_user', 'root'],
   ['ansible_connection', 'ssh'],
+  ['metallb_protocol', 'layer2'],
   ['resolvconf_mode', 'none'],
 ]);
 /** Switches of parts that a new cluster does not have either. */
@@ -134,6 +135,15 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     'kubewright installs containerd itself. Write further settings and runtimes in spec.containerd',
   ],
   [/^local_path_provisioner_/, 'spec.addons.storage takes only the path. Its storage class is always the default'],
+  [
+    /^ingress_nginx_/,
+    'ingress-nginx is retired, and gets no security fixes. spec.addons.gateway serves Ingress and the Gateway API',
+  ],
+  [/^gateway_api_/, 'spec.addons.gateway installs the Gateway API, together with a controller'],
+  [
+    /^metallb_/,
+    'import takes only the pools on layer 2 in metallb_config. Write addresses in spec.addons.loadBalancer, and other settings as values of spec.addons.charts.metallb',
+  ],
   [/^audit_(log|policy)_/, 'import converts it only if kubernetes_audit is true'],
   [
     new RegExp(`^(${ADDONS.join('|')}|ingress_alb|alb_ingress|registry|csi_snapshot_controller)_`),
@@ -183,7 +193,6 @@ export function leftOutOf(
   });
   const byReason = new Map<string, { readonly names: Set<string>; readonly places: Set<string> }>();
   for (const { variable, part, why } of [...draft.left, ...lost]) {
-    if (isDefault(variable)) continue;
     const group = byReason.get(why) ?? { names: new Set(), places: new Set() };
     group.names.add(part === undefined ? shownName(variable.name) : `${shownName(variable.name)} (${shownName(part)})`);
     group.places.add(placeWords(variable.place));

@@ -4,7 +4,10 @@ import { isTrue, isUnknown, type Dictionary, type Place, type Value, type Variab
 import { DEFAULT_VALUES } from './default-values.ts';
 import { isDefault } from './is-default.ts';
 
-/** Variables whose default goes into the file even if the inventory does not name them. */
+/**
+ * Variables whose default goes into the file, because that of kubewright differs. Any other default reads as unset,
+ * also if the inventory spells it out. `adopt` must replace each of these keys with the value of the running cluster.
+ */
 const IMPLIED = new Set([
   'cluster_name',
   'dns_domain',
@@ -13,6 +16,16 @@ const IMPLIED = new Set([
   'kube_service_addresses',
   'kube_proxy_mode',
   'metrics_server_enabled',
+  'etcd_heartbeat_interval',
+  'etcd_election_timeout',
+  'etcd_snapshot_count',
+  'etcd_compaction_retention',
+  'kube_controller_node_monitor_grace_period',
+  'kube_controller_manager_bind_address',
+  'kube_scheduler_bind_address',
+  'dns_cpu_requests',
+  'dns_memory_requests',
+  'dns_memory_limit',
 ]);
 
 export const DUAL_STACK_SWITCHES = ['ipv6_stack', 'enable_dual_stack_networks'];
@@ -63,9 +76,7 @@ export class Machine {
 
   /** The value of a variable that does not go into the cluster file. */
   peek(name: string): Value | undefined {
-    const value = this.#find(name, new Set())?.value;
-    if (isUnknown(value)) this.#unknownReads += 1;
-    return value;
+    return this.#read(name)?.value;
   }
 
   /** Undefined if the answer rests on a variable whose value only Ansible knows. */
@@ -98,9 +109,7 @@ export class Machine {
 
   /** Whether the inventory gives the variable another value than Kubespray's default. */
   isChanged(name: string): boolean {
-    const variable = this.definition(name);
-    if (variable === undefined || isDefault(variable)) return false;
-    return !isDefault({ name, value: this.peek(name) ?? null });
+    return this.#read(name)?.variable !== undefined;
   }
 
   hasPlugin(name: string): boolean {
@@ -120,20 +129,26 @@ export class Machine {
     return [...new Map([...this.#input.dictionaries].reverse().flatMap((dictionary) => [...dictionary])).values()];
   }
 
+  #read(name: string): Found | undefined {
+    const found = this.#find(name, new Set());
+    if (isUnknown(found?.value)) this.#unknownReads += 1;
+    return found;
+  }
+
   #find(name: string, used: Set<Variable>): Found | undefined {
     const lookUp = (wanted: string): Value | undefined => {
-      const variable = this.definition(wanted);
-      if (variable === undefined) return this.#builtIn(wanted);
-      used.add(variable);
-      return variable.value;
+      const other = this.definition(wanted);
+      if (other !== undefined) used.add(other);
+      return other?.value ?? this.#builtIn(wanted) ?? DEFAULT_VALUES.get(wanted) ?? undefined;
     };
-    const value = lookUp(name);
-    return value === undefined
-      ? undefined
-      : {
-          value: resolveReferences(value, (other) => lookUp(other) ?? DEFAULT_VALUES.get(other) ?? undefined),
-          variable: this.definition(name),
-        };
+    const variable = this.definition(name);
+    if (variable !== undefined && !isDefault(variable)) {
+      used.add(variable);
+      const value = resolveReferences(variable.value, lookUp);
+      if (!isDefault({ name, value })) return { value, variable };
+    }
+    const builtIn = this.#builtIn(name);
+    return builtIn === undefined ? undefined : { value: resolveReferences(builtIn, lookUp) };
   }
 
   definition(name: string): Variable | undefined {

@@ -4,18 +4,17 @@ import {
   untriedParts,
   type AdoptionTraits,
 } from '../../../../model/adoption-risks.ts';
-import { isBefore, isRelease } from '../../../../model/kubernetes-version.ts';
+import { compareVersions, isRelease } from '../../../../model/kubernetes-version.ts';
 import { LEAST_CONTROL_PLANES_FOR_MOVE } from '../../../../model/quorum.ts';
 import { formatPath } from '../../../../spec/document-path.ts';
-import { plainVersion } from '../../../../util/plain-version.ts';
 import { isDictionary, isList, isUnknown, placeWords, textOf, type Value, type Variable } from '../ansible/variable.ts';
 import { BLOCKERS, DOUBTS, type Blocker } from './blockers.ts';
 import { isControlPlane, isEtcdMember, isNode, movesEtcd } from './draft-nodes.ts';
 import { kubeProxyRemovalOf } from './draft-services.ts';
 import type { Draft } from './draft.ts';
-import { isDefault } from './is-default.ts';
 import { shownName } from './left-out.ts';
 import { DUAL_STACK_SWITCHES, type Machine } from './machine.ts';
+import { kubernetesOf } from './versions.ts';
 
 /** A line of the inventory that stands against an adoption. It contains no value. */
 export interface Obstacle {
@@ -30,13 +29,13 @@ export interface Obstacle {
 type Seen = Omit<Obstacle, 'places'> & Pick<Variable, 'place'>;
 
 /** What `adopt` will reject, as far as the inventory shows it. Certain obstacles come first. */
-export function obstaclesOf(machines: readonly Machine[], draft: Draft): readonly Obstacle[] {
+export function obstaclesOf(machines: readonly Machine[], draft: Draft, ofVersion: string): readonly Obstacle[] {
   const nodes = machines.filter(isNode);
   const all = [
     ...ofEtcdLayout(machines),
     ...ofTable(BLOCKERS, nodes, true),
     ...ofTable(DOUBTS, nodes, false),
-    ...ofLoader(draft),
+    ...ofLoader(draft, ofVersion),
   ].toSorted((a, b) => Number(b.isCertain) - Number(a.isCertain));
   const byName = new Map<string, { readonly first: Seen; readonly places: Set<string> }>();
   for (const seen of all) {
@@ -97,12 +96,11 @@ function ofEtcdLayout(machines: readonly Machine[]): readonly Seen[] {
 /** `adopt` reads these settings from the cluster, and gives them to the same loader. It converts a few before. */
 const READ_BY_ADOPT = /\.(extraArgs|(kubelet|kubeProxy)\.config|controlPlane\.files)\b/;
 
-function ofLoader({ rejected }: Draft): readonly Seen[] {
+function ofLoader({ rejected }: Draft, ofVersion: string): readonly Seen[] {
   return rejected.flatMap(({ setting: { path, found }, code }): readonly Seen[] => {
-    if (found.variable === undefined || isDefault(found.variable)) return [];
+    if (found.variable === undefined) return [];
     const { name, place } = found.variable;
-    if (code === 'version-unknown')
-      return [{ name, place, why: 'adopt rejects this release of Kubernetes', isCertain: true }];
+    if (code === 'version-unknown') return [{ name, place, why: ofVersion, isCertain: true }];
     const why = `the cluster file does not accept one of its settings [${code}]`;
     return READ_BY_ADOPT.test(formatPath(path)) ? [{ name, place, why, isCertain: false }] : [];
   });
@@ -148,9 +146,11 @@ function traitsOf(machines: readonly Machine[], first: Machine, isWorstCase: boo
   const orUnknown = (isSo: boolean, node: Machine, ...names: readonly string[]): boolean =>
     names.some((name) => node.isUnknown(name)) ? isWorstCase : isSo;
   const isOn = (name: string): boolean => orUnknown(first.isOn(name), first, name);
-  const versionOf = (node: Machine): string => plainVersion(textOf(node.peek('kube_version')) ?? '');
-  const releases = machines.filter(isNode).map(versionOf).filter(isRelease);
-  const version = releases.reduce((oldest, each) => (isBefore(each, oldest) ? each : oldest), versionOf(first));
+  const releases = machines.filter(isNode).map(kubernetesOf).filter(isRelease);
+  const version = releases.reduce(
+    (oldest, each) => (compareVersions(each, oldest) < 0 ? each : oldest),
+    kubernetesOf(first),
+  );
   const plugin = shownName(textOf(first.peek('kube_network_plugin')) ?? '');
   const isOpen = first.isUnknown('kube_network_plugin') || ['custom_cni', 'cni', 'none'].includes(plugin);
   const isOtherPlugin = isOpen ? isWorstCase : !['calico', 'flannel'].includes(plugin);

@@ -106,7 +106,9 @@ function withoutRejected(draft: Draft, settings: readonly Setting[], options: Lo
  * Users correct a needed value, such as an old version, in the file.
  * Only a wrong value for SSH is removed, because it may be USER:PASSWORD@HOST.
  */
-function staysDespite({ kind, found }: Setting, { code }: Problem): boolean {
+function staysDespite({ path, kind, found }: Setting, { code }: Problem): boolean {
+  // The address of the node may be the wrong one of the two.
+  if (code === 'endpoint-of-node' && path.at(-1) === 'virtualAddress') return true;
   return kind === 'needed' && (found.value === null || !code.startsWith('ssh-'));
 }
 
