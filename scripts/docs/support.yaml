@@ -198,6 +198,8 @@ Build and change a cluster:
     every: [test/e2e/08-upkeep.test.ts]
   - what: Replace, move and rename nodes, remove dead ones
     long: [lives/nodes]
+  - what: Reserved CPU and memory on machines of different sizes, and after a resize
+    simulated: [src/sim/reservations.test.ts]
   - what: Change settings of components and kubelets
     long: [lives/nodes, lives/machines]
   - what: Undo a change after which no pod starts

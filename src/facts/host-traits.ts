@@ -1,3 +1,4 @@
+import { sizeOf, type MachineSize } from '../model/reservation.ts';
 import { known, type FactKey } from '../plan/fact.ts';
 import { keepLast } from '../util/keep-results.ts';
 import type { HostFacts, PlatformFacts } from './host-facts.ts';
@@ -19,6 +20,8 @@ export interface HostTraits {
     | 'isResolvedBypassed'
   >;
   readonly sysctls: HostFacts['sysctls'];
+  /** Only in a cluster with the default `reserved-resources`. */
+  readonly size?: MachineSize | undefined;
 }
 
 function traitsOf({ platform, sysctls }: HostFacts, sysctlNames: readonly string[]): HostTraits {
@@ -64,6 +67,12 @@ export function traitsKey(sysctlNames: readonly string[]): FactKey<View, HostTra
       `${osId} ${osVersion}, container ${container}, cgroup ${cgroup}, swap ${isSwapOn ? 'on' : 'off'}`,
   };
 }
+
+export const sizeKey: FactKey<View, MachineSize> = {
+  key: 'the size of the machine',
+  pick: ({ host }) => (host.state === 'known' ? known(sizeOf(host.value.platform)) : host),
+  show: ({ cpus, memoryMiB }) => `${cpus} CPU, up to ${memoryMiB} MiB`,
+};
 
 /** The answer of `uname -m`. */
 export const architectureKey: FactKey<View, string> = {

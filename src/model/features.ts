@@ -25,6 +25,7 @@ const SINCE = {
   'cilium-host-ports': 8,
   'hubble-renewal': 8,
   'no-empty-etcd': 9,
+  'reserved-resources': 10,
 } as const;
 
 export type Feature = keyof typeof SINCE;

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { benchmarkRows } from '../docs/benchmark-table.ts';
 import { askEach, read } from '../lab-support/on-machine.ts';
 import { isControlPlane, sharedCluster } from '../lab-support/shared-cluster.ts';
+import { amountOf } from '../../src/model/quantity.ts';
 import { etcdctl } from '../../src/shell/kubectl.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
@@ -18,6 +19,24 @@ describe('a new cluster', () => {
     const modes = await askEach(controlPlanes(), (machine) => read(machine, `stat -c %a ${files} | tr '\\n' ' '`));
     expect([...modes.values()].map((each) => each.trim())).toEqual(
       controlPlanes().map(() => '700 600 600 600 600 600'),
+    );
+  });
+
+  it('keeps CPU and memory of each node from pods, without a shared setting', async () => {
+    const [first] = controlPlanes();
+    type Amounts = Readonly<Record<'cpu' | 'memory', string>>;
+    const { items } = JSON.parse(await read(first!, `${KUBECTL} get nodes -o json`)) as {
+      readonly items: readonly { readonly status: Readonly<Record<'capacity' | 'allocatable', Amounts>> }[];
+    };
+    expect(items).toHaveLength(sharedCluster().machines.length);
+    for (const { status } of items) {
+      const kept = (name: keyof Amounts): number =>
+        amountOf(name, status.capacity[name]) - amountOf(name, status.allocatable[name]);
+      expect(kept('cpu')).toBeGreaterThanOrEqual(60);
+      expect(kept('memory')).toBeGreaterThanOrEqual(amountOf('memory', '256Mi'));
+    }
+    expect(await read(first!, `${KUBECTL} -n kube-system get configmap kubelet-config -o yaml`)).not.toContain(
+      'kubeReserved',
     );
   });
 

@@ -12,8 +12,7 @@ import { mergePatch } from '../../planners/settings/merge-patch.ts';
 /** The settings that the file gives the kubelet of this node. */
 export function wantedKubelet(planning: Pick<Planning, 'board' | 'wide' | 'defaults'>, context: NodeContext): Fields {
   const traits = traitsOf(planning, context);
-  const own =
-    traits === undefined ? {} : ownKubeletSettings(context.node.kubeletConfig.openFor(context.node.name), traits);
+  const own = traits === undefined ? {} : ownKubeletSettings(context, traits);
   return mergePatch(kubeletConfiguration(planning.wide, planning.defaults) as unknown as Fields, own);
 }
 

@@ -1,5 +1,6 @@
 import type { PlanJson } from '../../contract/plan.ts';
 import { AppError } from '../../errors/app-error.ts';
+import { recordedFeatures } from '../../facts/recorded-features.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { conditionsScript, unmetConditions } from '../../facts/workloads/conditions.ts';
 import { judgeMaintenance, type NodeVerdict } from '../../facts/workloads/judge-maintenance.ts';
@@ -8,6 +9,7 @@ import { idOf, type Place, type WorkloadFacts } from '../../facts/workloads/work
 import { WORKLOADS_SCRIPT } from '../../facts/workloads/workloads-script.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import { withAsked } from '../../model/features.ts';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
 import type { HostId } from '../../plan/plan.ts';
 import type { DeployPlan, DeployStep } from '../../planners/board/step-types.ts';
@@ -55,6 +57,7 @@ export async function judgeWorkloads(
   if (seen === undefined || host === undefined) return unjudged;
   const nodes = maintenanceOf(plan, {
     cluster,
+    defaults: withAsked(recordedFeatures(seen), cluster.wide.defaults),
     nodes: seen.nodes,
     hosts: snapshot.hosts,
     removals,

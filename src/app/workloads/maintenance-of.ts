@@ -9,13 +9,16 @@ import type { Removal } from '../../planners/changes/departures.ts';
 import { readYaml } from '../../facts/read-yaml.ts';
 import { isFields, type Fields } from '../../util/fields.ts';
 import { kubeletConfiguration } from '../../planners/documents/kubeadm-shared.ts';
-import { NO_FEATURES } from '../../model/features.ts';
+import type { Features } from '../../model/features.ts';
+import { reservationFor, sizeOf } from '../../model/reservation.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
 import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 
 export interface PlanBackground {
   readonly cluster: Cluster;
+  /** Those that the cluster has after the plan. */
+  readonly defaults: Features;
   readonly nodes: ClusterFacts['nodes'];
   readonly hosts: Snapshot['hosts'];
   readonly removals: readonly Removal[];
@@ -60,7 +63,7 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
       return;
     const node = step.on.hostId;
     note(node, ({ restart }) => {
-      const config = newConfig(step, texts, background.cluster, desired.get(node));
+      const config = newConfig(step, texts, background, desired.get(node));
       if (restart !== undefined && config === undefined) return {};
       return {
         restart: {
@@ -93,16 +96,17 @@ function configOn(host: Snapshot['hosts'][HostId] | undefined): Fields | undefin
 function newConfig(
   { actions }: DeployStep,
   texts: DeployPlan['texts'],
-  { wide }: Cluster,
+  { cluster, defaults, hosts }: PlanBackground,
   node: ClusterNode | undefined,
 ): Fields | undefined {
   const [written] = actions.flatMap(({ action }) =>
     action.kind === 'kubelet-settings' ? [readYaml(texts[action.content.text] ?? '')] : [],
   );
   if (isFields(written)) return written;
-  if (!actions.some(({ action }) => action.kind === 'kubelet-version')) return undefined;
-  return (
-    node &&
-    mergePatch(kubeletConfiguration(wide, NO_FEATURES) as unknown as Fields, node.kubeletConfig.openFor(node.name))
-  );
+  if (node === undefined || !actions.some(({ action }) => action.kind === 'kubelet-version')) return undefined;
+  const shared = kubeletConfiguration(cluster.wide, defaults) as unknown as Fields;
+  const config = mergePatch(shared, node.kubeletConfig.openFor(node.name));
+  const host = hosts[toHostId(node.name)];
+  if (!defaults.has('reserved-resources') || host?.state !== 'known') return config;
+  return { kubeReserved: reservationFor(sizeOf(host.value.platform), config), ...config };
 }

@@ -13,9 +13,8 @@ import { toHostId } from '../../plan/plan.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
 import { flagsWithDefaults } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import { COMMAND_END, DERIVED_FIELDS, KUBELET_PATCH, componentPatch } from '../documents/patches.ts';
+import { COMMAND_END, DERIVED_FIELDS, KUBELET_PATCH, componentPatch, readPatch } from '../documents/patches.ts';
 import type { NodeChange } from './change.ts';
-import { readYaml } from '../../facts/read-yaml.ts';
 import { isFields } from '../../util/fields.ts';
 import { FILE_FLAGS, controlPlaneFileKeys, isInFileFolder, keyOfFlag } from '../../model/control-plane-files.ts';
 
@@ -111,7 +110,7 @@ function patchReader(board: DraftBoard): PatchReader {
   return (node, path) => {
     const file = board.read(toHostId(node), fileKey(path));
     if (file?.type !== 'file' || file.text === undefined) return undefined;
-    if (!parsed.has(file.text)) parsed.set(file.text, readYaml(file.text));
+    if (!parsed.has(file.text)) parsed.set(file.text, readPatch(file.text));
     return parsed.get(file.text);
   };
 }

@@ -21,6 +21,8 @@ import { planDeploy } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { runningSnapshot, neverJoined, withCluster, withHost } from '../testing/running.ts';
+import { KUBELET_PATCH } from '../documents/patches.ts';
+import { withoutReservation } from '../testing/without-reservation.ts';
 import { sha256 } from '../../util/sha256.ts';
 
 const cluster = clusterOf(plainEntry);
@@ -100,8 +102,14 @@ function olderCluster(): Snapshot {
           ([path, file]) =>
             [path, path.startsWith(API_SERVER_DIR) ? { type: 'absent' } : asBefore(path, file)] as [string, FileFact],
         );
+        const patch = files[KUBELET_PATCH] as typeof now;
+        const text = withoutReservation(patch.text!);
         return {
-          files: { ...Object.fromEntries(others), [RUNTIME_CONFIG]: { ...now, sha256: older } },
+          files: {
+            ...Object.fromEntries(others),
+            [KUBELET_PATCH]: { ...patch, text, sha256: sha256(text) },
+            [RUNTIME_CONFIG]: { ...now, sha256: older },
+          },
           units: {
             ...units,
             'containerd.service': { ...runtime, startedWith: runtime.startedWith!.replace(now.sha256, older) },
@@ -138,12 +146,12 @@ it('keeps the pods of flannel and kube-proxy in such a cluster', () => {
 });
 
 it.each([
-  [undefined, 9],
+  [undefined, 10],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":2}', 3],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":3}', 3],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":4}', 4],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":5}', 5],
-  ['{"networkPlugin":"flannel","kubelet":{},"defaults":99}', 9],
+  ['{"networkPlugin":"flannel","kubelet":{},"defaults":99}', 10],
 ])('a cluster with encrypted Secrets and the record %s has the defaults %i', (record, defaults) => {
   const recorded = withCluster(runningSnapshot(cluster), ({ configMaps }) => ({
     configMaps: {

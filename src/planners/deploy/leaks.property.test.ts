@@ -69,6 +69,8 @@ const anyTraits: Arbitrary<Partial<PlatformFacts>> = fc.record({
   cgroup: fc.constantFrom('v1', 'v2'),
   hasCapSysResource: fc.boolean(),
   openFilesHardLimit: fc.constantFrom(20_000, 1_048_576),
+  cpus: fc.constantFrom(2, 64),
+  memoryBytes: fc.constantFrom(2e9, 256e9),
   isSwapOn: fc.boolean(),
   isResolvedActive: fc.boolean(),
 });

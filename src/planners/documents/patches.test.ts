@@ -37,8 +37,12 @@ describe('the patches of a node', () => {
         value: --bind-address=10.0.0.12
       ",
         "kubeletconfiguration0+merge.yaml": "# failSwapOn: systemd may turn swap on at a boot, without a line in /etc/fstab
+      # kubeReserved: follows the size of this machine
       # resolvConf: no systemd-resolved here
       failSwapOn: false
+      kubeReserved:
+        cpu: 70m
+        memory: 256Mi
       resolvConf: /etc/resolv.conf
       ",
       }
@@ -73,8 +77,12 @@ describe('the patches of a node', () => {
         value: 10.0.0.12
       ",
         "kubeletconfiguration0+merge.yaml": "# failSwapOn: systemd may turn swap on at a boot, without a line in /etc/fstab
+      # kubeReserved: follows the size of this machine
       # resolvConf: no systemd-resolved here
       failSwapOn: false
+      kubeReserved:
+        cpu: 70m
+        memory: 256Mi
       resolvConf: /etc/resolv.conf
       ",
       }
@@ -90,14 +98,18 @@ describe('the patches of a node', () => {
   it('hold what the file says of its kubelet, also in the place of what is derived', () => {
     expect(patchesOn('cp-2', withOwn({ kubelet: { config: { maxPods: 200, resolvConf: '/etc/own' } } })))
       .toMatchInlineSnapshot(`
-      {
-        "kubeletconfiguration0+merge.yaml": "# failSwapOn: systemd may turn swap on at a boot, without a line in /etc/fstab
-      failSwapOn: false
-      maxPods: 200
-      resolvConf: /etc/own
-      ",
-      }
-    `);
+        {
+          "kubeletconfiguration0+merge.yaml": "# failSwapOn: systemd may turn swap on at a boot, without a line in /etc/fstab
+        # kubeReserved: follows the size of this machine
+        failSwapOn: false
+        kubeReserved:
+          cpu: 70m
+          memory: 256Mi
+        maxPods: 200
+        resolvConf: /etc/own
+        ",
+        }
+      `);
   });
 
   it('are those of a plain node everywhere else', () => {

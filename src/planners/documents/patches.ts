@@ -6,7 +6,11 @@ import {
   controlPlaneComponents,
   type ControlPlaneComponent,
 } from '../../model/control-plane-components.ts';
-import { nodeText } from './shared-text.ts';
+import { readYaml } from '../../facts/read-yaml.ts';
+import { reservationFor } from '../../model/reservation.ts';
+import { isFields, type Fields } from '../../util/fields.ts';
+import { mergeTrees } from '../../util/merge-trees.ts';
+import { nodeText, settingsTree } from './shared-text.ts';
 import { PLAIN_RESOLVER, RESOLVED_RESOLVER } from '../../facts/probes/resolver.ts';
 
 /** Passed to every kubeadm init, join and upgrade, because kubeadm does not remember patches. */
@@ -29,6 +33,14 @@ export const DERIVED_FIELDS: Readonly<Record<string, readonly unknown[]>> = {
   resolvConf: [RESOLVED_RESOLVER, PLAIN_RESOLVER],
 };
 
+/** Parses a patch, without a derived reservation. Only its comment shows that it is not from the cluster file. */
+export function readPatch(text: string): unknown {
+  const patch = readYaml(text);
+  if (!isFields(patch) || !/^# kubeReserved: /m.test(text)) return patch;
+  const { kubeReserved: _derived, ...others } = patch;
+  return others;
+}
+
 /** The path at which a JSON patch adds to the command of a static pod. */
 export const COMMAND_END = '/spec/containers/0/command/-';
 
@@ -46,27 +58,32 @@ function resolverOf(platform: HostTraits['platform']): readonly [path: string, w
   return [RESOLVED_RESOLVER, 'systemd-resolved runs here: its stub is of no use in a pod'];
 }
 
-/** Kubelet settings that depend on the host, each with its reason as a comment. */
-function derivedSettings({
-  platform,
-}: HostTraits): readonly (readonly [setting: string, value: boolean | string, why: string])[] {
-  return [
+type DerivedSetting = readonly [setting: string, value: unknown, why: string];
+
+/** Kubelet settings that depend on the host, each with its reason as a comment. Settings of the file override them. */
+function derivedSettings({ node, wide }: NodeContext, { platform, size }: HostTraits): readonly DerivedSetting[] {
+  const own = node.kubeletConfig.openFor(node.name);
+  const reserved = size && reservationFor(size, mergeTrees(settingsTree(wide.kubeletConfig) as unknown as Fields, own));
+  const all: readonly DerivedSetting[] = [
     ...(platform.cgroup === 'v1' ? ([['failCgroupV1', false, 'this host has cgroup v1']] as const) : []),
     ['failSwapOn', false, 'systemd may turn swap on at a boot, without a line in /etc/fstab'],
+    ...(reserved === undefined ? [] : ([['kubeReserved', reserved, 'follows the size of this machine']] as const)),
     // Always set, so that the directory of patches is never empty and no node depends on another's resolver.
     ['resolvConf', ...resolverOf(platform)],
   ];
+  return all.filter(([setting]) => !Object.hasOwn(own, setting));
 }
 
 /**
  * The node's kubeadm patches. They give components the settings of a single node (kubeadm page "Customizing components
  * with the kubeadm API", patches).
  */
-export function patchFiles({ node, wide }: NodeContext, facts: HostTraits): readonly NodeFile[] {
+export function patchFiles(context: NodeContext, facts: HostTraits): readonly NodeFile[] {
+  const { node, wide } = context;
   const args = node.args.openFor(node.name);
   const patched = controlPlaneComponents.filter((component) => args[component].length > 0);
   return [
-    { path: KUBELET_PATCH, mode: '600', text: kubeletPatch(node.kubeletConfig.openFor(node.name), facts) },
+    { path: KUBELET_PATCH, mode: '600', text: kubeletPatch(context, facts) },
     ...patched.map((component) => ({
       path: componentPatch(component),
       mode: '600',
@@ -86,19 +103,16 @@ export function unwantedPatches({ node }: NodeContext): readonly string[] {
     : controlPlaneComponents.filter((component) => args[component].length === 0).map(componentPatch);
 }
 
-type KubeletSettings = Readonly<Record<string, unknown>>;
-
-/** Kubelet settings of this node only. Settings of the file override derived ones. */
-export function ownKubeletSettings(own: KubeletSettings, facts: HostTraits): KubeletSettings {
-  const derived = derivedSettings(facts).filter(([setting]) => !Object.hasOwn(own, setting));
-  return { ...Object.fromEntries(derived.map(([setting, value]) => [setting, value])), ...own };
+/** Kubelet settings of this node only. */
+export function ownKubeletSettings(context: NodeContext, facts: HostTraits): Fields {
+  const { name, kubeletConfig } = context.node;
+  const derived = derivedSettings(context, facts).map(([setting, value]) => [setting, value] as const);
+  return { ...Object.fromEntries(derived), ...kubeletConfig.openFor(name) };
 }
 
-function kubeletPatch(own: KubeletSettings, facts: HostTraits): string {
-  const remarks = derivedSettings(facts).flatMap(([setting, , why]) =>
-    Object.hasOwn(own, setting) ? [] : [`# ${setting}: ${why}\n`],
-  );
-  return [...remarks, nodeText(ownKubeletSettings(own, facts))].join('');
+function kubeletPatch(context: NodeContext, facts: HostTraits): string {
+  const remarks = derivedSettings(context, facts).map(([setting, , why]) => `# ${setting}: ${why}\n`);
+  return [...remarks, nodeText(ownKubeletSettings(context, facts))].join('');
 }
 
 /**

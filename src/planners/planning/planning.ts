@@ -1,5 +1,5 @@
 import { joinState, type JoinState } from '../../facts/join-state.ts';
-import { architectureKey, traitsKey, type HostTraits } from '../../facts/host-traits.ts';
+import { architectureKey, sizeKey, traitsKey, type HostTraits } from '../../facts/host-traits.ts';
 import { architectureNamed, type ByArchitecture } from '../../catalogue/architectures.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { API_SERVER_PORT, type ClusterWide, type NodeContext } from '../../model/cluster.ts';
@@ -63,8 +63,12 @@ const ASKED_SYSCTLS = [...sysctlNames, CONNTRACK_SYSCTL];
 
 /** Properties of the node's host. Undefined if it was not observed. */
 export function traitsOf(planning: Pick<Planning, 'board' | 'defaults'>, context: NodeContext): HostTraits | undefined {
-  const traits = planning.board.read(hostIdOfNode(context), traitsKey(ASKED_SYSCTLS));
-  if (traits === undefined || planning.defaults.has('machine-resolver')) return traits;
+  const { board, defaults } = planning;
+  const hostId = hostIdOfNode(context);
+  const found = board.read(hostId, traitsKey(ASKED_SYSCTLS));
+  if (found === undefined) return undefined;
+  const traits = defaults.has('reserved-resources') ? { ...found, size: board.read(hostId, sizeKey) } : found;
+  if (defaults.has('machine-resolver')) return traits;
   const { isResolvedBypassed: _ignored, ...platform } = traits.platform;
   return { ...traits, platform };
 }

@@ -7,8 +7,7 @@ import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import { controlPlaneComponents, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import { systemOn } from '../../model/node-system.ts';
 import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
-import { COMMAND_END, componentPatch, DERIVED_FIELDS, KUBELET_PATCH } from '../documents/patches.ts';
-import { readYaml } from '../../facts/read-yaml.ts';
+import { COMMAND_END, componentPatch, DERIVED_FIELDS, KUBELET_PATCH, readPatch } from '../documents/patches.ts';
 import { isFields, leavesOf } from '../../util/fields.ts';
 import { flagsOfDropIn, ownFlags } from '../files/kubelet.ts';
 import { proxyDropIn, proxyFile, proxyVariables } from '../files/outbound-proxy.ts';
@@ -50,7 +49,7 @@ export function foundOn(planning: Planning, context: NodeContext, parsed: Map<st
   // Most nodes have the same patches, so each text is parsed once.
   const patchAt = (path: string): unknown => {
     const text = textOf(path);
-    if (!parsed.has(text)) parsed.set(text, readYaml(text));
+    if (!parsed.has(text)) parsed.set(text, readPatch(text));
     return parsed.get(text);
   };
   // An adopted containerd has these settings in its own file, which no plan changes.

@@ -173,7 +173,7 @@ function changeReader(
     const file = board.read(hostIdOfNode(context), fileKey(KUBELET_CONFIG));
     const traits = traitsOf(planning, context);
     if (file?.type !== 'file' || file.text === undefined || traits === undefined) return undefined;
-    const own = ownKubeletSettings(node.kubeletConfig.openFor(node.name), traits);
+    const own = ownKubeletSettings(context, traits);
     const isOld = !isUpgraded && joinStateOf(planning, context) === 'joined' && runsOtherKubelet(planning, context);
     const key = `${file.sha256} ${isOld} ${JSON.stringify(own)}`;
     if (!texts.has(key)) texts.set(key, changedText(file.text, mergePatch(shared, own), isOld));

@@ -94,7 +94,7 @@ const MEBIBYTE = 1024 * 1024;
  * In MiB. kubeadm stops if a control plane has less (constants.ControlPlaneMem).
  * On a worker, the kubelet and its system pods need this much.
  */
-const NEEDED_MEBIBYTES = { 'control-plane': 1700, worker: 900 } as const;
+export const NEEDED_MEBIBYTES = { 'control-plane': 1700, worker: 900 } as const;
 /** A machine with 1 GiB reports less, because its kernel reserves some. */
 const COMFORTABLE = { 'control-plane': 1700, worker: 1024 } as const;
 

@@ -4,6 +4,8 @@ import { PLAIN_TEXT } from '../../model/encryption-config.ts';
 import { NO_FEATURES } from '../../model/features.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import { clusterConfiguration, kubeletConfiguration } from '../../planners/documents/kubeadm-shared.ts';
+import { KUBELET_PATCH } from '../../planners/documents/patches.ts';
+import { withoutReservation } from '../../planners/testing/without-reservation.ts';
 import { sharedText } from '../../planners/documents/shared-text.ts';
 import { KUBELET_APPROVER_UNIT } from '../../planners/files/kubelet-approver.ts';
 import { API_SERVER_DIR } from '../../shell/remote-paths.ts';
@@ -36,6 +38,7 @@ export function makeOlder(world: SimWorld, { wide, nodes }: Cluster): void {
     machine.memory = memory;
     machine.stop(KUBELET_APPROVER_UNIT);
     machine.enable(KUBELET_APPROVER_UNIT, false);
+    machine.write(KUBELET_PATCH, withoutReservation(machine.text(KUBELET_PATCH)), { mode: '600' });
     startKubelet(machine, own, kubelet);
   }
   const { [`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]: _addresses, ...configMaps } =

@@ -38,6 +38,9 @@ async function backedUp(): Promise<{ readonly restoringOf: () => Restoring; read
       const fresh = new SimWorld(after, new VirtualClock());
       fresh.countOnFrom(world);
       fresh.backup = cluster;
+      // The new machines are larger, so they must not get the reservations of the old ones.
+      for (const machine of fresh.machines.values())
+        machine.facts = { ...machine.facts, platform: { ...machine.facts.platform, cpus: 8 } };
       return fresh;
     },
   };

@@ -24,7 +24,7 @@ it('starts with what a new cluster lacks, and only counts variables without a co
     "left out: dashboard_enabled, cert_manager_enabled, cert_manager_dns_config  group_vars/all.yml:8 and 2 other places  import does not convert this add-on. Add it under spec.addons
     note: b-1: neither in kube_node nor in kube_control_plane, so not in spec.nodes
     note: a new cluster differs from these defaults of Kubespray
-      reserved resources: none, instead of 600m CPU, 768Mi memory, disk and PIDs
+      reserved resources: CPU and memory by the size of each node, instead of 600m, 768Mi, disk space and PIDs
       shutdown: a node takes its pods out of their services, instead of the kubelet's grace period of 60s
       drains: the defaults of spec.rollout.drain, instead of 300s for a pod and 360s for a node
       CoreDNS: no autoscaler. Set spec.dns.replicas

@@ -111,7 +111,7 @@ describe('import', () => {
       note: db: only etcd runs here, so these hosts are not in spec.nodes. kubewright does not log in to them
       note: cp-1: no etcd member runs here. kubewright runs one on every control plane
       note: a new cluster differs from these defaults of Kubespray
-        reserved resources: none, instead of 600m CPU, 768Mi memory, disk and PIDs
+        reserved resources: CPU and memory by the size of each node, instead of 600m, 768Mi, disk space and PIDs
         shutdown: a node takes its pods out of their services, instead of the kubelet's grace period of 60s
         drains: the defaults of spec.rollout.drain, instead of 300s for a pod and 360s for a node
         CoreDNS: no autoscaler. Set spec.dns.replicas

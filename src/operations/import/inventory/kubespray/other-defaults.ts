@@ -13,7 +13,8 @@ export function otherDefaultsOf({ settings }: Draft, nodes: readonly Machine[], 
     return !owners.has('all') && owners.size < nodes.length;
   };
   return [
-    someKubeletLacks('kubeReserved') && 'reserved resources: none, instead of 600m CPU, 768Mi memory, disk and PIDs',
+    someKubeletLacks('kubeReserved') &&
+      'reserved resources: CPU and memory by the size of each node, instead of 600m, 768Mi, disk space and PIDs',
     someKubeletLacks('shutdownGracePeriod') &&
       "shutdown: a node takes its pods out of their services, instead of the kubelet's grace period of 60s",
     keeps('drain_grace_period', 'drain_timeout') &&
