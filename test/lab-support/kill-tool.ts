@@ -1,5 +1,7 @@
 import { pollUntil } from '../../src/util/poll.ts';
 import { startKubewright } from './kubewright.ts';
+import { ask, readLines } from './on-machine.ts';
+import type { Machine } from './test-lab.ts';
 
 const REACHED_DEADLINE_MS = 600_000;
 const LOOK_EVERY_MS = 200;
@@ -37,4 +39,38 @@ export async function killApplyAt(clusterFile: string, moment: Moment, words: re
     throw new Error(
       `apply ended with ${exitCode} before the moment to kill it:\n${stderr}\n${lines.slice(-5).join('\n')}`,
     );
+}
+
+/** Whether a kubeadm with this verb is running on the machine. */
+export async function runsKubeadm(machine: Machine, verb: 'init' | 'join'): Promise<boolean> {
+  const { stdout } = await ask(machine, 'ps -C kubeadm -o args=');
+  return stdout.split('\n').some((line) => line.includes(`kubeadm ${verb} `));
+}
+
+/** How often systemd has started the script of a step on a machine, in any run. */
+export async function timesStarted(machine: Machine, step: string): Promise<number> {
+  const unit = `${step.replaceAll('/', '_2f')}.service`;
+  const lines = await readLines(
+    machine,
+    "journalctl --no-pager --output cat --identifier systemd | grep '^Starting kubewright-' || true",
+  );
+  return lines.filter((line) => line.includes(unit)).length;
+}
+
+/** How often a member with this peer address was added, according to the log of this etcd member. */
+export async function timesAdded(observer: Machine, joined: Machine): Promise<number> {
+  const lines = await readLines(
+    observer,
+    `cat /var/log/pods/kube-system_etcd-*/etcd/*.log | grep '"msg":"added member"' || true`,
+  );
+  return lines.filter((line) => line.includes(`https://${joined.address}:2380`)).length;
+}
+
+/** Digest of the cluster's CA on this machine. It identifies the cluster. */
+export async function authorityOf(machine: Machine): Promise<string> {
+  const [line = ''] = await readLines(
+    machine,
+    'openssl x509 -noout -fingerprint -sha256 -in /etc/kubernetes/pki/ca.crt',
+  );
+  return line;
 }

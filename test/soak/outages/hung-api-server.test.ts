@@ -1,0 +1,33 @@
+import { expect, it, onTestFinished } from 'vitest';
+import type { ReportJson } from '../../../src/contract/report.ts';
+import { kubewright } from '../../lab-support/kubewright.ts';
+import { askEach, read } from '../../lab-support/on-machine.ts';
+import { sharedCluster } from '../../lab-support/shared-cluster.ts';
+
+/** The pipe exists on the control plane that watches the probe pods. */
+const FREEZE_AT_WATCH = `systemd-run -q --collect --unit freezer sh -c \
+'until ls /run/kubewright/read.*/events 2> /dev/null; do sleep 0.05; done; \
+pidof kube-apiserver | { read -r p; kill -STOP $$p; }'`;
+const THAW = `systemctl stop freezer || :; kill -CONT $(pidof kube-apiserver)
+curl -fsk --retry 60 --retry-delay 1 --retry-all-errors https://127.0.0.1:6443/readyz`;
+
+it('verify asks its pods although its API server hangs while they start. It and status name that server', async () => {
+  const { machines, clusterFile } = sharedCluster();
+  const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
+  const onEach = (script: string) => askEach(controlPlanes, (machine) => read(machine, script));
+  onTestFinished(async () => void (await onEach(THAW)));
+  await onEach(FREEZE_AT_WATCH);
+
+  const { stdout } = await kubewright(['verify', '-f', clusterFile, '-o', 'json']);
+
+  const states = await onEach('grep ^State /proc/$(pidof kube-apiserver)/status');
+  const frozen = [...states].flatMap(([name, state]) => (state.includes('stopped') ? [name] : []));
+  expect(frozen).toHaveLength(1);
+  const { findings, unknown } = JSON.parse(stdout) as ReportJson;
+  // The kubelet of that node talks only to the frozen server, so it cannot report its own pod.
+  expect(findings).toContainEqual(expect.objectContaining({ code: 'api-not-ready', node: frozen[0] }));
+  expect(unknown.filter(({ why }) => /probe pod|inside the cluster/.test(why))).toEqual([]);
+  await expect
+    .poll(async () => (await kubewright(['status', '-f', clusterFile])).stdout, { timeout: 40_000 })
+    .toContain(`(running, but not in service: ${frozen[0]})`);
+});
