@@ -22,7 +22,9 @@ export interface Visit {
 export function courseOf(life: Life, draw: Draw): readonly Visit[] {
   const operations = orderOf(life, draw);
   const candidates = operations.filter(({ isInterruptible }) => isInterruptible !== false);
-  const interrupted = draw.shuffled('interrupt', candidates).slice(0, Math.ceil(candidates.length / 3));
+  const shuffled = draw.shuffled('interrupt', candidates);
+  const required = (life.interrupts ?? []).map((group) => shuffled.find((operation) => group.includes(operation))!);
+  const interrupted = [...new Set([...required, ...shuffled])].slice(0, Math.ceil(candidates.length / 3));
   const firstKind = KINDS.indexOf(draw.one('first kind', KINDS));
   return operations.map((operation) => {
     const [place, own] = [interrupted.indexOf(operation), draw.about(operation.name)];

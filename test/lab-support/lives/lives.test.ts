@@ -3,7 +3,7 @@ import { commandSurface } from '../../../scripts/released/command-surface.ts';
 import { commandGroups } from '../../../src/cli/command-list.ts';
 import { courseOf } from './course.ts';
 import { Draw } from './draw.ts';
-import { LIVES } from './lives.ts';
+import { LIVES, NODES_AND_VERSIONS } from './lives.ts';
 
 const SEEDS = Array.from({ length: 50 }, (_, seed) => String(seed));
 
@@ -15,6 +15,16 @@ it('has an operation for every command that changes a cluster', () => {
   const covered = LIVES.flatMap(({ stages }) => stages.flat().map(({ command }) => command));
   expect(asking).toContain('node add');
   expect(asking.filter((command) => !covered.includes(command))).toEqual([]);
+});
+
+it.each(['upgrade to', 'replace a control plane'])('the life nodes interrupts "%s" with every seed', (name) => {
+  const kinds = SEEDS.map((seed) => {
+    const visits = courseOf(NODES_AND_VERSIONS, new Draw(seed)).filter(({ operation }) =>
+      operation.name.startsWith(name),
+    );
+    return visits.flatMap(({ interruption }) => interruption?.kind ?? [])[0];
+  });
+  expect(new Set(kinds)).toEqual(new Set(['kill', 'power cut', 'partition']));
 });
 
 describe.each(LIVES)('the life $name', (life) => {

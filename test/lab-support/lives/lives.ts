@@ -12,6 +12,7 @@ import * as settings from './operations/settings.ts';
 
 const FIRST_NODES = ['cp-1', 'cp-2', 'cp-3', 'w-1'];
 const patchUpgrade = maintenance.upgrade('1.36.8', '3.6.8');
+const minorUpgrade = maintenance.upgrade('1.37.3', '3.7.0', [patchUpgrade]);
 
 export const NODES_AND_VERSIONS: Life = {
   name: 'nodes',
@@ -23,9 +24,10 @@ export const NODES_AND_VERSIONS: Life = {
       ...[nodes.replaceControlPlane, nodes.replaceDeadLeader, nodes.moveControlPlane],
       ...[settings.changeSettings, settings.putBackManualEdits, settings.tryBadFlag, settings.tryBadNodeSetting],
       ...[settings.installChart, settings.removeChart, maintenance.reboot, maintenance.updateSystem],
-      ...[patchUpgrade, maintenance.upgrade('1.37.3', '3.7.0', [patchUpgrade])],
+      ...[patchUpgrade, minorUpgrade],
     ],
   ],
+  interrupts: [[patchUpgrade, minorUpgrade], [nodes.replaceControlPlane]],
 };
 
 export const KEYS_AND_DATA: Life = {

@@ -51,4 +51,6 @@ export interface Life {
   readonly raise?: () => Promise<unknown>;
   /** The stages keep their order. The seed chooses the order within each. */
   readonly stages: readonly (readonly Operation[])[];
+  /** Every seed interrupts at least one operation of each of these groups. */
+  readonly interrupts?: readonly (readonly Operation[])[];
 }
