@@ -35,7 +35,9 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'systems/lab-host': { vm: true },
   'systems/virtual-machine': { vm: true },
   'upgrade/next-minor': { releases: ['1.37.3'] },
+  'upgrade/troubled': { releases: ['1.37.3'] },
   'upgrade/two-minors': { releases: ['1.35.12', '1.36.8', '1.37.3'] },
+  'upgrade/workloads': { releases: ['1.37.3'] },
 };
 
 /** Every point of the crash sweep, and many cases of the planners' properties. `make test` takes only a few. */

@@ -80,8 +80,8 @@ Installation:
     note: One control plane and one worker, with Node 24 in the executable.
   - what: The executable on macOS or arm64, and the image on its default base
   - what: npm, from the packed file or a git URL
-    simulated: [test/artifacts/installed-package.test.ts]
-    note: A real installation of the packed file, without nodes.
+    simulated: [test/artifacts/installed-package.test.ts, test/soak/install/git-url.test.ts]
+    note: Real installations, without nodes.
   - what: The scripts of the example workflows
     long: [workflows/examples]
     simulated: [test/tooling/workflows.test.ts]
@@ -112,6 +112,8 @@ Releases and sizes:
     long: [releases/first-release]
   - what: Up to five nodes
     long: [lives/nodes]
+  - what: Up to eight nodes, or five control planes
+    long: [nodes/growth]
   - what: SSH to 250 machines, also through a bastion
     simulated: [scripts/bench/ssh-scale.ts, test/protocol/many-hosts.test.ts]
     note: Only `apply --check`, against network namespaces with a real sshd.
@@ -168,8 +170,13 @@ Add-ons:
     long: [lives/nodes]
     note: On machines with one chart from a folder.
   - what: Plans of charts that read the cluster
-    simulated: [test/artifacts/chart-rendering.test.ts]
-    note: Compared with the objects of a real API server before and after. No pods.
+    simulated:
+      [
+        test/artifacts/chart-rendering.test.ts,
+        test/soak/charts/rendering.test.ts,
+        test/soak/charts/large-charts.test.ts,
+      ]
+    note: Compared with the objects of a real API server before and after, also for eight public charts. No pods.
   - what: Public charts, kustomizations, takeovers, failed hooks
     simulated: [test/artifacts/addons.test.ts, test/soak/charts/sources.test.ts]
     note: With a real API server, but no pods.
@@ -177,13 +184,15 @@ Add-ons:
     simulated: [test/artifacts/addon-changes.test.ts, test/soak/charts/changes.test.ts]
     note: With a real API server, but no pods.
   - what: A restore with add-ons, a failed Job, a StatefulSet that keeps its pods
+    long: [charts/restore]
+    note: On one node. Its claim asks for more space, but no driver grows the volume.
   - what: Manifests from a URL, nodes that pull pinned images
   - what: MetalLB, Traefik, local-path
     long: [charts/presets]
     note: Upstream's charts, with images built from source. Traefik 3.7.1 instead of 3.7.11.
   - what: Metrics for Prometheus
+    long: [settings/monitoring]
     simulated: [src/sim/kube-proxy.test.ts]
-    note: Only the setting of kube-proxy. No test scrapes a port.
 
 Build and change a cluster:
   - what: Create and verify a cluster
@@ -191,7 +200,7 @@ Build and change a cluster:
   - what: Preflight
     every: [test/e2e/08-preflight.test.ts]
   - what: Continue after a kill or a power cut
-    long: [lives/nodes, lives/keys, lives/machines, lives/adoption]
+    long: [lives/nodes, lives/keys, lives/machines, lives/adoption, interruptions/killed-join]
   - what: Serve without one control plane
     long: [outages/power-cut]
   - what: Add and remove a control plane, change a flag
@@ -203,12 +212,15 @@ Build and change a cluster:
   - what: Change settings of components and kubelets
     long: [lives/nodes, lives/machines]
   - what: Undo a change after which no pod starts
-    long: [lives/nodes]
+    long: [lives/nodes, settings/bad-changes]
   - what: Undo a file that closes the login, cuts the network or breaks the kubelet
     long: [settings/lock-out]
   - what: Undo a rule of the firewall that closes the login, or flags of the kubelet in an upgrade
     simulated: [src/actions/kinds/way-back.test.ts, src/sim/node-system.test.ts]
+  - what: Change the virtual address
+    long: [settings/bad-changes]
   - what: Raise the quota of a full etcd
+    long: [settings/bad-changes]
     simulated: [src/sim/proven-changes.test.ts]
   - what: Stop an upgrade after which no pod starts
     simulated: [src/sim/upgrade-runtime.test.ts]
@@ -230,9 +242,13 @@ Build and change a cluster:
     note: Skipped on a host that would have to build the second release.
   - what: Minor upgrade
     long: [lives/nodes, upgrade/two-minors]
-    note: A component that fails during an upgrade is only simulated.
+  - what: An upgrade with a broken image, kills and power cuts
+    long: [upgrade/troubled]
+    simulated: [src/sim/upgrade.test.ts]
   - what: Drains with budgets and local volumes
+    long: [upgrade/workloads]
     simulated: [src/sim/workloads.test.ts]
+    note: With stand-ins for operators such as Longhorn and CloudNativePG.
   - what: Reboots, and updates with apt
     long: [lives/nodes]
     note: On containers, so without a new kernel.
@@ -244,6 +260,7 @@ Build and change a cluster:
     every: [test/e2e/07-repairs.test.ts]
     long: [damage/three-control-planes, damage/one-control-plane, damage/procedures, damage/restraint, lives/machines]
   - what: Checks while an API server hangs
+    long: [outages/hung-api-server]
     simulated: [src/facts/api/api-questions.test.ts, src/app/look/first-whole-answer.test.ts]
   - what: Reset
     long: [lives/keys, lives/machines]

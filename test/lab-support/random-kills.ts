@@ -1,10 +1,13 @@
 import { randomInt } from 'node:crypto';
 import { pollUntil } from '../../src/util/poll.ts';
-import { kubewright, startKubewright } from './kubewright.ts';
-import { complaintsOf, eventsOf } from './run-events.ts';
+import { complaintOf, kubewright, startKubewright, type Ended } from './kubewright.ts';
+import { eventsOf } from './run-events.ts';
 
 const RUN_DEADLINE_MS = 900_000;
 const LOOK_EVERY_MS = 50;
+
+const complaintsOf = (command: string, ended: Ended): readonly string[] =>
+  ended.exitCode === 0 ? [] : [complaintOf(command, ended)];
 
 /**
  * A kill at a random moment, at most `withinMs` after the first such step has started.

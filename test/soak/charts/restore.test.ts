@@ -6,7 +6,6 @@ import { defaultVersion, release } from '../../../src/catalogue/catalogue.ts';
 import type { BackupJson } from '../../../src/contract/backup.ts';
 import type { PlanJson } from '../../../src/contract/plan.ts';
 import { migration, variables, volumeClaim, workload } from '../../artifacts/changing-addon.ts';
-import { KUBECTL } from '../../lab-support/edited-cluster.ts';
 import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { chartFiles, configMap, crd, resource } from '../../lab-support/own-charts.ts';
@@ -14,6 +13,7 @@ import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwaddons', subnet: '10.88.173.0/24', controlPlanes: 1, workers: 0 };
+const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const image = release(defaultVersion).images.pause;
 
 const VOLUME = {

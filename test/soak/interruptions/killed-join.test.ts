@@ -1,19 +1,19 @@
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { nodesOf } from '../../lab-support/cluster-objects.ts';
 import { etcdMembers } from '../../lab-support/etcd.ts';
 import { authorityOf, killApplyAt, runsKubeadm, timesAdded, timesStarted } from '../../lab-support/kill-tool.ts';
-import { kubewright, type Ended } from '../../lab-support/kubewright.ts';
-import { isControlPlane, operatorOf, sharedCluster } from '../../lab-support/shared-cluster.ts';
-import { writeSharedClusterFile } from '../../lab-support/shared-settings.ts';
-import { SHARED_LAB, raiseLab, type Machine } from '../../lab-support/test-lab.ts';
+import { kubewright, mustKubewright, type Ended } from '../../lab-support/kubewright.ts';
+import { cachedKubectl } from '../../lab-support/operator-kubectl.ts';
+import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../../lab-support/saved-cluster.ts';
+import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
+import { isControlPlane } from '../../lab-support/shared-cluster.ts';
+import { raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
-/**
- * kubewright is killed while a control plane joins, which adds a node to the shared cluster.
- * `interruptions/kill` tests other moments.
- */
+/** A fourth control plane joins the saved cluster. The next `lab restore` removes its machine. */
 describe('the tool is killed while kubeadm join runs', () => {
-  let clusterFile: string;
+  const directory = scratchDirectory();
+  const [clusterFile, kubeconfig] = [join(directory, 'cluster.yaml'), join(directory, 'kubeconfig')];
   let joining: Machine;
   let others: readonly Machine[];
   let authority: string;
@@ -21,18 +21,17 @@ describe('the tool is killed while kubeadm join runs', () => {
   let again: Ended;
 
   beforeAll(async () => {
-    const cluster = sharedCluster();
-    const machines = await raiseLab({ ...SHARED_LAB, controlPlanes: SHARED_LAB.controlPlanes + 1 });
-    joining = machines.find(({ name }) => !cluster.machines.some((machine) => machine.name === name))!;
-    others = cluster.machines.filter(isControlPlane);
+    others = (await startSavedCluster(clusterFile)).filter(isControlPlane);
+    const machines = await raiseLab({ ...SAVED_LAB, controlPlanes: 4 });
+    joining = machines.find(({ name }) => name === 'cp-4')!;
     authority = await authorityOf(others[0]!);
-    clusterFile = join(cluster.directory, 'cluster-with-one-more.yaml');
-    await writeSharedClusterFile(clusterFile, machines);
+    await writeClusterFile(SAVED_LAB.name, clusterFile);
     await killApplyAt(clusterFile, { look: () => runsKubeadm(joining, 'join') });
     isRunningAfterwards = await runsKubeadm(joining, 'join');
     again = await kubewright(['apply', '-f', clusterFile, '--yes', '--no-verify', '-o', 'json']);
     console.log(`apply after the kill: ${again.seconds.toFixed(1)} s`);
   });
+  afterAll(stopSavedCluster);
 
   it('the join goes on without it', () => expect(isRunningAfterwards).toBe(true));
 
@@ -50,7 +49,8 @@ describe('the tool is killed while kubeadm join runs', () => {
 
   it('the cluster is the same, with one node more', async () => {
     expect(await authorityOf(joining)).toBe(authority);
-    const nodes = await nodesOf(await operatorOf(sharedCluster()));
+    await mustKubewright(['kubeconfig', '-f', clusterFile, '--out', kubeconfig]);
+    const nodes = await nodesOf({ program: await cachedKubectl(), kubeconfig });
     expect(nodes.find(({ name }) => name === joining.name)).toEqual({
       name: joining.name,
       isReady: true,

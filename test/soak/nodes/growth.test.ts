@@ -1,9 +1,8 @@
-import { appendFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { defaultVersion, release } from '../../../src/catalogue/catalogue.ts';
-import { labPaths } from '../../../src/lab/lab-paths.ts';
 import { etcdMembers } from '../../lab-support/etcd.ts';
 import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
@@ -12,16 +11,10 @@ import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { argumentsOf } from '../../lab-support/process-starts.ts';
 import { addSecondAddress } from '../../lab-support/second-address.ts';
 import { logSsh } from '../../lab-support/ssh-log.ts';
-import {
-  CONTROL_PLANES_LAB,
-  WORKERS_LAB,
-  clearLab,
-  raiseLab,
-  readClusterFile,
-  type Machine,
-  type TestLab,
-} from '../../lab-support/test-lab.ts';
+import { clearLab, raiseLab, readClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
+const CONTROL_PLANES_LAB: TestLab = { name: 'kwplanes', subnet: '10.88.253.0/24', controlPlanes: 5, workers: 0 };
+const WORKERS_LAB: TestLab = { name: 'kwworkers', subnet: '10.88.254.0/24', controlPlanes: 1, workers: 7 };
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const IN_PREPARATION: RandomKill = { after: /\/prepare$/, withinMs: 15_000 };
 const IN_JOIN: RandomKill = { after: /\/join$/, withinMs: 15_000 };
@@ -84,7 +77,6 @@ class Growing {
   }
 }
 
-/** Eight of the ten random kills happen in this file, and two in `nodes/changes`. */
 describe('a cluster gets more control planes, and fewer; two runs of each change are killed', () => {
   const cluster = new Growing(CONTROL_PLANES_LAB);
   beforeAll(() => cluster.begin('cp-1'));
@@ -163,10 +155,6 @@ ${KUBECTL} rollout status deployment/only --timeout=120s`);
   it('node move gives a worker another address, although two runs are killed', async () => {
     const worker = cluster.machine('w-2');
     const address = await addSecondAddress(worker);
-    await appendFile(
-      labPaths(cluster.lab.name).knownHostsFile,
-      `${address} ${await read(worker, 'cat /etc/ssh/ssh_host_ed25519_key.pub')}\n`,
-    );
     expect(
       await changeVerified(
         cluster.file,

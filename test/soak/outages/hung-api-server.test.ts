@@ -1,8 +1,10 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { join } from 'node:path';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import type { ReportJson } from '../../../src/contract/report.ts';
 import { kubewright } from '../../lab-support/kubewright.ts';
 import { askEach, read } from '../../lab-support/on-machine.ts';
-import { sharedCluster } from '../../lab-support/shared-cluster.ts';
+import { startSavedCluster, stopSavedCluster } from '../../lab-support/saved-cluster.ts';
+import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 
 /** The pipe exists on the control plane that watches the probe pods. */
 const FREEZE_AT_WATCH = `systemd-run -q --collect --unit freezer sh -c \
@@ -11,8 +13,11 @@ pidof kube-apiserver | { read -r p; kill -STOP $$p; }'`;
 const THAW = `systemctl stop freezer || :; kill -CONT $(pidof kube-apiserver)
 curl -fsk --retry 60 --retry-delay 1 --retry-all-errors https://127.0.0.1:6443/readyz`;
 
+const clusterFile = join(scratchDirectory(), 'cluster.yaml');
+afterAll(stopSavedCluster);
+
 it('verify asks its pods although its API server hangs while they start. It and status name that server', async () => {
-  const { machines, clusterFile } = sharedCluster();
+  const machines = await startSavedCluster(clusterFile);
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   const onEach = (script: string) => askEach(controlPlanes, (machine) => read(machine, script));
   onTestFinished(async () => void (await onEach(THAW)));

@@ -1,20 +1,25 @@
-import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { readArtifact, writeRecord } from '../../../src/artifacts/artifact-record.ts';
 import { cacheRoot } from '../../../src/artifacts/cache.ts';
-import { expectAddressUsers } from '../../lab-support/audit-proofs.ts';
-import { reportOfClient, watchWithClient } from '../../lab-support/cluster-client.ts';
+import type { PlanJson } from '../../../src/contract/plan.ts';
+import { quote } from '../../../src/shell/quote.ts';
+import { ADDRESS_USERS, PASSWORD, TARGET_DEFINITION, addressUsers } from '../../lab-support/address-users.ts';
+import { auditedFrom, findingsOf } from '../../lab-support/audit.ts';
+import { clientSettled, reportOfClient, startClient } from '../../lab-support/cluster-client.ts';
 import { installPackage } from '../../lab-support/debian-packages.ts';
-import { KUBECTL } from '../../lab-support/edited-cluster.ts';
-import { kubewright } from '../../lab-support/kubewright.ts';
+import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
 import { ask, read } from '../../lab-support/on-machine.ts';
+import { cachedKubectl, type OperatorKubectl } from '../../lab-support/operator-kubectl.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwtrial', subnet: '10.88.144.0/24', controlPlanes: 3, workers: 2 };
 const [OLD, NEW] = ['10.88.144.100', '10.88.144.101'];
+const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const QUOTA_BYTES = 24 * 1024 ** 2;
 const withQuota = (bytes: number): object => ({
   controlPlane: { etcd: { extraArgs: { 'quota-backend-bytes': bytes } } },
@@ -23,7 +28,7 @@ const withQuota = (bytes: number): object => ({
 const directory = scratchDirectory();
 const file = join(directory, 'cluster.yaml');
 let machines: readonly Machine[];
-let watched: Awaited<ReturnType<typeof watchWithClient>>;
+let watched: { readonly operator: OperatorKubectl; readonly fromMs: number };
 const named = (name: string): Machine => machines.find((machine) => machine.name === name)!;
 const onAll = (shell: string): Promise<string[]> => Promise.all(machines.map((machine) => read(machine, shell)));
 
@@ -46,7 +51,10 @@ beforeAll(async () => {
   await Promise.all(controlPlanes.map((each) => installPackage(each, 'keepalived', join(directory, each.name))));
   const { exitCode, said } = await apply({});
   if (exitCode !== 0) throw new Error(said);
-  watched = await watchWithClient(machines, directory);
+  const operator = { program: await cachedKubectl(), kubeconfig: join(directory, 'kubeconfig') };
+  await mustKubewright(['kubeconfig', '-f', file, '--out', operator.kubeconfig]);
+  await startClient(operator, named('w-1'));
+  watched = { operator, fromMs: await clientSettled(operator) };
 });
 afterAll(() => clearLab(LAB));
 
@@ -162,6 +170,36 @@ for i in $(seq 100); do ${KUBECTL} create configmap big-$i --from-file=/run/big 
   await read(named('cp-2'), `${KUBECTL} create configmap accepted`);
 });
 
+async function applyObjects(controlPlane: Machine, items: readonly object[]): Promise<void> {
+  const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+  await read(controlPlane, `printf %s ${quote(list)} | ${KUBECTL} apply --validate=false -f -`);
+}
+
 it('names six kinds of objects with the address of a control plane', async () => {
-  await expect(expectAddressUsers(named('cp-1'), file)).resolves.toBeUndefined();
+  const controlPlane = named('cp-1');
+  await applyObjects(controlPlane, [TARGET_DEFINITION]);
+  await read(controlPlane, `${KUBECTL} wait --for=condition=Established crd --all`);
+  const before = await auditedFrom(controlPlane);
+  expect([...findingsOf(before, 'object-of-one-node'), ...before.report.unknown]).toEqual([]);
+  await applyObjects(controlPlane, addressUsers(controlPlane.address));
+  const whole = parse(readFileSync(file, 'utf8')) as { spec: { nodes: readonly { name: string }[] } };
+  const less = join(directory, 'less.yaml');
+  writeFileSync(
+    less,
+    JSON.stringify({
+      ...whole,
+      spec: { ...whole.spec, nodes: whole.spec.nodes.filter(({ name }) => name !== controlPlane.name) },
+    }),
+  );
+  const [audit, { stdout, stderr }] = await Promise.all([
+    auditedFrom(controlPlane),
+    mustKubewright(['plan', '--source', 'go', '-f', less, '-o', 'json']),
+  ]);
+  const { dependents = [], allow } = JSON.parse(stdout) as PlanJson;
+  expect(dependents.map(({ object }) => object).sort()).toEqual(ADDRESS_USERS);
+  expect(dependents[0]?.why).toMatch(/network plugin.*env\[KUBERNETES_SERVICE_HOST\]/);
+  expect(allow).toContain(`dependents=${controlPlane.name}`);
+  const evidence = dependents.map(({ object, why }) => `${object} ${why}`);
+  expect(findingsOf(audit, 'object-of-one-node')).toMatchObject([{ node: controlPlane.name, evidence }]);
+  expect(stdout + stderr + JSON.stringify(audit)).not.toContain(PASSWORD);
 });

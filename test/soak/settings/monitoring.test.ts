@@ -2,9 +2,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { installPackage } from '../../lab-support/debian-packages.ts';
-import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
+import { mustKubewright } from '../../lab-support/kubewright.ts';
 import { ask, read } from '../../lab-support/on-machine.ts';
-import { complaintsOf } from '../../lab-support/run-events.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
@@ -80,7 +79,7 @@ it('asks for a login at the scheduler and the controller manager', async () => {
 
 it('closes the ports again, and the components stay healthy', async () => {
   await writeClusterFile(LAB.name, clusterFile);
-  expect(complaintsOf('apply', await kubewright(['apply', '--yes', '-f', clusterFile]))).toEqual([]);
+  await mustKubewright(['apply', '--yes', '-f', clusterFile]);
   await untilAll(0);
   const pods = `${KUBECTL} -n kube-system wait pods --selector tier=control-plane --for condition=Ready --timeout 90s`;
   expect((await ask(machines[0]!, pods)).exitCode).toBe(0);

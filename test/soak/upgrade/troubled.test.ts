@@ -7,9 +7,10 @@ import { etcdMembers } from '../../lab-support/etcd.ts';
 import { mustKubewright, startKubewright, type Running } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { startAndAwait } from '../../lab-support/power-cut.ts';
-import { TROUBLED_UPGRADE_LAB } from '../../lab-support/test-lab.ts';
+import type { TestLab } from '../../lab-support/test-lab.ts';
 import { UpgradedCluster } from '../../lab-support/upgraded-cluster.ts';
 
+const LAB: TestLab = { name: 'kwkillup', subnet: '10.88.229.0/24', controlPlanes: 6, workers: 2 };
 const [FROM, TO] = ['1.36.3', '1.37.3'] as const;
 const REPLACED = ['cp-4', 'cp-5', 'cp-6'];
 const KILLS = 10;
@@ -25,7 +26,7 @@ const CUT_IN = Object.keys(CUTS);
 
 /** Each test continues with the cluster of the test before. Random moments are printed. */
 describe(`an upgrade from ${FROM} to ${TO} in which much goes wrong`, () => {
-  const cluster = new UpgradedCluster(TROUBLED_UPGRADE_LAB, {
+  const cluster = new UpgradedCluster(LAB, {
     versions: [FROM, TO],
     nodes: [...REPLACED, 'w-1', 'w-2'],
   });

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
 import { release } from '../../../src/catalogue/catalogue.ts';
-import { reportOfClient, type ClientFailure } from '../../lab-support/cluster-client.ts';
+import { repeatedFailures, reportOfClient } from '../../lab-support/cluster-client.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { kubectl } from '../../lab-support/operator-kubectl.ts';
 import { DATA, addLocalVolume, startWorkloads, watchWorkloads } from '../../lab-support/real-workloads.ts';
@@ -12,8 +12,6 @@ import { failuresAtRest } from '../../lab-support/watched-upgrade.ts';
 
 const LAB: TestLab = { name: 'kwloads', subnet: '10.88.203.0/24', controlPlanes: 3, workers: 3 };
 const [FROM, TO] = ['1.36.3', '1.37.3'] as const;
-/** The client starts a request of each kind every 100 ms. */
-const NEXT_REQUEST_MS = 150;
 const CONDITION = {
   resource: 'statefulsets',
   namespace: 'default',
@@ -21,15 +19,6 @@ const CONDITION = {
   for: 'jsonpath={.status.readyReplicas}={.spec.replicas}',
 };
 const COREDNS = 'jsonpath={.spec.replicas} {.spec.template.spec.containers[0].resources.limits.memory}';
-
-function failedTwice(failures: readonly ClientFailure[]): readonly ClientFailure[] {
-  return (['dns', 'http'] as const).flatMap((kind) =>
-    failures
-      .filter((failure) => failure.kind === kind)
-      .toSorted((a, b) => a.atMs - b.atMs)
-      .filter(({ atMs }, index, own) => index > 0 && atMs - own[index - 1]!.atMs < NEXT_REQUEST_MS),
-  );
-}
 
 /** Each test continues with the cluster of the test before. */
 describe('a database, an operator, a finalizer and a changed CoreDNS', () => {
@@ -47,9 +36,8 @@ describe('a database, an operator, a finalizer and a changed CoreDNS', () => {
     const { lifted, violations } = await stopWatching();
     expect(exitCode, `${stdout}\n${stderr}`).toBe(0);
     expect(violations).toEqual([]);
-    expect(failedTwice((await reportOfClient(cluster.operator)).failures.filter(({ atMs }) => atMs >= fromMs))).toEqual(
-      [],
-    );
+    const { failures } = await reportOfClient(cluster.operator);
+    expect(repeatedFailures(failures.filter(({ atMs }) => atMs >= fromMs))).toEqual([]);
     expect(await inSystem('get', 'deployment', 'coredns', '-o', COREDNS)).toBe('3 512Mi');
     expect(await read(cluster.machine('w-1'), `cat ${DATA}/rows`)).toBe('w-1\n');
     return { said: `${stdout}\n${stderr}`, lifted };
