@@ -19,6 +19,8 @@ const NONCE = 'abc123';
 const RUN_ID = 'run-7';
 const ANY_TREE = `(?:${CLUSTER_TREES.join('|')})`;
 const TREES = new RegExp(`(?<![\\w/.-])${ANY_TREE}(?=[ ;'])|(?<=_TREES=)${ANY_TREE}$`, 'gm');
+/** Only root can give a file to root. For other users, the file stays theirs. */
+const CHOWN_WITHOUT_ROOT = '#!/bin/sh\n[ "$1" = root:root ] || PATH=/usr/bin:/bin exec chown "$@"\n';
 
 export interface LedgerLine {
   readonly path: string;
@@ -56,6 +58,7 @@ export class FakeRoot {
       mkdirSync(directory, { recursive: true });
     mkdirSync(this.at('state', 'backup'), { recursive: true, mode: 0o700 });
     writeFileSync(this.at('state', 'ledger.jsonl'), '', { mode: 0o600 });
+    if (process.getuid?.() !== 0) writeFileSync(join(this.#bin, 'chown'), CHOWN_WITHOUT_ROOT, { mode: 0o755 });
   }
 
   /** Makes the host look unchanged by kubewright. The next script records its state. */
