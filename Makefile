@@ -30,7 +30,7 @@ RUN := @
 endif
 unexport MAKEFLAGS
 
-.PHONY: help setup demo test-changed test-fast test test-publishers soak soak-list conformance
+.PHONY: help setup demo test-changed test-fast test-no-lab test test-publishers soak soak-list conformance
 .PHONY: bench build release generate format lint clean
 
 help: ## print this list
@@ -45,10 +45,13 @@ demo: ## create and verify a cluster of three control planes and a worker on thi
 test-changed: ## check what differs from main, or from SINCE=COMMIT: types, lint, format and the nearest tests
 	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/test-changed.ts $(SINCE_FLAG)
 
-test-fast: ## run lint, types, layers, dead code, and tests without lab machines
-	$(RUN)scripts/setup.sh willing tests && $(TSX) scripts/run-checks.ts fast
+test-fast: ## run lint, types, layers, dead code, and the quick unit tests (no root, no Go)
+	$(RUN)scripts/setup.sh npm && $(TSX) scripts/run-checks.ts fast
 
-test: ## run test-fast, then the tests of artifacts and of lab machines (Linux, root)
+test-no-lab: ## run test-fast with all unit tests, the tests of SSH and of the browser, and the build
+	$(RUN)scripts/setup.sh willing tests && $(TSX) scripts/run-checks.ts no-lab
+
+test: ## run test-no-lab, then the tests of artifacts and of lab machines (Linux, root)
 	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/run-checks.ts test
 
 test-publishers: ## test the publishers' downloads, also on the image OS=NAME with PLUGIN=NAME (Linux, root, internet)

@@ -1,6 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { HookTimes } from './scripts/checks/hook-times.ts';
+import { SLOW_TESTS } from './scripts/checks/slow-tests.ts';
 
 const MINUTE_MS = 60_000;
 const LAB_TIMEOUT_MS = 20 * MINUTE_MS;
@@ -84,6 +85,7 @@ export default defineConfig({
             'test/types/**/*.test.ts',
             'test/lab-support/**/*.test.ts',
           ],
+          ...('KUBEWRIGHT_TEST_FAST' in process.env && { exclude: [...SLOW_TESTS] }),
         },
       },
       {

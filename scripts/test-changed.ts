@@ -29,7 +29,7 @@ async function main(): Promise<void> {
   const affected = rings.flat().length;
   const chosen =
     `${changed.length} files differ from ${since}, and affect ${affected} test files` +
-    (tests.length === affected ? '' : `. This command runs the nearest ${tests.length}, and make test-fast runs all`);
+    (tests.length === affected ? '' : `. This command runs the nearest ${tests.length}, and make test-no-lab runs all`);
   if (list || changed.length === 0) return console.log([...tests, chosen].join('\n'));
   const existing = changed.filter((path) => files.includes(path));
   const results = await runTiers([changedTier(existing, tests)]);

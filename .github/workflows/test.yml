@@ -10,7 +10,7 @@ permissions:
   contents: read
 
 jobs:
-  fast:
+  no-lab:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     strategy:
@@ -31,4 +31,4 @@ jobs:
           go-version: '1.26'
           cache: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: make test-fast
+      - run: make test-no-lab

@@ -21,38 +21,51 @@ const script = (name: string, ...args: string[]): readonly [string, ...string[]]
   ...args,
 ];
 
-const types: Check = { name: 'types', command: [bin('tsc'), '-p', '.'] };
+/** The native compiler. The package `typescript` has a `tsc` too, and stays for the scripts that use its API. */
+const TSC = 'node_modules/typescript-native/bin/tsc';
+const types: Check = { name: 'types', command: [TSC, '-p', '.'] };
 /** The page has the types of a browser, which the rest must not see. */
-const pageTypes: Check = { name: 'types of the page', command: [bin('tsc'), '-p', 'src/page'] };
+const pageTypes: Check = { name: 'types of the page', command: [TSC, '-p', 'src/page'] };
 
-/** The longest checks come first, so that two at a time end early. */
+const staticChecks: readonly Check[] = [
+  types,
+  { name: 'lint', command: [bin('oxlint')] },
+  pageTypes,
+  { name: 'dead code', command: [bin('knip'), '--no-progress', '--cache', '--cache-location', cached('knip')] },
+  {
+    name: 'layers',
+    command: [
+      bin('depcruise'),
+      '--config',
+      '.dependency-cruiser.mjs',
+      '--cache',
+      cached('dependency-cruiser'),
+      '--cache-strategy',
+      'content',
+      'src',
+      'scripts',
+    ],
+  },
+  { name: 'format', command: [bin('oxfmt'), '--check'] },
+  { name: 'generated', command: script('generate-docs', '--check') },
+];
+
+/** With this variable, `vitest.config.ts` leaves out `SLOW_TESTS`. */
 const fast: Tier = {
   name: 'fast',
   atOnce: 2,
+  checks: [{ name: 'unit', vitestProject: 'unit', env: { KUBEWRIGHT_TEST_FAST: '1' } }, ...staticChecks],
+};
+
+/** The other checks take turns next to the unit tests, which last longest. */
+const noLab: Tier = {
+  name: 'no lab',
+  atOnce: 2,
   checks: [
     { name: 'unit', vitestProject: 'unit' },
-    types,
+    ...staticChecks,
     { name: 'protocol', vitestProject: 'protocol' },
     { name: 'browser', vitestProject: 'browser' },
-    pageTypes,
-    { name: 'dead code', command: [bin('knip'), '--no-progress', '--cache', '--cache-location', cached('knip')] },
-    {
-      name: 'layers',
-      command: [
-        bin('depcruise'),
-        '--config',
-        '.dependency-cruiser.mjs',
-        '--cache',
-        cached('dependency-cruiser'),
-        '--cache-strategy',
-        'content',
-        'src',
-        'scripts',
-      ],
-    },
-    { name: 'lint', command: [bin('oxlint')] },
-    { name: 'format', command: [bin('oxfmt'), '--check'] },
-    { name: 'generated', command: script('generate-docs', '--check') },
     { name: 'build', command: script('build') },
   ],
 };
@@ -85,10 +98,11 @@ export const allKindsTested: Tier = {
   checks: [{ name: 'kinds of actions', command: [bin('tsx'), 'test/lab-support/predictions/judge-predictions.ts'] }],
 };
 
-/** The tiers that `make test-fast` and `make test` run. */
+/** The tiers that `make test-fast`, `make test-no-lab` and `make test` run. */
 export const suites = {
   fast: [fast],
-  test: [fast, ready, artifacts, e2e],
+  'no-lab': [noLab],
+  test: [noLab, ready, artifacts, e2e],
 } as const satisfies Record<string, readonly Tier[]>;
 
 export type SuiteName = keyof typeof suites;

@@ -84,8 +84,12 @@ describe('make on a new machine', () => {
     expect(stdout).toContain(advice);
   });
 
-  it('test-fast installs neither the lab nor compilers', async () => {
-    const { installed } = await make('test-fast', 'Debian');
+  it('test-fast installs only the npm packages, so it needs no root', async () => {
+    expect(await make('test-fast', 'Debian')).toMatchObject({ exitCode: 0, ran: ['npm', 'tsx'] });
+  });
+
+  it('test-no-lab installs neither the lab nor compilers', async () => {
+    const { installed } = await make('test-no-lab', 'Debian');
     expect(installed).toContain('openssl');
     expect(installed.filter((name) => [...LAB, ...COMPILERS].includes(name))).toEqual([]);
   });

@@ -1,0 +1,36 @@
+/** Patterns for the unit tests that `make test-fast` leaves to `make test`. A new test is in both by default. */
+export const SLOW_TESTS: readonly string[] = [
+  // Sweeps over crash points, generated cases and cluster sizes.
+  'src/**/*{-sweep,.property,.fuzz}',
+  'src/actions/{kinds,shellcheck}',
+  'scripts/bench/plan-{growth,replay}',
+
+  // Simulations that deploy and change whole clusters many times.
+  'src/sim/{adding-workers,adopted-encryption,api-access,changed-keys,cloud,hold,kept,kube-proxy,leaving-nodes}',
+  'src/sim/{calico,founding,listed-defaults,next-minor,node-system,removal,repair-order,restraint,reviewed-plan}',
+  'src/sim/{settings,two-minors,unstarted-member,upgrade,upgrade-members,upgrade-runtime,workloads}',
+  'src/operations/adopt/run/{adoption,adoption-variants,etcd-move,hardened-life,older-releases}',
+  'src/operations/backup/run/{recovery,restore,restore-in-place}',
+  'src/operations/keys/run/{ca-rotation,certificate-renewal,sa-key-rotation}',
+  'src/operations/reboot/run/reboots',
+
+  // Shell scripts and transfers that wait in real time.
+  'src/actions/waiting-step',
+  'src/actions/kinds/{component-settings,kubeadm-upgraded,node-works-shell}',
+  'src/app/artifacts/fetched-programs',
+  'src/artifacts/upstream/{proof-of-bytes,upstream}',
+  'src/facts/pod-view/{await-probes,pod-view-script}',
+  'src/operations/backup/run/s3-upload',
+  'src/operations/keys/actions/ca-rotation-scripts',
+  'src/planners/files/renewal-timer',
+
+  // Tests that compile or package the whole program.
+  'scripts/{bundle,launch}',
+  'src/main/{child-environment,cli,what-is-lacking}',
+  'test/tooling/{package,workflows}',
+  'test/types/scope-leaks',
+
+  // Tests that need Go or dnf.
+  'src/artifacts/go-build',
+  'src/facts/machine/os-updates',
+].map((pattern) => `${pattern}.test.ts`);
