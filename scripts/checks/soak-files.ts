@@ -33,6 +33,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'releases/first-release': { releases: ['1.36.8'] },
   'systems/cloud-image': { vm: true },
   'systems/lab-host': { vm: true },
+  'systems/publishers-stages': { releases: ['1.36.8'] },
   'systems/virtual-machine': { vm: true },
   'upgrade/next-minor': { releases: ['1.37.3'] },
   'upgrade/troubled': { releases: ['1.37.3'] },

@@ -32,6 +32,9 @@ Systems:
   - what: A lab machine from a cloud image, and an update of its kernel
     long: [systems/cloud-image]
     note: One worker under emulation. The image is made from Debian's packages, and comes from a local server.
+  - what: The stages of `make test-publishers`
+    long: [systems/publishers-stages]
+    note: On Debian containers with flannel and source `go`, without `os update` and upstream's tests.
   - what: Installation of packages that keeps sshd working
     simulated: [test/protocol/package-managers.test.ts]
     note: Debian 12's apt and dnf, with stand-ins for the packages and sshd.
@@ -227,6 +230,7 @@ Build and change a cluster:
   - what: Stop at a kubelet that does not start or ends pods
     simulated: [src/sim/kept.test.ts, src/sim/upgrade.test.ts]
   - what: Packages and sysctls of new nodes
+    long: [reboot/os-update]
     simulated: [src/sim/node-system.test.ts]
   - what: Runtimes and data folders of new nodes
     simulated: [src/sim/node-system.test.ts]
@@ -335,6 +339,7 @@ Clusters of other tools:
     simulated: [src/operations/audit/run/audit-upgrade.test.ts]
     note: Removed APIs only with prepared answers.
   - what: Findings of a full disk, of a pod that cannot start, and of an early certificate
+    long: [audit/day-two]
     simulated: [src/rules/verify/verify-rules.test.ts]
   - what: Repairs of the audit
     long: [audit/story-shared-address, lives/adoption]

@@ -10,9 +10,9 @@ import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { type TestLab, type Machine, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import { KUBECTL } from '../../lab-support/edited-cluster.ts';
 
-const LAB: TestLab = { name: 'kwlooks', subnet: '10.88.161.0/24', controlPlanes: 1, workers: 1 };
+const LAB: TestLab = { name: 'kwlooks', subnet: '10.88.162.0/24', controlPlanes: 1, workers: 1 };
+const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const folder = scratchDirectory();
 const file = join(folder, 'cluster.yaml');
 const APPLY = ['apply', '--yes', '--source', 'go', '-f', file];
