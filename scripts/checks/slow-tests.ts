@@ -3,6 +3,7 @@ export const SLOW_TESTS: readonly string[] = [
   // Sweeps over crash points, generated cases and cluster sizes.
   'src/**/*{-sweep,.property,.fuzz}',
   'src/actions/{kinds,shellcheck}',
+  'src/app/files/node-list',
   'scripts/bench/plan-{growth,replay}',
 
   // Simulations that deploy and change whole clusters many times.
