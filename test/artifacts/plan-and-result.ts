@@ -123,7 +123,7 @@ function mismatches({ changes, work }: AddonPlan, before: Objects, after: Object
 }
 
 /** Runs a plan. Returns each change in the cluster that it did not name, and each named one that did not happen. */
-async function runAndCompare(bench: AddonBench, plan: AddonPlan): Promise<readonly string[]> {
+export async function runAndCompare(bench: AddonBench, plan: AddonPlan): Promise<readonly string[]> {
   const before = await allObjects(bench);
   const { exitCode, output } = await bench.run(plan, () => actAsControllers(bench), 300);
   if (exitCode !== 0) throw new Error(`a step ended with ${exitCode}:\n${output}`);
