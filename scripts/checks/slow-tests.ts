@@ -15,10 +15,11 @@ export const SLOW_TESTS: readonly string[] = [
   'src/operations/keys/run/{ca-rotation,certificate-renewal,sa-key-rotation}',
   'src/operations/reboot/run/reboots',
 
-  // Shell scripts and transfers that wait in real time.
+  // Scripts, processes and transfers that wait in real time.
   'src/actions/waiting-step',
   'src/actions/kinds/{component-settings,kubeadm-upgraded,node-works-shell}',
   'src/app/artifacts/fetched-programs',
+  'src/artifacts/cache',
   'src/artifacts/upstream/{proof-of-bytes,upstream}',
   'src/facts/pod-view/{await-probes,pod-view-script}',
   'src/operations/backup/run/s3-upload',
@@ -32,6 +33,6 @@ export const SLOW_TESTS: readonly string[] = [
   'test/types/scope-leaks',
 
   // Tests that need Go or dnf.
-  'src/artifacts/go-build',
+  'src/artifacts/{go-build,published-releases}',
   'src/facts/machine/os-updates',
 ].map((pattern) => `${pattern}.test.ts`);
