@@ -96,39 +96,56 @@ function refuseUnseen(
   return controlPlanes.map((context) => refuseUpgrade(planning, context, why)).slice(0, 1);
 }
 
+/** How far earlier runs have brought a control plane. Its static pods change before its kubelet. */
+type Progress = 'pending' | 'needs-kubelet' | 'done';
+
+function progressOf(planning: Planning, context: NodeContext): Progress {
+  if (!hasNewPods(planning, context)) return 'pending';
+  return runsOtherKubelet(planning, context) ? 'needs-kubelet' : 'done';
+}
+
 /** Returns the last step, if there is one. */
 function upgradeControlPlanes(
   planning: Planning,
   controlPlanes: readonly NodeContext[],
   needs: readonly DraftNeed[],
 ): readonly StepHandle[] {
-  const upgraded = controlPlanes.filter((context) => hasNewPods(planning, context));
-  const isFresh = hasOtherVersion(planning) && controlPlanes.length > 0 && upgraded.length === 0;
-  const turns = new Turns(planning.board, {
-    needs: isFresh ? after(offerSnapshot(planning, controlPlanes, needs)) : needs,
-    controlPlanes: servingNodes(controlPlanes),
-  });
-  // The proof of an earlier run may have failed. No other control plane follows before it succeeds.
-  // An old kubelet first gets its own upgrade, which may be the repair.
-  const unfinished = upgraded.filter((context) => runsOtherKubelet(planning, context));
-  if (upgraded.length < controlPlanes.length)
-    for (const context of upgraded) if (!unfinished.includes(context)) proveAgain(planning, context, turns);
-  let [proven] = turns.last();
-  for (const context of controlPlanes) bridgeEtcd(planning, context, turns);
-  for (const context of controlPlanes) {
-    upgradeControlPlane(planning, context, {
-      turns,
-      gates: [agreementGate(planning, controlPlanes)],
-      isFirst: context === controlPlanes[0],
+  // Drafts change the predicted facts, so this comes first.
+  const nodes = controlPlanes.map((context) => ({ context, progress: progressOf(planning, context) }));
+  const done = nodes.filter(({ progress }) => progress === 'done');
+  const pending = nodes.filter(({ progress }) => progress === 'pending');
+  const isFresh = hasOtherVersion(planning) && pending.length > 0 && pending.length === nodes.length;
+
+  // 1. Save etcd before the first change.
+  const start = isFresh ? after(offerSnapshot(planning, controlPlanes, needs)) : needs;
+  const turns = new Turns(planning.board, { needs: start, controlPlanes: servingNodes(controlPlanes) });
+
+  // 2. The proof of an earlier run may have failed. No other control plane follows before it succeeds.
+  if (pending.length > 0) for (const { context } of done) proveAgain(planning, context, turns);
+
+  // 3. Prepare all etcd members for their next minor version.
+  for (const { context } of nodes) bridgeEtcd(planning, context, turns);
+
+  // 4. Change and prove one after another. Even one that is done may still be cordoned.
+  for (const { context, progress } of nodes) {
+    const steps = planning.board.addedBy(() => {
+      changeStaticPods(planning, context, controlPlanes, turns);
+      changeKubelet(planning, context, controlPlanes, turns);
     });
-    const pool = controlPlanes.length === 1 ? CONTROL_PLANES : controlPlanesBut(context.node.name);
-    rollOut(planning, { ...kubeletUpgrade(planning), contexts: [context], groups: [], turns, pool });
-    const [last] = turns.last();
-    if (unfinished.includes(context)) proveAgain(planning, context, turns);
-    else if (last !== proven && isPlanned(last)) turns.addMeans(identityProof(context, 'prove-upgrade'));
-    [proven] = turns.last();
+    // Its static pods are proven only now, because the new kubelet may be their repair.
+    if (progress === 'needs-kubelet') proveAgain(planning, context, turns);
+    else if (steps.length > 0 && turns.last().every(isPlanned)) turns.addMeans(identityProof(context, 'prove-upgrade'));
   }
   return turns.last();
+}
+
+function changeStaticPods(planning: Planning, context: NodeContext, all: readonly NodeContext[], turns: Turns): void {
+  upgradeControlPlane(planning, context, { turns, gates: [agreementGate(planning, all)], isFirst: context === all[0] });
+}
+
+function changeKubelet(planning: Planning, context: NodeContext, all: readonly NodeContext[], turns: Turns): void {
+  const pool = all.length === 1 ? CONTROL_PLANES : controlPlanesBut(context.node.name);
+  rollOut(planning, { ...kubeletUpgrade(planning), contexts: [context], groups: [], turns, pool });
 }
 
 /** A member that has just started may need a moment to answer. */
