@@ -253,6 +253,7 @@ Build and change a cluster:
     long: [upgrade/workloads]
     simulated: [src/sim/workloads.test.ts]
     note: With stand-ins for operators such as Longhorn and CloudNativePG.
+    simulated: [src/sim/workloads.test.ts, src/sim/small-clusters.test.ts]
   - what: Reboots, and updates with apt
     long: [lives/nodes]
     note: On containers, so without a new kernel.

@@ -17,3 +17,8 @@ export function takesSystemPods(taints: readonly { readonly key: string; readonl
       (key === CONTROL_PLANE_TAINT && effect === 'NoSchedule'),
   );
 }
+
+/** The pods of CoreDNS and metrics-server have this label, with these values. */
+export const SYSTEM_LABEL = 'k8s-app';
+export const DNS_APP = 'kube-dns';
+export const SYSTEM_APPS: readonly string[] = [DNS_APP, 'metrics-server'];

@@ -124,6 +124,16 @@ it.each([
   ]);
 });
 
+it('a drain can leave CoreDNS and metrics-server on the last node that takes them', () => {
+  create(node('last'), pod('last-web'), pod('last-dns', { labels: { 'k8s-app': 'kube-dns' } }));
+  createProtected('last-metrics');
+  local.kubectl('label', 'pod', 'last-metrics', 'k8s-app=metrics-server');
+  expect(local.run({ ...drain('last', { timeoutSeconds: 120 }), keepsSystemPods: true })).toMatchObject({
+    exitCode: 0,
+  });
+  expect(['web', 'dns', 'metrics'].filter((name) => exists(`pod/last-${name}`))).toEqual(['dns', 'metrics']);
+});
+
 it('a drain tries again while an admission policy rejects the eviction (kured#1269)', async () => {
   const rule = {
     apiGroups: [''],

@@ -6,6 +6,7 @@ import { limit } from '../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import { HAS_ENDED, READ_POD, WARN_OF_FINALIZERS, listPods } from './node-pods-shell.ts';
 import { shellFile } from '../../shell/shell-file.ts';
+import { SYSTEM_APPS, SYSTEM_LABEL } from '../../model/system-pods.ts';
 
 export interface Eviction {
   readonly node: string;
@@ -16,6 +17,8 @@ export interface Eviction {
   readonly isCutOff?: true;
   /** Pods without a controller that the user has allowed to end, as `namespace/name`. */
   readonly ends?: readonly string[];
+  /** No other node takes the pods of CoreDNS and metrics-server, so they stay like those of DaemonSets. */
+  readonly keepsSystemPods?: true;
   /** If absent, `DEFAULT_DRAIN`. */
   readonly policy?: DrainPolicy;
 }
@@ -27,7 +30,12 @@ const NAMED_PODS = 8;
 /** Pods that are deleted after the time limit get this long to end. */
 export const DELETE_SECONDS = 120;
 
-export const drainCommand = ({ node, isCutOff, ends, policy }: Eviction, ...more: readonly Word[]): string =>
+const OTHER_PODS = `${SYSTEM_LABEL} notin (${SYSTEM_APPS.join(',')})`;
+
+export const drainCommand = (
+  { node, isCutOff, ends, keepsSystemPods, policy }: Eviction,
+  ...more: readonly Word[]
+): string =>
   kubectl(
     'drain',
     node,
@@ -37,6 +45,7 @@ export const drainCommand = ({ node, isCutOff, ends, policy }: Eviction, ...more
     ...(policy?.gracePeriodSeconds === undefined ? [] : [`--grace-period=${policy.gracePeriodSeconds}`]),
     ...(isCutOff === true ? [UNCONFIRMED] : []),
     ...(ends === undefined ? [] : ['--force']),
+    ...(keepsSystemPods === true ? [`--pod-selector=${OTHER_PODS}`] : []),
   );
 
 /**
@@ -59,7 +68,7 @@ It has the finalizer $finalizers}"; return
 }`;
 
 export function evictShell(eviction: Eviction, policy: DrainPolicy): string {
-  const { node, isCutOff, ends = [] } = eviction;
+  const { node, isCutOff, keepsSystemPods, ends = [] } = eviction;
   return shellFile('actions/kinds/evict.sh', {
     values: {
       NODE: node,
@@ -73,7 +82,7 @@ export function evictShell(eviction: Eviction, policy: DrainPolicy): string {
       HAS_ENDED,
       OWN_URL,
       EXEC_DRAIN: `exec ${drainCommand(eviction, { shell: '"--timeout=$1s"' }, { shell: '${2:-}' })}`,
-      LIST_PODS: listPods(node),
+      LIST_PODS: listPods(node, keepsSystemPods && OTHER_PODS),
       WARN_OF_FINALIZERS,
       AFTER_TIMEOUT: afterTimeout(policy),
     },

@@ -68,9 +68,9 @@ function annotationsAfter(
 const TIMED_OUT = { stop: '', delete: ', and then delete those that stay', leave: ', as far as they can' } as const;
 
 function drainShell(action: NodeDrainedAction): string {
-  const { node, isCutOff, stays, policy = DEFAULT_DRAIN } = action;
+  const { node, isCutOff, keepsSystemPods, stays, policy = DEFAULT_DRAIN } = action;
   return [
-    AWAIT_COREDNS,
+    ...(keepsSystemPods === true ? [] : [AWAIT_COREDNS]),
     TELL,
     `is_cordoned() { [ "$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.unschedulable}')})" = true ]; }`,
     evictShell(action, policy),

@@ -20,8 +20,12 @@ const POD_LINE = [
 ].join('');
 
 /** Prints one line for each pod of a node, for `READ_POD`. */
-export const listPods = (node: string): string =>
-  kubectl('get', 'pods', '-A', REQUEST, '--field-selector', `spec.nodeName=${node}`, '-o', `go-template=${POD_LINE}`);
+export const listPods = (node: string, selector?: string): string =>
+  kubectl(
+    ...['get', 'pods', '-A', REQUEST, '--field-selector', `spec.nodeName=${node}`],
+    ...(selector === undefined ? [] : ['-l', selector]),
+    ...['-o', `go-template=${POD_LINE}`],
+  );
 
 /**
  * `$sort`: bare, owned, daemon or static. `$taint`: whether it obeys the taint of dead nodes, or tolerates it.

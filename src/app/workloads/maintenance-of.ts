@@ -52,7 +52,12 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
       drained.add(action.node);
       // The drains of a batch wait for the same steps.
       note(action.node, ({ drain, leaves }) => ({
-        drain: drain ?? { how, together: JSON.stringify(step.needs), canWait: leaves === undefined || isContinued },
+        drain: drain ?? {
+          how,
+          together: JSON.stringify(step.needs),
+          canWait: leaves === undefined || isContinued,
+          keepsSystemPods: 'keepsSystemPods' in action,
+        },
       }));
     }
     if (

@@ -5,6 +5,7 @@ import type { Placement } from './placement.ts';
 import { ignoresCordon } from './selectors.ts';
 import { hasEnded, idOf, type Budget, type Pod } from './workload-facts.ts';
 import { append, type WorkloadIndex } from './workload-index.ts';
+import { SYSTEM_APPS, SYSTEM_LABEL } from '../../model/system-pods.ts';
 
 export interface Drain {
   readonly node: string;
@@ -16,6 +17,7 @@ export interface Drain {
   readonly returns: boolean;
   /** See `Eviction`. */
   readonly canWait: boolean;
+  readonly keepsSystemPods?: boolean;
   readonly policy: DrainPolicy;
   /** How many pods of each budget stay Pending for good after earlier drains. The judgement adds those of this one. */
   readonly spent: Map<Budget, number>;
@@ -28,6 +30,9 @@ export interface DrainVerdict {
   /** Pods that `kubectl drain` evicts only with `--force`. */
   readonly unmanaged: readonly Pod[];
 }
+
+const isKept = ({ labels }: Pod, { keepsSystemPods = false }: Pick<Drain, 'keepsSystemPods'>): boolean =>
+  keepsSystemPods && SYSTEM_APPS.includes(labels[SYSTEM_LABEL] ?? '');
 
 const about = (pod: Pod, effect: Concern['effect'], why: string): Concern => ({
   effect,
@@ -42,7 +47,7 @@ const about = (pod: Pod, effect: Concern['effect'], why: string): Concern => ({
 export function judgeDrain(drain: Drain, index: WorkloadIndex, placement: Placement): DrainVerdict {
   const isOrphan = ({ sort, namespace, controller }: Pod): boolean =>
     sort === 'daemon' && !index.facts.daemonSets.has(`${namespace}/${controller?.name ?? ''}`);
-  const pods = index.podsOn(drain.node).filter((pod) => pod.sort === 'plain' || isOrphan(pod));
+  const pods = index.podsOn(drain.node).filter((pod) => (pod.sort === 'plain' || isOrphan(pod)) && !isKept(pod, drain));
   const running = pods.filter((pod) => !hasEnded(pod));
   const unmanaged = running.filter((pod) => pod.controller === undefined || isOrphan(pod));
   const live = running.filter(({ deleted }) => deleted === undefined);

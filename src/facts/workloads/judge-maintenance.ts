@@ -2,7 +2,7 @@ import type { DrainPolicy } from '../../model/rollout.ts';
 import { judgeKubeletRestart } from './admission.ts';
 import { allocatableWith } from './allocatable.ts';
 import type { Concern } from './concern.ts';
-import { judgeDrain, type DrainVerdict } from './judge-drain.ts';
+import { judgeDrain, type Drain, type DrainVerdict } from './judge-drain.ts';
 import { Placement, Places } from './placement.ts';
 import { selectsNode } from './selectors.ts';
 import type { Budget, Place, Volume, WorkloadFacts } from './workload-facts.ts';
@@ -14,7 +14,7 @@ type KubeletConfig = Readonly<Record<string, unknown>>;
 export interface NodeMaintenance {
   readonly node: string;
   /** `together`: drains with the same text overlap, so their nodes take no pods from each other. */
-  readonly drain?: { readonly how: 'evicts' | 'releases'; readonly together: string; readonly canWait: boolean };
+  readonly drain?: Pick<Drain, 'how' | 'canWait' | 'keepsSystemPods'> & { readonly together: string };
   /** `forGood`: no node of this name takes pods afterwards. */
   readonly leaves?: { readonly forGood: boolean; readonly keepsDisks: boolean };
   /**

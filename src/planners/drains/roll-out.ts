@@ -8,7 +8,7 @@ import { CONTROL_PLANES, type Pool } from '../board/step-types.ts';
 import type { Turns } from '../board/turns.ts';
 import { returnDraft } from '../nodes/plan-node-settings.ts';
 import { batchesOf, type WorkerState, type WorkerStates } from './batches.ts';
-import { conditionsDraft, drainDraft, type RolloutRules } from './drain-drafts.ts';
+import { conditionsDraft, drainDraft, keptPods, systemNodes, type RolloutRules } from './drain-drafts.ts';
 import { owesCommands, commandsAfterReturn, drainAfterCommands, dueNodes } from './user-commands.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';
@@ -62,6 +62,7 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
   const isDrained = ({ node }: NodeContext): boolean =>
     states.get(node.name)?.isDrained === true || owesCommands(scope, node.name);
   const due = new Set(contexts.filter((context) => rollout.isDue(context)));
+  const takers = due.size === 0 ? [] : systemNodes(scope.board);
   const endBatch = batchEnder(scope, rollout);
   const inTurns = (
     todo: readonly NodeContext[],
@@ -70,7 +71,12 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
   ): void => {
     for (const context of todo.filter(({ node }) => node.role === 'control-plane')) {
       begin?.([context]);
-      takeTurn(scope, rollout, { context, turns, isDue: due.has(context) });
+      takeTurn(scope, rollout, {
+        context,
+        turns,
+        isDue: due.has(context),
+        kept: keptPods(takers, [context.node.name]),
+      });
       endBatch([context]);
     }
     const workers = new Map(
@@ -80,7 +86,7 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
       const batch = names.flatMap((name) => workers.get(name) ?? []);
       begin?.(batch);
       turns.inBatches(batch, batch.length, (context, own) =>
-        takeTurn(scope, rollout, { context, turns: own, isDue: due.has(context) }),
+        takeTurn(scope, rollout, { context, turns: own, isDue: due.has(context), kept: keptPods(takers, names) }),
       );
       endBatch(batch);
     }
@@ -119,12 +125,13 @@ interface Turn {
   readonly context: NodeContext;
   readonly turns: Turns;
   readonly isDue: boolean;
+  readonly kept: ReturnType<typeof keptPods>;
 }
 
 function takeTurn(
   scope: Scope,
   { purpose, drains = () => true, isCutOff, work, pool = CONTROL_PLANES }: Rollout,
-  { context, turns, isDue }: Turn,
+  { context, turns, isDue, kept }: Turn,
 ): void {
   const node = context.node.name;
   // Reviewed plans of upgrades have the short ids.
@@ -138,6 +145,7 @@ function takeTurn(
         id: `${node}/${drain}`,
         node,
         pool,
+        ...kept,
         ...(isCutOff?.(context) === true && { isCutOff: true }),
       }),
     );

@@ -12,6 +12,7 @@ import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { rollOut } from '../drains/roll-out.ts';
 import { kubeProxyChange } from './plan-kube-proxy.ts';
 import { awaitPlugin } from '../planning/plugin-waits.ts';
+import { hasOneNode } from '../drains/drain-drafts.ts';
 
 /** What kubeadm creates next to the DaemonSet (kubeadm phases/addons/proxy). */
 const OTHER_OBJECTS = [
@@ -58,13 +59,14 @@ export function planKubeProxyMode(planning: Planning, { members, groups, needs }
     });
   const due = new Set(board.read(undefined, switchDueKey));
   if (due.size === 0) return { shared, last: turns.last() };
+  const drains = mode !== 'none' && !hasOneNode(board);
   rollOut(planning, {
     purpose: 'kube-proxy',
     contexts: members,
     groups,
     turns,
     isDue: ({ node }) => due.has(node.name),
-    drains: () => mode !== 'none',
+    drains: () => drains,
     work: (context, own) => switchNode(planning, context, own),
   });
   return { shared, last: turns.last() };

@@ -20,16 +20,18 @@ import { hasTrace, provingPods } from '../machine/proving-pods.ts';
 import { flagsOfUpgrade } from '../machine/kubelet-flags.ts';
 import { isOpenOn, withWayBack, type Actions } from '../machine/way-back.ts';
 import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
+import { hasOneNode } from '../drains/drain-drafts.ts';
 
 /**
  * The upgrade of kubelets as a rollout. A kubelet with another minor version may start the containers of all pods
  * again, so the pods move first (Kubernetes, "Version Skew Policy").
  */
 export function kubeletUpgrade(planning: Planning): Pick<Rollout, 'purpose' | 'isDue' | 'drains' | 'work'> {
+  const canMove = !hasOneNode(planning.board);
   return {
     purpose: 'upgrade',
     isDue: (context) => runsOtherKubelet(planning, context) || hasTrace(planning, context, UPGRADE_UNPROVEN),
-    drains: (context) => hasForeignRuntime(planning, context) || changesMinor(planning, context),
+    drains: (context) => hasForeignRuntime(planning, context) || (canMove && changesMinor(planning, context)),
     work: (context, turns) => upgradeKubelet(planning, context, turns),
   };
 }

@@ -25,6 +25,8 @@ import { gatesOfCluster } from '../rules/upgrade/feature-gates.ts';
 import { openCachedPrograms } from '../../../app/releases/cached-programs.ts';
 import { rejectedGates } from '../../../app/releases/rejected-gates.ts';
 import { isUnanswered } from '../../../app/releases/release-programs.ts';
+import { takesSystemPods } from '../../../model/system-pods.ts';
+import { keptPods } from '../../../planners/drains/drain-drafts.ts';
 
 const TIMEOUT_MS = 120_000;
 
@@ -85,9 +87,12 @@ function targetOf(from: string, version: string): string {
 function lookAtDrains({ host }: RunningServer, signal: AbortSignal): Promise<UpgradeView['drains']> {
   return factOf(host, signal, async () => {
     const facts = parseWorkloads(await host.read(WORKLOADS_SCRIPT, { signal, timeoutMs: TIMEOUT_MS }));
+    const takers = facts.nodes
+      .filter((node) => !node.isCordoned && takesSystemPods(node.taints))
+      .map(({ name }) => name);
     const nodes = facts.nodes.map(({ name }) => ({
       node: name,
-      drain: { how: 'evicts', together: name, canWait: true } as const,
+      drain: { how: 'evicts', together: name, canWait: true, ...keptPods(takers, [name]) } as const,
     }));
     return judgeMaintenance({ nodes, arrivals: [], policy: DEFAULT_DRAIN }, facts);
   });

@@ -5,7 +5,7 @@ import { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { after } from '../../../planners/board/step-handle.ts';
 import { CONTROL_PLANES, goal, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
-import { conditionsDraft, drainDraft } from '../../../planners/drains/drain-drafts.ts';
+import { conditionsDraft, drainDraft, keptPods, systemNodes } from '../../../planners/drains/drain-drafts.ts';
 import {
   owesCommands,
   commandsAfterReturn,
@@ -31,6 +31,7 @@ export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: Cord
   const board = new DraftBoard(snapshot);
   const turns = new Turns(board);
   const registered = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
+  const kept = keptPods(systemNodes(board), nodes);
   for (const [index, node] of nodes.entries()) {
     // The conditions may not hold because an earlier run has drained this very node.
     const conditions =
@@ -48,7 +49,7 @@ export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: Cord
     drainAfterCommands(
       { board, wide },
       { node, purpose: 'drain', turns },
-      drainDraft(wide, { id: `${node}/drain`, node, stays: true }),
+      drainDraft(wide, { id: `${node}/drain`, node, stays: true, ...kept }),
     );
   }
   return board.plan(desired);
