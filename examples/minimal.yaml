@@ -6,5 +6,6 @@ metadata:
 spec:
   kubernetes:
     version: 1.36.3
+  controlPlane: { schedulable: true }
   nodes:
     - { name: cp-1, address: 10.0.0.11, role: control-plane }

@@ -14,7 +14,7 @@ Each one has its line and column, the reason, and what to write instead.
 kubewright reads it on your workstation.
 - Paths of files are absolute, start with \`~/\`, or are relative to the cluster file.
 
-[\`examples/minimal.yaml\`](../examples/minimal.yaml) has only the required keys. \
+[\`examples/minimal.yaml\`](../examples/minimal.yaml) has only what one node needs. \
 [\`examples/three-control-planes.yaml\`](../examples/three-control-planes.yaml) shows most keys. \
 There are also a [home lab](../examples/home-lab.yaml), \
 a [company cluster](../examples/company.yaml) and an [offline cluster](../examples/offline.yaml).`;

@@ -65,8 +65,8 @@ it.each(['plan', 'apply', 'verify', 'kubeconfig'])(
   async (command) => {
     const file = join(directory, 'leak.yaml');
     const leak = minimal.replace(
-      /^spec:\n/m,
-      'spec:\n  controlPlane:\n    apiServer:\n      extraArgs:\n        advertise-address: 10.0.0.11\n',
+      /^ {2}controlPlane: .*\n/m,
+      '  controlPlane:\n    apiServer:\n      extraArgs:\n        advertise-address: 10.0.0.11\n',
     );
     writeFileSync(file, leak);
     const { exitCode, stderr } = await kubewright(command, '-f', file);

@@ -18,6 +18,11 @@ export const controlPlaneProblemCodes = {
     'etcd waits for a majority at each write: more members make it slower (etcd documentation, FAQ)',
     '3 or 5',
   ),
+  'no-schedulable-node': notice(
+    'the cluster has no workers, and its control planes take no applications',
+    'pods stay Pending unless they tolerate the taint of control planes',
+    'add a worker, or set spec.controlPlane.schedulable: true',
+  ),
 
   'san-invalid': form(
     'is neither a DNS name nor an IP address',

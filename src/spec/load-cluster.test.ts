@@ -151,6 +151,9 @@ describe('a valid file', () => {
       'cluster.yaml:7:3: warning: there are 2 control planes [control-planes-even]',
       '  why: etcd needs 2 of 2 members, so 0 may be down. That is the same as with 1',
       '  fix: 1 or 3 control planes',
+      'cluster.yaml:7:3: notice: no node takes applications [no-schedulable-node]',
+      '  why: pods stay Pending unless they tolerate the taint of control planes',
+      '  fix: add a worker, or set spec.controlPlane.schedulable: true',
     ]);
   });
 });

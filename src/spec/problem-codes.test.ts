@@ -170,6 +170,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     clusterText({ nodes: [] }).replace('nodes:', 'nodes: ¦[]'),
   ],
   'control-planes-even': [nodes(controlPlane(1), controlPlane(2)).replace('nodes:', '¦nodes:')],
+  'no-schedulable-node': [nodes(controlPlane(1)).replace('nodes:', '¦nodes:')],
   'control-planes-many': [
     nodes(...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((number) => controlPlane(number))).replace('nodes:', '¦nodes:'),
   ],

@@ -65,6 +65,7 @@ describe('aliases', () => {
     expect(problemsOf(twice)).toMatchObject([{ line: 9, column: 29 }]);
     expect(problemsOf(`x-n: &n\n  colour: red\n${clusterText({ nodes: [controlPlane(1, '<<: *n')] })}`)).toMatchObject([
       { code: 'key-unknown', line: 2, column: 3 },
+      { code: 'no-schedulable-node' },
     ]);
   });
 

@@ -23,6 +23,7 @@ import { checkKubeProxy, checkMtu, checkPluginVersion, checkPolicy } from './net
 import {
   checkAddresses,
   checkControlPlanes,
+  checkSchedulable,
   checkDuplicates,
   checkJumpHostKeys,
   checkNodeNetworks,
@@ -43,6 +44,7 @@ export const allChecks: readonly Check[] = [
   checkDuplicates,
   checkAddresses,
   checkControlPlanes,
+  checkSchedulable,
   checkPolicy,
   checkMtu,
   checkRanges,

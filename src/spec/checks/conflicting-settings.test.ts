@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { loadCluster } from '../load-cluster.ts';
-import { apiVersionOf, clusterText, controlPlane, loadOptions } from '../testing/cluster-texts.ts';
+import { apiVersionOf, clusterText, controlPlane, loadOptions, worker } from '../testing/cluster-texts.ts';
 
 const DUAL = 'network: { ipv6: {} }\n';
 const sysctl = (setting: string): string => `os: { sysctls: { ${setting} } }`;
@@ -10,7 +10,8 @@ const file = (key: string, text: string, more = ''): string =>
   `{ files: { ${key}: { content: ${JSON.stringify(`apiVersion: ${apiVersionOf(key)}\n${text}`)} } }${more} }`;
 
 function problemsOf(spec: string): readonly string[] {
-  const nodes = [controlPlane(1, spec.startsWith(DUAL) ? 'ipv6Address: "2001:db8::11"' : '')];
+  const ipv6 = (host: number): string => (spec.startsWith(DUAL) ? `ipv6Address: "2001:db8::${host}"` : '');
+  const nodes = [controlPlane(1, ipv6(11)), worker(ipv6(21))];
   const result = loadCluster(clusterText({ spec, nodes }), 'cluster.yaml', loadOptions);
   return (result.ok ? result.warnings : result.problems).map(
     ({ code, message, fix }) => `${code}: ${message} -> ${fix}`,

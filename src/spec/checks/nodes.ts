@@ -88,6 +88,13 @@ function evenFinding(count: number, path: readonly string[]): SpecFinding {
   };
 }
 
+export const checkSchedulable: Check = ({ spec }) => {
+  const nodes = spec?.nodes ?? [];
+  const hasNoWorker = nodes.length > 0 && nodes.every((node) => node?.role === 'control-plane');
+  if (!hasNoWorker || spec?.controlPlane?.schedulable === true) return [];
+  return [{ code: 'no-schedulable-node', path: ['spec', 'nodes'], at: 'key', message: 'no node takes applications' }];
+};
+
 /** A key under a mistyped name would protect nothing. */
 export const checkJumpHostKeys: Check = ({ spec }) => {
   const jumps = [spec, ...(spec?.nodes ?? [])].flatMap((owner) => owner?.ssh?.jump?.split(',') ?? []);
