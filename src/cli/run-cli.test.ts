@@ -121,7 +121,7 @@ describe('help', () => {
            --allow CODE[=NAME]...  permit a risk that the plan reports; the error lists each code that the run needs [several times, or with ","]
            --plan FILE             run only the steps of this reviewed plan; plan -o json writes it
            --dead NODE...          remove this node, which is no longer in the cluster file, without its machine: it will not come back [several times, or with ","]
-           --until NODE            upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run
+           --until NODE            upgrade or reconfigure the control planes and this worker, and leave the other workers for a later run
 
       SHARED FLAGS
         -f --file FILE                cluster file, or - for standard input [default = cluster.yaml]

@@ -79,7 +79,7 @@ export interface PlanOptions extends Options {
   readonly source?: 'go' | 'upstream' | `bundle:${string}` | undefined;
   /** Nodes that are no longer in the file and will not come back. */
   readonly dead?: readonly string[] | undefined;
-  /** The only worker that an upgrade changes. */
+  /** The only worker that gets a new version or new settings. */
   readonly until?: string | undefined;
   /** Accepts unknown SSH host keys of new machines. `apply` pins them in the lock, so the cluster needs a path. */
   readonly acceptHostKeys?: boolean | undefined;

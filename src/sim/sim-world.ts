@@ -45,7 +45,7 @@ export class SimWorld {
   readonly violations: string[] = [];
   /** Nodes that the user marks as dead (`--dead`). Their machines stay off. */
   dead: readonly string[] = [];
-  /** The only worker that an upgrade may change (`--until`). */
+  /** The only worker that gets rolling changes (`--until`). */
   until: string | undefined;
   /** The cluster in the backup that a restore gets. */
   backup: SimCluster | undefined;

@@ -52,7 +52,7 @@ export function checkUntil({ nodes }: Pick<Cluster, 'nodes'>, until: string | un
     'usage',
     `--until ${until} ` +
       (isControlPlane
-        ? 'names a control plane, and an upgrade always changes all of them'
+        ? 'names a control plane, and a rollout always changes all of them'
         : 'does not name a node of the cluster file'),
     {
       hint:

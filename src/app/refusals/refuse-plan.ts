@@ -87,6 +87,9 @@ export function refuseWhatCannotBe(
 const areOfNodes = (unsupported: DeployAnswer['unsupported']): boolean =>
   unsupported.every(({ where }) => where.startsWith('node '));
 
+const areOfUntil = (unsupported: DeployAnswer['unsupported']): boolean =>
+  unsupported.every(({ where }) => where === '--until');
+
 /** These come first, because the comparison with the file relies on them. */
 const brokenOf = (unsupported: DeployAnswer['unsupported']): readonly string[] =>
   unsupported.flatMap(({ where, isBroken }) => (isBroken === true ? [where] : []));
@@ -95,6 +98,7 @@ function headlineOf(path: string, unsupported: DeployAnswer['unsupported']): str
   const broken = brokenOf(unsupported);
   if (broken.length === 1) return `the ConfigMap ${broken.join('')} is missing or cannot be read`;
   if (broken.length > 1) return `the ConfigMaps ${broken.join(' and ')} are missing or cannot be read`;
+  if (areOfUntil(unsupported)) return 'this change cannot leave out workers';
   if (areOfNodes(unsupported)) return `the nodes cannot change as ${path} asks`;
   if (unsupported.every(({ where }) => where === 'spec.kubernetes.version'))
     return `the cluster cannot get the version of Kubernetes in ${path}`;
@@ -105,6 +109,7 @@ function headlineOf(path: string, unsupported: DeployAnswer['unsupported']): str
 function howToGoOn(path: string, unsupported: DeployAnswer['unsupported'], isEdited: boolean): string {
   const { length: broken } = brokenOf(unsupported);
   if (broken > 0) return `repair the ConfigMap${broken === 1 ? '' : 's'} in the cluster, then run the command again`;
+  if (areOfUntil(unsupported)) return 'run the command without --until';
   const options = unsupported.flatMap(({ option }) => option ?? []);
   // Each problem of a node contains its own advice, and the file is right.
   if (options.length < unsupported.length && areOfNodes(unsupported))

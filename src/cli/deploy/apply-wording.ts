@@ -79,12 +79,12 @@ export function adviceOf(flags: Flags, { faults = [] }: PlanJson, verification?:
 const optionWords = ({ file, ...sudo }: Flags): string => `${fileWords(file)}${sudoWords(sudo)}`;
 
 const goalOf = ({ until }: Flags): string =>
-  until === undefined ? 'the cluster matches the cluster file' : `${until} has the version in the cluster file`;
+  until === undefined ? 'the cluster matches the cluster file' : `${until} matches the cluster file`;
 
 function nextLines(flags: Flags, verification: Verification | undefined, isNew: boolean): readonly string[] {
   const option = optionWords(flags);
   const lines = [
-    ...(flags.until === undefined ? [] : [`  kubewright apply${option}   # upgrades the other workers`]),
+    ...(flags.until === undefined ? [] : [`  kubewright apply${option}   # changes the other workers`]),
     ...(verification === undefined ? [`  kubewright verify${option}`] : []),
     ...(isNew
       ? [`  kubewright kubeconfig${option} --out kubeconfig`, '  kubectl --kubeconfig kubeconfig get nodes']

@@ -113,8 +113,7 @@ export const untilFlag = {
     parse: parseNodeName,
     optional: true,
     placeholder: 'NODE',
-    brief:
-      'upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run',
+    brief: 'upgrade or reconfigure the control planes and this worker, and leave the other workers for a later run',
   },
 } as const;
 

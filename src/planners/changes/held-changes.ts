@@ -27,11 +27,9 @@ export function blockedByHolds(cluster: Cluster, board: DraftBoard, held: Readon
   const due = (board.read(undefined, switchDueKey) ?? []).filter((name) => held.has(name));
   // The user may have replaced kube-proxy.
   const keepsMode = mode === kubeProxyModeOf(wide) || (mode === 'none' && wide.kubeProxyMode === undefined);
-  const defaults = defaultsOfCluster(board);
-  const startsSigning = !defaults.has(SIGNED) && withAsked(defaults, wide.defaults).has(SIGNED);
   return [
     ...blocked(keepsMode ? due : [...held], 'another kube-proxy mode changes every node'),
-    ...blocked(startsSigning ? [...held] : [], `the default ${SIGNED} changes every kubelet`),
+    ...blocked(startsSigning(board, wide) ? [...held] : [], `the default ${SIGNED} changes every kubelet`),
     ...nodeChanges(cluster, board).flatMap((change) =>
       change.change === 'rejoins' && held.has(change.to) && hasOtherIdentity(change, cluster, board)
         ? blocked([change.to], `it must join again, because ${change.what}`)
@@ -40,7 +38,12 @@ export function blockedByHolds(cluster: Cluster, board: DraftBoard, held: Readon
   ];
 }
 
-const SIGNED = 'signed-kubelet-certificates';
+export const SIGNED = 'signed-kubelet-certificates';
+
+export function startsSigning(board: DraftBoard, wide: Cluster['wide']): boolean {
+  const defaults = defaultsOfCluster(board);
+  return !defaults.has(SIGNED) && withAsked(defaults, wide.defaults).has(SIGNED);
+}
 
 /** The other nodes would get the new name, role or address, and shut out the node as it is. */
 function hasOtherIdentity({ node, to, role }: Rejoins, { nodes }: Cluster, board: DraftBoard): boolean {

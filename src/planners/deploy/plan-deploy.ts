@@ -41,6 +41,7 @@ import { stepKeys } from '../settings/step-keys.ts';
 import { lostAddresses, machineKeys } from '../settings/key-effects.ts';
 import { heldAndDown, heldNodes } from '../../facts/decisions/held-nodes.ts';
 import { blockedByHolds } from '../changes/held-changes.ts';
+import { blockedByUntil, deferredWorkers } from './until.ts';
 
 export interface DeployInput {
   readonly cluster: Cluster;
@@ -65,7 +66,7 @@ export interface DeployInput {
   readonly damaged?: ReadonlyMap<string, string>;
   /** Checks of kubeadm that preflight has reported. A run needs `--allow` for them, so kubeadm ignores them. */
   readonly ignoredChecks?: Planning['ignoredChecks'];
-  /** The only worker that an upgrade changes. Default: all of them. */
+  /** The only worker that gets rolling changes. Default: all of them. */
   readonly until?: string | undefined;
   /**
    * A backup that becomes the contents of the cluster.
@@ -162,12 +163,8 @@ function draftDeploy(input: DeployInput): Drafted {
   const held = heldNodes(cluster.nodes, snapshot);
   // All this comes before the first draft, because drafts change the predicted facts.
   const changes = 'unobserved' in start ? [] : listChanges(cluster, board, { isRunning, held });
-  const { removals, unsupported, leftOut } = sortChanges(changes, board, {
-    cluster,
-    trusted: isRunning ? snapshot.cluster : undefined,
-    dead,
-    reinstalled,
-  });
+  const trusted = isRunning ? snapshot.cluster : undefined;
+  const { removals, unsupported, leftOut } = sortChanges(changes, board, { cluster, trusted, dead, reinstalled });
   const planning = planningOf(input, board, start, {
     ca: isRunning ? readAuthority(board, contexts, snapshot) : undefined,
     leftOut: new Map([...(input.damaged ?? []), ...leftOutNodes(leftOut, changes)]),
@@ -179,24 +176,27 @@ function draftDeploy(input: DeployInput): Drafted {
   const members = isRunning ? expectedMembers(planning, contexts) : [];
   const leaving = departuresOf(board, removals, contexts);
   const concerned = contexts.filter(({ node }) => !aside.has(node.name) && !held.has(node.name));
-  const keys = isRunning ? changedKeys(planning, concerned, changes) : [];
+  const staying = concerned.filter((context) => !leaving.rejoins.some((rejoin) => rejoin.context === context));
+  const deferred = deferredWorkers(planning, staying, until);
+  const changing = concerned.filter(({ node }) => !deferred.has(node.name));
+  const isUpgrade = changes.some((change) => change.change === 'version' && change.why === undefined);
+  notes.refused.push(...blockedByUntil({ ...planning, deferred }, isUpgrade));
+  const keys = isRunning ? changedKeys(planning, changing, changes) : [];
   notes.risks.push(...lostAddresses(keys, cluster.wide));
   planKeepSettings(planning, removals);
   const { unstarted } = planPhases({
-    planning: { ...planning, machineKeys: machineKeys(keys) },
+    planning: { ...planning, deferred, machineKeys: machineKeys(keys) },
     keys,
     cluster,
     contexts,
     concerned,
     held: contexts.filter(({ node }) => held.has(node.name)),
-    staying: concerned.filter((context) => !leaving.rejoins.some((rejoin) => rejoin.context === context)),
+    staying,
     isRunning,
     creator: 'init' in start ? start.init : undefined,
     hosts: knownHosts(snapshot).map(([, facts]) => facts),
     leaving,
-    upgrade: changes.some((change) => change.change === 'version' && change.why === undefined)
-      ? { rollout: cluster.rollout, until }
-      : undefined,
+    upgrade: isUpgrade ? { rollout: cluster.rollout } : undefined,
     notes,
   });
   checkManifestCopies(input.snapshot, board.steps(), notes);

@@ -20,6 +20,7 @@ import { needsEtcdBridge } from '../planning/needs-etcd-bridge.ts';
 import {
   artifactsOf,
   hostIdOfNode,
+  isDeferred,
   joinedControlPlanes,
   joinStateOf,
   servingNodes,
@@ -33,6 +34,7 @@ import { actionsOrObstacle, type ActionsOrObstacle } from './prepare-actions.ts'
 import { CNI_PLUGINS, KUBERNETES_PROGRAMS } from './program-actions.ts';
 import { canariesOf, hasTrace, oneOfEachPool, provingPods } from './proving-pods.ts';
 import { isOpenOn, type Actions } from './way-back.ts';
+import { runsOtherKubelet } from '../planning/other-versions.ts';
 
 /** The steps that prepare one machine. */
 export interface Preparation {
@@ -105,7 +107,14 @@ interface MachineWork {
   readonly isRisky: boolean;
 }
 
+/** A worker that `--until` leaves out still gets the images of an upgrade, and may need new registries for them. */
 function workOn(planning: Planning, context: NodeContext): MachineWork {
+  const work = allWorkOn(planning, context);
+  const waits = isDeferred(planning, context) && (work.isRisky || !runsOtherKubelet(planning, context));
+  return waits ? { actions: [], isRisky: false } : work;
+}
+
+function allWorkOn(planning: Planning, context: NodeContext): MachineWork {
   const actions = actionsOrObstacle(planning, context);
   if (typeof actions === 'string' || planning.leftOut.has(context.node.name)) return { actions, isRisky: false };
   const tried = withTrial(planning, context, withLoginCheck(planning, context, actions));

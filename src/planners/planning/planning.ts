@@ -38,6 +38,8 @@ export interface Planning {
    * Nodes that get no steps, with the reason: kubewright cannot repair them, or they wait for a decision of the user.
    */
   readonly leftOut: ReadonlyMap<string, string>;
+  /** Workers that `--until` leaves for a later run. */
+  readonly deferred?: ReadonlySet<string>;
   /** How many nodes that are on hold or beyond repair are down. No step waits for their pods. */
   readonly heldDown?: number;
   /** The keys of the cluster file that change the runtime or the kernel of each member. */
@@ -58,6 +60,8 @@ export type IsContent = (parts: readonly (string | Slot<'text'>)[], sha256: stri
 export const hostIdOfNode = ({ node }: NodeContext): HostId => toHostId(node.name);
 
 export const isControlPlane = ({ node }: NodeContext): boolean => node.role === 'control-plane';
+
+export const isDeferred = ({ deferred }: Planning, { node }: NodeContext): boolean => deferred?.has(node.name) === true;
 
 const ASKED_SYSCTLS = [...sysctlNames, CONNTRACK_SYSCTL];
 

@@ -8,7 +8,7 @@ import { KUBE_PROXY_WORKLOAD } from '../../facts/shared-names.ts';
 import type { DraftNeed, SomeStep, StepHandle } from '../board/step-handle.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
-import { hostIdOfNode, type Planning } from '../planning/planning.ts';
+import { hostIdOfNode, isDeferred, type Planning } from '../planning/planning.ts';
 import { rollOut } from '../drains/roll-out.ts';
 import { kubeProxyChange } from './plan-kube-proxy.ts';
 import { awaitPlugin } from '../planning/plugin-waits.ts';
@@ -62,7 +62,7 @@ export function planKubeProxyMode(planning: Planning, { members, groups, needs }
   const drains = mode !== 'none' && !hasOneNode(board);
   rollOut(planning, {
     purpose: 'kube-proxy',
-    contexts: members,
+    contexts: members.filter((context) => !isDeferred(planning, context)),
     groups,
     turns,
     isDue: ({ node }) => due.has(node.name),

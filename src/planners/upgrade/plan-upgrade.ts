@@ -25,7 +25,7 @@ import type { Preparation } from '../machine/prepare.ts';
 import { identityProof } from '../nodes/join.ts';
 import { offerSnapshot } from '../nodes/save-etcd.ts';
 import { hasOtherVersion, runsOtherKubelet } from '../planning/other-versions.ts';
-import { isControlPlane, joinStateOf, servingNodes, type Planning } from '../planning/planning.ts';
+import { isControlPlane, isDeferred, joinStateOf, servingNodes, type Planning } from '../planning/planning.ts';
 import { bridgeEtcd } from './bridge-etcd.ts';
 import { hasNewPods, proveAgain, refuseUpgrade, upgradeControlPlane } from './upgrade-control-plane.ts';
 import { kubeletUpgrade, planEarlierTrials } from './upgrade-kubelet.ts';
@@ -33,8 +33,6 @@ import { kubeletUpgrade, planEarlierTrials } from './upgrade-kubelet.ts';
 /** What the user has chosen for an upgrade. */
 export interface UpgradeChoices {
   readonly rollout: readonly RolloutGroup[];
-  /** The only worker that is upgraded. */
-  readonly until: string | undefined;
 }
 
 interface Upgrading extends UpgradeChoices {
@@ -56,15 +54,13 @@ interface Upgrading extends UpgradeChoices {
 export function planUpgrade(
   planning: Planning,
   contexts: readonly NodeContext[],
-  { before, prepared, retire, rollout, until }: Upgrading,
+  { before, prepared, retire, rollout }: Upgrading,
 ): readonly StepHandle[] {
   const members = contexts.filter((context) => joinStateOf(planning, context) === 'joined');
   const controlPlanes = members.filter(isControlPlane);
   const refused = refuseUnseen(planning, contexts, controlPlanes);
   if (refused !== undefined) return refused;
-  const workers = members.filter(
-    (context) => !isControlPlane(context) && (until === undefined || context.node.name === until),
-  );
+  const workers = members.filter((context) => !isControlPlane(context) && !isDeferred(planning, context));
   const gates = (): readonly Gate[] => (controlPlanes.length === 0 ? [] : [agreementGate(planning, controlPlanes)]);
 
   const start = new Turns(planning.board, { needs: before });
