@@ -254,6 +254,9 @@ Build and change a cluster:
     simulated: [src/sim/workloads.test.ts]
     note: With stand-ins for operators such as Longhorn and CloudNativePG.
     simulated: [src/sim/workloads.test.ts, src/sim/small-clusters.test.ts]
+  - what: Drains of several workers at once
+    simulated: [src/sim/batches.test.ts]
+    long: [nodes/batch-drain]
   - what: Reboots, and updates with apt
     long: [lives/nodes]
     note: On containers, so without a new kernel.

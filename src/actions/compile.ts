@@ -12,6 +12,7 @@ import { kindOf } from './kinds.ts';
 import { LABEL_SHELL } from '../shell/machine-shell.ts';
 import { RUN_LOCK } from '../shell/remote-paths.ts';
 import { shellFile } from '../shell/shell-file.ts';
+import { batchShells, isDrainBatch } from './kinds/drain-batch.ts';
 
 const PRELUDE = shellFile('actions/prelude.sh', {
   values: { DRIFTED_EXIT },
@@ -52,7 +53,10 @@ export interface CompiledStep {
  * first failure ends the script. `cluster` is the name for the ledger. Repairs do not know it.
  */
 export function compileActions(actions: readonly Planned<Action>[], cluster = ''): CompiledStep {
-  const scripts = actions.map(({ action }) => kindOf(action).script());
+  const all = actions.map(({ action }) => action);
+  const scripts = isDrainBatch(all)
+    ? batchShells(all).map((shell) => ({ shell, inputs: [], undo: undefined }))
+    : all.map((action) => kindOf(action).script());
   // `set -e` has no effect in a subshell left of `||` or in an `if`. So the script checks the status afterwards.
   const parts = scripts.map(({ shell, undo }, index) => {
     const action =

@@ -6,6 +6,7 @@ import { JobDied, SimJob } from './sim-job.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 import { ScriptFailed, type Work } from './work.ts';
+import { isDrainBatch } from '../actions/kinds/drain-batch.ts';
 
 const PAUSE_MS = 20;
 
@@ -41,7 +42,8 @@ async function runActions(
   };
   try {
     for (const [index, action] of actions.entries()) {
-      await work.pause();
+      const evicts = action.kind === 'node-drained' && (index === 0 || !isDrainBatch(actions));
+      await pause(world, machine, job, evicts ? world.drainMs : 0);
       job.emit({ type: 'action.started', index });
       await perform(action, work);
       settleWorld(world);
@@ -62,10 +64,10 @@ async function runActions(
 }
 
 /** Lets the effects of earlier changes happen, and time pass. */
-async function pause(world: SimWorld, machine: SimMachine, job: SimJob): Promise<void> {
+async function pause(world: SimWorld, machine: SimMachine, job: SimJob, moreMs = 0): Promise<void> {
   settleWorld(world);
   world.moment(machine);
   if (!job.isRunning) throw new JobDied();
-  await world.clock.sleep(PAUSE_MS, new AbortController().signal);
+  await world.clock.sleep(PAUSE_MS + moreMs, new AbortController().signal);
   if (!job.isRunning) throw new JobDied();
 }

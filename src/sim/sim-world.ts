@@ -47,6 +47,8 @@ export class SimWorld {
   dead: readonly string[] = [];
   /** The only worker that gets rolling changes (`--until`). */
   until: string | undefined;
+  /** How long the pods of a node take to end in a drain. */
+  drainMs = 0;
   /** The cluster in the backup that a restore gets. */
   backup: SimCluster | undefined;
   /** Lines that kubewright printed while it planned. */

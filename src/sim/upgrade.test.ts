@@ -161,7 +161,8 @@ it('upgrades two workers at the same time if the file allows it', async () => {
   );
   const at = (type: 'step.started' | 'step.finished', step: string): number =>
     records.findIndex((record) => record.type === type && 'step' in record && record.step === step);
-  expect(at('step.started', 'w-2/drain')).toBeLessThan(at('step.finished', 'w-1/upgrade-kubelet'));
+  expect(at('step.started', 'w-2/upgrade-kubelet')).toBeGreaterThan(at('step.finished', 'w-1/drain'));
+  expect(at('step.started', 'w-2/upgrade-kubelet')).toBeLessThan(at('step.finished', 'w-1/upgrade-kubelet'));
   expect(leftBehind(world, '1.37.2')).toEqual([]);
 });
 

@@ -17,6 +17,7 @@ import { readOn, serveAsControlPlane } from './local-control-plane.ts';
 import { sectionsOf } from '../../src/facts/observe/sections.ts';
 import { sectionScript } from '../../src/facts/section-script.ts';
 import { API_ACCESS } from '../../src/shell/api-requests.ts';
+import { DRAINED_ANNOTATION } from '../../src/facts/cluster-facts.ts';
 
 const local = new LocalPrograms();
 const { root } = local;
@@ -132,6 +133,83 @@ it('a drain can leave CoreDNS and metrics-server on the last node that takes the
     exitCode: 0,
   });
   expect(['web', 'dns', 'metrics'].filter((name) => exists(`pod/last-${name}`))).toEqual(['dns', 'metrics']);
+});
+
+const batchOf = (names: readonly string[], timeoutSeconds: number) =>
+  root.runBeside(names.map((name) => ({ role: 'means', action: drain(name, { timeoutSeconds }) })));
+const marksOf = (names: readonly string[]): readonly (string | undefined)[] =>
+  (
+    JSON.parse(local.kubectl('get', 'nodes', ...names, '-o', 'json')) as {
+      items: { metadata: { annotations?: Record<string, string> } }[];
+    }
+  ).items.map(({ metadata }) => metadata.annotations?.[DRAINED_ANNOTATION]);
+const countPods = (app: string): number =>
+  local.kubectl('get', 'pods', '-l', `app=${app}`, '-o', 'name').split('\n').length - 1;
+
+/** What the disruption controller writes when all replicas are ready. */
+const allowOne = (app: string): string =>
+  setStatus(`pdb/${app}`, {
+    observedGeneration: 1,
+    disruptionsAllowed: 1,
+    currentHealthy: 2,
+    desiredHealthy: 1,
+    expectedPods: 2,
+  });
+
+/** Two nodes, each with one ready pod of the same budget. */
+function createPair(app: string): readonly string[] {
+  const names = [`${app}-a`, `${app}-b`];
+  create(...names.flatMap((name) => [node(name), pod(`${name}-db`, { labels: { app } })]), {
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: { name: app },
+    spec: { minAvailable: 1, selector: { matchLabels: { app } } },
+  });
+  for (const name of names) setStatus(`pod/${name}-db`, READY);
+  return names;
+}
+
+it('a batch drains its nodes at the same time, and a budget that they share holds', async () => {
+  const names = createPair('pair');
+  create(
+    ...names.flatMap((name) => [
+      pod(`${name}-web`, { labels: { app: 'free' } }),
+      pod(`${name}-dns`, { labels: { 'k8s-app': 'kube-dns' } }),
+    ]),
+  );
+  setStatus('pdb/pair', {
+    observedGeneration: 1,
+    disruptionsAllowed: 0,
+    currentHealthy: 1,
+    desiredHealthy: 1,
+    expectedPods: 2,
+  });
+  const earlier = root.calls().length;
+  const run = batchOf(names, 300);
+  await local.waitFor('evictions on both nodes', () => countPods('free') === 0);
+  expect([countPods('pair'), marksOf(names)]).toEqual([2, ['begun', 'begun']]);
+  allowOne('pair');
+  await local.waitFor('one drained node', () => marksOf(names).includes('true'));
+  expect(countPods('pair')).toBe(1);
+  allowOne('pair');
+  expect(await run).toMatchObject({ exitCode: 0 });
+  expect([countPods('pair'), marksOf(names), names.map(isCordoned)]).toEqual([0, ['true', 'true'], [true, true]]);
+  const order = root
+    .calls()
+    .slice(earlier)
+    .flatMap((call) => /\bcordon|rollout|pod-selector/.exec(call)?.[0] ?? []);
+  expect(order).toEqual(['cordon', 'cordon', 'rollout', 'pod-selector', 'rollout', 'pod-selector']);
+});
+
+it('a batch whose evicted pod finds no node fails, and leaves only the cordon of a person', async () => {
+  create(node('closed'));
+  local.kubectl('cordon', 'closed');
+  const names = ['closed', ...createPair('stuck')];
+  allowOne('stuck');
+  const { exitCode, output } = await batchOf(names, 15);
+  expect(output.join('\n')).toMatch(/^pod default\/stuck-[ab]-db on .*budget[^]*^stuck-[ab] could not be drained/m);
+  expect([exitCode, countPods('stuck'), names.map(isCordoned)]).toEqual([1, 1, [true, false, false]]);
+  expect(marksOf(names)).toEqual([undefined, undefined, undefined]);
 });
 
 it('a drain tries again while an admission policy rejects the eviction (kured#1269)', async () => {

@@ -28,6 +28,18 @@ unexpected() {
       || echo "pod $pod on $NODE has no controller, and the plan did not name it"
   done
 }
+# The nodes of a batch may queue for one budget. So the time starts again whenever a pod leaves one of them, up to
+# what the nodes would have one after another.
+note_progress() { [ -z "${batch:-}" ] || touch "$batch/progress"; }
+seconds_left() {
+  limit=$((DRAIN_SECONDS * ${KW_FACTOR:-1})); deadline=$((began + limit))
+  if [ -n "${batch:-}" ] && [ -e "$batch/progress" ]; then
+    extended=$(($(date -r "$batch/progress" +%s) + limit)); latest=$((${batch_began:?} + ${BATCH_SIZE:?} * limit))
+    [ "$extended" -le "$latest" ] || extended=$latest
+    [ "$extended" -le "$deadline" ] || deadline=$extended
+  fi
+  echo $((deadline - $(date +%s)))
+}
 round() {
   . "$OWN_URL"
   (. "$EXEC_DRAIN" ${own:+--server "$own" --tls-server-name kubernetes}) > /dev/null 2> "$d/errors" &
@@ -37,7 +49,8 @@ round() {
     [ "$(date +%s)" -ge "$look" ] || continue
     look=$(($(date +%s) + LOOK_SECONDS))
     now=$(. "$LIST_PODS") || continue
-    pods=$now; count=$(staying | wc -l)
+    before=$(staying | wc -l); pods=$now; count=$(staying | wc -l)
+    [ "$count" -ge "$before" ] || note_progress
     # A node without such pods may not be cordoned yet.
     if [ "$count" = 0 ] && is_cordoned; then kill "$drainer" 2> /dev/null || :
       wait "$drainer" 2> /dev/null || :; . "$WARN_OF_FINALIZERS"; return 0; fi
@@ -49,15 +62,15 @@ evict() {
   first=$(. "$LIST_PODS") || return 1
   pods=$first
   if unexpected | grep .; then return 1; fi
-  deadline=$(($(date +%s) + DRAIN_SECONDS * ${KW_FACTOR:-1}))
+  began=$(date +%s)
   # kubectl gives up on a pod at the first error that is not about its budget, such as that of a webhook that restarts.
-  while left=$((deadline - $(date +%s))); [ "$left" -gt 0 ]; do
-    if round "$left"; then return 0; fi
+  while left=$(seconds_left); [ "$left" -gt 0 ]; do
+    if round "$left"; then note_progress; return 0; fi
     if grep -m 1 'cannot delete' "$d/errors"; then return 1; fi
     pods=$(. "$LIST_PODS") || pods=$first
     if [ -z "$(staying)" ] && is_cordoned; then . "$WARN_OF_FINALIZERS"; return 0; fi
     why=$(explain 1); tell "${why:-the API server}"
-    [ "$((deadline - $(date +%s)))" -le 0 ] || sleep 2
+    [ "$(seconds_left)" -le 0 ] || sleep 2
   done
   . "$AFTER_TIMEOUT"
 }

@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { compileActions } from '../compile.ts';
+import { DEFAULT_DRAIN } from '../../model/rollout.ts';
+import { evictShell } from './evict-shell.ts';
 
 interface NodeState {
   readonly mark: string;
@@ -68,4 +70,18 @@ it('keeps the cordon of a person, also if the drain fails', () => {
   const node = { mark: '', isCordoned: true };
   expect(drain(node, false)).toMatchObject({ status: 0, mark: 'cordoned-before', isCordoned: true });
   expect(drain(node, true)).toMatchObject({ status: 1, mark: '', isCordoned: true });
+});
+
+it.each([
+  ['no pod has left', ':', 600],
+  ['a pod left before this drain', 'touch -d @900 progress', 600],
+  ['a pod has left', 'touch -d @1400 progress', 1000],
+  ['pods keep leaving', 'touch -d @2100 progress', 1200],
+])('the time for a node in a batch of two, if %s', (_what, event, seconds) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'kw-drain-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const shell = `${evictShell({ node: 'w-1' }, DEFAULT_DRAIN)}
+date() { if [ "$1" = -r ]; then command date "$@"; else echo 1000; fi; }
+KW_FACTOR=1 batch=. BATCH_SIZE=2 batch_began=1000 began=1000; ${event}; seconds_left`;
+  expect(spawnSync('sh', ['-c', shell], { cwd, encoding: 'utf8' }).stdout).toBe(`${seconds}\n`);
 });

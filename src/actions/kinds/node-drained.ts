@@ -67,19 +67,25 @@ function annotationsAfter(
 
 const TIMED_OUT = { stop: '', delete: ', and then delete those that stay', leave: ', as far as they can' } as const;
 
-function drainShell(action: NodeDrainedAction): string {
-  const { node, isCutOff, keepsSystemPods, stays, policy = DEFAULT_DRAIN } = action;
+/**
+ * The mark comes before the cordon. If the run dies here, the next one knows that kubewright cordoned the node.
+ * If a person cordoned it, it stays cordoned. `$end` is the mark after the drain.
+ */
+export const beginShell = (node: string): string =>
+  [
+    `mark=$(${readMarkShell(node)})`,
+    `was=$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.unschedulable}')})`,
+    'case $was/$mark in true/ | true/cordoned-before) end=cordoned-before ;; ' +
+      `*) end=true; ${markShell(node, 'begun')} ;; esac`,
+  ].join('\n');
+
+/** Needs the `$end` of `beginShell`. */
+export function drainShell(action: NodeDrainedAction): string {
+  const { node, isCutOff, stays, policy = DEFAULT_DRAIN } = action;
   return [
-    ...(keepsSystemPods === true ? [] : [AWAIT_COREDNS]),
     TELL,
     `is_cordoned() { [ "$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.unschedulable}')})" = true ]; }`,
     evictShell(action, policy),
-    `mark=$(${readMarkShell(node)})`,
-    `was=$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.unschedulable}')})`,
-    // The mark comes before the cordon. If the run dies here, the next one knows that kubewright cordoned the node.
-    // If a person cordoned it, it stays cordoned.
-    'case $was/$mark in true/ | true/cordoned-before) end=cordoned-before ;; ' +
-      `*) end=true; ${markShell(node, 'begun')} ;; esac`,
     `evict || { [ "$end" = cordoned-before ] || { ${kubectl('uncordon', node)}; ` +
       `${markShell(node, '')}; } > /dev/null; echo ${quote(`${node} could not be drained`)}; exit 1; }`,
     // A kubelet that is cut off confirms no unmounts. The volumes are released after its machine has stopped.
@@ -103,7 +109,9 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
   lasts: ({ policy: { timeoutSeconds, volumeTimeoutSeconds, podsThatStay } = DEFAULT_DRAIN }) => ({
     mostSeconds: timeoutSeconds + volumeTimeoutSeconds + (podsThatStay === 'delete' ? DELETE_SECONDS : 0),
   }),
-  script: (action) => ({ shell: drainShell(action) }),
+  script: (action) => ({
+    shell: [...(action.keepsSystemPods ? [] : [AWAIT_COREDNS]), beginShell(action.node), drainShell(action)].join('\n'),
+  }),
   startsPods: true,
   needsPodsOf: () => ['all'],
   predict: (action, view) =>

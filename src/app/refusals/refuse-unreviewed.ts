@@ -24,8 +24,15 @@ export function refuseUnreviewed(plan: PlanJson, reviewed: PlanJson): void {
 /** One line for each of these steps, or of their actions, that the reviewed plan lacks. */
 export function unreviewedOf(steps: readonly PlanStepJson[], reviewed: PlanJson): readonly string[] {
   const before = new Map(reviewed.steps.map((step) => [step.id, step]));
-  return steps.flatMap((step) => unreviewedIn(step, before.get(step.id) ?? before.get(formerId(step))));
+  // Batches have other nodes after an interruption, so the review of a drain holds in any step.
+  const drains = new Set(reviewed.steps.flatMap(({ actions }) => actions.filter(isDrain).map(canonicalJson)));
+  return steps.flatMap((step) => {
+    const actions = step.actions.filter((action) => !isDrain(action) || !drains.has(canonicalJson(action)));
+    return unreviewedIn({ ...step, actions }, before.get(step.id) ?? before.get(formerId(step)));
+  });
 }
+
+const isDrain = ({ kind }: PlanStepJson['actions'][number]): boolean => kind === 'node-drained';
 
 /** The id that plans of kubewright 0.1.0 have for the step. */
 const formerId = ({ id }: PlanStepJson): string => id.replace(/\/forget-join$/, '/forget');

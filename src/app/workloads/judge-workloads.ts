@@ -19,6 +19,7 @@ import type { SettleContext } from '../look/observe-settled.ts';
 import { maintenanceOf } from './maintenance-of.ts';
 import { rebootEdits } from './reboot-edits.ts';
 import { workloadsJson } from './workloads-json.ts';
+import { splitBatches } from './split-batches.ts';
 
 const TIMEOUT_MS = 120_000;
 
@@ -30,7 +31,7 @@ interface Planned {
 }
 
 export interface JudgedPlan {
-  /** Its drains know the pods without a controller that they may end. */
+  /** Its drains know the pods without a controller that they may end, and its batches may be smaller. */
   readonly plan: DeployPlan;
   /** For the plan's JSON. Undefined if the plan concerns no pod. */
   readonly workloads: PlanJson['workloads'];
@@ -55,14 +56,15 @@ export async function judgeWorkloads(
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const host = seen && fleet.get(seen.via);
   if (seen === undefined || host === undefined) return unjudged;
-  const nodes = maintenanceOf(plan, {
+  const background = {
     cluster,
     defaults: withAsked(recordedFeatures(seen), cluster.wide.defaults),
     nodes: seen.nodes,
     hosts: snapshot.hosts,
     removals,
     hasCrashed: showsCrash(snapshot.hosts[seen.via]),
-  });
+  };
+  const nodes = maintenanceOf(plan, background);
   if (nodes.length === 0) return unjudged;
   if (nodes.some(({ drain }) => drain?.how === 'evicts'))
     for (const edit of rebootEdits(seen, cluster.wide)) context.onProgress(`notice: ${edit}`);
@@ -74,11 +76,16 @@ export async function judgeWorkloads(
     actions.flatMap(({ action }) => (action.kind === 'node-returned' ? [action.node] : [])),
   );
   const finishes = new Set([...returned, ...removals.map(({ node }) => node)]);
-  const verdicts = judgeMaintenance({ nodes, arrivals, finishes, policy: cluster.wide.drain ?? DEFAULT_DRAIN }, facts);
+  const split = splitBatches(plan, facts, context.onProgress);
+  const judged = split === plan ? nodes : maintenanceOf(split, background);
+  const verdicts = judgeMaintenance(
+    { nodes: judged, arrivals, finishes, policy: cluster.wide.drain ?? DEFAULT_DRAIN },
+    facts,
+  );
   const workloads = verdicts.map(workloadsJson);
   checkWorkloadConsents(workloads, purpose);
   return {
-    plan: withExpectedLosses(withUnmanaged(plan, verdicts), verdicts),
+    plan: withExpectedLosses(withUnmanaged(split, verdicts), verdicts),
     workloads: workloads.length === 0 ? undefined : workloads,
     allow: purpose.kind === 'run' ? [] : workloadFlags(workloads),
   };

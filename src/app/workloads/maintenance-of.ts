@@ -50,11 +50,10 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
     if (action.kind === 'node-drained' || action.kind === 'node-out-of-service') {
       const how = action.kind === 'node-drained' ? 'evicts' : 'releases';
       drained.add(action.node);
-      // The drains of a batch wait for the same steps.
       note(action.node, ({ drain, leaves }) => ({
         drain: drain ?? {
           how,
-          together: JSON.stringify(step.needs),
+          together: step.id,
           canWait: leaves === undefined || isContinued,
           keepsSystemPods: 'keepsSystemPods' in action,
         },

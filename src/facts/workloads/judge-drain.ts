@@ -31,7 +31,7 @@ export interface DrainVerdict {
   readonly unmanaged: readonly Pod[];
 }
 
-const isKept = ({ labels }: Pod, { keepsSystemPods = false }: Pick<Drain, 'keepsSystemPods'>): boolean =>
+export const isKept = ({ labels }: Pod, { keepsSystemPods = false }: Pick<Drain, 'keepsSystemPods'>): boolean =>
   keepsSystemPods && SYSTEM_APPS.includes(labels[SYSTEM_LABEL] ?? '');
 
 const about = (pod: Pod, effect: Concern['effect'], why: string): Concern => ({

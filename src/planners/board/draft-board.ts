@@ -349,7 +349,7 @@ function hostIdOf(draft: Draft): HostId | undefined {
 const SHOWN_GOALS = 3;
 
 /** The first unmet goals, as text. The step's actions show all of them. */
-function whyOf(goals: readonly string[]): string {
+export function whyOf(goals: readonly string[]): string {
   if (goals.length === 0) return 'other steps need it';
   const more = goals.length - SHOWN_GOALS;
   return `still to do: ${goals.slice(0, SHOWN_GOALS).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;

@@ -52,10 +52,7 @@ export function drainDraft({ drain }: RolloutRules, { id, pool = CONTROL_PLANES,
   };
 }
 
-/**
- * The step that waits for `spec.rollout.conditions`. Undefined if the file has none.
- * It is a step of its own, because a gate on each drain of a batch would wait for the others.
- */
+/** The step that waits for `spec.rollout.conditions`. Undefined if the file has none. */
 export function conditionsDraft({ conditions }: RolloutRules, id: string, before: string): Draft | undefined {
   if (conditions === undefined) return undefined;
   const gate = {

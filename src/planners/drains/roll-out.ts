@@ -9,7 +9,8 @@ import type { Turns } from '../board/turns.ts';
 import { returnDraft } from '../nodes/plan-node-settings.ts';
 import { batchesOf, type WorkerState, type WorkerStates } from './batches.ts';
 import { conditionsDraft, drainDraft, keptPods, systemNodes, type RolloutRules } from './drain-drafts.ts';
-import { owesCommands, commandsAfterReturn, drainAfterCommands, dueNodes } from './user-commands.ts';
+import { owesCommands, commandsAfterReturn, commandsBeforeDrain, dueNodes } from './user-commands.ts';
+import { kindOf } from '../../actions/kinds.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';
 
@@ -53,11 +54,11 @@ interface Scope {
 
 /**
  * Drafts work on one control plane after another, and then on the workers in batches. A batch waits for the user's
- * conditions. Each of its nodes is drained, gets the work, and is uncordoned unless a person had cordoned it.
+ * conditions. One step drains it. Each node then gets the work, and is uncordoned unless a person had cordoned it.
  * Nodes that an interrupted run drained come first, even if their work is done.
  */
 export function rollOut(scope: Scope, rollout: Rollout): void {
-  const { contexts, groups, turns, canaries = [] } = rollout;
+  const { contexts, groups, canaries = [] } = rollout;
   const states = new Map(scope.board.read(undefined, statesKey));
   const isDrained = ({ node }: NodeContext): boolean =>
     states.get(node.name)?.isDrained === true || owesCommands(scope, node.name);
@@ -69,25 +70,16 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
     known: WorkerStates,
     begin?: (batch: readonly NodeContext[]) => void,
   ): void => {
-    for (const context of todo.filter(({ node }) => node.role === 'control-plane')) {
-      begin?.([context]);
-      takeTurn(scope, rollout, {
-        context,
-        turns,
-        isDue: due.has(context),
-        kept: keptPods(takers, [context.node.name]),
-      });
-      endBatch([context]);
-    }
+    const controlPlanes = todo.filter(({ node }) => node.role === 'control-plane').map((context) => [context]);
     const workers = new Map(
       todo.filter(({ node }) => node.role === 'worker').map((context) => [context.node.name as string, context]),
     );
-    for (const names of batchesOf(new Set(workers.keys()), groups, known)) {
-      const batch = names.flatMap((name) => workers.get(name) ?? []);
+    const batches = batchesOf(new Set(workers.keys()), groups, known).map((names) =>
+      names.flatMap((name) => workers.get(name) ?? []),
+    );
+    for (const batch of [...controlPlanes, ...batches]) {
       begin?.(batch);
-      turns.inBatches(batch, batch.length, (context, own) =>
-        takeTurn(scope, rollout, { context, turns: own, isDue: due.has(context), kept: keptPods(takers, names) }),
-      );
+      takeTurn(scope, rollout, { batch, due, takers });
       endBatch(batch);
     }
   };
@@ -122,33 +114,62 @@ function awaitConditions({ wide }: Scope, { purpose, turns }: Rollout, batch: re
 }
 
 interface Turn {
-  readonly context: NodeContext;
-  readonly turns: Turns;
-  readonly isDue: boolean;
-  readonly kept: ReturnType<typeof keptPods>;
+  /** One control plane, or workers. */
+  readonly batch: readonly NodeContext[];
+  readonly due: ReadonlySet<NodeContext>;
+  /** See `keptPods`. */
+  readonly takers: readonly string[];
 }
 
-function takeTurn(
-  scope: Scope,
-  { purpose, drains = () => true, isCutOff, work, pool = CONTROL_PLANES }: Rollout,
-  { context, turns, isDue, kept }: Turn,
-): void {
-  const node = context.node.name;
-  // Reviewed plans of upgrades have the short ids.
-  const [drain, back] =
-    purpose === 'upgrade' ? ['drain', 'return'] : [`drain-for-${purpose}`, `return-after-${purpose}`];
-  if (isDue && drains(context))
-    drainAfterCommands(
-      scope,
-      { node, purpose, turns, pool },
-      drainDraft(scope.wide, {
-        id: `${node}/${drain}`,
-        node,
-        pool,
-        ...kept,
-        ...(isCutOff?.(context) === true && { isCutOff: true }),
-      }),
+function takeTurn(scope: Scope, rollout: Rollout, { batch, due, takers }: Turn): void {
+  const { purpose, turns, drains = () => true, work, pool = CONTROL_PLANES } = rollout;
+  const finish = (context: NodeContext, own: Turns): void => {
+    const node = context.node.name;
+    if (due.has(context)) work(context, own);
+    own.add({ ...returnDraft(node, `uncordon ${node}`, pool), id: `${node}/${idsOf(purpose).back}` });
+  };
+  const hasPods = ({ node }: NodeContext): boolean =>
+    kindOf({ kind: 'node-drained', node: node.name }).progress(scope.board.reading()) !== 'done';
+  const toDrain = batch.filter((context) => due.has(context) && drains(context) && hasPods(context));
+  const others = batch.filter((context) => !toDrain.includes(context));
+
+  // The evicted pods may need the nodes that an earlier run has drained.
+  together(turns, others, finish);
+  if (scope.wide.commands !== undefined)
+    together(turns, toDrain, ({ node }, own) =>
+      commandsBeforeDrain(scope, { node: node.name, purpose, turns: own, pool }),
     );
-  if (isDue) work(context, turns);
-  turns.add({ ...returnDraft(node, `uncordon ${node}`, pool), id: `${node}/${back}` });
+  drainTogether(scope, rollout, toDrain, takers);
+  together(turns, toDrain, finish);
+}
+
+/** Reviewed plans of upgrades have the short ids. */
+const idsOf = (purpose: string): { readonly drain: string; readonly back: string } =>
+  purpose === 'upgrade'
+    ? { drain: 'drain', back: 'return' }
+    : { drain: `drain-for-${purpose}`, back: `return-after-${purpose}` };
+
+/** A control plane stays in the given turns, which have its gates. */
+function together(turns: Turns, batch: readonly NodeContext[], plan: Rollout['work']): void {
+  const [first] = batch;
+  if (first?.node.role === 'control-plane') plan(first, turns);
+  else turns.inBatches(batch, batch.length, plan);
+}
+
+function drainTogether(
+  { wide }: Scope,
+  { purpose, turns, isCutOff, pool = CONTROL_PLANES }: Rollout,
+  batch: readonly NodeContext[],
+  takers: readonly string[],
+): void {
+  const names = batch.map(({ node }) => node.name);
+  const kept = keptPods(takers, names);
+  const drafts = batch.map((context) => {
+    const node = context.node.name;
+    const cutOff = isCutOff?.(context) === true && { isCutOff: true as const };
+    return drainDraft(wide, { id: `${node}/${idsOf(purpose).drain}`, node, pool, ...kept, ...cutOff });
+  });
+  const [first] = drafts;
+  if (first !== undefined)
+    turns.add({ ...first, title: `drain ${nameRanges(names)}`, actions: drafts.flatMap(({ actions }) => actions) });
 }

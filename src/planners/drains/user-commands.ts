@@ -1,11 +1,10 @@
-import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { commandsDueKey } from '../../actions/kinds/user-command.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { COMMANDS_DUE_ANNOTATION, type RolloutCommand } from '../../model/rollout.ts';
-import { toHostId, type Planned } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import { CONTROL_PLANES, goal, means, type Pool, type Draft } from '../board/step-types.ts';
+import { CONTROL_PLANES, goal, means, type Pool } from '../board/step-types.ts';
 import type { Turns } from '../board/turns.ts';
 import type { RolloutRules } from './drain-drafts.ts';
 
@@ -23,14 +22,11 @@ interface Turn {
   readonly pool?: Pool | undefined;
 }
 
-/** Drafts `spec.rollout.beforeDrain` and then the drain. If an earlier run has drained the node, it has run both. */
-export function drainAfterCommands({ board, wide: { commands } }: Scope, turn: Turn, drain: Draft): void {
-  const isOpen = ({ action }: Planned<Action>): boolean => kindOf(action).progress(board.reading()) !== 'done';
-  if (commands !== undefined && drain.actions.some(isOpen)) {
-    if (commands.afterReturn.length > 0) draftNote(turn, true);
-    draftCommands(turn, 'before', commands.beforeDrain);
-  }
-  turn.turns.add(drain);
+/** Drafts `spec.rollout.beforeDrain`. */
+export function commandsBeforeDrain({ wide: { commands } }: Scope, turn: Turn): void {
+  if (commands === undefined) return;
+  if (commands.afterReturn.length > 0) draftNote(turn, true);
+  draftCommands(turn, 'before', commands.beforeDrain);
 }
 
 const dueNodesKey = clusterKey(

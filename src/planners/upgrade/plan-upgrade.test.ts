@@ -70,7 +70,11 @@ describe('several workers', () => {
     );
     const needsOf = (id: string) => plan.steps.find((step) => step.id === id)?.needs.map(({ step }) => step);
     expect(needsOf('w-3/drain')).toEqual(['w-1/return', 'w-2/return']);
-    expect(needsOf('w-1/drain')).toEqual(needsOf('w-2/drain'));
+    expect(plan.steps.find(({ id }) => id === 'w-1/drain')?.actions).toMatchObject([
+      { action: { node: 'w-1' } },
+      { action: { node: 'w-2' } },
+    ]);
+    expect(needsOf('w-2/upgrade-kubelet')).toEqual(['w-1/drain']);
   });
 
   it('keep their version, except the one that --until names', () => {

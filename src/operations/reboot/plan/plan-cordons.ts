@@ -9,7 +9,7 @@ import { conditionsDraft, drainDraft, keptPods, systemNodes } from '../../../pla
 import {
   owesCommands,
   commandsAfterReturn,
-  drainAfterCommands,
+  commandsBeforeDrain,
   dueNodes,
 } from '../../../planners/drains/user-commands.ts';
 
@@ -46,11 +46,8 @@ export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: Cord
       on: ANY,
       actions: later.map((other) => goal({ kind: 'node-cordon', node: other, isCordoned: true })),
     });
-    drainAfterCommands(
-      { board, wide },
-      { node, purpose: 'drain', turns },
-      drainDraft(wide, { id: `${node}/drain`, node, stays: true, ...kept }),
-    );
+    commandsBeforeDrain({ board, wide }, { node, purpose: 'drain', turns });
+    turns.add(drainDraft(wide, { id: `${node}/drain`, node, stays: true, ...kept }));
   }
   return board.plan(desired);
 }
