@@ -4,12 +4,13 @@ export const SLOW_TESTS: readonly string[] = [
   'src/**/*{-sweep,.property,.fuzz}',
   'src/actions/{kinds,shellcheck}',
   'src/app/files/node-list',
-  'scripts/bench/plan-{growth,replay}',
+  'scripts/bench/{batch-time,plan-growth,plan-replay}',
 
   // Simulations that deploy and change whole clusters many times.
   'src/sim/{adding-workers,adopted-encryption,api-access,changed-keys,cloud,hold,kept,kube-proxy,leaving-nodes}',
   'src/sim/{calico,founding,listed-defaults,next-minor,node-system,removal,repair-order,restraint,reviewed-plan}',
   'src/sim/{settings,two-minors,unstarted-member,upgrade,upgrade-members,upgrade-runtime,workloads}',
+  'src/sim/{batches,reservations,small-clusters,until}',
   'src/operations/adopt/run/{adoption,adoption-variants,etcd-move,hardened-life,older-releases}',
   'src/operations/backup/run/{recovery,restore,restore-in-place}',
   'src/operations/keys/run/{ca-rotation,certificate-renewal,sa-key-rotation}',

@@ -251,7 +251,6 @@ Build and change a cluster:
     simulated: [src/sim/upgrade.test.ts]
   - what: Drains with budgets and local volumes
     long: [upgrade/workloads]
-    simulated: [src/sim/workloads.test.ts]
     note: With stand-ins for operators such as Longhorn and CloudNativePG.
     simulated: [src/sim/workloads.test.ts, src/sim/small-clusters.test.ts]
   - what: Drains of several workers at once

@@ -7,7 +7,7 @@ import { kubectl } from '../../lab-support/operator-kubectl.ts';
 import type { TestLab } from '../../lab-support/test-lab.ts';
 import { UpgradedCluster } from '../../lab-support/upgraded-cluster.ts';
 
-const LAB: TestLab = { name: 'kwbatch', subnet: '10.88.173.0/24', controlPlanes: 1, workers: 2 };
+const LAB: TestLab = { name: 'kwbatch', subnet: '10.88.174.0/24', controlPlanes: 1, workers: 2 };
 const labels = { app: 'shop' };
 const selector = { matchLabels: labels };
 const metadata = { name: 'shop' };
