@@ -11,6 +11,7 @@ export const SLOW_TESTS: readonly string[] = [
   'src/sim/{calico,founding,listed-defaults,next-minor,node-system,removal,repair-order,restraint,reviewed-plan}',
   'src/sim/{settings,two-minors,unstarted-member,upgrade,upgrade-members,upgrade-runtime,workloads}',
   'src/sim/{batches,reservations,small-clusters,until}',
+  'src/operations/adopt/cli/adopt',
   'src/operations/adopt/run/{adoption,adoption-variants,etcd-move,hardened-life,older-releases}',
   'src/operations/backup/run/{recovery,restore,restore-in-place}',
   'src/operations/keys/run/{ca-rotation,certificate-renewal,sa-key-rotation}',
@@ -23,7 +24,7 @@ export const SLOW_TESTS: readonly string[] = [
   'src/artifacts/cache',
   'src/artifacts/upstream/{proof-of-bytes,upstream}',
   'src/facts/pod-view/{await-probes,pod-view-script}',
-  'src/operations/backup/run/s3-upload',
+  'src/operations/backup/run/{s3-upload,snapshot-uploads}',
   'src/operations/keys/actions/ca-rotation-scripts',
   'src/planners/files/renewal-timer',
 
