@@ -30,6 +30,10 @@ it('makes a machine itself: name, hosts, resolver and network', () => {
     LinkLocalAddressing=no
     IPv6AcceptRA=no
     ",
+      "etc/systemd/system/systemd-udev-trigger.service.d/lab.conf": "[Service]
+    ExecStart=
+    ExecStart=-udevadm trigger --action=add --subsystem-match=net
+    ",
       "etc/tmpfiles.d/lab.conf": "d /sys/fs/bpf
     ",
     }
@@ -41,12 +45,14 @@ it('leaves resolv.conf to the resolver of an imitated system', () => {
     'etc/hostname',
     'etc/hosts',
     'etc/NetworkManager/system-connections/host0.nmconnection',
+    'etc/systemd/system/systemd-udev-trigger.service.d/lab.conf',
     'etc/tmpfiles.d/lab.conf',
   ]);
   expect(Object.keys(ownFiles({ ...MACHINE, system: 'ubuntu-24.04-like' }))).toEqual([
     'etc/hostname',
     'etc/hosts',
     'etc/netplan/50-cloud-init.yaml',
+    'etc/systemd/system/systemd-udev-trigger.service.d/lab.conf',
     'etc/tmpfiles.d/lab.conf',
   ]);
 });
