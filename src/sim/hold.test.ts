@@ -206,3 +206,10 @@ it('node replace overrides the hold of only its node, and the file keeps it', as
   expect(loaded.text.match(/hold: true/g)).toHaveLength(2);
   expect(loaded.cluster.nodes.filter(({ isHeld }) => isHeld).map(({ name }) => name)).toEqual(['w-2']);
 });
+
+it('an upgrade keeps CoreDNS spread over the control plane and the workers on hold', async () => {
+  const nodes = [controlPlane(1), workerLine(1, 'hold: true'), workerLine(2, 'hold: true')];
+  const world = running();
+  await applyOn(world, fileWith('ssh: {}', nodes, '1.36.3'));
+  expect(JSON.stringify(world.cluster!.objects['deployment/coredns'])).toContain('minDomains');
+});

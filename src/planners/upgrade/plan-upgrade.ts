@@ -36,6 +36,8 @@ export interface UpgradeChoices {
 }
 
 interface Upgrading extends UpgradeChoices {
+  /** They are not upgraded, but run the pods of add-ons. */
+  readonly held: readonly NodeContext[];
   readonly before: readonly DraftNeed[];
   readonly prepared: ReadonlyMap<string, Preparation>;
   /**
@@ -54,7 +56,7 @@ interface Upgrading extends UpgradeChoices {
 export function planUpgrade(
   planning: Planning,
   contexts: readonly NodeContext[],
-  { before, prepared, retire, rollout }: Upgrading,
+  { held, before, prepared, retire, rollout }: Upgrading,
 ): readonly StepHandle[] {
   const members = contexts.filter((context) => joinStateOf(planning, context) === 'joined');
   const controlPlanes = members.filter(isControlPlane);
@@ -70,7 +72,7 @@ export function planUpgrade(
   const turns = new Turns(planning.board, { needs: start.needs() });
   turns.waitFor(...upgradeControlPlanes(planning, controlPlanes, turns.needs()));
   turns.alsoWaitFor(...retire(turns.last()));
-  upgradeBuiltIns(planning, contexts, turns, gates());
+  upgradeBuiltIns(planning, [...contexts, ...held], turns, gates());
   rollOut(planning, { ...kubeletUpgrade(planning), contexts: workers, groups: rollout, turns });
   return turns.last();
 }

@@ -9,7 +9,7 @@ import type { Planning } from '../../planning/planning.ts';
 
 /** Comes before the joins: nodes that join get the new version, which no node may have before the control planes. */
 export function upgrade(
-  { planning, staying, leaving, upgrade: choices }: Deployment,
+  { planning, staying, held, leaving, upgrade: choices }: Deployment,
   reached: Reached<
     'api' | 'prepared' | 'proxies' | 'proofs' | 'members' | 'settings' | 'moves' | 'removalBasis' | 'removed'
   >,
@@ -37,7 +37,7 @@ export function upgrade(
       ...moves.bothAddresses,
     ),
   ];
-  const upgraded = planUpgrade(planning, staying, { ...choices, before, prepared, retire });
+  const upgraded = planUpgrade(planning, staying, { ...choices, held, before, prepared, retire });
   // If the upgrade is refused, those that would leave for good stay.
   const staysOld = old
     .filter((removal) => removal.successor === undefined && retired.every((steps) => steps.removal !== removal))
