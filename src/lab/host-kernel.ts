@@ -1,6 +1,5 @@
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { z } from 'zod';
 import { AppError } from '../errors/app-error.ts';
 import { allowMissing } from '../util/allow-missing.ts';
 
@@ -36,9 +35,17 @@ const MODULE = 'br_netfilter';
 /** The module brings these switches, turned on, and so would send the host's own bridges through its firewall. */
 const BRIDGE_SWITCHES = ['iptables', 'ip6tables', 'arptables'].map((name) => `net.bridge.bridge-nf-call-${name}`);
 
-/** `isLoading`: a killed run may have loaded the module, and left its switches on. */
-const recordSchema = z.object({ before: z.record(z.string(), z.string()), isLoading: z.boolean().default(false) });
-type KernelRecord = z.infer<typeof recordSchema>;
+interface KernelRecord {
+  readonly before: Record<string, string>;
+  /** A killed run may have loaded the module, and left its switches on. */
+  readonly isLoading: boolean;
+}
+
+function parseRecord(text: string): KernelRecord {
+  const { before, isLoading } = JSON.parse(text) as { readonly before: object; readonly isLoading?: unknown };
+  const values = Object.entries(before).map(([name, value]) => [name, String(value)] as const);
+  return { before: Object.fromEntries(values), isLoading: isLoading === true };
+}
 
 /** Lists what changes for lab containers, records the old values, and then changes them. It lowers no limit. */
 export async function prepareKernel(kernel: HostKernel, tell: Tell): Promise<void> {
@@ -58,7 +65,10 @@ export async function prepareKernel(kernel: HostKernel, tell: Tell): Promise<voi
     tell(`the lab loads the module ${MODULE} until the next boot, and turns it off for the host's own bridges`);
   await writeRecord(kernel, { before, isLoading: isLoading || lacksModule });
   for (const [name, value] of raised) await writeSetting(kernel, name, value);
-  if (!lacksModule && !isLoading) return;
+  if (lacksModule || isLoading) await loadModule(kernel, before, tell);
+}
+
+async function loadModule(kernel: HostKernel, before: KernelRecord['before'], tell: Tell): Promise<void> {
   if (await kernel.modprobe(MODULE)) for (const name of BRIDGE_SWITCHES) await writeSetting(kernel, name, '0');
   else tell(`modprobe ${MODULE} has failed, so flannel cannot run in lab containers`);
   await writeRecord(kernel, { before, isLoading: false });
@@ -98,7 +108,7 @@ async function writeSetting(kernel: HostKernel, name: string, value: string): Pr
 async function readRecord({ recordFile }: HostKernel): Promise<KernelRecord> {
   const text = await readFile(recordFile, 'utf8').catch(allowMissing);
   try {
-    return text === undefined ? { before: {}, isLoading: false } : recordSchema.parse(JSON.parse(text));
+    return text === undefined ? { before: {}, isLoading: false } : parseRecord(text);
   } catch (cause) {
     throw new AppError('lab-failed', `${recordFile} is damaged`, {
       hint: 'delete it. The kernel settings of this host then stay as they are until its next boot',
