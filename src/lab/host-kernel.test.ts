@@ -87,3 +87,11 @@ it('continues on a kernel without the module', async () => {
   await up();
   expect(told.at(-1)).toContain('flannel cannot run');
 });
+
+it('writes nothing from a damaged record into the kernel', async () => {
+  const { kernel, get, up, down } = stockHost();
+  await up();
+  writeFileSync(kernel.recordFile, JSON.stringify({ before: { [INSTANCES]: null } }));
+  await expect(down()).rejects.toThrow('is damaged');
+  expect(get(INSTANCES)).toBe('8192');
+});

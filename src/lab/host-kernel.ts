@@ -44,6 +44,7 @@ interface KernelRecord {
 function parseRecord(text: string): KernelRecord {
   const { before, isLoading } = JSON.parse(text) as { readonly before: object; readonly isLoading?: unknown };
   const values = Object.entries(before).map(([name, value]) => [name, String(value)] as const);
+  if (values.some(([, value]) => !/^-?\d+$/.test(value))) throw new AppError('lab-failed', 'a value is not a number');
   return { before: Object.fromEntries(values), isLoading: isLoading === true };
 }
 
