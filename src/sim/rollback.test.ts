@@ -153,12 +153,33 @@ it.each(['kube-apiserver:v1.37.2', 'kubelet v1.37.2'])(
     const world = copyOf(deployed);
     world.obstacleTo = (text) => (text.includes(broken) ? 'broken' : undefined);
     await applyOn(world, newer);
-    expect(idsOf(await planOn(world, old)).filter((id) => /back-etcd|downgrade/.test(id))).toEqual([
+    expect(idsOf(await planOn(world, old)).filter((id) => /etcd/.test(id))).toEqual([
+      'cp-3/save-etcd',
       'cp-1/roll-back-etcd',
     ]);
     expect(await finish(world)).toEqual([]);
   },
 );
+
+it('is not skipped by a later patch release while a control plane has a part of the next minor version', async () => {
+  const [failed, halfway] = [copyOf(deployed), copyOf(upgraded)];
+  failed.obstacleTo = (text) => (text.includes('kube-apiserver:v1.37.2') ? 'broken' : undefined);
+  await applyOn(failed, newer);
+  await applyOn(halfway, old, through('cp-1/upgrade'));
+  for (const world of [failed, halfway])
+    await expect(planOn(world, at('1.36.8'))).rejects.toMatchObject(refusal('Roll back to 1.36.3 first'));
+});
+
+it('rolls back a scheduler that does not run before the first drain', async () => {
+  const world = copyOf(upgraded);
+  const machine = world.machine('cp-2');
+  const command = machine.command.bind(machine);
+  machine.command = (name) =>
+    name === 'kube-scheduler' && podVersion(machine, name) === '1.37.2' ? [] : command(name);
+  const { planned } = await watched(world, old);
+  expect(idsOf(planned).slice(2, 4)).toEqual(['cp-2/roll-back-kube-scheduler', 'cluster/upgrade-addons']);
+  expect(await finish(world)).toEqual([]);
+});
 
 it.each([
   ['1.36.1', 0],
@@ -171,12 +192,13 @@ it.each([
   expect(podVersion(world.machine('cp-1'), 'etcd')).toBe('3.6.8');
 });
 
-it('begins with a broken kubelet, without a drain', async () => {
+it.each(['w-1', 'cp-2'])('begins with the broken kubelet of %s, without a drain', async (broken) => {
   const world = copyOf(upgraded);
   const isReady = world.isReady.bind(world);
-  world.isReady = (name) => isReady(name) && (name !== 'w-1' || world.machine(name).kubeletVersion === 'v1.36.3');
+  world.isReady = (name) => isReady(name) && (name !== broken || world.machine(name).kubeletVersion === 'v1.36.3');
   const { planned } = await watched(world, old);
-  expect(idsOf(planned).slice(2, 4)).toEqual(['w-1/upgrade-kubelet', 'cluster/upgrade-addons']);
+  expect(idsOf(planned).slice(2, 4)).toEqual([`${broken}/upgrade-kubelet`, 'cluster/upgrade-addons']);
+  expect(planned.json.allow).toEqual(['downgrade']);
   expect(await finish(world)).toEqual([]);
 });
 

@@ -23,10 +23,18 @@ export function rollbackChange(
 ): VersionChange | undefined {
   const to: string = release.kubernetes;
   const isNewer = (version: string): boolean => compareVersions(version, to) > 0;
-  if (compareVersions(board.read(undefined, configuredVersionKey) || to, to) < 0) return undefined;
   const names = nodes.flatMap(({ name, role }) => (role === 'control-plane' ? name : []));
   const manifests = names.map((name) => manifestOn(board, name, 'kube-apiserver'));
   const servers = manifests.map((text) => imageVersion(imageIn(text))).filter(isRelease);
+  const configured = plainVersion(board.read(undefined, configuredVersionKey) || to);
+  if (compareVersions(configured, to) < 0) {
+    // An upgrade would lower these API servers without the checks of a rollback, and would keep the newer etcd.
+    const isAhead =
+      servers.some((version) => minorsBetween(to, version) > 0) ||
+      names.some((name) => hasNewerEtcd(board, name, release));
+    const why = `the file asks for ${to}, and a control plane still runs a part of the next minor version. Roll back to ${configured} first`;
+    return isAhead ? { change: 'version', from: configured, to, why } : undefined;
+  }
   const recorded = [board.read(undefined, highestVersionKey) ?? ''].filter(isNewer);
   const newest = [...running, ...servers].filter(isNewer).toSorted(compareVersions).at(-1);
   const areDone = (versions: readonly string[]): boolean => versions.every((each) => compareVersions(each, to) === 0);

@@ -1,5 +1,5 @@
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
-import { clusterKey } from '../../facts/keys.ts';
+import { clusterKey, processKey } from '../../facts/keys.ts';
 import { highestVersionKey, imageIn, imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
@@ -14,12 +14,21 @@ import { identityProof } from '../nodes/join.ts';
 import { offerSnapshot } from '../nodes/save-etcd.ts';
 import { etcdOfRollback, hasNewerEtcd, manifestOn } from '../planning/needs-etcd-bridge.ts';
 import { hasOtherVersion } from '../planning/other-versions.ts';
-import { isControlPlane, isDeferred, joinStateOf, servingNodes, type Planning } from '../planning/planning.ts';
+import {
+  hostIdOfNode,
+  isControlPlane,
+  isDeferred,
+  joinStateOf,
+  servingNodes,
+  type Planning,
+} from '../planning/planning.ts';
 import { changeImage } from './change-image.ts';
 import { agreementGate, changeKubelet, changeStaticPods, upgradeBuiltIns, type Upgrading } from './plan-upgrade.ts';
 import { kubeletUpgrade } from './upgrade-kubelet.ts';
 
 const IMAGE = 'spec.containers.0.image';
+const CONTROLLERS = ['controllerManager', 'scheduler'] as const;
+type Controller = (typeof CONTROLLERS)[number];
 
 const outOfServiceKey = clusterKey(
   'nodes that are drained or not Ready',
@@ -60,11 +69,13 @@ export function planRollback(
   // 1. Save etcd, and record the version that limits later rollbacks.
   const machines = unrefused(ofNodes(prepared, contexts).flatMap(({ machine, images }) => [machine, images]));
   const ready = [...before, ...after(...machines)];
-  const needs = hasOtherVersion(planning) ? after(offerSnapshot(planning, controlPlanes, ready)) : ready;
+  // If an upgrade has failed right after etcd, no other part is newer.
+  const isFresh = hasOtherVersion(planning) || backFrom === wide.kubernetesVersion;
+  const needs = isFresh ? after(offerSnapshot(planning, controlPlanes, ready)) : ready;
   const turns = new Turns(board, { needs, controlPlanes: servingNodes(controlPlanes) });
   recordVersion(planning, backFrom, turns);
 
-  // 2. Kubelets and kube-proxy. Drains need the nodes that the upgrade has left out of service, and a working network.
+  // 2. Kubelets and kube-proxy. Drains need what the upgrade has left out of service, and a working network.
   const changeKubelets = (nodes: readonly NodeContext[]): void => {
     const workers = nodes.filter((context) => !isControlPlane(context) && !isDeferred(planning, context));
     rollOut(planning, { ...kubeletUpgrade(planning), contexts: workers, groups: rollout, turns });
@@ -72,13 +83,14 @@ export function planRollback(
   };
   const outOfService = new Set(board.read(undefined, outOfServiceKey));
   changeKubelets(members.filter(({ node }) => outOfService.has(node.name)));
+  for (const context of controlPlanes) rollBackControllers(planning, context, turns, stoppedOn(planning, context));
   upgradeBuiltIns(planning, [...contexts, ...held], turns, []);
   changeKubelets(members.filter(({ node }) => !outOfService.has(node.name)));
   const newer = board.read(undefined, newerKubeletsKey(wide.kubernetesVersion)) ?? [];
   if (newer.length > 0) return { last: turns.last(), why: whyNotHalfway(planning, contexts, newer) };
 
   // 3. kubeadm would change each API server before its controller manager and scheduler.
-  for (const context of controlPlanes) rollBackControllers(planning, context, turns);
+  for (const context of controlPlanes) rollBackControllers(planning, context, turns, CONTROLLERS);
 
   // 4. API servers.
   for (const context of controlPlanes) {
@@ -114,9 +126,22 @@ function whyNotHalfway(
   return joining && `${joining.node.name} can join only after the whole rollback. Run the command without --until`;
 }
 
-function rollBackControllers(planning: Planning, context: NodeContext, turns: Turns): void {
+/** The newer release may be why they fail, and without them no evicted pod comes back. */
+function stoppedOn({ board }: Planning, context: NodeContext): readonly Controller[] {
+  return CONTROLLERS.filter((component) => {
+    const runsKey = processKey(CONTROL_PLANE_PROGRAMS[component], ({ length }) => length > 0, 'runs');
+    return board.read(hostIdOfNode(context), runsKey) === false;
+  });
+}
+
+function rollBackControllers(
+  planning: Planning,
+  context: NodeContext,
+  turns: Turns,
+  components: readonly Controller[],
+): void {
   const { board, release } = planning;
-  for (const component of ['controllerManager', 'scheduler'] as const) {
+  for (const component of components) {
     const program = CONTROL_PLANE_PROGRAMS[component];
     const manifest = manifestOn(board, context.node.name, program);
     if (compareVersions(imageVersion(imageIn(manifest)), release.kubernetes) <= 0) continue;

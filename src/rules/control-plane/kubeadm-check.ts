@@ -23,7 +23,7 @@ export function failedKubeadmChecks(input: PreflightInput): readonly FailedCheck
       : corefileChecks(cluster, upgrade.coreDns, wide.dns ?? {});
   const all = [
     ...ofDns,
-    ...notReady(input, cluster),
+    ...notReady(input, cluster, upgrade),
     ...noPlaceForJob(cluster),
     ...oldRuntimes(cluster, upgrade),
     ...reported(input, upgrade),
@@ -44,11 +44,15 @@ function isStarted({ snapshot }: PreflightInput, node: string): boolean {
   );
 }
 
-function notReady(input: PreflightInput, { nodes }: ClusterFacts): readonly FailedCheck[] {
+/** A rollback replaces a newer kubelet before kubeadm runs. */
+function notReady(input: PreflightInput, { nodes }: ClusterFacts, { to }: UpgradeInput): readonly FailedCheck[] {
   const seen = input.nodes.filter(
     ({ name }) => hostOfNode(input.snapshot, name).state === 'known' && !isStarted(input, name),
   );
-  const sick = seen.filter(({ name }) => nodes[name]?.isControlPlane === true && !nodes[name].isReady);
+  const sick = seen.filter(({ name }) => {
+    const node = nodes[name];
+    return node?.isControlPlane === true && !node.isReady && compareVersions(node.kubeletVersion, to) <= 0;
+  });
   return sick.map(({ name }) => ({ check: 'ControlPlaneNodesReady', why: `${name} is not Ready` }));
 }
 

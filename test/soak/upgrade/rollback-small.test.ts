@@ -52,7 +52,7 @@ describe('a control plane and a worker', () => {
     await expect
       .poll(() => kubectl(cluster.operator, 'get', 'node', 'w-1'), { timeout: 180_000, interval: 5000 })
       .toContain('NotReady');
-    await apply(cluster, '1.35.12', 'downgrade=objects', 'unit-overridden');
+    await apply(cluster, '1.35.12', 'downgrade=objects');
     expect(await cluster.complaints('1.35.12')).toEqual([]);
   });
 });
