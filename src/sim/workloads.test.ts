@@ -298,3 +298,14 @@ it('lists every flag that a run lacks in one refusal, and runs with them', async
   });
   expect((await planToRun(world, loaded, 'remove=w-1', 'data-loss=w-1')).plan.steps).not.toEqual([]);
 });
+
+it('advises room, and not a longer wait, for pods that no other node takes', async () => {
+  const world = running({
+    nodes: [nodeJson('w-1')],
+    pods: [podJson('web-1', 'w-1'), podJson('web-2', 'w-1')],
+    budgets: [budgetJson('web', [1, 2])],
+  });
+  await expect(planToRun(world, fileWith(NEXT))).rejects.toMatchObject({
+    hint: expect.stringMatching(/^make room for these pods: add a worker/),
+  });
+});

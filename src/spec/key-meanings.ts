@@ -154,6 +154,9 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
     how: 'name each file under spec.controlPlane.files: kubewright copies it to the control planes, and mounts it',
   },
   runtimetype: { to: [], how: 'write it as type, under the name of the runtime in containerd.runtimes' },
+  ...each(['containerdversion'], to('containerd.version')),
+  ...each(['runc'], to('containerd.runcVersion')),
+  ...each(['serial'], to('workers.maxUnavailable')),
   ...each(['args', 'flags', 'extraflags', 'extravars'], to('extraArgs')),
   ...each(['maxpods', 'kubeletmaxpods', 'kubeletconfiguration', 'kubeletconfig'], KUBELET_FIELDS),
   ...each(['kubeletextraargs', 'kubeletcustomflags'], to('kubelet.extraArgs')),
@@ -174,6 +177,12 @@ const INSECURE_REGISTRY: KeyMeaning = {
   how: 'for plain HTTP, write mirrors: [http://HOST:PORT]. For a private or self-signed certificate, write it as ca',
 };
 const ofOs = (key: string): KeyMeaning | undefined => (key === 'kernelmodules' ? to('os.modules') : undefined);
+const ONE_RUNTIME: KeyMeaning = {
+  to: [],
+  how: 'write it under spec.containerd, which applies to all nodes. To try it on one worker, run apply --until NODE',
+};
+const ofRuntime = (key: string): KeyMeaning | undefined => (key.endsWith('version') ? ONE_RUNTIME : undefined);
+const LIMIT_OF_NODE: KeyMeaning = { to: [], how: 'write it in the pool of this node, or under spec.rollout.workers' };
 const ofSwitch =
   (meaning: KeyMeaning) =>
   (key: string): KeyMeaning | undefined =>
@@ -195,6 +204,8 @@ const MEANINGS_AT: Readonly<Record<string, (key: string) => KeyMeaning | undefin
   'spec.endpoint': (key) =>
     key.endsWith('port') ? ENDPOINT_PORT : key.endsWith('interface') ? ENDPOINT_INTERFACE : ENDPOINT,
   ...Object.fromEntries(['spec', 'spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.os`, ofOs])),
+  ...Object.fromEntries(['spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.containerd`, ofRuntime])),
+  'spec.nodes': (key) => (key === 'maxunavailable' ? LIMIT_OF_NODE : undefined),
   'spec.kubeProxy': ofSwitch({ to: [], how: 'remove it. For a cluster without kube-proxy, write mode: none' }),
   'spec.dns': ofSwitch({ to: [], how: 'remove it. For a cluster without CoreDNS, write provider: none' }),
   'spec.monitoring': ofSwitch(to('monitoring.exposeMetrics')),

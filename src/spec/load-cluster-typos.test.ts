@@ -132,6 +132,9 @@ describe('words of other tools are understood', () => {
     ['KubeOne', worker1('hostname: w-1'), 'remove it: spec.nodes[1].name already has this setting'],
     ['Talos', worker1('nodeLabels: { a: b }'), 'did you mean labels?'],
     ['Talos', inSpec('network: { podSubnets: [10.244.0.0/16] }'), 'did you mean podCIDR?'],
+    ['Kubespray', worker1('containerd: { version: 2.3.9 }'), 'write it under spec.containerd, which applies to all'],
+    ['Kubespray', inSpec('containerd: { runc: 1.4.5 }'), 'did you mean runcVersion?'],
+    ['any', worker1('maxUnavailable: 1'), 'write it in the pool of this node'],
     ['RKE', worker1('internal_address: 10.0.0.21'), 'did you mean ssh.host?'],
     ['any', inSpec('network: { plugin: antrea }'), 'write none, and install your CNI plugin after apply'],
   ])('%s: %j', (_tool, parts, answer) => expect(unknownKeysOf(parts)).toContainEqual(expect.stringContaining(answer)));

@@ -158,7 +158,7 @@ export const rollout = z.strictObject({
       maxUnavailable: maxUnavailable
         .default(1)
         .describe(
-          'how many workers an upgrade, a reboot or os update may make unavailable at the same time: a number or a percentage like 25%. Each batch takes them from different zones if possible',
+          'how many workers an upgrade, a reboot, os update or a change with drains may make unavailable at the same time: a number or a percentage like 25%. Each batch takes them from different zones if possible',
         ),
     })
     .prefault({}),

@@ -1,5 +1,5 @@
 import type { NodeWorkloadsJson } from '../../contract/workloads.ts';
-import { WORKLOAD_CODES } from '../../facts/workloads/concern.ts';
+import { NO_REPLACEMENT, WORKLOAD_CODES } from '../../facts/workloads/concern.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { parseConsent, wordsOfConsent } from './consent-words.ts';
 import type { Consent, Consents, Purpose } from './consents.ts';
@@ -62,6 +62,11 @@ export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], p
   const tries = effects.has('cannot-move')
     ? '. With blocked-drain, kubewright cordons the node, waits for the pods, and uncordons it if they stay'
     : '';
+  const flags = workloadFlags(open).join(' ');
+  const hint = open.some(({ concerns }) => concerns.some(({ why }) => why.endsWith(NO_REPLACEMENT)))
+    ? 'make room for these pods: add a worker, or set spec.controlPlane.schedulable. Otherwise relax their budget, ' +
+      `or set spec.rollout.drain.podsThatStay. Add ${flags} only if room will appear during the drain`
+    : `fix what is listed, or add ${flags}${tries}`;
   requireFlags(purpose, {
     what: `${what} ${nameRanges(open.map(({ node }) => node))}`,
     flags: workloadFlags(open),
@@ -69,6 +74,6 @@ export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], p
       lines.length > SHOWN
         ? [...lines.slice(0, SHOWN), `and ${lines.length - SHOWN} more, which the plan lists`]
         : lines,
-    hint: `fix what is listed, or add ${workloadFlags(open).join(' ')}${tries}`,
+    hint,
   });
 }

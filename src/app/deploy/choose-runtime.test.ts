@@ -103,6 +103,8 @@ it('a release with which no pod starts stops at one worker, and goes back there'
   const { errors } = await apply(`runcVersion: ${NEW.runc}`);
   expect(errors).toEqual(['containerd.runcVersion: no new pod starts on w-1 after the change']);
   expect(new Set(versions('runc'))).toEqual(new Set([USUAL.runc]));
+  expect((await apply('')).notices).toEqual([expect.stringContaining(`runc is updated to ${NEW.runc}. To keep`)]);
+  expect(await apply(`runcVersion: ${USUAL.runc}`)).toMatchObject({ errors: [], notices: [] });
 });
 
 it('releases behind the defaults stay and get notices, with and without a lock', async () => {

@@ -62,7 +62,16 @@ export function runtimeNotices(input: Look['input']): readonly string[] {
       : [];
     if (input.cluster.wide.runtimeVersions?.[name] === undefined) {
       const isNewer = (host: HostFacts): boolean => isNewerPatch(name, host.runtimeVersions?.[name], version);
-      return [...behind, ...about(isNewer, `${name} is newer than ${version}, and stays until you set ${key}`)];
+      // Whoever removes the key after a bad release expects the earlier one, but the lock file has kept the new one.
+      const isRaised = (host: HostFacts): boolean => {
+        const running = host.runtimeVersions?.[name] ?? '';
+        return isOwn(host, name) && isRuntimePatch(name, running) && isNewerPatch(name, version, running);
+      };
+      return [
+        ...behind,
+        ...about(isNewer, `${name} is newer than ${version}, and stays until you set ${key}`),
+        ...about(isRaised, `${name} is updated to ${version}. To keep the release that runs, write it as ${key}`),
+      ];
     }
     const isForeign = (host: HostFacts): boolean => isAdopted && !isOwn(host, 'containerd') && !isTakenOver(host);
     const isHidden = (host: HostFacts): boolean =>

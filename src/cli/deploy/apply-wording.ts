@@ -78,13 +78,17 @@ export function adviceOf(flags: Flags, { faults = [] }: PlanJson, verification?:
 
 const optionWords = ({ file, ...sudo }: Flags): string => `${fileWords(file)}${sudoWords(sudo)}`;
 
+/** For the run after `--until`, which needs the same artifacts. A rollback needs its consent again. */
+const restWords = (flags: Flags): string =>
+  `${optionWords(flags)}${sourceFlagWords(flags.source)}${consentWords(flags.allow?.filter(({ code }) => code === 'downgrade') ?? [])}`;
+
 const goalOf = ({ until }: Flags): string =>
   until === undefined ? 'the cluster matches the cluster file' : `${until} matches the cluster file`;
 
 function nextLines(flags: Flags, verification: Verification | undefined, isNew: boolean): readonly string[] {
   const option = optionWords(flags);
   const lines = [
-    ...(flags.until === undefined ? [] : [`  kubewright apply${option}   # changes the other workers`]),
+    ...(flags.until === undefined ? [] : [`  kubewright apply${restWords(flags)}   # changes what is left`]),
     ...(verification === undefined ? [`  kubewright verify${option}`] : []),
     ...(isNew
       ? [`  kubewright kubeconfig${option} --out kubeconfig`, '  kubectl --kubeconfig kubeconfig get nodes']
@@ -107,6 +111,8 @@ function endOnTheWay(
       : `upgrades the other workers, then continues with ${following}`;
   return {
     goal: `${until ?? 'the cluster'} has ${reached}`,
-    next: [`next: kubewright ${plan === undefined ? 'apply' : 'plan'}${optionWords(flags)}   # ${what}`],
+    next: [
+      `next: kubewright ${plan === undefined ? 'apply' : 'plan'}${optionWords(flags)}${sourceFlagWords(flags.source)}   # ${what}`,
+    ],
   };
 }

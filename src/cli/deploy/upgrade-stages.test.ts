@@ -78,6 +78,11 @@ describe('an upgrade over two minor versions', () => {
     expect(stdout).toContain('next: kubewright apply   # upgrades the other workers, then continues with 1.37.2\n');
   });
 
+  it('names the same source for the run after --until', async () =>
+    expect((await apply(['--yes', '--until', 'w-1', '--source', 'go'])).stdout).toContain(
+      'next: kubewright apply --source go   #',
+    ));
+
   it('reports an error before the second one together with what was reached', async () => {
     const second = (): never => {
       throw new AppError('refused', 'preflight found 1 warning; nothing was changed', {

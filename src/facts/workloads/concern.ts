@@ -18,6 +18,9 @@ export interface Concern {
   readonly needs?: WorkloadCode;
 }
 
+/** The end of the reason for an eviction that can never happen, however long a drain waits. */
+export const NO_REPLACEMENT = 'because their replacements cannot start';
+
 /** Why no node takes the replacement of a pod. */
 export interface NoPlace {
   readonly why: string;

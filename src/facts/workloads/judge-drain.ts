@@ -1,5 +1,5 @@
 import type { DrainPolicy } from '../../model/rollout.ts';
-import type { Concern, NoPlace } from './concern.ts';
+import { NO_REPLACEMENT, type Concern, type NoPlace } from './concern.ts';
 import { allowedBy, countingBudget, judgeEviction, judgeWait } from './evictions.ts';
 import type { Placement } from './placement.ts';
 import { ignoresCordon } from './selectors.ts';
@@ -118,7 +118,7 @@ function blockedPods(
         ...about(
           pod,
           'cannot-move',
-          `pods of other nodes that leave use up its PodDisruptionBudget ${budget.name}, because their replacements cannot start`,
+          `pods of other nodes that leave use up its PodDisruptionBudget ${budget.name}, ${NO_REPLACEMENT}`,
         ),
         needs: 'blocked-drain',
       });
@@ -130,7 +130,7 @@ function blockedPods(
       (pod) => homeless.get(pod)?.isCertain === true && homeless.get(pod)?.countsDrained !== true,
     );
     spent.set(budget, (spent.get(budget) ?? 0) + Math.min(allowed, forGood.length));
-    const why = `its PodDisruptionBudget ${budget.name} lets only ${allowed} of its ${own.length} pods on this node go, because their replacements cannot start`;
+    const why = `its PodDisruptionBudget ${budget.name} lets only ${allowed} of its ${own.length} pods on this node go, ${NO_REPLACEMENT}`;
     for (const pod of own.slice(allowed))
       blocked.set(pod, {
         ...about(pod, 'cannot-move', why),

@@ -48,6 +48,14 @@ describe('workers are upgraded in batches', () => {
     expect(batches(1, 3, { states, done: ['w-1'] })).toEqual(['w-2', 'w-3']);
   });
 
+  it('that are smaller until a worker that is down has had its turn', () =>
+    expect(batches(2, 6, { states: { 'w-4': state({ isReady: false }) } })).toEqual([
+      'w-1',
+      'w-2',
+      'w-3 w-4',
+      'w-5 w-6',
+    ]));
+
   it('that begin with those that an interrupted run drained', () =>
     expect(batches(1, 3, { states: { 'w-3': state({ isDrained: true }) } })).toEqual(['w-3', 'w-1', 'w-2']));
 

@@ -12,8 +12,8 @@ export interface WorkerState {
 export type WorkerStates = ReadonlyMap<string, WorkerState>;
 
 /**
- * Splits the workers of a rollout into batches. Groups follow one another. Other workers of a group that are not Ready
- * count as unavailable, so they make its batches smaller.
+ * Splits the workers of a rollout into batches. Groups follow one another. A worker that is not Ready counts as
+ * unavailable until its own turn is over, so it makes the batches of its group smaller.
  * Workers that an interrupted run drained come first, because no others may be drained before they are back.
  */
 export function batchesOf(
@@ -23,7 +23,6 @@ export function batchesOf(
 ): readonly (readonly string[])[] {
   return groups.flatMap((group) => {
     const own = group.workers.filter((name) => todo.has(name));
-    const away = group.workers.filter((name) => !todo.has(name) && states.get(name)?.isReady === false);
     const isDrained = (name: string): boolean => states.get(name)?.isDrained === true;
     const sorted = [
       ...own.filter(isDrained),
@@ -32,11 +31,21 @@ export function batchesOf(
         states,
       ),
     ];
-    const size = Math.max(1, mostUnavailable(group) - away.length);
-    return Array.from({ length: Math.ceil(sorted.length / size) }, (_, index) =>
-      sorted.slice(index * size, (index + 1) * size),
-    );
+    const down = new Set(group.workers.filter((name) => states.get(name)?.isReady === false));
+    return split(sorted, down, mostUnavailable(group));
   });
+}
+
+function split(names: readonly string[], down: ReadonlySet<string>, most: number): readonly (readonly string[])[] {
+  const batches: string[][] = [];
+  let downLater = down.size;
+  for (const name of names) {
+    if (down.has(name)) downLater -= 1;
+    const last = batches.at(-1);
+    if (last !== undefined && last.length + downLater < most) last.push(name);
+    else batches.push([name]);
+  }
+  return batches;
 }
 
 /** Takes one worker of each zone in turn. So a batch takes as little as possible from each zone. */

@@ -87,6 +87,7 @@ type Effective = ReadonlyMap<Variable, Machine>;
 /** The first match counts. Each pattern starts with a prefix of Kubespray, because users have variables too. */
 const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^ansible_(become|sudo)/, 'users other than root always become root with sudo'],
+  [/^serial$/, 'to upgrade workers in batches, set spec.rollout.workers.maxUnavailable'],
   [/^ansible_connection$/, 'kubewright always connects with SSH'],
   [
     new RegExp(

@@ -27,14 +27,15 @@ export function draftVersions(draft: Draft, nodes: readonly Machine[], etcd: Mac
       const pinned = plainVersion(textOf(found.value) ?? '');
       const isOlder = compareVersions(installed[program], pinned) < 0;
       const warning = isOlder ? '. Warning: that is older than yours' : '';
-      const isSharedPatch =
-        ofNodes.size === 1 && ofNodes.has(pinned) && minorOf(pinned) === minorOf(installed[program]);
-      if (program === 'etcd' || !isOlder || !isSharedPatch)
+      const why = `in a new cluster and in an upgrade, kubewright installs ${program} ${installed[program]}${release}${warning}`;
+      if (program === 'etcd' || !isOlder || minorOf(pinned) !== minorOf(installed[program])) draft.leave(found, why);
+      else if (ofNodes.size === 1 && ofNodes.has(pinned))
+        draft.set(['spec', 'containerd', RUNTIME_KEYS[program]], { ...found, value: pinned });
+      else
         draft.leave(
           found,
-          `in a new cluster and in an upgrade, kubewright installs ${program} ${installed[program]}${release}${warning}`,
+          `${why}. The nodes differ, so write one for all as spec.containerd.${RUNTIME_KEYS[program]}`,
         );
-      else draft.set(['spec', 'containerd', RUNTIME_KEYS[program]], { ...found, value: pinned });
     }
   }
 }
