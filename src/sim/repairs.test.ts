@@ -56,8 +56,8 @@ const running = (...allowed: readonly string[]): Purpose => ({
 async function planWith(
   ill: Readonly<Record<string, Illness>>,
   purpose: Purpose = running(),
+  world = copyWorld(deployed, cluster),
 ): Promise<PlannedCluster & { readonly examined: readonly string[]; readonly said: readonly string[] }> {
-  const world = copyWorld(deployed, cluster);
   for (const [name, { stops }] of Object.entries(ill)) if (stops !== undefined) world.machine(name).stop(stops);
   for (const [name, { loses }] of Object.entries(ill)) if (loses !== undefined) world.machine(name).remove(loses);
   settleWorld(world);
@@ -176,6 +176,18 @@ it('believes no worker about snapshots, leases or rotations', async () => {
   });
   expect(json.faults?.map(({ node }) => node)).toEqual(['w-1', 'cp-2']);
   expect(json.steps.map(({ id }) => id)).toContain('cp-2/repair');
+});
+
+it.each([
+  [[], true],
+  [['NOSPACE'], false],
+] as const)('with the alarms %j of etcd, a stale lease is a fault of its own: %s', async (alarms, isFault) => {
+  const world = copyWorld(deployed, cluster);
+  world.cluster!.members = world.cluster!.members.map((member) => ({ ...member, alarms }));
+  const inspection = { node: WORKS, 'lease.kube-scheduler': 'stale|x' };
+  const ill = { 'cp-2': { flaws: { '/etc/kubernetes/admin.conf': 'empty' }, inspection } } as const;
+  const { json } = await planWith(ill, PREVIEW, world);
+  expect(json.faults?.some(({ title }) => title === 'kube-scheduler has no leader')).toBe(isFault);
 });
 
 it('judges nothing during an adoption', async () => {

@@ -32,7 +32,7 @@ export function findDamage(input: DamageInput): readonly Damage[] {
     const empty = ofNodes.filter(({ node = '' }) => links.get(node)?.state === 'empty');
     return (empty.length > 0 ? empty : [undecidedSplit(input)]).map((each) => ({ ...each, isSplit: true }));
   }
-  const hasOtherFault = [...links.values()].some(({ link }) => ELECTED.every((name) => name !== link));
+  const hasOtherFault = hasAlarm(input) || [...links.values()].some((link) => !isElected(link));
   // After a boot, a controller waits until the lease of its predecessor has ended.
   const isEarly = memberNodes.every(({ role, health }) => role === 'worker' || health.isYoung);
   const ofLeaders = (hasOtherFault ? [] : missingLeaders(input)).map((each) => ({
@@ -59,6 +59,8 @@ export function findDamage(input: DamageInput): readonly Damage[] {
   const isExplained = !areNodesWell || ofObjects.some(({ isDown }) => isDown);
   return [...first, ...ofObjects, ...(isExplained ? [] : failingAddon(input))];
 }
+
+const isElected = ({ link }: BrokenLink): boolean => ELECTED.some((name) => name === link);
 
 /** A kubelet keeps its connection to an API server that no longer serves, until that server restarts. */
 const mayHangOnServer = (node: string, links: Links): boolean =>
@@ -114,9 +116,12 @@ function brokenLinks(memberNodes: readonly Examined[], input: DamageInput): Link
   const lacksOthers =
     controlPlanesOf(input.expected).some(({ name }) => memberNodes.every((memberNode) => memberNode.name !== name)) ||
     all.some((entry) => entry[0].role === 'control-plane' && !isWaiting(entry));
-  // Without a quorum, healthy members are not ready either. The rule `etcd-alarm` explains what an alarm stops.
+  // Without a quorum, healthy members are not ready either.
+  // The rule `etcd-alarm` explains what an alarm stops. That includes the renewal of leases, which ends the leaders.
+  const isStoppedByAlarm = (broken: BrokenLink): boolean =>
+    hasAlarm(input) && (broken.state === 'unready' || (isElected(broken) && broken.cannotStart !== true));
   const isConsequence = (entry: readonly [Examined, BrokenLink]): boolean =>
-    cluster === undefined ? lacksOthers && isWaiting(entry) : hasAlarm(input) && entry[1].state === 'unready';
+    cluster === undefined ? lacksOthers && isWaiting(entry) : isStoppedByAlarm(entry[1]);
   return new Map(all.filter((entry) => !isConsequence(entry)).map(([{ name }, broken]) => [name, broken]));
 }
 

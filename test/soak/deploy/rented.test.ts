@@ -161,7 +161,7 @@ describe('rented machines behind a bastion, as the manual describes them', () =>
 
   it('tell init their private address', async () => {
     const login = `--identity-file ${labPaths(LAB.name).identityFile} --accept-host-keys`;
-    const init = `kubewright init --control-plane @${BASTION} ${login} --kubernetes-version ${defaultVersion}`;
+    const init = `kubewright init --control-plane @${BASTION} ${login} --kubernetes ${defaultVersion}`;
     await outputOf(onWorkstation(`${init} --out asked.yaml`));
     const node = { address: named('w-3').address, ssh: { host: BASTION, hostKey: `ssh-ed25519 ${keyOf('w-3')}` } };
     expect(parse(readFileSync(join(directory, 'asked.yaml'), 'utf8'))).toMatchObject({ spec: { nodes: [node] } });

@@ -41,7 +41,7 @@ class Growing {
     await clearLab(this.lab);
     this.machines = await raiseLab(this.lab);
     await this.#write(names);
-    await mustKubewright(['apply', '-f', this.file, '--yes', '--no-verify']);
+    await mustKubewright(['apply', '-f', this.file, '--yes', '--no-verify', '--source', 'go']);
   }
 
   machine(name: string): Machine {
