@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import { stringify } from 'yaml';
+import { parseDocument, stringify } from 'yaml';
 import { etcdctl } from './etcd.ts';
 import { kubewright, mustKubewright, type Ended } from './kubewright.ts';
 import { read } from './on-machine.ts';
@@ -67,6 +67,20 @@ export class UpgradedCluster {
     const whole = await readClusterFile(this.#lab.name);
     const nodes = whole.spec.nodes.filter(({ name }) => names.includes(String(name)));
     writeFileSync(this.file, stringify({ ...whole, spec: { ...whole.spec, kubernetes: { version }, nodes } }));
+  }
+
+  /** `key`: a path below `spec`, with dots. */
+  set(key: string, value: string): void {
+    const document = parseDocument(readFileSync(this.file, 'utf8'));
+    document.setIn(['spec', ...key.split('.')], value);
+    writeFileSync(this.file, String(document));
+  }
+
+  /** Writes the version into the file. The run must succeed. */
+  async apply(version: string, ...allowed: readonly string[]): Promise<void> {
+    this.set('kubernetes.version', version);
+    const flags = allowed.flatMap((word) => ['--allow', word]);
+    await mustKubewright(['apply', '-f', this.file, '--yes', '--source', 'go', ...flags]);
   }
 
   run(...words: readonly string[]): Promise<Ended> {
