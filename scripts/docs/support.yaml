@@ -257,14 +257,20 @@ Build and change a cluster:
   - what: Rollback from 1.37 to 1.36 with three control planes, also of an unfinished upgrade
     long: [upgrade/rollback]
     simulated: [src/sim/rollback.test.ts]
-    note: kubeadm does not support downgrades. The rollback of a finished upgrade works on machines, but the test has no pass as a whole.
-  - what: Rollback to a patch release, to 1.35, with a broken kubelet, or of one node
+    note: kubeadm does not support downgrades.
+  - what: Rollback to a patch release, to 1.35, or with a broken kubelet
     long: [upgrade/rollback-small]
-    simulated: [src/sim/rollback.test.ts, src/sim/small-clusters.test.ts]
+    simulated: [src/sim/rollback.test.ts]
+    note: On machines only with one control plane.
+  - what: Upgrade and rollback of a cluster of one node
+    long: [upgrade/rollback-one-node]
+    simulated: [src/sim/small-clusters.test.ts]
+  - what: Rollback with a scheduler that does not run, or an upgrade after an unfinished rollback
+    simulated: [src/sim/rollback.test.ts]
   - what: The report of what a rollback loses
     long: [upgrade/rollback-small]
     simulated: [test/artifacts/rollback-losses.test.ts, test/artifacts/rollback-losses-137.test.ts]
-    note: On real API servers of 1.36 and 1.37.
+    note: For 1.37 only on a real API server without a cluster.
   - what: Drains with budgets and local volumes
     long: [upgrade/workloads]
     note: With stand-ins for operators such as Longhorn and CloudNativePG.
