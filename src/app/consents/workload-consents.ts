@@ -65,7 +65,7 @@ export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], p
   const flags = workloadFlags(open).join(' ');
   const hint = open.some(({ concerns }) => concerns.some(({ why }) => why.endsWith(NO_REPLACEMENT)))
     ? 'make room for these pods: add a worker, or set spec.controlPlane.schedulable. Otherwise relax their budget, ' +
-      `or set spec.rollout.drain.podsThatStay. Add ${flags} only if room will appear during the drain`
+      `or set spec.rollout.drain.podsThatStay. Or add ${flags}, but blocked-drain helps only if room appears`
     : `fix what is listed, or add ${flags}${tries}`;
   requireFlags(purpose, {
     what: `${what} ${nameRanges(open.map(({ node }) => node))}`,

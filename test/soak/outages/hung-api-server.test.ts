@@ -28,12 +28,13 @@ it('verify and status name an API server that hangs while the probe pods start',
   const states = await onEach('grep ^State /proc/$(pidof kube-apiserver)/status');
   const frozen = [...states].flatMap(([name, state]) => (state.includes('stopped') ? [name] : []));
   expect(frozen).toHaveLength(1);
-  const { findings } = JSON.parse(stdout) as ReportJson;
+  const { findings, unknown } = JSON.parse(stdout) as ReportJson;
   // The kubelet of that node talks only to the frozen server, so it cannot report its own pod.
   expect(findings).toContainEqual(expect.objectContaining({ code: 'api-not-ready', node: frozen[0] }));
   expect(findings.filter(({ severity, node }) => severity === 'error' && (node ?? frozen[0]) !== frozen[0])).toEqual(
     [],
   );
+  expect(unknown.filter(({ why }) => /probe pod|inside the cluster/.test(why))).toEqual([]);
   await expect
     .poll(async () => (await kubewright(['status', '-f', clusterFile])).stdout, { timeout: 40_000 })
     .toContain(`(running, but not in service: ${frozen[0]})`);
