@@ -101,7 +101,7 @@ describe.skipIf(!canRun('the test of the presets', 'images'))("presets with upst
     async () => {
       const charts = {
         metallb: upstreamChart('metallb'),
-        traefik: upstreamChart('traefik'),
+        traefik: { ...upstreamChart('traefik'), values: { global: { checkNewVersion: false } } },
         'local-path': upstreamChart('local-path-provisioner'),
       };
       const manifests = {
