@@ -54,7 +54,7 @@ export const controlPlaneProblemCodes = {
   'kube-proxy-config-unused': warning(
     'settings of kube-proxy have no effect',
     'they belong to another mode than spec.kubeProxy.mode',
-    'remove them, or change the mode',
+    'remove them, move them to the group of this mode, or change the mode',
   ),
 
   'virtual-address-invalid': form(

@@ -196,6 +196,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'ipvs-deprecated': [spec('kubeProxy: { mode: ¦ipvs }')],
   'kube-proxy-config-unused': [
     kubeProxy('¦ipvs: { strictARP: true }'),
+    clusterText({ spec: 'kubeProxy: { mode: nftables, config: { ¦iptables: { masqueradeAll: true } } }' }),
     clusterText({ spec: 'kubeProxy: { mode: none, config: { ¦iptables: { masqueradeAll: true } } }' }),
   ],
 

@@ -62,11 +62,12 @@ export const checkPolicy: Check = (file) => {
   ];
 };
 
-/**
- * Groups of KubeProxyConfiguration that only the mode of the same name reads.
- * The mode ipvs also reads the group `iptables`.
- */
-const OF_ONE_MODE = ['ipvs', 'nftables'];
+/** Groups of KubeProxyConfiguration, with the modes that read them. */
+const READ_BY: ReadonlyMap<string, readonly string[]> = new Map([
+  ['iptables', ['iptables', 'ipvs']],
+  ['ipvs', ['ipvs']],
+  ['nftables', ['nftables']],
+]);
 
 const DEPRECATED: SpecFinding = {
   code: 'ipvs-deprecated',
@@ -88,9 +89,7 @@ export const checkKubeProxy: Check = (file, { isRefused }) => {
           },
         ]
       : [];
-  const unused = Object.keys(config).filter(
-    (field) => mode === 'none' || (OF_ONE_MODE.includes(field) && field !== mode),
-  );
+  const unused = Object.keys(config).filter((field) => mode === 'none' || READ_BY.get(field)?.includes(mode) === false);
   return [
     ...needed,
     ...(mode === 'ipvs' ? [DEPRECATED] : []),
