@@ -48,6 +48,14 @@ export const INVENTORIES = Object.entries<Variables>({
   'dual stack': on('ipv6_stack'),
   'dual stack of older releases': on('enable_dual_stack_networks'),
   'add-ons': on('metallb_enabled', 'local_path_provisioner_enabled', 'enable_coredns_k8s_external'),
+  MetalLB: { metallb_enabled: true, metallb_config: { address_pools: { a: { ip_range: ['192.0.2.240/28'] } } } },
+  'rate limits': {
+    kube_apiserver_admission_control_config_file: true,
+    kube_apiserver_enable_admission_plugins: ['EventRateLimit'],
+    kube_apiserver_admission_event_rate_limits: { a: { type: 'Server', qps: 50, burst: 100 } },
+  },
+  SELinux: { preinstall_selinux_state: 'enforcing' },
+  NodePorts: { kube_proxy_nodeport_addresses: ['192.0.2.0/24'] },
   'no autoscaler': { enable_dns_autoscaler: false },
   'manual DNS': { dns_mode: 'manual' },
   kubelets: { kube_reserved: true, kubelet_fail_swap_on: false, kubelet_shutdown_grace_period: '90s' },
@@ -92,7 +100,6 @@ const EXAMPLES: Variables = {
   calico_ip_auto_method: 'first-found',
   calico_ip6_auto_method: 'first-found',
   audit_policy_custom_rules: '- level: None',
-  metallb_config: { address_pools: { a: { ip_range: ['192.0.2.240/28'] } } },
 };
 
 function valuesFor(name: string): readonly unknown[] {

@@ -35,7 +35,7 @@ export const systemProblemCodes = {
   ),
   'flag-hides-field': error(
     'a flag of the kubelet overrides a field that kubewright checks',
-    'the field tells kubewright whether the kubelet can start, whether its pods still fit, and whether it needs a drain',
+    'kubewright reads this setting only in kubelet.config, to check that the kubelet can start, that its pods still fit, and whether it needs a drain',
     'write the field under kubelet.config',
   ),
   'os-file-path-invalid': form(

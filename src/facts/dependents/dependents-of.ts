@@ -69,4 +69,4 @@ export function lastStaticPods(
 }
 
 /** How to point a network plugin to the proxy on its own node. */
-export const PLUGIN_REPAIR = 'docs/hand-over.md#a-plugin-that-names-one-control-plane';
+export const PLUGIN_REPAIR = 'docs/hand-over.md#a-cni-plugin-that-points-to-one-control-plane';

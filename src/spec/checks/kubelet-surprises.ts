@@ -41,7 +41,7 @@ const SURPRISES: readonly Surprise[] = [
         `switches off the default thresholds for ${lost.join(', ')}`
       );
     },
-    fix: 'add mergeDefaultEvictionSettings: true. With false, this warning goes too',
+    fix: 'add mergeDefaultEvictionSettings: true. To keep the current behaviour without this warning, set it to false',
   },
   {
     field: 'reservedSystemCPUs',

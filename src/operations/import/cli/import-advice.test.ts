@@ -91,3 +91,16 @@ it('writes a TODO for a virtual IP that is the SSH address of a node', async () 
   );
   expect(text).toMatch(/TODO: 198.51.100.1 is the SSH address of node cp-1.*\n +virtualAddress:/);
 });
+
+it('still reserves memory if only Ansible knows the amount', async () => {
+  const { spec, report } = await importWith('kube_memory_reserved: "{{ (ansible_memtotal_mb * 0.1) | int }}Mi"');
+  expect(spec).toMatchObject({ kubelet: { config: { kubeReserved: { memory: '256Mi' } } } });
+  expect(report).toMatch(/left out: kube_memory_reserved .*default amount instead/);
+});
+
+it.each([
+  ['kube_memory_reserved: 1GB', /note: the file has the warning .* at spec.kubelet.config.kubeReserved/],
+  ['kube_proxy_mode: nftables, kube_proxy_masquerade_all: true', /warning kube-proxy-config-unused/],
+  ['nodelocaldns_external_zones: [{ zones: [a.example] }]', /nodelocaldns_external_zones .*spec.dns.stubDomains/],
+  ['kube_master_memory_reserved: 2Gi', /kube_master_memory_reserved .*kubeReserved/],
+])('says what to do about %s', async (variables, words) => expect((await importWith(variables)).report).toMatch(words));

@@ -10,7 +10,7 @@ const THREE =
 const reportOf = async (variables: string, hosts = THREE): Promise<string> =>
   (await imported({ 'hosts.ini': hosts, 'group_vars/all.yml': `{ ${variables} }` })).report;
 
-it('starts with what a new cluster lacks, and only counts variables without a consequence', async () => {
+it('starts with what a new cluster lacks, and only counts variables with no effect', async () => {
   const { report } = await imported({
     'hosts.ini': THREE,
     'group_vars/backup.yml': 'backup_hour: 3',
@@ -34,7 +34,7 @@ it('starts with what a new cluster lacks, and only counts variables without a co
       containerd: by default, pods need no capability for ping and for ports below 1024
       Calico: the defaults of the preset, which include usage reports
     converted: kube_version, kube_proxy_mode
-    not listed: 9 variables without a consequence
+    not listed: 9 variables with no effect
     verdict: import found nothing that blocks adopt. adopt --check decides
     "
   `);

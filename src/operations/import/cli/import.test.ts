@@ -121,7 +121,7 @@ describe('import', () => {
         containerd: by default, pods need no capability for ping and for ports below 1024
       TODO for a new cluster: version, address. adopt asks the running cluster
       converted: kube_network_plugin, kube_proxy_mode
-      not listed: 3 variables without a consequence
+      not listed: 3 variables with no effect
       verdict: 1 setting will block adopt. adopt --check decides
         the group etcd  hosts.ini:1  adopt moves etcd only to 3 or more control planes, and the inventory has 1. Add control planes with Kubespray first
       adopt needs --allow adopt-untried: etcd runs on other machines than the control planes

@@ -56,7 +56,7 @@ function adoptTodoLines({ todos }: Imported): readonly string[] {
 function countLines({ defaultCount, harmlessCount }: Imported): readonly string[] {
   const counts = [
     ...(defaultCount === 0 ? [] : [`${count(defaultCount, 'variable')} with Kubespray's default`]),
-    ...(harmlessCount === 0 ? [] : [`${count(harmlessCount, 'variable')} without a consequence`]),
+    ...(harmlessCount === 0 ? [] : [`${count(harmlessCount, 'variable')} with no effect`]),
   ];
   return counts.length === 0 ? [] : [`not listed: ${counts.join(', ')}`];
 }

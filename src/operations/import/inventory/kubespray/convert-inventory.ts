@@ -213,7 +213,7 @@ function settingNotes(first: Machine): readonly string[] {
   return [
     ...ifSo(
       first.isOn('enable_nodelocaldns'),
-      'the cluster has a DNS cache on each node (enable_nodelocaldns). adopt keeps it, and a new cluster gets none. If you install one, write its address into spec.dns.clusterDNS',
+      'the cluster has NodeLocal DNSCache (enable_nodelocaldns). adopt keeps it. For a new cluster, see docs/dns-cache.md',
     ),
     ...ifSo(first.hasIpv6() && !first.isOn('ipv4_stack'), 'the cluster has only IPv6, and the file has only IPv4'),
   ];

@@ -4,6 +4,7 @@ import { KERNEL_DEFAULTS } from '../../../../model/kernel-settings.ts';
 import { LISTEN_SETTINGS, ON_NODE_ADDRESS } from '../../../../model/listen-on.ts';
 import type { DocumentPath } from '../../../../spec/document-path.ts';
 import { fieldOf, isEmpty, isList, isUnknown, textOf } from '../ansible/variable.ts';
+import { DEFAULT_VALUES } from './default-values.ts';
 import { usesOidcFlags } from './draft-files.ts';
 import { isControlPlane } from './draft-nodes.ts';
 import { asYaml, settingAt, withText, type Draft, type Setting } from './draft.ts';
@@ -233,7 +234,7 @@ function namedFields(draft: Draft, node: Machine): readonly Setting[] {
     ...Object.entries(FIELDS).flatMap(([field, name]) => settingAt([field], asYaml(node.take(name)))),
     ...shutdown.flatMap(([field, name]) => settingAt([field], node.takeOrDefault(name))),
     ...(usesSwap ? settingAt(['memorySwap', 'swapBehavior'], node.takeOrDefault('kubelet_swap_behavior')) : []),
-    ...reservationsOf(node),
+    ...reservationsOf(draft, node),
     ...thresholds.flatMap(([signal, found]) => settingAt(['evictionHard', signal], withText(found))),
     ...gatesOf(draft, node, 'kubelet').flatMap(([gate, found]) => settingAt(['featureGates', gate], found)),
   ];
@@ -247,7 +248,7 @@ const AMOUNTS = ['kube', 'system'].flatMap((scope) =>
 );
 
 /** Kubespray always writes all amounts, so one setting brings the defaults of the others. */
-function reservationsOf(node: Machine): readonly Setting[] {
+function reservationsOf(draft: Draft, node: Machine): readonly Setting[] {
   const extra = node.peek('kubelet_config_extra_args');
   const pinsCpus = (fieldOf(extra, 'cpuManagerPolicy') ?? node.peek('kubelet_cpu_manager_policy')) === 'static';
   const hasField = ['kubeReserved', 'systemReserved', 'reservedSystemCPUs', 'reservedMemory'].some(
@@ -257,6 +258,10 @@ function reservationsOf(node: Machine): readonly Setting[] {
   if (!pinsCpus && !hasField && !hasGroup && !AMOUNTS.some(({ name }) => node.isChanged(name))) return [];
   return AMOUNTS.flatMap(({ name, path }) => {
     const found = node.takeOrDefault(name);
-    return settingAt(path, found && withText(found));
+    if (found === undefined) return [];
+    if (!isUnknown(found.value)) return settingAt(path, withText(found));
+    // The other amounts turn kubewright's own reservation off, so a missing one would mean zero.
+    draft.leave(found, `${found.value.unknown}. The file has Kubespray's default amount instead`);
+    return settingAt(path, withText({ value: DEFAULT_VALUES.get(name) ?? null }));
   });
 }

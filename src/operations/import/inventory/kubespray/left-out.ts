@@ -109,8 +109,15 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^kubelet_csr_approver_/, 'kubelets of a new cluster get signed certificates anyway'],
   [
     /^(kube|system)_reserved/,
-    'the file has the reserved amounts. adopt adds their cgroups, with spec.machines.reservedCgroups',
+    'the file has the reserved amounts. adopt adds their cgroups. For a new cluster, set spec.machines.reservedCgroups',
   ],
+  [/^kubelet_enforce_node_allocatable$/, 'for a new cluster, set enforceNodeAllocatable in spec.kubelet.config'],
+  [
+    /^(kube|system)_master_\w+_reserved$/,
+    'for a new cluster, set kubeReserved and systemReserved in the kubelet.config of each control plane',
+  ],
+  [/^nodelocaldns_external_zones$/, 'for a new cluster, write the zones into spec.dns.stubDomains'],
+  [/^nodelocaldns_ip$/, 'if a new cluster gets NodeLocal DNSCache, write its address into spec.dns.clusterDNS'],
   [/^kube_network_node_prefix$/, 'the network plugin does not use it'],
   [/^(coredns|dns_min)_replicas$/, 'Kubespray uses dns_min_replicas with its autoscaler, and coredns_replicas without'],
   [/^kube_vip_/, 'import takes from kube-vip only an address for the API. For services, use spec.addons.loadBalancer'],
@@ -173,7 +180,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
 
 /**
  * Sorts the definitions that differ from Kubespray's default and are not in the file, or only in part.
- * Those without a consequence are only counted.
+ * Those with no effect are only counted.
  */
 export function leftOutOf(
   draft: Draft,

@@ -58,6 +58,8 @@ export function writeDraft(draft: Draft, options: LoadOptions): WrittenDraft {
       .filter(({ path }) => !asked.has(path))
       .map((problem) => ({ line: problem.line, text: wordsOf(problem), isTodo: isError(problem) })),
   ];
+  for (const { code, path } of problems.filter(({ severity }) => severity === 'warning'))
+    draft.notes.push(`the file has the warning ${code} at ${path}. A comment there has the fix`);
   return withComments(text, comments);
 }
 
