@@ -8,6 +8,7 @@ import { manifestPath } from '../facts/kubernetes-paths.ts';
 import { CONTROL_PLANE_TAINT } from '../facts/schedulable.ts';
 import { DraftBoard } from '../planners/board/draft-board.ts';
 import { sansOfNodes } from '../planners/changes/sans-of-nodes.ts';
+import { calicoAgent } from './sim-agents.ts';
 import { modeRisks } from '../planners/settings/kube-proxy-risks.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, madeFor, never, planOn } from './deployment.ts';
@@ -96,16 +97,26 @@ describe('a running cluster', () => {
   });
 
   it('says what changes for NodePorts', () => {
-    expect(modeRisks('iptables', fileWith({ kubeProxyMode: 'nftables' }).wide)).toEqual([
+    expect(modeRisks('iptables', fileWith({ kubeProxyMode: 'nftables' }).wide, [])).toEqual([
       expect.stringContaining('only on the address of each node'),
       expect.stringContaining('127.0.0.1'),
       expect.stringContaining('firewall'),
     ]);
   });
 
+  it.each([
+    ['nftables', 1],
+    ['iptables', 0],
+  ] as const)('warns of the data plane of an adopted Calico in a change to %s', (kubeProxyMode, warnings) => {
+    const risks = modeRisks('ipvs', fileWith({ plugin: 'none', kubeProxyMode }).wide, [calicoAgent()]);
+    expect(risks.filter((risk) => risk.includes('Calico'))).toHaveLength(warnings);
+  });
+
   it('warns that the end of ipvs deletes the virtual servers of other software', () => {
     for (const change of [{ kubeProxyMode: 'nftables' }, { plugin: 'none', kubeProxyMode: 'none' }] as const)
-      expect(modeRisks('ipvs', fileWith(change).wide)).toContainEqual(expect.stringContaining('all virtual servers'));
+      expect(modeRisks('ipvs', fileWith(change).wide, [])).toContainEqual(
+        expect.stringContaining('all virtual servers'),
+      );
   });
 
   it('gets ipvs, unless its image lacks ipset', async () => {

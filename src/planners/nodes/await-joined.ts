@@ -6,6 +6,7 @@ import { after, type DraftNeed, type StepHandle } from '../board/step-handle.ts'
 import type { DraftBoard } from '../board/draft-board.ts';
 import { CONTROL_PLANES, means } from '../board/step-types.ts';
 import { networkAgentsOf } from '../../facts/network-agents.ts';
+import type { FoundAgent } from '../../model/network-agent.ts';
 
 const PODS_SECONDS = 180;
 /** With the user's own network plugin, a new node must pull its images first. */
@@ -45,11 +46,14 @@ export function awaitNetworkPods(node: string, found: readonly string[]): Planne
   return means({ kind: 'daemon-pods-ready', node, workloads: networkWorkloads(found), deadlineSeconds: PODS_SECONDS });
 }
 
-/** The DaemonSets of the cluster's network plugins and DNS caches. */
-export function agentNames(board: DraftBoard): readonly string[] {
+/** The cluster's network plugins and DNS caches. */
+export function agentsOn(board: DraftBoard): readonly FoundAgent[] {
   const cluster = board.peek();
-  return cluster.state === 'known' ? networkAgentsOf(cluster.value).map(({ workload }) => workload) : [];
+  return cluster.state === 'known' ? networkAgentsOf(cluster.value) : [];
 }
+
+/** Their DaemonSets. */
+export const agentNames = (board: DraftBoard): readonly string[] => agentsOn(board).map(({ workload }) => workload);
 
 /**
  * Offers the steps that wait until new nodes can take pods. They are not a part of the drain, because a script

@@ -1,8 +1,9 @@
 import type { ClusterWide } from '../../model/cluster.ts';
 import { kubeProxyModeOf, type KubeProxyMode } from '../../model/kube-proxy-mode.ts';
+import type { NetworkAgent } from '../../model/network-agent.ts';
 
 /** What changes for users when kube-proxy leaves the mode `from` (Kubernetes, "Virtual IPs and Service Proxies"). */
-export function modeRisks(from: KubeProxyMode, wide: ClusterWide): readonly string[] {
+export function modeRisks(from: KubeProxyMode, wide: ClusterWide, agents: readonly NetworkAgent[]): readonly string[] {
   const to = kubeProxyModeOf(wide);
   if (from === to) return [];
   const ifSo = (isSo: boolean, words: string): readonly string[] => (isSo ? [words] : []);
@@ -16,7 +17,13 @@ export function modeRisks(from: KubeProxyMode, wide: ClusterWide): readonly stri
       ...flushed,
     ];
   const hasAddresses = wide.kubeProxyConfig.entries.some(([field]) => field === 'nodePortAddresses');
+  // The preset follows the mode by itself.
+  const hasOwnCalico = wide.network.plugin !== 'calico' && agents.some(({ product }) => product === 'calico');
   return [
+    ...ifSo(
+      hasOwnCalico && [from, to].includes('nftables'),
+      'warning: Calico and kube-proxy must both use nftables, or neither. kubewright does not change this Calico. See docs/networking.md#change-the-mode-with-calico',
+    ),
     ...ifSo(
       to === 'nftables' && !hasAddresses,
       'NodePorts will answer only on the address of each node, and not on its other addresses. To keep these, set spec.kubeProxy.config.nodePortAddresses: [0.0.0.0/0]',

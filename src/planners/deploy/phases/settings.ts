@@ -10,6 +10,7 @@ import { heldFlags } from '../../changes/component-changes.ts';
 import { planEncryption } from '../../encryption/enable-encryption.ts';
 import { KUBELET_UNIT } from '../../files/kubelet.ts';
 import { exactFilter, widerFilter } from '../../machine/kubelet-filter.ts';
+import { agentsOn } from '../../nodes/await-joined.ts';
 import { hostIdOfNode, isControlPlane, joinStateOf, type Planning } from '../../planning/planning.ts';
 import { modeRisks, NO_IPSET } from '../../settings/kube-proxy-risks.ts';
 import { planKubeProxyMode } from '../../settings/plan-kube-proxy-mode.ts';
@@ -124,7 +125,7 @@ export function switchKubeProxy(
   if (lacksIpset && (upgrade !== undefined || whyUnreadable(planning, KUBE_PROXY) === undefined))
     notes.refused.push({ where: 'spec.kubeProxy.mode', why: NO_IPSET });
   if (!isSwitching(planning)) return { settings };
-  if (from !== undefined) notes.risks.push(...modeRisks(from, wide));
+  if (from !== undefined) notes.risks.push(...modeRisks(from, wide, agentsOn(board)));
   const images = unrefused(ofNodes(prepared, members).map((preparation) => preparation.images));
   const needs = [...api, ...after(kubeProxy, ...builtIns.all, ...images, ...settings.restarts)];
   const { shared, last } = planKubeProxyMode(planning, { members, groups: cluster.rollout, needs });
