@@ -2,10 +2,15 @@ import { command } from './quote.ts';
 
 export const KUBESPRAYS_RESOLVED = '/etc/systemd/resolved.conf.d/kubespray.conf';
 
+/** Also the start of the paths of its drop-ins. */
+export const RESOLVED_CONFIG = '/etc/systemd/resolved.conf';
+export const RESTART_RESOLVED =
+  '! systemctl is-active -q systemd-resolved.service || systemctl restart systemd-resolved.service';
+
 /** Kubespray writes the cluster's DNS into these files (its role `preinstall`). */
 const RESOLVER_FILES = [
   ...['/etc/resolv.conf', '/etc/resolvconf/resolv.conf.d/head', '/etc/dhclient.conf', '/etc/dhcp/dhclient.conf'],
-  ...['/etc/systemd/resolved.conf', KUBESPRAYS_RESOLVED],
+  ...[RESOLVED_CONFIG, KUBESPRAYS_RESOLVED],
   '/etc/NetworkManager/conf.d/dns.conf',
 ];
 
@@ -26,6 +31,7 @@ END { if (domain != "") print domain servers }`,
  * Removes these servers and the domains of services from the lists in a file, and lines that are empty then.
  * The rest stays, because Kubespray has moved the machine's own servers into the same lines.
  * A file with only the cluster's domain stays, because that may be the site's domain too.
+ * The stub of systemd-resolved leaves such a list too, because it would hide the servers from DHCP (kubespray#9948).
  */
 const WITHOUT = String.raw`BEGIN {
   count = split(ENVIRON["KW_DNS"], words, " "); for (i = 1; i <= count; i++) ours[words[i]]
@@ -37,7 +43,8 @@ match($0, /^((nameserver|search|domain|supersede domain-[a-z-]+) +|(DNS|Domains|
   for (i = 1; i <= count; i++) {
     bare = items[i]; gsub(/"/, "", bare)
     if ((bare in ours) && bare != words[1]) changed = 1
-    if (bare in ours) found = 1; else if (bare != "") kept = kept (kept == "" ? "" : between) items[i]
+    if (bare in ours) found = 1
+    else if (bare != "" && bare != "127.0.0.53") kept = kept (kept == "" ? "" : between) items[i]
   }
   if (found) { if (kept != "") print head kept tail; next }
 }
@@ -56,6 +63,6 @@ export const FILES_WITH_CLUSTER_DNS = eachFile('echo "$file"');
 export const withoutClusterDns = (dns: string): string => `${command('export', `KW_DNS=${dns}`)}
 ${eachFile(String.raw`printf '%s\n' "$text" > "$file" || echo "$file still names the DNS of the cluster"`)}
 rm -f /etc/NetworkManager/conf.d/calico.conf /etc/NetworkManager/conf.d/k8s.conf
-! systemctl is-active -q systemd-resolved.service || systemctl restart systemd-resolved.service
+${RESTART_RESOLVED}
 ! systemctl is-active -q NetworkManager.service || nmcli general reload conf
 [ ! -f /etc/resolvconf/resolv.conf.d/head ] || resolvconf -u || :`;

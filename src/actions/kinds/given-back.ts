@@ -10,6 +10,7 @@ import {
 } from '../../facts/ledger/ledger-facts.ts';
 import { BACKUP_DIR } from '../../shell/remote-paths.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { RESOLVED_CONFIG, RESTART_RESOLVED } from '../../shell/resolver-shell.ts';
 import { setMode } from '../../shell/set-mode.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import type { Kind } from '../kind.ts';
@@ -200,6 +201,8 @@ export const givenBackKind: Kind<GivenBackAction> = {
       sideBySide([...shellsOf('tree'), 'systemctl daemon-reload']),
       ...shellsOf('directory', 'setting', 'state'),
       ...items.filter((item) => formOf(item) === 'unit').flatMap(unitBack),
+      // It would go on asking the DNS of a cluster that the machine has left.
+      ...(items.some(({ path }) => path.startsWith(RESOLVED_CONFIG)) ? [RESTART_RESOLVED] : []),
     ];
     return { shell: shell.join('\n') };
   },

@@ -5,6 +5,9 @@ export const PLAIN_RESOLVER = '/etc/resolv.conf';
 export const forwardsToResolver = (corefile = ''): boolean =>
   /^[ \t]*forward[ \t]+\.[ \t][^\n#]*\/etc\/resolv\.conf/m.test(corefile);
 
+export const nameserversIn = (resolvConf = ''): readonly string[] =>
+  [...resolvConf.matchAll(/^[ \t]*nameserver[ \t]+(\S+)/gm)].map(([, server = '']) => server);
+
 const NAMESERVER = '^[[:space:]]*nameserver[[:space:]]+';
 
 /**

@@ -33,7 +33,7 @@ export function cacheRisks(cluster: ClusterFacts, nameservers: readonly string[]
     ...(loop === undefined ? [] : [{ ...loop, evidence: [...loop.evidence, ...evidence], breaks: [] }]),
     ...complainOf(cached.length === nameservers.length ? evidence : [], {
       title: "the node has no nameserver while its DNS cache is down, and cannot pull the cache's image",
-      fix: "add your own nameserver after the cache in the machine's resolver. systemd-resolved needs it in DNS=, because it ignores FallbackDNS= then",
+      fix: "add your own nameserver after the cache in the machine's resolver, or in spec.os.files if that has the resolver's file. systemd-resolved needs it in DNS=, because it ignores FallbackDNS= then",
       breaks: [],
     }),
   ];

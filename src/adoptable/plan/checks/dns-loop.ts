@@ -1,6 +1,11 @@
 import { KUBEADM_ADDONS } from '../../../facts/kubeadm-addons.ts';
 import { dnsCacheAt } from '../../../facts/network-agents.ts';
-import { forwardsToResolver, PLAIN_RESOLVER, RESOLVED_RESOLVER } from '../../../facts/probes/resolver.ts';
+import {
+  forwardsToResolver,
+  nameserversIn,
+  PLAIN_RESOLVER,
+  RESOLVED_RESOLVER,
+} from '../../../facts/probes/resolver.ts';
 import { cacheLoop } from '../../../rules/dns/cache.ts';
 import type { Finding } from '../../../rules/finding.ts';
 import { nameRanges } from '../../../util/name-ranges.ts';
@@ -52,7 +57,5 @@ export function unusualResolvers(node: FoundNode): readonly string[] {
   return path.startsWith('/') && ![PLAIN_RESOLVER, RESOLVED_RESOLVER].includes(path) ? [path] : [];
 }
 
-function serversOfPods(node: FoundNode): readonly string[] {
-  const text = node.survey.texts.get(resolverOfPods(node)) ?? '';
-  return [...text.matchAll(/^[ \t]*nameserver[ \t]+(\S+)/gm)].map(([, server = '']) => server);
-}
+const serversOfPods = (node: FoundNode): readonly string[] =>
+  nameserversIn(node.survey.texts.get(resolverOfPods(node)));

@@ -4,6 +4,7 @@ import { mainPluginOf } from '../../../model/network-agent.ts';
 import { balancersOf, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 import { MORE_CNI_PROGRAMS } from '../../../model/cni-programs.ts';
+import { cacheLoop } from '../../../rules/dns/cache.ts';
 import { KUBESPRAYS_RESOLVED } from '../../../shell/resolver-shell.ts';
 
 /** Kubespray sets these on every node. Each comes with the kernel's default. */
@@ -23,7 +24,7 @@ export function readNodeNeeds({ facts, nodes }: FoundCluster, notes: Notes): voi
     notes.set(['spec', 'endpoint', 'workerPort'], API_SERVER_PORT);
   if (agents.some((agent) => agent.product === 'multus'))
     notes.set(['spec', 'network', 'cniPrograms'], MORE_CNI_PROGRAMS);
-  readResolvers(nodes, notes);
+  readResolvers({ facts, nodes }, notes);
   for (const [name, usual] of Object.entries(CARRIED_SYSCTLS)) readSysctl(nodes, { name, usual }, notes);
 }
 
@@ -44,8 +45,9 @@ function readSysctl(
 /**
  * Kubespray lets nodes resolve the names of services, for registries and NFS servers in the cluster.
  * Only its file for systemd-resolved fits other machines: `resolv.conf` also has the servers of one machine.
+ * A new node gets the file before its first pod, so DNS pods that forward to the node's servers would start in a loop.
  */
-function readResolvers(nodes: readonly FoundNode[], notes: Notes): void {
+function readResolvers({ facts, nodes }: FoundCluster, notes: Notes): void {
   const textOf = ({ host }: FoundNode, path: string): string => {
     const file = host.files[path];
     return file?.type === 'file' ? (file.text ?? '') : '';
@@ -53,7 +55,7 @@ function readResolvers(nodes: readonly FoundNode[], notes: Notes): void {
   const dropInOf = (node: FoundNode): string =>
     node.host.platform.isResolvedActive ? textOf(node, KUBESPRAYS_RESOLVED) : '';
   const [content = '', ...others] = new Set(nodes.map(dropInOf));
-  if (content !== '' && others.length === 0)
+  if (content !== '' && others.length === 0 && cacheLoop(facts) === undefined)
     return notes.set(['spec', 'os', 'files', KUBESPRAYS_RESOLVED], { content, restart: 'systemd-resolved.service' });
   const words =
     "the node's own lookup of services. Nodes that join later need it in os.files, if they pull images or mount volumes by such names";

@@ -76,6 +76,7 @@ const RESOLVERS = {
       'supersede domain-name "cluster.local";\nrequest routers;\n',
     'supersede domain-name-servers 192.0.2.1;\nrequest routers;\n',
   ],
+  '/etc/dhclient.conf': ['supersede domain-name-servers 169.254.25.10, 127.0.0.53;\ntimeout 300;\n', 'timeout 300;\n'],
   '/etc/systemd/resolved.conf.d/kubespray.conf': [
     '[Resolve]\nDNS=169.254.25.10\nFallbackDNS=192.0.2.1\nDomains=default.svc.cluster.local svc.cluster.local\n',
     '[Resolve]\nFallbackDNS=192.0.2.1\n',
@@ -98,6 +99,25 @@ it("lets a later removal take the cluster's DNS out of the machine's resolvers",
       .ledger()
       .map(({ what }) => what),
   ).not.toContain('resolver');
+});
+
+it.each([
+  ['/etc/systemd/resolved.conf.d/kubespray.conf', true],
+  ['/etc/dhcp/other.conf', false],
+])('the removal of %s from a node that joined later restarts systemd-resolved: %s', (path, isRestarted) => {
+  const root = finished({});
+  const item = {
+    path,
+    what: 'file',
+    existed: false,
+    backup: '',
+    was: '',
+    written: [],
+    now: 'absent',
+    digest: '',
+  } as const;
+  expect(root.run([{ role: 'goal', action: { kind: 'given-back', items: [item] } }])).toMatchObject({ exitCode: 0 });
+  expect(root.read('calls').includes('restart systemd-resolved')).toBe(isRestarted);
 });
 
 it("leaves the site's own server and domain, although pods use them too", () => {

@@ -4,7 +4,7 @@ import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import { applyOn } from '../../../sim/deployment.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
-import { adopted, completedFile, fileOf, finishOn, load, NODES, run } from '../testing/adopting.ts';
+import { adopted, changeShared, completedFile, fileOf, finishOn, load, NODES, run } from '../testing/adopting.ts';
 import { makeForeign } from '../testing/foreign-world.ts';
 import { KUBESPRAYS_RESOLVED } from '../../../shell/resolver-shell.ts';
 
@@ -24,6 +24,9 @@ it("the first worker and a new control plane get what Kubespray's nodes have", a
   const calico = workloads['kube-system/DaemonSet/calico-node']!;
   const multus = { ...calico, agent: { ...calico.agent!, product: 'multus' as const } };
   before.cluster!.workloads = { ...workloads, 'kube-system/DaemonSet/kube-multus-ds-amd64': multus };
+  // With this file, the first DNS pods of a new node would forward to themselves.
+  expect((await completedFile(before, given)).text).not.toContain(KUBESPRAYS_RESOLVED);
+  changeShared(before, 'forward . /etc/resolv.conf', 'forward . 10.0.0.254');
   const completed = await completedFile(before, given);
   expect([...(await adopted(before, completed)), ...(await run(finishOn, before, completed))]).toEqual([]);
 

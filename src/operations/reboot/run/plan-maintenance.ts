@@ -27,6 +27,7 @@ import type { NodeWork } from '../plan/node-turn.ts';
 import { planDrains, planUncordons } from '../plan/plan-cordons.ts';
 import { planReboots, type RebootsInput } from '../plan/plan-reboots.ts';
 import { chooseNodes, type NodeChoice } from './choose-nodes.ts';
+import { dnsRisks, RESOLVER_PROBES } from './dns-risks.ts';
 import { listOsUpdates } from './list-os-updates.ts';
 import { refuseHeld } from '../../../app/refusals/refuse-held.ts';
 
@@ -75,10 +76,12 @@ export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequ
     controlPlanes.length === 1 && work.get(controlPlanes[0] ?? '')?.reboot !== undefined
       ? ['the API does not answer while the only control plane reboots']
       : [];
+  const rebooting = [...work].flatMap(([node, { reboot }]) => (reboot === undefined ? [] : [node]));
+  const warnings = [...memoryRisks(loaded, rebooting), ...dnsRisks(snapshot, rebooting)];
   return {
     ...(await runnable(loaded, snapshot, plan, context)),
     refused: skipped,
-    notes: [...summaryOf(work), ...risks, ...stops, ...memoryRisks(loaded, work), ...waitingNotes(snapshot, [])],
+    notes: [...summaryOf(work), ...risks, ...stops, ...warnings, ...waitingNotes(snapshot, [])],
   };
 }
 
@@ -95,11 +98,9 @@ function chooseUnheld(cluster: Cluster, { choice, onProgress }: RebootRequest | 
 /**
  * The memory of each NUMA node can change with a boot, and the kubelet then rejects its own record (kubernetes#131253).
  */
-function memoryRisks({ cluster }: LoadedCluster, work: ReadonlyMap<string, NodeWork>): readonly string[] {
+function memoryRisks({ cluster }: LoadedCluster, rebooting: readonly string[]): readonly string[] {
   const settingsOf = kubeletSettingsOf(cluster);
-  const nodes = [...work].flatMap(([node, { reboot }]) =>
-    reboot !== undefined && settingsOf(node)['memoryManagerPolicy'] === 'Static' ? [node] : [],
-  );
+  const nodes = rebooting.filter((node) => settingsOf(node)['memoryManagerPolicy'] === 'Static');
   const fix = "Then delete memory_manager_state in the kubelet's data folder, by default /var/lib/kubelet";
   return nodes.length === 0
     ? []
@@ -201,7 +202,7 @@ async function runnable(
   return { ...runnableFor(cluster, snapshot), fleet, plan, json, refused: [], snapshot, artifacts: new Map() };
 }
 
-const PROBES = [{ probe: 'reboot' }] as const;
+const PROBES = [{ probe: 'reboot' }, ...RESOLVER_PROBES] as const;
 const EVERY_MS = 2000;
 
 /** The same context with only the control planes and these nodes. */

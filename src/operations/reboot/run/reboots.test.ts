@@ -2,6 +2,8 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { NodeChoice } from './choose-nodes.ts';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import { REBOOT_WANTED } from '../../../facts/machine/reboot-state.ts';
+import { PLAIN_RESOLVER, RESOLVED_RESOLVER } from '../../../facts/probes/resolver.ts';
+import { DNS_CACHE_AGENT } from '../../../sim/sim-agents.ts';
 import { NodeScoped } from '../../../model/scope.ts';
 import { planReboots } from '../plan/plan-reboots.ts';
 import { paintFor } from '../../../render/paint.ts';
@@ -194,6 +196,20 @@ it('warns of a static memory policy on the nodes that reboot (kubernetes#131253)
     expect.stringContaining('etcd may restart'),
     expect.stringMatching(/^warning: memoryManagerPolicy is Static on w-1\. .*memory_manager_state/),
   ]);
+});
+
+it.each([PLAIN_RESOLVER, RESOLVED_RESOLVER])('warns of the DNS loop that a reboot closes, through %s', async (path) => {
+  const world = running();
+  const { workloads } = world.cluster!;
+  const cache = { ...workloads['kube-system/DaemonSet/kube-proxy']!, agent: DNS_CACHE_AGENT };
+  world.cluster!.workloads = { ...workloads, 'kube-system/DaemonSet/nodelocaldns': cache };
+  world.cluster!.plugin = { cacheUsesResolver: true };
+  for (const name of ['cp-1', 'w-1']) world.machine(name).write(path, 'nameserver 169.254.25.10\n');
+  const { planned } = await rebootsOn({ choice: named('w-1', 'w-2'), reboots: 'always', updates: false })(
+    world,
+    loaded,
+  );
+  expect(planned).toHaveProperty('notes', [expect.stringMatching(/^warning: on w-1, queries can loop.*nodelocaldns/)]);
 });
 
 it('plan names the node that an interrupted reboot has left drained', async () => {
