@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { labPaths } from '../../../src/lab/lab-paths.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { flannelManifest } from '../kubeadm/flannel.ts';
-import { askEach, read } from '../on-machine.ts';
+import { ask, askEach, read } from '../on-machine.ts';
 import { cachedKubectl, kubectl, type OperatorKubectl } from '../operator-kubectl.ts';
 import { slownessOf, type Machine, type TestLab } from '../test-lab.ts';
 
@@ -29,9 +29,18 @@ export async function settleForeign(machines: readonly Machine[], directory: str
   await kubectl(operator, 'create', 'secret', 'generic', 'before', '--from-literal=word=kept');
   const slowness = Math.max(...machines.map(slownessOf));
   await kubectl(operator, 'wait', '--for=condition=Ready', 'nodes', '--all', `--timeout=${180 * slowness}s`);
+  await Promise.all(machines.map(untilFlannelWorks));
   await spreadDns(operator, Math.min(machines.length, 2), slowness);
   return operator;
 }
+
+/** If flannel starts before kube-proxy, its pod is ready, but exits after 30 s. That would count as a restart. */
+const untilFlannelWorks = (machine: Machine): Promise<unknown> =>
+  pollUntil(async () => (await ask(machine, 'test -e /run/flannel/subnet.env')).exitCode === 0 || undefined, {
+    what: `flannel to get the subnet of ${machine.name}`,
+    deadlineMs: 180_000 * slownessOf(machine),
+    everyMs: 2000,
+  });
 
 /**
  * Both pods of CoreDNS start on the first node that is Ready. A kubelet before 1.35 would take both out of their
