@@ -391,9 +391,12 @@ Clusters of other tools:
     long: [adopt/ipvs]
     simulated: [src/operations/adopt/run/adoption.test.ts]
     note: Kubespray's settings for kube-proxy, with flannel. Only the worker, a virtual machine, has real ipvs. The control plane is a container on which the test forces iptables.
-  - what: Adoption with a DNS cache or kube-vip
+  - what: NodeLocal DNSCache, from the adoption to `reset`
+    long: [lives/adoption]
+    note: 1.25.0 in Kubespray's layout, on a bridge instead of a dummy link, with flannel and iptables. The machines have a plain `resolv.conf`.
+  - what: Adoption with kube-vip
     simulated: [src/operations/adopt/run/adoption.test.ts, src/operations/adopt/run/adoption-variants.test.ts]
-  - what: Hand-over of the DNS cache and autoscaler, and of Calico with BGP, Typha or its API server
+  - what: Hand-over of the DNS autoscaler, and of Calico with BGP, Typha or its API server
     simulated: [test/soak/charts/hand-over-calico.test.ts]
     note: Kubespray's templates and upgrades from Calico 3.29 to 3.32, on a real API server without pods.
   - what: Hand-over and upgrades of Cilium

@@ -8,15 +8,14 @@ export interface AdoptionTraits {
   readonly version: string;
   readonly controlPlanes: number;
   readonly movesEtcd: boolean;
-  readonly hasEtcdPods: boolean;
+  /** etcd runs in static pods, although the cluster has Kubespray's layout. */
+  readonly hasKubesprayEtcdPods: boolean;
   readonly hasOtherEtcdFolder: boolean;
   /** etcd has only one member, which is a unit on a control plane. */
   readonly hasSingleEtcdUnit: boolean;
   /** A network plugin other than Calico and flannel. */
   readonly otherPlugin: string | undefined;
-  readonly hasDnsCache: boolean;
   readonly hasKubeVip: boolean;
-  readonly hasIpvs: boolean;
   readonly isDualStack: boolean;
 }
 
@@ -24,13 +23,11 @@ export interface AdoptionTraits {
 export function untriedParts(traits: AdoptionTraits): readonly string[] {
   const parts: readonly (readonly [isSo: boolean, words: string])[] = [
     [traits.movesEtcd, 'etcd runs on other machines than the control planes'],
-    [traits.controlPlanes > 1 && traits.hasEtcdPods, 'several etcd members run in static pods, as with kubeadm'],
+    [traits.controlPlanes > 1 && traits.hasKubesprayEtcdPods, 'Kubespray runs several etcd members in static pods'],
     [traits.hasOtherEtcdFolder, 'etcd has another data folder'],
     [isBefore(traits.version, '1.33'), `the cluster has Kubernetes ${traits.version}`],
     [traits.otherPlugin !== undefined, `the network plugin is ${traits.otherPlugin}`],
-    [traits.hasDnsCache, 'the nodes have a DNS cache'],
     [traits.hasKubeVip, 'the control planes run kube-vip'],
-    [traits.hasIpvs, 'kube-proxy has the mode ipvs'],
     [traits.isDualStack, 'the cluster has IPv4 and IPv6'],
   ];
   return parts.flatMap(([isSo, words]) => (isSo ? [words] : []));

@@ -69,7 +69,7 @@ afterAll(() => clearLab(LAB));
 it('adopts a cluster with ipvs', async () => {
   expect(await read(worker, OF_IPVS)).toMatch(WITH_IPVS);
   const host = existsSync(file) ? [] : hostFlags(controlPlane);
-  await run('adopt', ...host, '--yes', '--no-verify', '--source', 'go', '--allow', 'adopt-untried,api-pause');
+  await run('adopt', ...host, '--yes', '--no-verify', '--source', 'go', '--allow', 'api-pause');
   await run('adopt', '--finish', '--yes');
 });
 

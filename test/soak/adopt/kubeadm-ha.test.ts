@@ -35,7 +35,7 @@ afterAll(() => clearLab(LAB));
 it('adopts and verifies three control planes behind a load balancer, and restarts no workload', async () => {
   const containers = await workloadContainers(operator);
   const host = existsSync(file) ? [] : hostFlags(named('cp-1'));
-  await mustKubewright(['adopt', ...host, ...UNATTENDED, '--allow', 'adopt-untried']);
+  await mustKubewright(['adopt', ...host, ...UNATTENDED]);
   expect(await workloadContainers(operator)).toEqual(expect.arrayContaining([...containers]));
   expect(await stepsLeft({ file })).toEqual([]);
   await mustKubewright(['adopt', '--finish', '-f', file, '--yes']);

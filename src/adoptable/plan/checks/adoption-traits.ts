@@ -3,15 +3,23 @@ import type { AdoptionTraits } from '../../../model/adoption-risks.ts';
 import { mainPluginOf } from '../../../model/network-agent.ts';
 import { plainVersion } from '../../../util/plain-version.ts';
 import { isMemberOf, membersOf, movesEtcd } from '../etcd-move.ts';
-import { controlPlanesOf, etcdFolderOf, getsEtcdPod, hasEtcdUnit, type FoundCluster } from '../found-cluster.ts';
+import {
+  controlPlanesOf,
+  etcdFolderOf,
+  getsEtcdPod,
+  hasEtcdUnit,
+  type FoundCluster,
+  type FoundNode,
+} from '../found-cluster.ts';
+import { KUBESPRAY_KUBELET_CONFIG } from '../wanted-kubelet.ts';
 import { configurationOf } from './read-cluster-settings.ts';
-import { runningKubeProxy } from './read-kube-proxy.ts';
 import { kubeVipsOf } from './read-kube-vip.ts';
+
+const hasKubesprayLayout = ({ host }: FoundNode): boolean => host.files[KUBESPRAY_KUBELET_CONFIG]?.type === 'file';
 
 export function adoptionTraitsOf(found: FoundCluster): AdoptionTraits {
   const controlPlanes = controlPlanesOf(found);
-  const agents = networkAgentsOf(found.facts);
-  const plugin = mainPluginOf(agents);
+  const plugin = mainPluginOf(networkAgentsOf(found.facts));
   const oldMembers = membersOf(found).filter(
     (member) => !controlPlanes.some((node) => node.etcd === 'joins' && isMemberOf(node, member)),
   );
@@ -19,13 +27,11 @@ export function adoptionTraitsOf(found: FoundCluster): AdoptionTraits {
     version: plainVersion(found.facts.version),
     controlPlanes: controlPlanes.length,
     movesEtcd: movesEtcd(found),
-    hasEtcdPods: !controlPlanes.every(getsEtcdPod),
+    hasKubesprayEtcdPods: controlPlanes.some((node) => !getsEtcdPod(node) && hasKubesprayLayout(node)),
     hasOtherEtcdFolder: found.nodes.some((node) => etcdFolderOf(node) !== undefined),
     hasSingleEtcdUnit: oldMembers.length === 1 && controlPlanes.some(hasEtcdUnit),
     otherPlugin: plugin?.product === 'calico' || plugin?.product === 'flannel' ? undefined : plugin?.workload,
-    hasDnsCache: agents.some(({ role }) => role === 'dns-cache'),
     hasKubeVip: kubeVipsOf(found).length > 0,
-    hasIpvs: runningKubeProxy(found)?.['mode'] === 'ipvs',
     isDualStack: configurationOf(found)?.networking.podSubnet.includes(',') === true,
   };
 }

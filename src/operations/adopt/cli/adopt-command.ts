@@ -72,7 +72,7 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
     brief: 'adopt a running cluster that Kubespray or kubeadm made',
     text: [
       "Adopts a running cluster that Kubespray or kubeadm made. It converts the control planes and the kubelets to kubewright's layout, one node at a time. It drains nothing, and containers keep running. The CNI plugin and other add-ons stay yours until --hand-over.",
-      'Some parts, such as ipvs, NodeLocal DNSCache or Cilium, were adopted only in a simulation. They need --allow adopt-untried, and --check lists them.',
+      'Some parts, such as Cilium, kube-vip or dual stack, were adopted only in a simulation. They need --allow adopt-untried, and --check lists them.',
       'It first writes every running setting into the cluster file, and stops if one has no place there. After an interruption, run it again.',
       'Until --finish, --undo restores the old layout, and kubewright rejects other commands that change the cluster, except etcd defrag.',
       'etcd on other machines moves to the control planes if there are at least three. That needs --allow move-etcd, and --undo is not possible afterwards.',

@@ -2,16 +2,18 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
+import { KUBESPRAY_KUBELET_CONFIG } from '../../../adoptable/plan/wanted-kubelet.ts';
 import { fileFromMachine } from '../../../adoptable/run/file-from-host.ts';
 import { applyCluster } from '../../../app/run/apply-cluster.ts';
 import type { FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 import { NO_PACKING } from '../../../artifacts/packed-artifacts.ts';
 import { runOnBench, type CliRun } from '../../../cli/testing/cli-bench.ts';
 import type { ReportJson } from '../../../contract/report.ts';
+import { KUBELET_CONFIG } from '../../../facts/kubernetes-paths.ts';
 import { toHostId } from '../../../plan/plan.ts';
 import { SimOperator } from '../../../sim/sim-operator.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
-import { changeShared, draft, foreign, layoutOf, publishedSource, withIptables } from '../testing/adopting.ts';
+import { changeShared, draft, foreign, layoutOf, publishedSource } from '../testing/adopting.ts';
 import { placeEtcd } from '../testing/etcd-elsewhere.ts';
 import { encryptLikeKubespray } from '../testing/foreign-world.ts';
 import { verbs } from '../../../app/verbs.ts';
@@ -82,7 +84,7 @@ it.each([
 });
 
 it('adopts a cluster with encrypted Secrets through one host, and goes back', async () => {
-  const [world, file] = [withIptables(foreign('kubespray')), join(folder, 'new.yaml')];
+  const [world, file] = [foreign('kubespray'), join(folder, 'new.yaml')];
   encryptLikeKubespray(world);
   const name = await nameFor(world);
   Object.assign(world, { name });
@@ -96,9 +98,16 @@ it('adopts a cluster with encrypted Secrets through one host, and goes back', as
   expect([layoutOf(world), world.violations]).toEqual([before, []]);
 });
 
-it("needs a consent for kubeadm's layout, and writes no file without it", async () => {
-  const file = join(folder, 'refused.yaml');
-  expect(ended(await adopt(foreign('kubeadm'), '-f', file, '--host', 'root@10.0.0.11', '--yes'))).toMatch(
+it.each([[[]], [['--allow', 'adopt-untried']]])("adopts kubeadm's three control planes with %j", async (allow) => {
+  const file = join(folder, `kubeadm-${allow.length}.yaml`);
+  writeFileSync(file, draft.text);
+  expect(ended(await adopt(foreign('kubeadm'), '-f', file, '--yes', '--no-verify', ...allow))).toMatch(/exit 0$/);
+});
+
+it("needs a consent for Kubespray's etcd in static pods, and writes no file without it", async () => {
+  const [world, file] = [foreign('kubeadm'), join(folder, 'refused.yaml')];
+  for (const machine of world.machines.values()) machine.write(KUBESPRAY_KUBELET_CONFIG, machine.text(KUBELET_CONFIG));
+  expect(ended(await adopt(world, '-f', file, '--host', 'root@10.0.0.11', '--yes'))).toMatch(
     /despite them, add --allow adopt-untried[^]*exit 5$/,
   );
   expect(existsSync(file)).toBe(false);
@@ -138,7 +147,7 @@ it('checks a cluster with etcd on other machines, moves it only with consent, fi
 });
 
 it('says how to get a file, and asks after the findings and a summary', async () => {
-  const [world, file] = [withIptables(foreign('kubespray')), join(folder, 'guided.yaml')];
+  const [world, file] = [foreign('kubespray'), join(folder, 'guided.yaml')];
   expect(ended(await adopt(world, '-f', file))).toMatch(/kubewright import[^]*--host[^]*exit 3$/);
   writeFileSync(file, draft.text);
   const { stdout } = await adopt(world, '-f', file);
@@ -158,7 +167,7 @@ const WITHOUT_VALUES = {
 };
 
 it('fills in the TODOs of an imported file from the cluster', async () => {
-  const [world, file] = [withIptables(foreign('kubespray')), join(folder, 'open.yaml')];
+  const [world, file] = [foreign('kubespray'), join(folder, 'open.yaml')];
   const text = (await imported(WITHOUT_VALUES)).text.replace(/name: import-.*/, 'name: demo');
   writeFileSync(file, text);
   const checked = await adopt(world, '-f', file, '--check');

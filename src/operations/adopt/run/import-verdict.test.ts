@@ -145,7 +145,7 @@ it.each(Object.entries(CASES))(
   async (name, [value, change, reason, others]) => {
     const { report } = await importWith({ [name]: value, ...others });
     expect(report).toMatch(
-      new RegExp(`verdict: 1 setting will block .*\n  ${name}  group_vars/all.json:1  .*\nadopt needs`),
+      new RegExp(`verdict: 1 setting will block .*\n  ${name}  group_vars/all.json:1  .*\n(adopt needs|$)`),
     );
     expect(reasons(change(found))).toContain(reason);
   },
@@ -184,9 +184,8 @@ it("adopt keeps none of Kubespray's defaults from the file if the cluster has ot
   expect(completed(await load(text))).toEqual(completed(draft));
 });
 
-it("import and adopt agree on the --allow for Kubespray's defaults", async () => {
+it("neither import nor adopt asks for an --allow with Kubespray's defaults", async () => {
   const { report } = await importWith({});
-  const { flags, report: checked } = await checkOn(world);
-  expect(report.match(/--allow [\w-]+/g)).toEqual(flags);
-  expect(report).toContain(checked.findings.find(({ code }) => code === 'adopt-untried')!.evidence.join(', '));
+  expect(report).not.toContain('--allow');
+  expect((await checkOn(world)).flags).toEqual([]);
 });

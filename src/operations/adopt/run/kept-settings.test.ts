@@ -89,16 +89,12 @@ it("adopts dual stack with Kubespray's small ranges", async () => {
   expect(world.machine('cp-1').command('kube-controller-manager')).toContain('--node-cidr-mask-size-ipv6=122');
 });
 
-it('adds NodeRestriction, and names what has never run', async () => {
+it('adds NodeRestriction', async () => {
   const world = foreign('kubespray');
   for (const n of [1, 2, 3])
     changePod(world.machine(`cp-${n}`), 'kube-apiserver', { 'enable-admission-plugins': 'AlwaysPullImages' });
-  const { loaded, report } = await checkOn(world);
+  const { loaded } = await checkOn(world);
   expect(loaded?.text).toContain('NodeRestriction,AlwaysPullImages');
-  expect(report.findings.find(({ code }) => code === 'adopt-untried')?.evidence).toEqual([
-    'the nodes have a DNS cache',
-    'kube-proxy has the mode ipvs',
-  ]);
 });
 
 it("lets no worker widen the others' packet filters", async () => {

@@ -134,7 +134,7 @@ export function edited({ text }: LoadedCluster, edit: (document: Document) => un
   return load(document.toString());
 }
 
-/** Removes ipvs, the DNS cache and their interfaces, which need `--allow adopt-untried`. */
+/** Removes ipvs, the DNS cache and their interfaces. */
 export function withIptables(world: SimWorld): SimWorld {
   changeShared(world, 'mode: ipvs', 'mode: iptables');
   const { 'kube-system/DaemonSet/nodelocaldns': _cache, ...others } = world.cluster?.workloads ?? {};

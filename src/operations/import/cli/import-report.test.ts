@@ -54,12 +54,14 @@ it.each([
 
 it.each([
   ['', THREE, []],
+  ['kube_version: 1.35.4, enable_nodelocaldns: true, kube_proxy_mode: ipvs', THREE, []],
+  ['etcd_deployment_type: kubeadm', THREE, ['needs --allow adopt-untried']],
   ['kube_network_plugin: cilium', THREE, ['needs --allow adopt-untried']],
   ['kube_version: 1.34.1', THREE, ['needs --allow readiness-pause']],
   ['', THREE.replace('w-1 ', 'w-1 kube_version=1.34.1 '), ['needs --allow readiness-pause']],
   ['kube_version: ""', THREE, ['may need --allow adopt-untried', 'may need --allow readiness-pause']],
   ['kube_vip_enabled: "{{ a | bool }}"', THREE, ['may need --allow adopt-untried']],
-  ['', HOSTS, ['needs --allow adopt-untried', 'needs --allow api-pause']],
+  ['', HOSTS, ['needs --allow api-pause']],
   [
     '',
     THREE.replace('[etcd:children]\nkube_control_plane', '[etcd]\ncp-1'),

@@ -95,7 +95,7 @@ export const adopt: Operation = {
     cluster.note({ layout: await layout(cluster) });
     const expectWorkloads = await watchWorkloads(cluster);
     return {
-      words: [...through(cluster), '--allow', 'adopt-untried', '--yes'],
+      words: [...through(cluster), '--yes'],
       check: async ({ hadOutage }) => {
         const kubelet = 'readlink /proc/$(systemctl show -p MainPID --value kubelet)/exe';
         for (const path of await cluster.onEach(cluster.nodes, kubelet)) expect(path).toContain('/kubewright/store/');

@@ -10,7 +10,6 @@ import { formatPath } from '../../../../spec/document-path.ts';
 import { isDictionary, isList, isUnknown, placeWords, textOf, type Value, type Variable } from '../ansible/variable.ts';
 import { BLOCKERS, DOUBTS, type Blocker } from './blockers.ts';
 import { isControlPlane, isEtcdMember, isNode, movesEtcd } from './draft-nodes.ts';
-import { kubeProxyRemovalOf } from './draft-services.ts';
 import type { Draft } from './draft.ts';
 import { shownName } from './left-out.ts';
 import { DUAL_STACK_SWITCHES, type Machine } from './machine.ts';
@@ -154,20 +153,16 @@ function traitsOf(machines: readonly Machine[], first: Machine, isWorstCase: boo
   const plugin = shownName(textOf(first.peek('kube_network_plugin')) ?? '');
   const isOpen = first.isUnknown('kube_network_plugin') || ['custom_cni', 'cni', 'none'].includes(plugin);
   const isOtherPlugin = isOpen ? isWorstCase : !['calico', 'flannel'].includes(plugin);
-  const removal = kubeProxyRemovalOf(first);
-  const hasIpvs = orUnknown(first.peek('kube_proxy_mode') === 'ipvs', first, 'kube_proxy_mode');
   const hasEtcdPods = etcd.peek('etcd_deployment_type') === 'kubeadm';
   return {
     version: isWorstCase && !isRelease(version) ? OLDEST : version,
     controlPlanes: machines.filter(isControlPlane).length,
     movesEtcd: movesEtcd(machines),
-    hasEtcdPods: orUnknown(hasEtcdPods, etcd, 'etcd_deployment_type'),
+    hasKubesprayEtcdPods: orUnknown(hasEtcdPods, etcd, 'etcd_deployment_type'),
     hasOtherEtcdFolder: orUnknown(etcd.isChanged('etcd_data_dir'), etcd, 'etcd_data_dir'),
     hasSingleEtcdUnit: members.length === 1 && isControlPlane(etcd) && !hasEtcdPods,
     otherPlugin: isOtherPlugin ? plugin : undefined,
-    hasDnsCache: isOn('enable_nodelocaldns'),
     hasKubeVip: isOn('kube_vip_enabled'),
-    hasIpvs: hasIpvs && (removal === undefined || orUnknown(false, first, removal)),
     isDualStack: orUnknown(first.hasIpv6(), first, ...DUAL_STACK_SWITCHES) && isOn('ipv4_stack'),
   };
 }
