@@ -1,7 +1,7 @@
 import { allowRegistry, preflightWords } from '../../src/app/consents/allow-registry.ts';
 import { formOf, type AllowWord } from '../../src/app/consents/allow.ts';
 
-/** `docs/allow.md`: the words of `--allow` for each command. */
+/** `docs/allow.md`: the `--allow` codes for each command. */
 export function allowPage(): string {
   const sections = allowRegistry.flatMap(({ commands, words, hasPreflight }) => [
     `## ${commands.map((command) => `\`${command}\``).join(', ')}`,
@@ -12,7 +12,7 @@ export function allowPage(): string {
     '# `--allow` codes',
     'Generated from the source by `make generate`: do not edit.',
     '`--allow` permits what `--yes` alone does not. Repeat the flag, or separate its values with commas. ' +
-      'If you leave out a name in brackets, the word counts for all nodes.',
+      'If you leave out a name in brackets, the code counts for all nodes.',
     ...sections,
     '## Warnings of preflight',
     'Some of these [rules](rules/preflight/README.md) also find errors. You cannot allow an error.',
@@ -23,5 +23,5 @@ export function allowPage(): string {
 
 function tableOf(words: readonly AllowWord[]): string {
   const rows = words.map((word) => `| \`${formOf(word)}\` | ${word.meaning} |`);
-  return ['| word | meaning |', '|---|---|', ...rows].join('\n');
+  return ['| code | meaning |', '|---|---|', ...rows].join('\n');
 }

@@ -14,7 +14,7 @@ export function countsPage(): string {
     flags: places.flatMap((name) => /--.*/.exec(name) ?? []),
     'keys of the cluster file': clusterFileKeys(clusterFileSchema).map(({ path }) => path),
     codes: [...Object.keys(errorCodes), ...Object.keys(problemCodes), ...ruleSurface().map(([name]) => name)],
-    'words of `--allow`, besides warnings': allowRegistry.flatMap(({ words }) => words.map(({ code }) => code)),
+    '`--allow` codes, besides warnings': allowRegistry.flatMap(({ words }) => words.map(({ code }) => code)),
     'kinds of actions': actionKinds,
   };
   return [

@@ -160,7 +160,7 @@ Network:
   - what: Settings of DNS
     long: [lives/machines, lives/nodes]
     note: Without a restore.
-  - what: Virtual address
+  - what: Virtual IP
     long: [access/api-access]
     note: Without the installation of keepalived from a mirror.
   - what: Upstream's network tests
