@@ -192,7 +192,7 @@ Add-ons:
   - what: Manifests from a URL, nodes that pull pinned images
   - what: MetalLB, Traefik, local-path
     long: [charts/presets]
-    note: Upstream's charts, with images built from source. Traefik 3.7.1 instead of 3.7.11.
+    note: Upstream's charts, with images built from source. Traefik is 3.7.1 from conda-forge, instead of 3.7.11.
   - what: Metrics for Prometheus
     long: [settings/monitoring]
     simulated: [src/sim/kube-proxy.test.ts]
