@@ -141,7 +141,8 @@ it('lets a good change pass, with pods that meet the restricted standard', async
   expect(exitCode).toBe(0);
   expect(said).not.toContain('starts no new pod');
   const logs = await onAll('journalctl -u kubelet -o cat | grep kubewright-trial | grep "mirror pod"');
-  expect(logs.filter((log) => log.includes('Failed creating'))).toEqual([]);
+  // A kubelet that has just started can create the same mirror pod twice.
+  expect(logs.join('').match(/Failed creating(?!.*already exists).*/g)).toBeNull();
 });
 
 const MOVED = { endpoint: { virtualAddress: NEW }, os: { sysctls: { 'net.core.somaxconn': 2000 } } };
