@@ -393,7 +393,11 @@ Clusters of other tools:
     note: Kubespray's settings for kube-proxy, with flannel. Only the worker, a virtual machine, has real ipvs. The control plane is a container on which the test forces iptables.
   - what: NodeLocal DNSCache, from the adoption to `reset`
     long: [lives/adoption]
-    note: 1.25.0 in Kubespray's layout, on a bridge instead of a dummy link, with flannel and iptables. The machines have a plain `resolv.conf`.
+    note: 1.25.0 in Kubespray's layout, on a bridge instead of a dummy link, with flannel and iptables. The machines have a plain `resolv.conf`, and the test fixes the DNS loop first.
+  - what: Adoption with Calico, ipvs and NodeLocal DNSCache together
+    simulated: [src/operations/adopt/run/adoption.test.ts]
+    note: These are Kubespray's defaults. Each has been adopted on machines, but in separate clusters.
+  - what: Adoption with Kubespray's etcd in static pods
   - what: Adoption with kube-vip
     simulated: [src/operations/adopt/run/adoption.test.ts, src/operations/adopt/run/adoption-variants.test.ts]
   - what: Hand-over of the DNS autoscaler, and of Calico with BGP, Typha or its API server

@@ -13,7 +13,7 @@ import { KUBELET_CONFIG } from '../../../facts/kubernetes-paths.ts';
 import { toHostId } from '../../../plan/plan.ts';
 import { SimOperator } from '../../../sim/sim-operator.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
-import { changeShared, draft, foreign, layoutOf, publishedSource } from '../testing/adopting.ts';
+import { changeShared, checkOn, draft, foreign, layoutOf, publishedSource } from '../testing/adopting.ts';
 import { placeEtcd } from '../testing/etcd-elsewhere.ts';
 import { encryptLikeKubespray } from '../testing/foreign-world.ts';
 import { verbs } from '../../../app/verbs.ts';
@@ -111,6 +111,9 @@ it("needs a consent for Kubespray's etcd in static pods, and writes no file with
     /despite them, add --allow adopt-untried[^]*exit 5$/,
   );
   expect(existsSync(file)).toBe(false);
+  const reason = 'Kubespray runs several etcd members in static pods';
+  const { findings } = (await checkOn(world)).report;
+  expect(findings.find(({ code }) => code === 'adopt-untried')?.evidence).toEqual([reason]);
 });
 
 it('checks a cluster with etcd on other machines, moves it only with consent, finishes and hands over', async () => {
