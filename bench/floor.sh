@@ -45,8 +45,10 @@ prepare() {
 }
 
 # Drops standard output, because kubeadm only describes its steps there.
+# apply adds a temporary patch for the etcd data that it prepares. This script prepares none.
 kubeadm_on() {
-  sed "s/@join-token@/$token/; s/@ca-pin@/$pin/" "$work/kubeadm/$1.yaml" | on "$1" "umask 077 &&
+  sed -e "s/@join-token@/$token/; s/@ca-pin@/$pin/" -e 's|/run/kubewright/upgrade-patches|/etc/kubewright/patches|' \
+    "$work/kubeadm/$1.yaml" | on "$1" "umask 077 &&
     cat > /run/kubeadm.yaml && kubeadm $2 --config /run/kubeadm.yaml > /dev/null && rm /run/kubeadm.yaml"
 }
 
