@@ -6,7 +6,10 @@ import type { Snapshot } from '../../../facts/snapshot.ts';
 import { cacheLoop } from '../../../rules/dns/cache.ts';
 import { nameRanges } from '../../../util/name-ranges.ts';
 
-export const RESOLVER_PROBES = [PLAIN_RESOLVER, RESOLVED_RESOLVER].map(
+/** The probe follows no link, so these are the files to which `/etc/resolv.conf` may point. */
+const LINKED_RESOLVERS = [RESOLVED_RESOLVER, '/run/resolvconf/resolv.conf', '/run/NetworkManager/resolv.conf'];
+
+export const RESOLVER_PROBES = [PLAIN_RESOLVER, ...LINKED_RESOLVERS].map(
   (path) => ({ probe: 'file', path, text: true }) as const,
 );
 

@@ -198,19 +198,24 @@ it('warns of a static memory policy on the nodes that reboot (kubernetes#131253)
   ]);
 });
 
-it.each([PLAIN_RESOLVER, RESOLVED_RESOLVER])('warns of the DNS loop that a reboot closes, through %s', async (path) => {
-  const world = running();
-  const { workloads } = world.cluster!;
-  const cache = { ...workloads['kube-system/DaemonSet/kube-proxy']!, agent: DNS_CACHE_AGENT };
-  world.cluster!.workloads = { ...workloads, 'kube-system/DaemonSet/nodelocaldns': cache };
-  world.cluster!.plugin = { cacheUsesResolver: true };
-  for (const name of ['cp-1', 'w-1']) world.machine(name).write(path, 'nameserver 169.254.25.10\n');
-  const { planned } = await rebootsOn({ choice: named('w-1', 'w-2'), reboots: 'always', updates: false })(
-    world,
-    loaded,
-  );
-  expect(planned).toHaveProperty('notes', [expect.stringMatching(/^warning: on w-1, queries can loop.*nodelocaldns/)]);
-});
+it.each([PLAIN_RESOLVER, RESOLVED_RESOLVER, '/run/resolvconf/resolv.conf', '/run/NetworkManager/resolv.conf'])(
+  'warns of the DNS loop that a reboot closes, through %s',
+  async (path) => {
+    const world = running();
+    const { workloads } = world.cluster!;
+    const cache = { ...workloads['kube-system/DaemonSet/kube-proxy']!, agent: DNS_CACHE_AGENT };
+    world.cluster!.workloads = { ...workloads, 'kube-system/DaemonSet/nodelocaldns': cache };
+    world.cluster!.plugin = { cacheUsesResolver: true };
+    for (const name of ['cp-1', 'w-1']) world.machine(name).write(path, 'nameserver 169.254.25.10\n');
+    const { planned } = await rebootsOn({ choice: named('w-1', 'w-2'), reboots: 'always', updates: false })(
+      world,
+      loaded,
+    );
+    expect(planned).toHaveProperty('notes', [
+      expect.stringMatching(/^warning: on w-1, queries can loop.*nodelocaldns/),
+    ]);
+  },
+);
 
 it('plan names the node that an interrupted reboot has left drained', async () => {
   const world = running();
