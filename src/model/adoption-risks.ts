@@ -7,7 +7,6 @@ import { isBefore } from './kubernetes-version.ts';
 export interface AdoptionTraits {
   readonly version: string;
   readonly controlPlanes: number;
-  readonly movesEtcd: boolean;
   /** etcd runs in static pods, although the cluster has Kubespray's layout. */
   readonly hasKubesprayEtcdPods: boolean;
   readonly hasOtherEtcdFolder: boolean;
@@ -22,7 +21,6 @@ export interface AdoptionTraits {
 /** What this cluster has, and no cluster had that was adopted on machines. docs/support.md lists those. */
 export function untriedParts(traits: AdoptionTraits): readonly string[] {
   const parts: readonly (readonly [isSo: boolean, words: string])[] = [
-    [traits.movesEtcd, 'etcd runs on other machines than the control planes'],
     [traits.controlPlanes > 1 && traits.hasKubesprayEtcdPods, 'Kubespray runs several etcd members in static pods'],
     [traits.hasOtherEtcdFolder, 'etcd has another data folder'],
     [isBefore(traits.version, '1.33'), `the cluster has Kubernetes ${traits.version}`],

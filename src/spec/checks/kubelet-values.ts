@@ -44,7 +44,7 @@ const text =
     typeof value === 'string' && unless(isRight(value), value, wanted);
 
 const duration = text(isDuration, 'a time with the unit s, m or h, like 30s or 168h');
-const quantity = text(isQuantity, 'an amount like 500Mi, 1Gi or 100m');
+const quantity = text(isQuantity, 'an amount like 500Mi or 1Gi, or for CPU like 100m');
 const threshold = text(
   (value) => isQuantity(value) || /^(\d+(\.\d*)?|\.\d+)%$/.test(value),
   'an amount like 500Mi, or a percentage like 10%',

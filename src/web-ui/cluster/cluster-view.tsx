@@ -212,7 +212,7 @@ function EndpointCard({ status: { endpoint, nodes, locks } }: { readonly status:
           <code>{endpoint.server}</code>
         </Fact>
         {virtualAddress && (
-          <Fact label="Virtual address">
+          <Fact label="Virtual IP">
             <Mark tone={virtualAddress.heldBy.length === 1 ? 'good' : 'bad'}>
               <code>{virtualAddress.address}</code> on {virtualAddress.heldBy.join(' and ') || 'no reachable node'}
             </Mark>

@@ -2,7 +2,7 @@ import { networkAgentsOf } from '../../../facts/network-agents.ts';
 import type { AdoptionTraits } from '../../../model/adoption-risks.ts';
 import { mainPluginOf } from '../../../model/network-agent.ts';
 import { plainVersion } from '../../../util/plain-version.ts';
-import { isMemberOf, membersOf, movesEtcd } from '../etcd-move.ts';
+import { isMemberOf, membersOf } from '../etcd-move.ts';
 import {
   controlPlanesOf,
   etcdFolderOf,
@@ -26,7 +26,6 @@ export function adoptionTraitsOf(found: FoundCluster): AdoptionTraits {
   return {
     version: plainVersion(found.facts.version),
     controlPlanes: controlPlanes.length,
-    movesEtcd: movesEtcd(found),
     hasKubesprayEtcdPods: controlPlanes.some((node) => !getsEtcdPod(node) && hasKubesprayLayout(node)),
     hasOtherEtcdFolder: found.nodes.some((node) => etcdFolderOf(node) !== undefined),
     hasSingleEtcdUnit: oldMembers.length === 1 && controlPlanes.some(hasEtcdUnit),

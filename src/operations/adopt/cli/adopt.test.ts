@@ -132,7 +132,7 @@ it('checks a cluster with etcd on other machines, moves it only with consent, fi
     /despite them, add --allow move-etcd[^]*exit 5$/,
   );
   expect(readFileSync(file, 'utf8')).toBe(draft.text);
-  const said = ended(await adopt(world, ...words, 'adopt-untried,move-etcd'));
+  const said = ended(await adopt(world, ...words, 'move-etcd'));
   expect(said).toMatch(/when your workloads are healthy\n[^]*stop etcd on the machine of etcd1[^]*exit 0$/);
   expect(ended(await adopt(world, '-f', file, '--hand-over'))).toMatch(/adopt --finish first[^]*exit 5$/);
   expect(ended(await adopt(world, '-f', file, '--finish', '--yes'))).toMatch(/--hand-over[^]*exit 0$/);

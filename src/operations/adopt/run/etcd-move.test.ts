@@ -96,7 +96,7 @@ describe('etcd on three other machines', async () => {
 
   it('needs its own consent, and says what is left to do', async () => {
     const { report, flags } = await checkOn(before);
-    expect(flags).toEqual(['--allow move-etcd', '--allow adopt-untried']);
+    expect(flags).toEqual(['--allow move-etcd']);
     const evidence = report.findings.find(({ code }) => code === 'move-etcd')?.evidence.join('\n');
     expect(evidence).toMatch(
       /cp-1 gets a new member[^]*the member etcd3 \(https:\/\/10.0.0.33:2380\) is removed[^]*Stop etcd there/,

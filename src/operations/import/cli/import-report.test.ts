@@ -65,7 +65,7 @@ it.each([
   [
     '',
     THREE.replace('[etcd:children]\nkube_control_plane', '[etcd]\ncp-1'),
-    ['needs --allow adopt-untried', 'needs --allow api-pause', 'needs --allow move-etcd'],
+    ['needs --allow api-pause', 'needs --allow move-etcd'],
   ],
 ])('names each --allow for %j (%#)', async (variables, hosts, words) =>
   expect((await reportOf(variables, hosts)).match(/(needs|may need) --allow [\w-]+/g) ?? []).toEqual(words),

@@ -124,7 +124,7 @@ describe('import', () => {
       not listed: 3 variables with no effect
       verdict: 1 setting will block adopt. adopt --check decides
         the group etcd  hosts.ini:1  adopt moves etcd only to 3 or more control planes, and the inventory has 1. Add control planes with Kubespray first
-      adopt needs --allow adopt-untried: etcd runs on other machines than the control planes
+      adopt may need --allow adopt-untried: the inventory does not show all that decides it
       adopt needs --allow api-pause: the cluster has one control plane
       adopt may need --allow readiness-pause: if Kubernetes is older than 1.35
       "

@@ -142,7 +142,7 @@ export const adoptWithEtcdElsewhere: Operation = {
   prepare: async (cluster) => {
     const controlPlanes = cluster.controlPlanes.map(({ machine }) => machine);
     await spreadEtcd(controlPlanes, [cluster.machine('w-1'), cluster.machine(SEPARATE)]);
-    const words = ['--allow', 'adopt-untried,move-etcd', '--yes'];
+    const words = ['--allow', 'move-etcd', '--yes'];
     const expectWorkloads = await watchWorkloads(cluster, LEARNER);
     await cutLearner(cluster, words);
     return {

@@ -134,6 +134,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     /^(calico|cilium|flannel|kube_ovn|kube_router|macvlan|weave|multus|typha)_|^kube_network_plugin_multus$/,
     'write settings of the network plugin as values of its chart, under spec.addons.charts',
   ],
+  [/^dns_etchosts$/, 'write these lines as a hosts block in spec.dns.extraPlugins'],
   [
     /^(enable_)?(core|nodelocal|sky)?dns_|^(enable_nodelocaldns|searchdomains|nameservers|ndots|resolvconf_mode)$/,
     'spec.dns has no such setting. kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are',

@@ -129,7 +129,9 @@ export function consentsOf(machines: readonly Machine[], first: Machine): readon
   });
 }
 
-function reasonsOf(traits: AdoptionTraits): ReadonlyMap<string, readonly string[]> {
+type InventoryTraits = AdoptionTraits & { readonly movesEtcd: boolean };
+
+function reasonsOf(traits: InventoryTraits): ReadonlyMap<string, readonly string[]> {
   const moves = traits.movesEtcd && traits.controlPlanes >= LEAST_CONTROL_PLANES_FOR_MOVE;
   return new Map([
     ['adopt-untried', untriedParts(traits)],
@@ -139,7 +141,7 @@ function reasonsOf(traits: AdoptionTraits): ReadonlyMap<string, readonly string[
   ]);
 }
 
-function traitsOf(machines: readonly Machine[], first: Machine, isWorstCase: boolean): AdoptionTraits {
+function traitsOf(machines: readonly Machine[], first: Machine, isWorstCase: boolean): InventoryTraits {
   const members = machines.filter(isEtcdMember);
   const etcd = members[0] ?? first;
   const orUnknown = (isSo: boolean, node: Machine, ...names: readonly string[]): boolean =>
