@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { release } from '../../../src/catalogue/catalogue.ts';
 import type { EventJson } from '../../../src/contract/event.ts';
 import type { PlanJson } from '../../../src/contract/plan.ts';
+import { podsOf } from '../../lab-support/cluster-objects.ts';
 import { etcdMembers } from '../../lab-support/etcd.ts';
 import { mustKubewright, startKubewright, type Running } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
@@ -115,6 +116,9 @@ describe(`an upgrade from ${FROM} to ${TO} in which much goes wrong`, () => {
   });
 
   it('ends well after ten kills of kubewright and two power cuts, with the same members of etcd', async () => {
+    // A controller that ended while its API server was down may still be in back-off. plan would then only repair it.
+    const unready = async () => (await podsOf(cluster.operator)).filter(({ isReady }) => !isReady);
+    await expect.poll(unready, { timeout: 180_000, interval: 2000 }).toEqual([]);
     const [members] = await memberLists();
     const plan = JSON.parse((await cluster.run('plan', '--source', 'go', '-o', 'json')).stdout) as PlanJson;
     const steps = plan.steps.map(({ id }) => id).filter((id) => !id.includes('/prove'));
