@@ -112,7 +112,7 @@ export const kubeletExpiryProbes: readonly ProbeRequest[] = [
  * The certificates with which a kubelet logs in.
  * Its kubeconfig may contain one of its own instead of the path to the file (kubernetes 71825).
  */
-function kubeletLogins({ certificates, kubeconfigs }: HostFacts): readonly CertificateFact[] {
+export function kubeletLogins({ certificates, kubeconfigs }: HostFacts): readonly CertificateFact[] {
   return [certificates[KUBELET_CLIENT_CERTIFICATE], kubeconfigs[KUBELET_CONF]?.clientCertificate].filter(
     (fact) => fact !== undefined,
   );

@@ -1,4 +1,5 @@
 import type { Inspection, SeenComponent } from '../../facts/damage/inspection.ts';
+import { kubeletLogins } from '../../facts/expiring-certificates.ts';
 import { STATIC_PODS, type StaticPod, ETCD_DATA, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { wordsOf } from '../machine/machine-causes.ts';
@@ -160,8 +161,10 @@ function podState({ containers, isBeingReplaced }: SeenComponent, settledSeconds
   return { state: isPaused ? 'starting' : 'absent', error: newest.error };
 }
 
-function silentKubelet({ name }: MemberNode, { inspection, cluster }: Seen): BrokenLink | undefined {
+function silentKubelet({ name, host }: MemberNode, { inspection, cluster }: Seen): BrokenLink | undefined {
   if (cluster?.nodes[name]?.isSilent !== true) return undefined;
+  // No restart helps then. `certificate-not-yet-valid` names the cause, and the usual plan renews the certificate.
+  if (kubeletLogins(host).some(({ startsAt }) => startsAt !== undefined)) return undefined;
   const ages = [NODE_SERVICES.kubelet, 'kube-apiserver' satisfies StaticPod].map(
     (component) => inspection.components[component]?.ageSeconds ?? Infinity,
   );

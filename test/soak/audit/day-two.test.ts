@@ -34,13 +34,13 @@ it('names a full log disk, a pod that cannot start, and a certificate that start
   await read(worker, 'systemctl start kubelet');
   await read(
     controlPlane,
-    `mount -t tmpfs -o size=1m full ${logs} && head -c 1M /dev/zero > ${logs}/all && mv ${BRIDGE} /root/`,
+    `mount -t tmpfs -o size=1m full ${logs} && head -c 1M /dev/zero > ${logs}/all && chmod a-x ${BRIDGE}`,
   );
   const audit = await auditedFrom(controlPlane, '--upgrade', nextMinor(defaultVersion));
   // From then on, verify waits less for its pods.
   await read(controlPlane, `${KUBECTL} wait --for=condition=Ready=Unknown --timeout=100s node/w-1`);
   const { stdout, stderr } = await kubewright(['verify', '-f', file, '-o', 'json']);
-  await read(controlPlane, `umount ${logs}; mv /root/bridge ${BRIDGE}`);
+  await read(controlPlane, `umount ${logs}; chmod a+x ${BRIDGE}`);
   const { findings } = JSON.parse(stdout) as ReportJson;
   expect(
     findings.map(({ code, node }) => `${code} ${node}`),
