@@ -25,6 +25,16 @@ describe('the script', () => {
   };
   const file = (path: string, text = true): ProbeRequest => ({ probe: 'file', path, text });
 
+  it('reads no file before a step that it reports as ended has ended', () => {
+    const [mark, endsNow] = [at('begun'), `rm ${at('begun')}; echo r-7 join 7 ended 0`];
+    const asked = mergeProbes([file(mark)]);
+    writeFileSync(mark, '');
+    expect(parseHost(String(execFileSync('sh', ['-c', hostScript(asked, endsNow)])), asked)).toMatchObject({
+      runs: [{ state: 'ended' }],
+      files: { [mark]: { type: 'absent' } },
+    });
+  });
+
   it('parses, with and without questions', () => {
     for (const requests of [[], recordedRequests])
       expect(

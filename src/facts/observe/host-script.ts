@@ -106,11 +106,8 @@ const IMAGES =
   `[ -S ${RUNTIME_SOCKET} ] && command -v ctr >/dev/null && ` +
   `{ ctr -n k8s.io images ls 'name~="/"' && echo "${COMPLETE_MARK}" || echo silent; }`;
 
-const lastSections = (runsShell: string): readonly Section[] => [
-  ['runs', runsShell],
-  // The host's own clock decides about the expiry. The section `platform` has read it.
-  ['lock', `IFS= read -r line < /var/lib/kubewright/lock.json && printf '%s\\n' "$line" "$kw_now"`],
-];
+/** The host's own clock decides about the expiry. The section `platform` has read it. */
+const LOCK = `IFS= read -r line < /var/lib/kubewright/lock.json && printf '%s\\n' "$line" "$kw_now"`;
 
 /**
  * Prints `LINK|TARGET|SIZE` for the links in `$@`. The size is empty if there is no target.
@@ -193,5 +190,6 @@ export function hostScript(probes: MergedProbes, runsShell: string): string {
     throw new Error(
       `${JSON.stringify(unaskable)} cannot be asked for: an answer about it could not be told from others`,
     );
-  return packedScript([...sections(probes), ...lastSections(runsShell)]);
+  // The runs come first. A script that ends during the look may have changed what was read, so it must count as running.
+  return packedScript([['runs', runsShell], ...sections(probes), ['lock', LOCK]]);
 }
