@@ -35,7 +35,7 @@ export const resolverUnfit = defineMachineRule({
   grades: 'an IPv6 nameserver is a notice if pods reach another one. The risks of NodeLocal DNSCache are notices',
   title: "pods cannot use the machine's nameservers",
   why: 'CoreDNS asks the nameservers of its node. Without one it does not start. With a loopback address it asks itself until it is stopped, and a DNS cache can loop in the same way. Pods have only IPv4 addresses and do not reach an IPv6 nameserver',
-  fix: 'name a nameserver that pods can reach in /etc/resolv.conf, or run systemd-resolved. Pods then get the nameservers that it uses. In a running cluster, then delete the CoreDNS pods. If the node uses NodeLocal DNSCache, first edit the Corefiles: see docs/dns-cache.md',
+  fix: 'name a nameserver that pods can reach in /etc/resolv.conf, or run systemd-resolved. Pods then get the nameservers that it uses. With NodeLocal DNSCache, also edit the Corefiles as in docs/dns-cache.md. In a running cluster, then delete the CoreDNS pods',
   judgeMachine: ({ preflight: { nameservers } }, view) => {
     const [isMember, { cluster }] = [view.surveys !== undefined, view.snapshot];
     const risks = isMember && cluster.state === 'known' ? cacheRisks(cluster.value, nameservers) : [];
