@@ -78,6 +78,13 @@ describe('what a script keeps in memory', () => {
     expect(readdirSync(run)).toEqual([]);
   });
 
+  it('goes although a section has missed the signal, and goes on writing', () => {
+    const run = place();
+    const shell = `trap '' TERM; n=0; while : > "$d/$n"; do n=$((n + 1)); [ $n != 2000 ] || kill $$; [ $n -lt 50000 ] || exit; done`;
+    expect(runScript(sectionScript([{ name: 'deaf', shell }]), run).status).toBe(1);
+    expect(readdirSync(run)).toEqual([]);
+  });
+
   it('goes with the next script when it was killed outright', async () => {
     const run = place();
     await (

@@ -1,4 +1,5 @@
 import { command } from '../shell/quote.ts';
+import { EXIT_ON_SIGNAL } from '../shell/signals.ts';
 import { ASK_FUNCTION, askShell, type ApiQuestion } from './api/api-questions.ts';
 import { endSection, packedShell } from './observe/packed-sections.ts';
 
@@ -30,8 +31,9 @@ export const OWN_DIRECTORY = [
   '    *) [ "$left" != "$d" ] && [ -d "/proc/${left##*.}/cwd" ] || rm -rf "$left" ;;',
   '  esac',
   'done',
-  // The signal that stops this shell also reaches its `rm`.
-  `trap 'trap "" HUP INT TERM PIPE; rm -rf "$d"' EXIT; trap 'exit 1' HUP INT TERM PIPE; mkdir "$d" || exit 1`,
+  // A section that was just starting can miss the signal, and write while `rm` runs. Under another name, it cannot.
+  'kw_forget() { rm -rf "$d" 2> /dev/null || { mv "$d" "$d.$$" && rm -rf "$d.$$"; }; }',
+  `trap 'trap "" HUP INT TERM PIPE; kw_forget' EXIT; ${EXIT_ON_SIGNAL}; mkdir "$d" || exit 1`,
 ].join('\n');
 
 /** Shell that runs one section and keeps its output, errors and exit code as files in `$d`. */

@@ -1,3 +1,5 @@
+import { EXIT_ON_SIGNAL } from './signals.ts';
+
 /** etcd ends within a second, unless its disk is slow. */
 const ETCD_SECONDS = 30;
 
@@ -11,7 +13,7 @@ kw_ended() { [ -z "$(kw_pids etcd)" ]; }
 kw_end() { for p in $(kw_pids "$2"); do kill "$1" "$p" 2>/dev/null || :; done; }
 kw_resume() { systemctl start kubelet; }
 kw_still() {
-  trap 'exit 1' HUP INT TERM
+  ${EXIT_ON_SIGNAL}
   trap kw_resume EXIT
   systemctl stop kubelet
   for component in kube-apiserver kube-controller-manager kube-scheduler; do kw_end -KILL "$component"; done

@@ -2,6 +2,7 @@ import { plainLine } from '../diagnosis/plain-line.ts';
 import { COMPLETE_MARK } from '../observe/host-script.ts';
 import { linesOf, unreadable } from '../observe/sections.ts';
 import { AppError } from '../../errors/app-error.ts';
+import { EXIT_ON_SIGNAL } from '../../shell/signals.ts';
 
 export type PackageManager = 'apt' | 'dnf';
 
@@ -40,7 +41,7 @@ ${KURED}
 ! apt-config dump | grep -qiE '^Unattended-Upgrade::Automatic-Reboot "(true|yes|1)"' \
 || echo '#rebooter unattended-upgrades'
 lists=$(mktemp -d /var/tmp/kubewright-lists.XXXXXX) || exit 1
-trap 'rm -rf "$lists"' EXIT; trap 'exit 1' HUP INT TERM PIPE
+trap 'rm -rf "$lists"' EXIT; ${EXIT_ON_SIGNAL}
 chmod 755 "$lists"; umask 022
 find /var/lib/apt/lists -maxdepth 1 -type f ! -name lock -exec cp -p -t "$lists" {} +
 set -- -o "Dir::State::Lists=$lists" -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=

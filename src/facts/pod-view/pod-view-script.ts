@@ -19,6 +19,7 @@ import { SICKNESS_SECTIONS } from './sickness.ts';
 import { API_ACCESS, USE_ENDPOINT, urlOf } from '../../shell/api-requests.ts';
 import { ASK_FUNCTION, askShell, type ApiQuestion } from '../api/api-questions.ts';
 import { shellFile } from '../../shell/shell-file.ts';
+import { EXIT_ON_SIGNAL } from '../../shell/signals.ts';
 
 /** Input file of the script with the manifest of the probe. */
 export const PROBE_MANIFEST_INPUT = 'probe.json';
@@ -123,7 +124,7 @@ function clean({ runId }: ProbeRun): string {
   rm -rf "$d" ${pidFile(runId)}
 }
 trap clean EXIT
-trap 'exit 1' HUP INT TERM PIPE
+${EXIT_ON_SIGNAL}
 { read -r self _ < /proc/self/stat && echo "$self" > ${pidFile(runId)}; } 2> /dev/null || :`;
 }
 

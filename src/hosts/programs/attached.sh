@@ -7,7 +7,7 @@ dir=$RUN/attached/$$
 mkdir -p "$RUN/attached" "$STATE" || exit 1
 kw_sweep "$RUN/attached"
 trap 'rm -rf "$dir"' EXIT
-trap 'exit 1' HUP INT TERM PIPE
+trap 'trap "" HUP INT TERM PIPE; exit 1' HUP INT TERM PIPE
 rm -rf "$dir"
 mkdir -p "$dir" || exit 1
 kw_text "$length"

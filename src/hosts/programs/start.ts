@@ -3,6 +3,7 @@ import { limit } from '../../shell/time-limit.ts';
 import { FOLLOW_FUNCTIONS } from './follow.ts';
 import { program } from './prelude.ts';
 import { shellFile } from '../../shell/shell-file.ts';
+import { EXIT_ON_SIGNAL } from '../../shell/signals.ts';
 
 const FUNCTIONS = shellFile('hosts/programs/start.sh');
 
@@ -23,7 +24,7 @@ read -r end run step unit token nonce secs offset runner meta script inputs || e
 dir=$RUN/runs/$run/$step
 new=$RUN/new/$$
 trap 'kw_remove "$new"' EXIT
-trap 'exit 1' HUP INT TERM PIPE
+${EXIT_ON_SIGNAL}
 [ -d "$RUN/runs" ] && [ -d "$STATE" ] || mkdir -p "$RUN/runs" "$STATE" || exit 1
 kw_receive "$runner" "$meta" "$script" "$inputs"
 exec 8>> "$RUN/start.lock"

@@ -2,6 +2,7 @@ import { etcdctl } from '../../../shell/kubectl.ts';
 import { quote } from '../../../shell/quote.ts';
 import { ENCRYPTION_CONFIG } from '../../../shell/remote-paths.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
+import { EXIT_ON_SIGNAL } from '../../../shell/signals.ts';
 
 const PKI = '/etc/kubernetes/pki';
 const API_SERVER_MANIFEST = '/etc/kubernetes/manifests/kube-apiserver.yaml';
@@ -56,7 +57,7 @@ export function keyFilesShell(names: readonly string[]): string {
  * `NAME.part` is a link to `$KW_OUT`. The directory contains nothing else.
  */
 export const DOWNLOAD_SNAPSHOT = [
-  `d=$(mktemp -d) || exit 1; trap 'rm -rf "$d"' EXIT; trap 'exit 1' HUP INT TERM PIPE`,
+  `d=$(mktemp -d) || exit 1; trap 'rm -rf "$d"' EXIT; ${EXIT_ON_SIGNAL}`,
   'ln -s "$KW_OUT" "$d/db.part" || exit 1',
   `${etcdctl(timeFlag('--command-timeout', WHOLE_DATABASE_SECONDS), 'snapshot', 'save')} "$d/db"`,
 ].join('\n');
