@@ -1,9 +1,10 @@
 import { lacking, minus } from './amounts.ts';
 import type { NoPlace } from './concern.ts';
 import { Neighbours, type Filter } from './neighbours.ts';
+import { NodesByLabel } from './nodes-by-label.ts';
 import { PodGroups } from './pod-groups.ts';
 import { isKeptOffByCordon, selectsNode, taintsAgainst, wantsNode } from './selectors.ts';
-import type { Amounts, Place, Pod } from './workload-facts.ts';
+import type { Amounts, Place, Pod, Volume } from './workload-facts.ts';
 import { append, type WorkloadIndex } from './workload-index.ts';
 
 /** What stays the same for all drains of a plan. */
@@ -11,6 +12,7 @@ export class Places {
   readonly index: WorkloadIndex;
   readonly all: readonly Place[];
   readonly byName: ReadonlyMap<string, Place>;
+  readonly byLabel: NodesByLabel;
   readonly groups: PodGroups;
   readonly #free = new Map<string, Amounts | undefined>();
 
@@ -19,6 +21,7 @@ export class Places {
     this.all = all;
     this.groups = new PodGroups(index, all);
     this.byName = new Map(all.map((place) => [place.name, place]));
+    this.byLabel = new NodesByLabel(all);
     for (const { name, allocatable } of all)
       this.#free.set(
         name,
@@ -29,6 +32,13 @@ export class Places {
   freeOn(node: string): Amounts | undefined {
     return this.#free.get(node);
   }
+}
+
+const noAccessTo = ({ name }: Volume): string => `no access to its volume ${name}`;
+
+function noneTakesIt(reasons: readonly (readonly [why: string, nodes: number])[]): string {
+  const counted = reasons.map(([why, nodes]) => `${why} (${nodes})`).sort();
+  return counted.length === 0 ? 'there is no other node' : `no other node takes it: ${counted.join(', ')}`;
 }
 
 /**
@@ -78,6 +88,8 @@ export class Placement {
     ]);
     const known = this.#failed.get(workload);
     if (known !== undefined) return known;
+    const stranded = this.#whyStranded(pod);
+    if (stranded !== undefined) return stranded;
     const filters = this.#neighbours.filtersOf(pod);
     const reasons = new Map<string, NoPlace[]>();
     for (let tried = 0; tried < all.length; tried += 1) {
@@ -87,15 +99,25 @@ export class Placement {
       if (reason === undefined) return this.#reserve(pod, node, tried);
       append(reasons, reason.why, reason);
     }
-    const counted = [...reasons].map(([why, { length }]) => `${why} (${length})`).sort();
     const found = [...reasons.values()].flat();
     const answer = {
-      why: counted.length === 0 ? 'there is no other node' : `no other node takes it: ${counted.join(', ')}`,
+      why: noneTakesIt([...reasons].map(([why, { length }]) => [why, length])),
       isCertain: found.every(({ isCertain }) => isCertain),
       countsDrained: found.some(({ countsDrained }) => countsDrained === true),
     };
     this.#failed.set(workload, answer);
     return answer;
+  }
+
+  /** Each local volume is another one, so its pod shares no answer. This gives it without a search of all nodes. */
+  #whyStranded(pod: Pod): NoPlace | undefined {
+    const { all, byName, byLabel, index } = this.#places;
+    const volume = index.volumesOf(pod).find(({ nodeTerms }) => nodeTerms !== undefined);
+    if (volume?.nodeTerms === undefined) return undefined;
+    if (byLabel.selectsAny(volume.nodeTerms, ({ name }) => !this.#away.has(name))) return undefined;
+    const others = all.length - [...this.#away].filter((name) => byName.has(name)).length;
+    const why = noneTakesIt(others === 0 ? [] : [[noAccessTo(volume), others]]);
+    return { why, isCertain: true, countsDrained: false };
   }
 
   #reserve(pod: Pod, { name }: Place, tried: number): undefined {
@@ -114,7 +136,7 @@ export class Placement {
   #whyNever(pod: Pod, node: Place, filters: readonly Filter[]): NoPlace | undefined {
     const never = (why: string): NoPlace => ({ why, isCertain: true });
     const volume = this.#places.index.volumesOf(pod).find(({ nodeTerms }) => !selectsNode(nodeTerms, node));
-    if (volume !== undefined) return never(`no access to its volume ${volume.name}`);
+    if (volume !== undefined) return never(noAccessTo(volume));
     if (!wantsNode(pod, node)) return never('node selector or affinity');
     const taint = taintsAgainst(pod, node).find(({ key }) => !key.startsWith('node.kubernetes.io/'));
     if (taint !== undefined) return never(`taint ${taint.key}`);
