@@ -74,7 +74,7 @@ conformance: ## run upstream's network tests on a lab (Linux, root), or SUITE=al
 	  $(TSX) scripts/conformance.ts --suite='$(SUITE)' $(if $(CLUSTER),--cluster='$(CLUSTER)')
 
 bench: ## measure plans, changes, the audit and the demo (Linux, root); the figures go to bench/results/
-	$(RUN)scripts/setup.sh willing lab build && $(TSX) scripts/bench.ts
+	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/bench.ts
 
 build: ## build the package in dist/
 	$(RUN)scripts/setup.sh npm && $(TSX) scripts/build.ts

@@ -37,6 +37,8 @@ const measurements: Readonly<Record<string, (store: Store) => Promise<object>>> 
 process.chdir(join(import.meta.dirname, '..'));
 mkdirSync('bench/results', { recursive: true });
 const wanted = process.argv.slice(2);
+const unknown = wanted.find((name) => !Object.hasOwn(measurements, name));
+if (unknown !== undefined) throw new Error(`"${unknown}" is none of: ${Object.keys(measurements).join(', ')}`);
 for (const [name, measure] of Object.entries(measurements)) {
   if (wanted.length > 0 && !wanted.includes(name)) continue;
   const host = { measuredAt: new Date().toISOString(), node: process.versions.node, cpus: cpus().length };
@@ -45,5 +47,7 @@ for (const [name, measure] of Object.entries(measurements)) {
     writeFileSync(`bench/results/${name}.json`, `${text}\n`);
     return text;
   };
-  console.log(`${name}: ${store(await measure(store))}`);
+  const figures = await measure(store);
+  // A host without labs keeps the last result.
+  console.log(`${name}: ${'notMeasured' in figures ? JSON.stringify(figures) : store(figures)}`);
 }

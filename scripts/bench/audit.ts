@@ -19,7 +19,7 @@ export async function measureAudit(): Promise<object> {
     if (first === undefined) throw new Error(`the lab ${LAB.name} has no machines`);
     await writeClusterFile(LAB.name, file);
     const preflightSeconds = await secondsOf(() => mustKubewright(['apply', '--check', '--source', 'go', '-f', file]));
-    await mustKubewright(['apply', '--yes', '--source', 'go', '-f', file]);
+    await mustKubewright(['apply', '--yes', '--no-verify', '--source', 'go', '-f', file]);
     return { machines: machines.length, preflightSeconds, seconds: await secondsOf(() => auditedFrom(first)) };
   } finally {
     await clearLab(LAB);

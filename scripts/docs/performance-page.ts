@@ -131,12 +131,15 @@ export function withHeadlineFigures(readme: string): string {
     length === 1 ? 'one run each' : `medians of ${length} runs`;
   const spread = (values: readonly number[]): string =>
     `${Math.min(...values).toFixed(0)} to ${Math.max(...values).toFixed(0)} s`;
+  const singleRuns = [
+    `Single runs took ${spread(column(built, 'applySeconds'))} with \`apply\`,`,
+    `and ${spread(column(built, 'floorSeconds'))} with the script.`,
+  ];
   const sentences = [
     `${HEADLINE_START} \`apply --no-verify\` builds a cluster of four lab machines in`,
     `${seconds(column(built, 'applySeconds'))}, including a check from outside.`,
     `A plain script of kubeadm commands takes ${seconds(column(built, 'floorSeconds'))} (${basis(built)}).`,
-    `Single runs took ${spread(column(built, 'applySeconds'))} with \`apply\`,`,
-    `and ${spread(column(built, 'floorSeconds'))} with the script.`,
+    ...(built.length > 1 ? singleRuns : []),
     `A patch upgrade of five machines takes ${seconds(column(upgraded, 'applySeconds'))},`,
     `and ${seconds(column(upgraded, 'scriptSeconds'))} with a plain script (${basis(upgraded)}).`,
     '[Performance](docs/performance.md) has the method.',
