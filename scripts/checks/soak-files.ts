@@ -28,6 +28,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'install/executable': { image: true },
   'lives/adoption': { releases: ['1.36.8'] },
   'lives/nodes': { releases: ['1.36.8', '1.37.3'] },
+  'network/firewalled-ipvs': { vm: true },
   'network/ipvs': { vm: true },
   'outages/power-cut': { sharedCluster: true },
   'releases/catalogue': { releases: knownVersions() },

@@ -139,7 +139,9 @@ Network:
     note: 3.32.1 with vxlan, built from source without eBPF code and BIRD.
   - what: NodeLocal DNSCache in a new cluster
   - what: firewalld with ipvs and a DNS cache
+    long: [network/firewalled-ipvs]
     simulated: [src/sim/found-parts.test.ts]
+    note: One worker, a virtual machine. The test starts its kube-proxy and adds the rules for ipvs, without `apply`.
   - what: NetworkManager's settings
     long: [network/calico]
   - what: Firewall rules for BGP and other tunnels

@@ -163,7 +163,7 @@ export const rootOf = ({ lab, name }: Machine): string => machinePaths(lab, name
 const runtimeOf = ({ lab, name }: Machine): string => join(machinePaths(lab, name).data, 'containerd');
 
 /** `folder` is below the root of the machine. */
-async function copyTo(machine: Machine, folder: string, paths: readonly string[]): Promise<void> {
+export async function copyTo(machine: Machine, folder: string, paths: readonly string[]): Promise<void> {
   if (!machine.isVirtual) return copyInto(join(rootOf(machine), folder), paths);
   const pack = command('tar', '-c', ...paths.flatMap((path) => ['-C', dirname(path), basename(path)]));
   const unpack = command('ssh', ...sshArguments(machine, [`mkdir -p /${folder} && tar -x -C /${folder}`]));
