@@ -65,7 +65,8 @@ async function packedSizes(wanted: ReadonlySet<string>): Promise<ReadonlyMap<str
     const name = simulated.find(({ sha256 }) => sha256 === digest)?.name;
     if (name === undefined) throw new Error(`the simulation sent a file that is no artifact: ${digest}`);
     const artifact = states.find((state) => state.name === name)?.artifact;
-    if (artifact === undefined) throw new Error(`the cache has no ${name}: run kubewright artifacts ensure --source go`);
+    if (artifact === undefined)
+      throw new Error(`the cache has no ${name}: run kubewright artifacts ensure --source go`);
     return [
       digest,
       ((await packing.images(artifact)) ?? (await packing.packed(artifact)))?.sizeBytes ?? artifact.sizeBytes,

@@ -11,7 +11,7 @@ const nodes = ['a', 'b', 'c'].map((name, index) => ({
   capacity: {},
   allocatable: undefined,
 }));
-const label = (key, operator, ...values) => ({ key, operator, values });
+const label = (key: string, operator: string, ...values: string[]) => ({ key, operator, values });
 
 it.each([
   ['one node', [{ matchExpressions: [label('host', 'In', 'b', 'gone')] }], ['b']],
