@@ -22,6 +22,9 @@ export const WORKS_SHELL = `kw_works() {
   esac
 }`;
 
+/** Whether containerd works. With a damaged database, it still runs and answers `ctr version`, but not the kubelet. */
+export const criAnswers = (seconds: number | string): string => `crictl --timeout ${seconds}s version > /dev/null`;
+
 const INFO = String.raw`^I[0-9]+ |"level":"info"|level=info`;
 const FATAL = '^F[0-9]+ |^panic|^Error: |^containerd: |"level":"(fatal|panic)"|level=fatal|command failed|ALERT';
 const ERROR = String.raw`^E[0-9]+ |"level":"(error|warn)"|level=error|ERROR|[Ee]rror|[Ff]ailed|forbidden`;

@@ -43,7 +43,8 @@ import { notePlugin, pluginReady } from './plugin-effects.ts';
 import { stepCheckEffects } from './step-check-effects.ts';
 import { foreign } from '../model/foreign.ts';
 import { OWN_CONFIG_MAP } from '../facts/adoption/adoption-state.ts';
-import { repairEffects } from './repair-effects.ts';
+import { NODE_SERVICES } from '../facts/node-services.ts';
+import { damageIn, repairEffects } from './repair-effects.ts';
 
 /**
  * Effects that `predict` cannot describe: file contents, kubeadm's side effects, and waiting.
@@ -106,6 +107,8 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   },
   images: async (action, work) => {
     if (!work.machine.blobs.has(action.blob.sha256)) throw new ScriptFailed(`${action.archive} is not uploaded`);
+    if (damageIn.get(work.world)?.faults.get(work.machine.name)?.of === NODE_SERVICES.containerd)
+      throw new ScriptFailed('ctr: unknown service containerd.services.leases.v1.Leases');
     for (const image of action.images) {
       await work.pause();
       asPredicted({ ...action, images: [image] }, work);

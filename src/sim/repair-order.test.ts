@@ -27,7 +27,6 @@ describe('a containerd that hangs', () => {
   it('is restarted while its Node is still Ready', async () => {
     const ill = new DamagedCluster();
     ill.faults.set('w-1', { ...HUNG, curedBy: 'restart' });
-    ill.answers = (node, sections) => (ill.faults.has(node) ? { ...sections, images: 'silent\n' } : sections);
     expect(await ill.apply()).toMatchObject({ exitCode: 0, done: ['w-1/repair'] });
   });
 
@@ -36,6 +35,16 @@ describe('a containerd that hangs', () => {
     expect(await ill.apply()).toMatchObject({ exitCode: 4, next: 'kubewright apply --allow rebuild=w-1' });
     expect(ill.emptied).toEqual([]);
     expect(await ill.apply(['rebuild=w-1'])).toMatchObject({ exitCode: 0 });
+  });
+
+  it('is quoted if it runs without the plugins that need its database', async () => {
+    const error = 'level=warning msg="failed to load plugin" error="invalid database" id=io.containerd.cri.v1.images';
+    const ill = failing(['w-1'], { ...HUNG, error });
+    const kubeletlog = 'E0104 "GenericPLEG: Unable to retrieve pods" err="unknown service runtime.v1.RuntimeService"';
+    ill.answers = (node, sections) => (node === 'w-1' ? { ...sections, kubeletlog } : sections);
+    expect(await ill.causes()).toMatchObject([
+      { evidence: ['containerd of w-1 runs without its CRI plugin', 'containerd says: invalid database'] },
+    ]);
   });
 
   it('gets no such advice if another node has the same fault, but the user can ask for one', async () => {

@@ -1,7 +1,7 @@
 import { HOSTS_FILE, type StaticPod } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { HOST_NETWORK_HEADER } from '../../facts/observe/host-script.ts';
-import { REFUSAL_SHELL, STATIC_POD_SHELL, WORKS_SHELL } from '../../shell/component-shell.ts';
+import { criAnswers, REFUSAL_SHELL, STATIC_POD_SHELL, WORKS_SHELL } from '../../shell/component-shell.ts';
 import { quote } from '../../shell/quote.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
@@ -45,7 +45,7 @@ start_unit() {
   said=$(systemctl restart "$unit" 2>&1) || :
   kw_until ${UNIT_SECONDS} "$unit to work" stays "$@" || fail "$unit" "$(kw_unit_error "$unit")"
 }
-runtime_works() { timeout ${limit(10)} ctr version > /dev/null 2>&1; }`;
+runtime_works() { ${criAnswers(limit(10))} 2>&1; }`;
 
 /** The kubelet copies the file only for a new container. Running ones see a change in place. */
 const NEW_HOSTS = `${KUBELET_DATA_SHELL}

@@ -1,3 +1,4 @@
+import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { nextOf } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -10,6 +11,15 @@ import type { Finding } from '../../rules/finding.ts';
 import { leaveAlone, despiteWorkers } from '../../planners/repair/leave-alone.ts';
 import { planDeploy, type DeployAnswer, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { rollbackIn } from '../../planners/changes/change.ts';
+
+/**
+ * Whether an action may end a damage that the repairs have left. They have already tried to start its unit.
+ * A containerd that does not work seems to lack all images, and takes none.
+ */
+function isCureOf({ link, cure }: Damage, action: Action): boolean {
+  if (action.kind === 'images') return link !== 'containerd' || cure.by === 'plan';
+  return action.kind !== 'unit' && !kindOf(action).onlyWaits();
+}
 
 /** The damage that the repairs have left, for the usual plan. */
 export class LeftDamage {
@@ -49,7 +59,7 @@ export class LeftDamage {
       !this.#withheld.includes(damage) &&
       steps
         .flatMap(({ on, actions }) => ('hostId' in on && on.hostId === damage.node ? actions : []))
-        .some(({ role, action }) => role === 'goal' && !kindOf(action).onlyWaits() && action.kind !== 'unit');
+        .some(({ role, action }) => role === 'goal' && isCureOf(damage, action));
     const all = [...this.#damages, ...this.#withheld].filter(({ condition }) => condition === undefined);
     return new Map(all.flatMap((each) => (each.node === undefined || mayCure(each) ? [] : [[each.node, each.title]])));
   }

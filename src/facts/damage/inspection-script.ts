@@ -1,5 +1,5 @@
 import { API_ACCESS, urlOf } from '../../shell/api-requests.ts';
-import { LAST_ERROR_SHELL, REFUSAL_SHELL, WORKS_SHELL } from '../../shell/component-shell.ts';
+import { criAnswers, LAST_ERROR_SHELL, REFUSAL_SHELL, WORKS_SHELL } from '../../shell/component-shell.ts';
 import {
   ADMIN_CONF,
   ETCD_DATA,
@@ -72,7 +72,7 @@ const UNITS = `for unit in ${command(...Object.values(NODE_SERVICES))}; do
   echo "error|$unit|$(unit_quote "$unit" "$since")"
 done
 kw_works kubelet && echo 'works|kubelet.service' || is_ill=yes
-crictl --timeout 3s version > /dev/null && echo 'works|containerd.service' || is_ill=yes`;
+${criAnswers(3)} && echo 'works|containerd.service' || is_ill=yes`;
 
 /** Data folders of stopped units that are gone. With a broken configuration, containerd names none. */
 const FOLDERS = `if ! systemctl -q is-active kubelet.service; then

@@ -6,6 +6,7 @@ import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { parseManifest } from '../../facts/probes/manifests.ts';
 import { viewOfHost } from '../../facts/observed.ts';
 import { causeRules, findCause } from '../diagnosis/cause-rules.ts';
+import { wordsOf } from '../machine/machine-causes.ts';
 import { foreignFlags } from '../verify/evidence/component-flags.ts';
 import { STATE_WORDS, linkWords, quoteLines, type BrokenLink, unitOf } from './broken-link.ts';
 import { NO_CURE, runAdvice, type Damage, type Link, type Remedy } from './damage.ts';
@@ -112,7 +113,11 @@ function wordsOfLink(
   const speaker = state === 'stopped' || broken.cannotStart ? 'systemd' : state === 'absent' ? 'the log' : link;
   const rules = causeRules.filter(({ code }) => link === 'containerd' && code === 'runtime-without-cri');
   const cause = findCause([{ node, output: [], facts: inspection.trouble }], rules);
-  return { title, lines: [...(cause ? [cause.what] : stateLines(broken, inspection)), ...quoteLines(speaker, quote)] };
+  if (cause === undefined) return { title, lines: [...stateLines(broken, inspection), ...quoteLines(speaker, quote)] };
+  // It answers, so it does not hang, and has logged at its start why a plugin fails.
+  const logged = inspection.components[NODE_SERVICES.containerd]?.error ?? '';
+  const why = logged.includes('failed to load plugin') ? wordsOf(logged) : quote;
+  return { title, lines: [cause.what, ...quoteLines(speaker, why)] };
 }
 
 const titleOf = (node: string, { link, state }: BrokenLink): string =>

@@ -199,7 +199,8 @@ export class DamagedCluster implements SimDamage {
       const items = [...Object.values(world.cluster?.objects ?? {}).filter(Boolean), ...this.objects.values()];
       const ties = { ties: JSON.stringify({ items }), addons: JSON.stringify({ items }), 'ties.exit': '0\n' };
       const filehealth = fileHealthOf(world, world.machine(name));
-      return encoded(this.answers(name, { ...Object.fromEntries(sections), ...ties, filehealth }));
+      const images = this.faults.get(name)?.of === NODE_SERVICES.containerd && { images: 'silent\n' };
+      return encoded(this.answers(name, { ...Object.fromEntries(sections), ...ties, ...images, filehealth }));
     };
     return { ...host, read };
   }
