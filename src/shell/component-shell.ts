@@ -1,3 +1,4 @@
+import { RUNTIME_SOCKET } from './ledger-shell.ts';
 import { command } from './quote.ts';
 import { shellFile } from './shell-file.ts';
 import { limit } from './time-limit.ts';
@@ -22,8 +23,12 @@ export const WORKS_SHELL = `kw_works() {
   esac
 }`;
 
-/** Whether containerd works. With a damaged database, it still runs and answers `ctr version`, but not the kubelet. */
-export const criAnswers = (seconds: number | string): string => `crictl --timeout ${seconds}s version > /dev/null`;
+/**
+ * Whether containerd works. With a damaged database, it still runs and answers `ctr version`, but not the kubelet.
+ * On an adopted node, `crictl.yaml` may name an earlier runtime.
+ */
+export const criAnswers = (seconds: number | string): string =>
+  `crictl --runtime-endpoint unix://${RUNTIME_SOCKET} --timeout ${seconds}s version > /dev/null`;
 
 const INFO = String.raw`^I[0-9]+ |"level":"info"|level=info`;
 const FATAL = '^F[0-9]+ |^panic|^Error: |^containerd: |"level":"(fatal|panic)"|level=fatal|command failed|ALERT';

@@ -1,4 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
+import { withAdviceOf } from '../app/deploy/advise-from-plan.ts';
+import { reportJson } from '../contract/report.ts';
 import { DamagedCluster } from './testing/damaged-cluster.ts';
 import type { ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { KUBELET_CLIENT_CERTIFICATE, manifestPath } from '../facts/kubernetes-paths.ts';
@@ -149,6 +151,12 @@ describe('a reviewed plan with the repair of a worker', () => {
     const { done } = await ill.apply([], json);
     expect(done).toContain(step);
     expect(json.steps.map(({ id }) => id)).toEqual(expect.arrayContaining([...done]));
+  });
+
+  it('is the plan for which verify advises apply', async () => {
+    const ill = hung(labelling('w-2'));
+    const report = reportJson(await ill.causes(), []);
+    expect(withAdviceOf(await ill.plan(), report).next?.command).toBe('kubewright apply');
   });
 
   it('succeeds with all changes if the repair does', async () => {

@@ -66,7 +66,7 @@ export const ENDED_BY: Readonly<Record<string, readonly ActionKind[]>> = {
   'manifest-identity': ['kubeadm-manifest', 'component-settings', 'kubeadm-upgraded'],
   'node-settings': [...OF_FILES, 'module', 'sysctl'],
   'proxy-upstreams': OF_FILES,
-  'service-stopped': [...OF_FILES, 'images', 'program'],
+  'service-stopped': [...OF_FILES, 'images', 'program', 'node-started'],
   'super-admin-left': ['absent'],
   'sysctl-overridden': ['sysctl'],
   'virtual-address': OF_FILES,

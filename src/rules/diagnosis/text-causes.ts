@@ -99,7 +99,7 @@ export const kubeletCauses = [
   defineTextCause({
     code: 'runtime-without-cri',
     meaning: 'containerd runs without the interface that the kubelet needs',
-    remedy: `check containerd.defaultRuntime and containerd.config in the cluster file. Otherwise, remove cri from disabled_plugins in /etc/containerd/config.toml and restart containerd, ${AGAIN}`,
+    remedy: `journalctl -u containerd shows why a plugin has failed to load. If its database is invalid, run kubewright apply. Otherwise, check containerd.defaultRuntime and containerd.config in the cluster file, or remove cri from disabled_plugins in /etc/containerd/config.toml and restart containerd, ${AGAIN}`,
     in: ['output', 'kubelet'],
     pattern: /unknown service runtime\.v1\.RuntimeService|CRI v1 runtime API is not implemented/,
     say: (node) => `containerd of ${node} runs without its CRI plugin`,

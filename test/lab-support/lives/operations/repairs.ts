@@ -21,6 +21,9 @@ async function rebuildAfterRestart(cluster: LivingCluster, node: string): Promis
   return ['--allow', `rebuild=${node}`, '--yes'];
 }
 
+const webPodsNotOn = (cluster: LivingCluster, node: string): Promise<string> =>
+  cluster.kubectl(`-n life get pods -o name --field-selector spec.nodeName!=${node}`);
+
 export const repairFiles: Operation = {
   name: 'repair lost files of a control plane',
   command: 'apply',
@@ -81,6 +84,7 @@ export const rebuildMember: Operation = {
     const { name, machine } = draw.one('node', cluster.controlPlanes);
     const idOf = async (): Promise<string> => (await etcdMembers(machine)).find((each) => each.name === name)!.id;
     const before = await idOf();
+    const others = await webPodsNotOn(cluster, name);
     // Without any data, the first member may get a snapshot from the others by itself.
     await read(
       machine,
@@ -89,6 +93,8 @@ export const rebuildMember: Operation = {
     return {
       words: await rebuildAfterRestart(cluster, name),
       hasTwoMembers: true,
+      // Its kubelet asks its own API server, so its pods leave the endpoints.
+      ...(others === '' && { stops: 'pods' }),
       check: async () => {
         expect(await idOf()).not.toBe(before);
         // A reset would keep the damaged data too.
@@ -110,7 +116,7 @@ export const rebuildWorker: Operation = {
     const fields = '{.metadata.uid} {.metadata.annotations.kept} {.spec.unschedulable}';
     const marks = (): Promise<string> => cluster.kubectl(`get node ${name} -o 'jsonpath=${fields}'`);
     const before = await marks();
-    const others = await cluster.kubectl(`-n life get pods -o name --field-selector spec.nodeName!=${name}`);
+    const others = await webPodsNotOn(cluster, name);
     await read(machine, `mkdir -p /srv/volume; echo rows > /srv/volume/data; ${GARBLE_CONTAINERD}`);
     return {
       // The budget blocks if both replicas of the web server are on this node.
