@@ -27,7 +27,11 @@ curl() {
  * Runs the whole script with the real curl, in a cluster whose only probe pod gets ready during the first watch.
  * Each server fails from the first request that matches its pattern. After the watch, `ready` comes before the URL.
  */
-async function viewWith(failsFrom: { readonly own?: RegExp; readonly endpoint?: RegExp }, seconds = 20) {
+async function viewWith(
+  failsFrom: { readonly own?: RegExp; readonly endpoint?: RegExp },
+  seconds = 20,
+  pod = PROBE_POD,
+) {
   const root = mkdtempSync(join(tmpdir(), 'kw-view-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   let isReady = false;
@@ -58,7 +62,7 @@ async function viewWith(failsFrom: { readonly own?: RegExp; readonly endpoint?: 
   };
   const script = podViewScript(request, { runId: 'verify-1', through: 'cp-1' })
     .replaceAll(curlAsAdmin(AUTHORITY_FILE), () => `env curl -sS -g --noproxy '*' --unix-socket "${root}/$own" "$@"`)
-    .replace(markerFunctions, `KW_IN=${root}; kw_slot() { cat > ${root}/answer; }; ${PROBE_POD}`)
+    .replace(markerFunctions, `KW_IN=${root}; kw_slot() { cat > ${root}/answer; }; ${pod}`)
     .replaceAll('https://kubernetes', 'http://kubernetes')
     .replaceAll(/\/etc\/kubernetes|\/run\/kubewright/g, root);
   await promisify(execFile)('sh', ['-c', script]);
@@ -87,4 +91,24 @@ it('asks the name servers of pods directly', async () =>
     expect.arrayContaining([
       expect.objectContaining({ question: { ask: 'server', address: '169.254.25.10' }, isRight: true }),
     ]),
+  ));
+
+const IS_FIRST = 'mkdir "$KW_IN/first" 2> /dev/null';
+const failingForward = (when: string): string =>
+  PROBE_POD.replace('*port-forward*)', () => `*port-forward*) if ${when}; then echo closed >&2; return 1; fi;`);
+
+it.each([
+  ['at its start', failingForward(IS_FIRST)],
+  ['during the questions', PROBE_POD.replace('printf', () => `if ${IS_FIRST}; then return 52; fi; printf`)],
+])('asks a pod again if the connection to it ends %s', async (_, pod) =>
+  expect(await viewWith({}, 20, pod)).toHaveProperty(
+    ['value', 'answers', 'w-1', 'value'],
+    expect.arrayContaining([expect.objectContaining({ isRight: true })]),
+  ),
+);
+
+it('reports why it cannot connect to a pod, if the second try fails too', async () =>
+  expect(await viewWith({}, 20, failingForward('true'))).toHaveProperty(
+    ['value', 'answers', 'w-1', 'why'],
+    'kubewright could not connect to its probe pod: closed',
   ));
