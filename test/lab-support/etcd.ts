@@ -37,3 +37,7 @@ export async function etcdctl(machine: Machine, words: string): Promise<string> 
 export async function tryEtcdctl(machine: Machine, words: string): Promise<Answer> {
   return ask(machine, `${ETCDCTL} ${words}`);
 }
+
+/** Damages a member for good. One without any data may get a snapshot from another by itself, even without a quorum. */
+export const GARBLE_ETCD =
+  'cd /var/lib/etcd/member; pkill -STOP -x etcd; shred -n1 -s64K snap/db wal/*.wal; pkill -KILL -x etcd';

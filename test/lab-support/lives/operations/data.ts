@@ -4,7 +4,7 @@ import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { expect } from 'vitest';
 import type { BackupCheckJson, BackupJson } from '../../../../src/contract/backup.ts';
 import type { StatusJson } from '../../../../src/contract/status.ts';
-import { etcdMembers } from '../../etcd.ts';
+import { etcdMembers, GARBLE_ETCD } from '../../etcd.ts';
 import { mustKubewright } from '../../kubewright.ts';
 import { read } from '../../on-machine.ts';
 import { needlesOf } from '../../secret-needles.ts';
@@ -142,7 +142,7 @@ export const recover: Operation = {
     // The survivor may not have heard of the last writes.
     const losesWritesSinceMs = Date.now() - 5000;
     await power('cut', dead!.machine);
-    await read(damaged!.machine, 'rm -r /var/lib/etcd/member; pkill -KILL -x etcd');
+    await read(damaged!.machine, GARBLE_ETCD);
     cluster.note({ dead: dead!.name });
     return {
       words: ['--dead', dead!.name, '--allow', `recover=${cluster.name}`, '--yes'],

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { etcdMembers } from '../../etcd.ts';
+import { etcdMembers, GARBLE_ETCD } from '../../etcd.ts';
 import { read } from '../../on-machine.ts';
 import { argumentsOf } from '../../process-starts.ts';
 import type { LivingCluster } from '../living-cluster.ts';
@@ -85,11 +85,7 @@ export const rebuildMember: Operation = {
     const idOf = async (): Promise<string> => (await etcdMembers(machine)).find((each) => each.name === name)!.id;
     const before = await idOf();
     const others = await webPodsNotOn(cluster, name);
-    // Without any data, the first member may get a snapshot from the others by itself.
-    await read(
-      machine,
-      'cd /var/lib/etcd/member; pkill -STOP -x etcd; shred -n1 -s64K snap/db wal/*.wal; pkill -KILL -x etcd',
-    );
+    await read(machine, GARBLE_ETCD);
     return {
       words: await rebuildAfterRestart(cluster, name),
       hasTwoMembers: true,
