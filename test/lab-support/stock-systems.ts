@@ -1,3 +1,4 @@
+import { KERNEL_DEFAULTS } from '../../src/model/kernel-settings.ts';
 import { listingChanges } from './file-listing.ts';
 import { LEFT_BY_RESET, machineContents } from './machine-contents.ts';
 import { ask, read, readLines } from './on-machine.ts';
@@ -45,6 +46,11 @@ const OF_REBOOT = new RegExp(
     'loaded active exited -> loaded inactive dead$|setting /proc/sys/net/ipv4/tcp_fastopen_key: )',
 );
 
+/** Containers share these settings with the host, so the kubelet of another machine changes them too. */
+const OF_SHARED_KERNEL = new RegExp(
+  `changed: setting /proc/sys/(${Object.keys(KERNEL_DEFAULTS).join('|').replaceAll('.', '/')}): `,
+);
+
 export type MachineState = Awaited<ReturnType<typeof stateOf>>;
 
 export async function stateOf(machine: Machine) {
@@ -70,6 +76,7 @@ export async function changesSince(machine: Machine, before: MachineState): Prom
   const changes = listingChanges(before.contents, now.contents).filter(
     (change) =>
       ![LEFT_BY_RESET, OF_NETWORK_MANAGER, OF_ZONES, OF_REBOOT].some((known) => known.test(change)) &&
+      (machine.isVirtual === true || !OF_SHARED_KERNEL.test(change)) &&
       !isOfPackage(change),
   );
   return [...changes, ...(now.rules === before.rules ? [] : [`rules: ${now.rules}`])].map(

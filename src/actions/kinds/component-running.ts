@@ -15,8 +15,11 @@ export interface ComponentRunningAction {
   readonly command: readonly string[];
 }
 
-/** The kubelet reads its manifests every 20 s, and gives the old process 30 s to end. */
-const STARTED_SECONDS = 90;
+/**
+ * The kubelet reads its manifests every 20 s, and gives the old process 30 s to end. It delays a container that has
+ * ended meanwhile by up to 40 s.
+ */
+const STARTED_SECONDS = 120;
 
 /** Shell for the command of the process that `kw_await_pod` checks, one word a line. */
 export const COMMAND_LINES = `tr '\\0' '\\n' < "/proc/$kw_pid/cmdline" 2>/dev/null`;
@@ -24,6 +27,13 @@ export const COMMAND_LINES = `tr '\\0' '\\n' < "/proc/$kw_pid/cmdline" 2>/dev/nu
 /** Shell that succeeds if `lines` prints exactly these words. */
 export const printsWords = (lines: string, words: readonly string[]): string =>
   `[ "$(${lines} | sha256sum | cut -d' ' -f1)" = ${sha256(words.map((word) => `${word}\n`).join(''))} ]`;
+
+/**
+ * Shell that succeeds if that process has this command, and listens. A kubelet that has just started runs the new
+ * container next to the old one, and the new one ends because the port is taken.
+ */
+export const servesWith = (command: readonly string[]): string =>
+  `${printsWords(`${COMMAND_LINES} | head -n ${command.length}`, command)} && ss -Hltnp | grep -qF "pid=$kw_pid,"`;
 
 /** A manifest may add `args` to its command. */
 export const hasCommand = ({ args }: ProcessFact, command: readonly string[]): boolean =>
@@ -46,7 +56,7 @@ export const componentRunningKind: Kind<ComponentRunningAction> = {
 ${awaitPod(
   component,
   `to run with the flags of ${manifestPath(component)}. The kubelet does not use that file`,
-  printsWords(`${COMMAND_LINES} | head -n ${command.length}`, command),
+  servesWith(command),
   STARTED_SECONDS,
 )} || {
   journalctl -u kubelet --no-pager -o cat -n 500 2>&1 \
