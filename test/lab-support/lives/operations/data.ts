@@ -30,6 +30,8 @@ export const defragment: Operation = {
   command: 'etcd defrag',
   prepare: async (cluster) => {
     await cluster.onControlPlane(FILL);
+    // Otherwise the next write copies its page, which frees more than a hundredth of this small quota again.
+    await cluster.kubectl('-n life delete configmap big --wait=false');
     expect((await cluster.start(['audit']).ended).stdout).toContain('kubewright etcd defrag');
     return {
       words: ['--yes'],
@@ -38,7 +40,6 @@ export const defragment: Operation = {
         const { etcd } = await cluster.json<StatusJson>('status');
         expect(etcd.flatMap(({ alarms }) => alarms)).toEqual([]);
         for (const { database } of etcd) expect(database?.sizeBytes).toBeLessThan(QUOTA_BYTES / 2);
-        await cluster.kubectl('-n life delete configmap big');
       },
     };
   },
