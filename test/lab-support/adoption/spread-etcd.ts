@@ -1,4 +1,4 @@
-import { copyFileSync } from 'node:fs';
+import { copyFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { rootOf } from '../kubeadm/install-machine.ts';
@@ -73,6 +73,8 @@ async function useMembers(controlPlanes: readonly Machine[], members: readonly M
  */
 export async function spreadEtcd(controlPlanes: readonly Machine[], others: readonly Machine[]): Promise<void> {
   const [first, ...leaving] = controlPlanes as [Machine, ...Machine[]];
+  // A life that continues on running machines may be past this point.
+  if (!leaving.some((machine) => existsSync(join(rootOf(machine), 'etc/etcd.env')))) return;
   for (const [index, machine] of others.entries())
     await addMember(first, machine, `etcd${controlPlanes.length + index + 1}`);
   await useMembers(controlPlanes, [first, ...others]);
@@ -83,4 +85,6 @@ export async function spreadEtcd(controlPlanes: readonly Machine[], others: read
     await untilDone(first, `${etcdctlOn(first)} member remove ${id}`);
     await read(machine, 'rm -r /etc/systemd/system/etcd.service /etc/etcd.env /var/lib/etcd; systemctl daemon-reload');
   }
+  // A kubelet of a control plane talks to its own API server, and may have missed its lease during the restart.
+  await untilDone(first, `${KUBECTL} wait nodes --all --for condition=Ready --timeout 10s`);
 }
