@@ -157,6 +157,21 @@ describe('holding', () => {
     expect(held.lost.aborted).toBe(false);
   });
 
+  it('releases a machine after the renewal that is on its way, and the others at once', async () => {
+    const [a, b] = two();
+    const held = await lock([a, b]);
+    let arrive = () => {};
+    a.lockArrives = new Promise((resolve) => (arrive = resolve));
+    await vi.advanceTimersByTimeAsync(10_000);
+    const disposed = held[Symbol.asyncDispose]();
+    await vi.advanceTimersByTimeAsync(0);
+    expect(b.isHeld).toBe(false);
+    arrive();
+    await disposed;
+    await vi.advanceTimersByTimeAsync(0);
+    expect(a.isHeld).toBe(false);
+  });
+
   it('tells when another run has taken a machine', async () => {
     const [a, b] = two();
     const held = await lock([a, b]);

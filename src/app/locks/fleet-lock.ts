@@ -43,6 +43,9 @@ interface Claim {
   readonly onHeld: () => void;
 }
 
+/** For each host, a promise that resolves when all its renewals have ended. */
+type OpenRenewals = ReadonlyMap<Claim, Promise<unknown>>;
+
 /**
  * Permits one run at a time per host. Takes the lock of every host, renews it, and releases it when disposed. Each host
  * gets its own last number plus one, so that no host can raise the number of another. Throws `locked` (exit code 8) if
@@ -80,15 +83,12 @@ export async function lockFleet(
   // Logins to many hosts take longer than a lock lasts. So they come first, and no renewal needs another.
   await Promise.all(claims.flatMap(({ host }) => host.stayConnected?.(signal) ?? []));
   await takeAll(claims, clock, signal);
-  const stop = renewEvery(claims, lost);
+  const renewals = renewEvery(claims, lost);
   return {
     fence,
     fenceOf,
     lost: lost.signal,
-    [Symbol.asyncDispose]: async () => {
-      stop();
-      await release(claims);
-    },
+    [Symbol.asyncDispose]: () => release(claims, renewals.stop()),
   };
 }
 
@@ -110,10 +110,17 @@ async function takeAll(claims: readonly Claim[], clock: PollClock | undefined, s
   }
 }
 
-/** Releases the locks with these numbers. Locks on unreachable hosts expire. */
-async function release(claims: readonly Claim[]): Promise<void> {
+/**
+ * Releases the locks with these numbers. Locks on unreachable hosts expire.
+ * It waits for a host's renewals, because one that arrives after the release would take the lock again.
+ */
+async function release(claims: readonly Claim[], renewals?: OpenRenewals): Promise<void> {
   await Promise.allSettled(
-    claims.map(({ host, holder }) => host.unlock(holder(), AbortSignal.timeout(scaled(TTL_MS)))),
+    claims.map(async (claim) => {
+      const deadline = AbortSignal.timeout(scaled(TTL_MS));
+      await renewals?.get(claim);
+      await claim.host.unlock(claim.holder(), deadline);
+    }),
   );
 }
 
@@ -160,14 +167,22 @@ function stale(host: Host, { seen, last }: { readonly seen: number; readonly las
   );
 }
 
-function renewEvery(claims: readonly Claim[], lost: AbortController): () => void {
-  const renew = async (): Promise<void> => {
-    const answers = await Promise.allSettled(
-      claims.map(({ host, holder }) => host.lock(holder(), AbortSignal.timeout(scaled(TTL_MS)))),
-    );
-    if (answers.some((answer) => answer.status === 'fulfilled' && !answer.value.taken)) lost.abort();
+function renewEvery(claims: readonly Claim[], lost: AbortController): { readonly stop: () => OpenRenewals } {
+  const open = new Map<Claim, Promise<unknown>>();
+  const renew = async ({ host, holder }: Claim): Promise<void> => {
+    if (!(await host.lock(holder(), AbortSignal.timeout(scaled(TTL_MS)))).taken) lost.abort();
   };
-  const timer = setInterval(() => void renew(), RENEW_EVERY_MS);
-  timer.unref();
-  return () => clearInterval(timer);
+  const timer = setInterval(() => {
+    for (const claim of claims)
+      open.set(
+        claim,
+        Promise.allSettled([open.get(claim), renew(claim)]).then(() => undefined),
+      );
+  }, RENEW_EVERY_MS).unref();
+  return {
+    stop: () => {
+      clearInterval(timer);
+      return open;
+    },
+  };
 }

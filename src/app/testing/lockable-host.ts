@@ -13,6 +13,8 @@ export class LockableHost {
   /** Called for each attempt, before it is answered. */
   onLock: (holder: LockHolder) => void = () => undefined;
   isReachable = true;
+  /** An attempt to lock reaches the host only after this. Later requests may overtake it, as over SSH. */
+  lockArrives: Promise<void> | undefined;
 
   constructor(name: string) {
     this.name = name;
@@ -34,7 +36,10 @@ export class LockableHost {
   host(): Host {
     return {
       ...readingHost(this.name, () => ''),
-      lock: (holder, _signal, over) => this.#answer(() => this.#lock(holder, over)),
+      lock: async (holder, _signal, over) => {
+        if (this.lockArrives !== undefined) await this.lockArrives;
+        return this.#answer(() => this.#lock(holder, over));
+      },
       unlock: (fence) => this.#answer(() => this.#unlock(fence)),
     };
   }
