@@ -122,7 +122,7 @@ Releases and sizes:
     note: Only `apply --check`, against network namespaces with a real sshd.
   - what: Larger clusters
     simulated: [scripts/bench/plan-size.ts]
-    note: Labs of 12 and 13 nodes deploy, but fail `verify` on a host with 2 cores.
+    note: A [benchmark](performance.md) creates and verifies labs of 12 and 13 nodes. No test changes a cluster of that size.
 
 Network:
   - what: flannel, NetworkPolicies, kube-proxy with iptables
