@@ -245,7 +245,8 @@ export class SshLink implements Connection {
 
   async #connect(signal: AbortSignal): Promise<void> {
     // The master removes its socket when it ends. With a stale socket, ssh makes its own connection, which also works.
-    if (existsSync(this.#settings.socketPath)) return;
+    // The socket appears before the login has returned the route, which sessions need.
+    if (this.#connecting === undefined && existsSync(this.#settings.socketPath)) return;
     this.#connecting ??= this.#settings
       .connecting(() => this.#startMaster())
       .finally(() => {

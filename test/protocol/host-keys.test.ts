@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { readLock, writeLock } from '../../src/app/artifacts/artifact-lock.ts';
 import { lockArtifacts } from '../../src/app/artifacts/lock-artifacts.ts';
 import { withAddonPins } from '../../src/app/artifacts/lock-differences.ts';
@@ -109,6 +109,21 @@ test('the pinned key of a jump host holds too', async () => {
   list({ jump });
   await writeLock(file('cluster.lock'), { ...LOCK, hostKeys: { nodes: [], jumps: { [jump]: otherKey } } });
   await expect(apply(ACCEPT)).rejects.toThrow(`the jump host ${jump} has another host key than the pinned one`);
+});
+
+test('a session that starts just before the login ends gets the route with its keys', async () => {
+  list({ jump });
+  const ssh = readFileSync(file('bin/ssh'), 'utf8');
+  onTestFinished(() => writeFileSync(file('bin/ssh'), ssh));
+  // The socket exists, but the login has not ended. Without the route, ssh rejects a host that is its own jump host.
+  const linger = `[ "$1" != -M ] || { touch ${file('logged-in')}; sleep 2; }`;
+  writeFileSync(file('bin/ssh'), `${ssh.replace('exec ', '')}code=$?\n${linger}\nexit $code\n`);
+  const { cluster } = await readClusterFile(file('cluster.yaml'), signal, { isDialled: true });
+  await using open = openFleet(cluster, { signal, accepting: acceptingOf(ACCEPT) });
+  const [host] = open.fleet.values();
+  const read = () => host!.read('echo here', { signal, timeoutMs: 10_000 });
+  const late = vi.waitUntil(() => existsSync(file('logged-in')), 30_000).then(read);
+  expect(await Promise.all([read(), late])).toEqual(['here\n', 'here\n']);
 });
 
 test('the flag accepts no key of a node, none against known_hosts, and none without a lock', async () => {
