@@ -9,12 +9,13 @@ import { etcdSnapshotFiles } from './etcd-snapshots.ts';
 // Starts programs, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 
-/** Writes a file that ends with its own sha256, as etcd does. */
+/** Writes a file that ends with its own sha256, as etcd does. Its first byte is fixed, so that a test can change it. */
 const SAVE = `for last; do :; done
 case " $* " in
   *' status '*) echo '[{"Status":{"dbSize":4096000,"dbSizeInUse":1}}]' ;;
   *' --keys-only '*) echo key ;;
-  *' save '*) head -c 3000 /dev/urandom > "$last"; openssl dgst -sha256 -binary "$last" > "$last.digest"; \
+  *' save '*) { printf d; head -c 2999 /dev/urandom; } > "$last"; \
+openssl dgst -sha256 -binary "$last" > "$last.digest"; \
 cat "$last.digest" >> "$last"; rm "$last.digest" ;;
 esac`;
 
