@@ -66,15 +66,15 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
     for (const line of runtimeNotices(first.input)) context.onProgress(`notice: ${line}`);
 
     // 2. Repair before all else.
-    const { repair, costly, look, left, leftOnFailure } = await planRepairStage(loaded, sources.last, first, context);
-    if (repair !== undefined && leftOnFailure !== undefined)
-      return previewRepair(repair, { loaded, sources, look, left: leftOnFailure }, context);
-    if (repair !== undefined) return repair;
-    if (costly !== undefined && look.input.snapshot.cluster.state !== 'known') return costly;
+    const stage = await planRepairStage(loaded, sources.last, first, context);
+    if (stage.next === 'repair') return stage.repair;
+    const { look, left } = stage;
+    if (stage.next === 'repair-and-changes')
+      return previewRepair(stage.repair, { loaded, sources, look, left }, context);
 
     try {
       const planned = await planChanges({ loaded, sources, look, left }, context);
-      if (costly !== undefined && planned.plan.steps.length === 0) return costly;
+      if (stage.next === 'changes-or-repair' && planned.plan.steps.length === 0) return stage.repair;
       refuseMissingFlags(purpose);
       await sources.refuseUnfit?.(look.input, planned.json.changes ?? []);
       return { ...planned, repaired: repairedIn(context.mode) };

@@ -19,16 +19,25 @@ import { allowedIn } from '../consents/consents.ts';
 import { LeftDamage } from './left-damage.ts';
 import { wordsOfConsent } from '../consents/consent-words.ts';
 
-export interface RepairStage {
-  readonly look: Look;
-  /** The plan that comes before all other changes. */
-  readonly repair?: PlannedCluster | undefined;
-  /** Only in a preview: the repairs that `--allow repair` would add. It is shown if there is nothing else to do. */
-  readonly costly?: PlannedCluster | undefined;
-  readonly left: LeftDamage;
-  /** Only in the preview of a repair of workers: the damage that is left if it fails. */
-  readonly leftOnFailure?: LeftDamage | undefined;
-}
+/** What follows from the search for damage. */
+export type RepairStage =
+  /** This plan comes before all other changes. They are planned when it has run. */
+  | { readonly next: 'repair'; readonly repair: PlannedCluster }
+  /** The preview of a repair of workers. It also shows the changes that follow if it fails and leaves `left`. */
+  | {
+      readonly next: 'repair-and-changes';
+      readonly repair: PlannedCluster;
+      readonly look: Look;
+      readonly left: LeftDamage;
+    }
+  /** A preview in which `--allow repair` would add this repair. It is shown if there is nothing else to do. */
+  | {
+      readonly next: 'changes-or-repair';
+      readonly repair: PlannedCluster;
+      readonly look: Look;
+      readonly left: LeftDamage;
+    }
+  | { readonly next: 'changes'; readonly look: Look; readonly left: LeftDamage };
 
 const isGiven = ({ purpose }: PlanContext, code: string, name?: string): boolean =>
   allowedIn(purpose).some((given) => given.code === code && (name === undefined || given.node === name));
@@ -62,7 +71,7 @@ export async function planRepairStage(
 ): Promise<RepairStage> {
   const { mode, purpose } = context;
   // A restore replaces what is broken.
-  if (mode.kind === 'restore') return { look: first, left: new LeftDamage() };
+  if (mode.kind === 'restore') return { next: 'changes', look: first, left: new LeftDamage() };
   if (mode.kind === 'edit' || mode.kind === 'hand-over') return withoutRepairs(first, context);
   const { look, seen, damages: found } = await diagnose(first, context);
   const { repaired } = mode;
@@ -80,17 +89,20 @@ export async function planRepairStage(
   };
   const isPreview = purpose.kind === 'preview';
   const repair = planWithout(isPreview ? unasked.filter(isCostly) : unasked);
-  const attempts = repair?.attempts;
-  return {
-    look,
-    repair,
-    costly: isPreview && unasked.some(isCostly) ? planWithout([]) : undefined,
-    left: leftOf(damages, repaired, look, context),
-    leftOnFailure:
-      isPreview && attempts?.every(({ damage }) => isOfWorker(damage, look.input))
-        ? leftOf(withContentCosts(input, chosenAfter(attempts)), attempts, look, context)
-        : undefined,
-  };
+  if (repair !== undefined) {
+    const { attempts = [] } = repair;
+    if (!isPreview || !attempts.every(({ damage }) => isOfWorker(damage, look.input)))
+      return { next: 'repair', repair };
+    const left = leftOf(withContentCosts(input, chosenAfter(attempts)), attempts, look, context);
+    return { next: 'repair-and-changes', repair, look, left };
+  }
+  const left = leftOf(damages, repaired, look, context);
+  const costly = isPreview && unasked.some(isCostly) ? planWithout([]) : undefined;
+  if (costly === undefined) return { next: 'changes', look, left };
+  // Without an API server, no other change can be planned.
+  return look.input.snapshot.cluster.state === 'known'
+    ? { next: 'changes-or-repair', repair: costly, look, left }
+    : { next: 'repair', repair: costly };
 }
 
 function leftOf(
@@ -113,7 +125,7 @@ async function withoutRepairs(look: Look, { signal, onProgress, mode }: PlanCont
   const request = { cluster: look.input.cluster, fleet: look.looked, signal, onProgress };
   const { damages } = await diagnoseComponents(look.input, request);
   const withheld = damages.filter((each) => isWithheld(each, true) && !changedIn(mode)?.has(each.node ?? ''));
-  return { look, left: new LeftDamage([], withheld) };
+  return { next: 'changes', look, left: new LeftDamage([], withheld) };
 }
 
 /** Asks the nodes that look ill, and those that were just repaired. Only a rebuild compares the members' data. */
