@@ -12,7 +12,7 @@ import { plannedWorld } from './testing/planned-cluster.ts';
 
 describe('plan', () => {
   it('shows a summary, all of the plan with --details, and gives it as it is', async () => {
-    const { verbs, calls } = plannedWorld({ consentsNeeded: ['--allow swap-on=cp-1'] });
+    const { verbs, calls } = plannedWorld({ consentsNeeded: [{ code: 'swap-on', node: 'cp-1' }] });
     expect((await runOnBench(['plan', '-f', 'prod.yaml'], { verbs })).stdout).toMatchInlineSnapshot(`
       "cluster demo: 2 steps on 1 node
         cp-1         prepare the machine; create the cluster

@@ -169,7 +169,7 @@ it(
       ...foreignObjects({ 'kube-system/coredns': { Corefile } }),
     };
     expect(await ignores('1.36.77')).toEqual([[], false]);
-    expect(await ignores('1.37.2')).toEqual([['--allow kubeadm-check'], true]);
+    expect(await ignores('1.37.2')).toEqual([[{ code: 'kubeadm-check' }], true]);
     expect(world.said.join('\n')).toContain('CoreDNSUnsupportedPlugins: the Corefile has the plugin template');
   },
 );

@@ -40,7 +40,7 @@ it('creates a cluster with the next minor version only with the word that names 
   const cluster = at(CANDIDATE);
   const world = new SimWorld(cluster, new VirtualClock());
   expect(await planOn(world, loadedOf(cluster))).toMatchObject({
-    consentsNeeded: [FLAG],
+    consentsNeeded: [{ code: 'next-minor', node: NEXT }],
     json: { allow: [`next-minor=${NEXT}`] },
   });
   for (const allowed of [[], [{ code: 'next-minor' }], [{ code: 'next-minor', node: '1.99' }]])

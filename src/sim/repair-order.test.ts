@@ -144,7 +144,7 @@ it('replaces the old CA of one control plane, and not its good certificates', as
   const { plan, consentsNeeded } = await ill.plan();
   const actions = plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
   expect(actions.filter(({ kind }) => kind === 'files-recreated')).toMatchObject([{ paths }]);
-  expect(consentsNeeded).toEqual(['--allow repair=cp-2']);
+  expect(consentsNeeded).toEqual([{ code: 'repair', node: 'cp-2' }]);
 });
 
 describe('a control plane that serves another cluster', () => {

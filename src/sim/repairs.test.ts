@@ -149,7 +149,7 @@ describe('a member of etcd without data', () => {
   });
 
   it('is shown by plan, with the flag that it needs', async () => {
-    expect((await planWith({ 'cp-2': NO_DATA }, PREVIEW)).consentsNeeded).toEqual(['--allow rebuild=cp-2']);
+    expect((await planWith({ 'cp-2': NO_DATA }, PREVIEW)).consentsNeeded).toEqual([{ code: 'rebuild', node: 'cp-2' }]);
   });
 
   it.each([

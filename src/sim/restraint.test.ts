@@ -259,7 +259,7 @@ describe('kube-proxy', () => {
     ill.parkKubeProxy();
     const { next } = await ill.apply(['repair=kube-proxy'], (await ill.plan()).json);
     expect([next, labelOn(ill, 'w-1')]).toEqual(['kubewright apply --allow repair=kube-proxy', 'fast']);
-    expect((await ill.plan()).consentsNeeded).toEqual(['--allow repair=kube-proxy']);
+    expect((await ill.plan()).consentsNeeded).toEqual([{ code: 'repair', node: 'kube-proxy' }]);
     expect(ill.isKubeProxyParked).toBe(true);
     await ill.apply(['repair=kube-proxy']);
     expect(ill.isKubeProxyParked).toBe(false);
@@ -307,7 +307,7 @@ it.each([true, false])('lost manifests get no pending edit without --allow (with
       .remove(manifestPath('kube-apiserver'), ...(hasCopy ? [] : ['/etc/kubewright/applied.json']));
   const { json, consentsNeeded } = await ill.plan();
   expect(JSON.stringify(json.texts).includes('event-ttl')).toBe(!hasCopy);
-  expect(consentsNeeded).toEqual(hasCopy ? [] : [`--allow repair=${ill.world.name}`]);
+  expect(consentsNeeded).toEqual(hasCopy ? [] : [{ code: 'repair', node: ill.world.name }]);
   expect((await ill.apply()).exitCode).toBe(hasCopy ? 0 : 4);
 });
 

@@ -122,7 +122,7 @@ it(
       'removed_release="1.37",resource="servicecidrs",subresource="",version="v1beta1"} 1';
     world.beforeUpgrade = { freeMebibytes: 20_480, apis: [requested] };
     const { consentsNeeded } = await planOn(world, loaded);
-    expect(consentsNeeded).toEqual(['--allow removed-apis-used']);
+    expect(consentsNeeded).toEqual([{ code: 'removed-apis-used' }]);
     expect(world.said.join('\n')).toContain(
       'networking.k8s.io/v1beta1 servicecidrs: requested, but no audit log names the client',
     );

@@ -163,7 +163,7 @@ describe.runIf(nativeArchitecture() === 'amd64')('a plan', () => {
   }
 
   it('for the next minor version passes with the defaults', async () => {
-    expect((await plan(loadedWith(before, ''))).consentsNeeded).toEqual([`--allow next-minor=${real.minor}`]);
+    expect((await plan(loadedWith(before, ''))).consentsNeeded).toEqual([{ code: 'next-minor', node: real.minor }]);
   });
 
   it('for the next minor version names every flag, field and gate that has gone', async () => {

@@ -219,9 +219,9 @@ it('CRDs, namespaces and claims each need their own --allow', () => {
   ].map(([apiVersion = '', kind = '']) => ({ object: { apiVersion, kind, name: 'one' }, path: '', uid: '' }));
   const needed = deletionConsents('shop', doomed, NOTHING_LIVE);
   expect(checkAddonConsents(needed, PREVIEW, () => undefined)).toEqual([
-    '--allow delete-crds=shop',
-    '--allow delete-namespaces=shop',
-    '--allow delete-claims=shop',
+    { code: 'delete-crds', node: 'shop' },
+    { code: 'delete-namespaces', node: 'shop' },
+    { code: 'delete-claims', node: 'shop' },
   ]);
   const run = (allowed: readonly { readonly code: string; readonly node?: string }[]) => () =>
     checkAddonConsents(needed, { kind: 'run', consents: { allowed } }, () => undefined);

@@ -1,3 +1,4 @@
+import { distinctConsents } from '../../app/consents/consent-words.ts';
 import type { Consent } from '../../app/consents/consents.ts';
 import { judgePreflight } from '../../app/deploy/preflight.ts';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
@@ -41,8 +42,8 @@ export interface AdoptionCheck extends Pick<CompletedFile, 'loaded'> {
   /** Its errors are the reasons against the adoption. It is not ok while a warning lacks its `--allow`. */
   readonly report: ReportJson;
   readonly found: FoundCluster;
-  /** The `--allow` flags that its warnings need. */
-  readonly flags: readonly string[];
+  /** The consents that its warnings need. */
+  readonly consents: readonly Consent[];
   /** An earlier run has done all stages. */
   readonly isConverted: boolean;
 }
@@ -92,7 +93,7 @@ export async function checkAdoption(
     preflight?.unknown ?? [],
     open.length === 0 && all.every(({ severity }) => severity !== 'error'),
   );
-  return { loaded, report, found, isConverted, flags: [...new Set(open.map(({ code }) => `--allow ${code}`))] };
+  return { loaded, report, found, isConverted, consents: distinctConsents(open.map(({ code }) => ({ code }))) };
 }
 
 /**

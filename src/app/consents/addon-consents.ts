@@ -1,5 +1,6 @@
+import { allowFlags, distinctConsents } from './consent-words.ts';
 import type { addonWords } from './allow.ts';
-import type { Purpose } from './consents.ts';
+import type { Consent, Purpose } from './consents.ts';
 import { requireFlags } from './missing-consents.ts';
 
 export interface AddonConsent {
@@ -18,28 +19,29 @@ export function addonsWithoutHooks(purpose: Purpose): readonly string[] {
     : [];
 }
 
-const flagOf = ({ code, addon }: AddonConsent): string => `--allow ${code}=${addon}`;
+const consentOf = ({ code, addon }: AddonConsent): Consent => ({ code, node: addon });
 
-/** For a plan that will run, throws `refused` with the missing flags. Otherwise returns the flags that it will need. */
+/** For a plan that will run, throws `refused` with the missing flags. Otherwise returns the consents that it needs. */
 export function checkAddonConsents(
   needed: readonly AddonConsent[],
   purpose: Purpose,
   onProgress: (line: string) => void,
-): readonly string[] {
+): readonly Consent[] {
   if (purpose.kind !== 'run') {
-    for (const consent of needed) onProgress(`${consent.addon}: ${consent.why}; apply needs ${flagOf(consent)}`);
-    return [...new Set(needed.map(flagOf))];
+    for (const consent of needed)
+      onProgress(`${consent.addon}: ${consent.why}; apply needs ${allowFlags(consentOf(consent))}`);
+    return distinctConsents(needed.map(consentOf));
   }
   const missing = needed.filter(
     ({ code, addon }) => !purpose.consents.allowed.some((given) => given.code === code && given.node === addon),
   );
-  const flags = [...new Set(missing.map(flagOf))];
-  if (flags.length > 0)
+  const consents = distinctConsents(missing.map(consentOf));
+  if (consents.length > 0)
     requireFlags(purpose, {
       what: 'apply would delete or take over objects of add-ons',
       details: missing.map(({ addon, why }) => `${addon}: ${why}`),
-      flags,
-      hint: `to continue, add ${flags.join(' ')}`,
+      consents,
+      hint: `to continue, add ${allowFlags(...consents)}`,
     });
   return [];
 }

@@ -6,6 +6,15 @@ export function wordsOfConsent({ code, node }: Consent): string {
   return node === undefined ? code : `${code}=${node}`;
 }
 
+/** Consents as the user types them: `--allow a --allow b=w-1`. */
+export const allowFlags = (...consents: readonly Consent[]): string =>
+  consents.map((consent) => `--allow ${wordsOfConsent(consent)}`).join(' ');
+
+/** Each consent once, in the order of their first appearance. */
+export const distinctConsents = (consents: readonly Consent[]): readonly Consent[] => [
+  ...new Map(consents.map((consent) => [wordsOfConsent(consent), consent])).values(),
+];
+
 const FORM = /^([a-z][a-z0-9-]*)(?:=([a-z0-9][-a-z0-9.]*))?$/;
 
 /** Reads `CODE` or `CODE=NODE`. Throws `usage`. */

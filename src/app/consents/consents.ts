@@ -18,7 +18,7 @@ export interface MissingConsent {
   /** What the run would do, as a sentence. */
   readonly what: string;
   readonly details?: readonly string[];
-  readonly flags: readonly string[];
+  readonly consents: readonly Consent[];
   /** The advice if no other consent is missing. It has the flags. */
   readonly hint: string;
   /** The report of preflight. */

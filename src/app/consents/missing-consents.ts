@@ -1,4 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
+import { allowFlags } from './consent-words.ts';
 import type { MissingConsent, Purpose } from './consents.ts';
 
 /**
@@ -35,7 +36,7 @@ function refusalOf(first: MissingConsent, later: readonly MissingConsent[]): App
   return new AppError('refused', `${all.map(({ what }) => what).join(', and ')}; nothing was changed`, {
     // A hint may have the condition under which its flag is safe.
     details: all.flatMap(({ details = [], hint }) => (isAlone ? details : [...details, hint])),
-    hint: isAlone ? first.hint : `fix what is listed, or add ${all.flatMap(({ flags }) => flags).join(' ')}`,
+    hint: isAlone ? first.hint : `fix what is listed, or add ${allowFlags(...all.flatMap(({ consents }) => consents))}`,
     ...(answer !== undefined && { answer }),
   });
 }

@@ -1,6 +1,6 @@
 import type { Removal } from '../../planners/changes/departures.ts';
 import { membershipWords } from './allow.ts';
-import { wordsOfConsent } from './consent-words.ts';
+import { allowFlags } from './consent-words.ts';
 import type { Consent, Consents, Purpose } from './consents.ts';
 import { requireFlags } from './missing-consents.ts';
 
@@ -11,19 +11,19 @@ export function reinstalledOf({ allowed }: Consents): ReadonlySet<string> {
   return new Set(allowed.flatMap(({ code, node }) => (code === 'reinstalled' && node !== undefined ? [node] : [])));
 }
 
-const flagOf = ({ consent, node }: Removal): string => `--allow ${consent}=${node}`;
+const consentOf = ({ consent, node }: Removal): Consent => ({ code: consent, node });
 
-/** `--allow` flags that permit nodes to leave. Nodes with `--dead` need none. */
-export function removalFlags(removals: readonly Removal[]): readonly string[] {
-  return removals.filter(({ consent }) => consent !== 'dead').map(flagOf);
+/** The consents that permit nodes to leave. Nodes with `--dead` need none. */
+export function removalConsents(removals: readonly Removal[]): readonly Consent[] {
+  return removals.filter(({ consent }) => consent !== 'dead').map(consentOf);
 }
 
 function whyUnused(given: Consent, removals: readonly Removal[]): string | undefined {
-  const flag = `--allow ${wordsOfConsent(given)}`;
+  const flag = allowFlags(given);
   if (given.node === undefined) return `${flag} has no effect without the name of a node`;
   const own = removals.filter(({ node }) => node === given.node);
   if (own.some(({ consent }) => consent === given.code || consent === 'dead')) return undefined;
-  return `${flag} has no effect, because ${given.node} ${own[0] === undefined ? 'does not leave' : `needs ${flagOf(own[0])}`}`;
+  return `${flag} has no effect, because ${given.node} ${own[0] === undefined ? 'does not leave' : `needs ${allowFlags(consentOf(own[0]))}`}`;
 }
 
 /** For a plan that will run, throws `refused` with the missing flags. Otherwise reports which flags it will need. */
@@ -39,13 +39,13 @@ export function checkRemovalConsents(
   for (const removal of removals)
     if (consents === undefined || !missing.includes(removal))
       onProgress(
-        `${removal.node} ${removal.what}${missing.includes(removal) ? `; apply needs ${flagOf(removal)}` : ''}`,
+        `${removal.node} ${removal.what}${missing.includes(removal) ? `; apply needs ${allowFlags(consentOf(removal))}` : ''}`,
       );
   if (consents === undefined || missing.length === 0) return;
   const names = missing.map(({ node }) => node).join(', ');
   requireFlags(purpose, {
     what: `apply would remove ${names} from the cluster`,
-    flags: missing.map(flagOf),
+    consents: missing.map(consentOf),
     details: [
       ...missing.map(
         ({ node, role, what }) =>
@@ -53,6 +53,6 @@ export function checkRemovalConsents(
       ),
       ...consents.allowed.filter(isOfMembership).flatMap((given) => whyUnused(given, removals) ?? []),
     ],
-    hint: `to continue, add ${missing.map(flagOf).join(' ')}. To keep the node, undo the change in the cluster file`,
+    hint: `to continue, add ${allowFlags(...missing.map(consentOf))}. To keep the node, undo the change in the cluster file`,
   });
 }

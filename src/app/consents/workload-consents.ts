@@ -1,7 +1,7 @@
 import type { NodeWorkloadsJson } from '../../contract/workloads.ts';
 import { NO_REPLACEMENT, WORKLOAD_CODES } from '../../facts/workloads/concern.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import { parseConsent, wordsOfConsent } from './consent-words.ts';
+import { allowFlags, distinctConsents, parseConsent, wordsOfConsent } from './consent-words.ts';
 import type { Consent, Consents, Purpose } from './consents.ts';
 import { requireFlags } from './missing-consents.ts';
 
@@ -11,12 +11,15 @@ const MOST_NAMED = 3;
 
 export const isOfWorkloads = ({ code }: Consent): boolean => (WORKLOAD_CODES as readonly string[]).includes(code);
 
-/** The `--allow` flags for these concerns. */
-export function workloadFlags(workloads: readonly NodeWorkloadsJson[]): readonly string[] {
-  const values = [...new Set(workloads.flatMap(({ concerns }) => concerns.flatMap(({ allow }) => allow ?? [])))];
-  return WORKLOAD_CODES.flatMap((code) => {
-    const own = values.filter((value) => value.startsWith(`${code}=`));
-    return (own.length > MOST_NAMED ? [code] : own).map((value) => `--allow ${value}`);
+/** The consents for these concerns. */
+export function workloadConsents(workloads: readonly NodeWorkloadsJson[]): readonly Consent[] {
+  return WORKLOAD_CODES.flatMap((code): readonly Consent[] => {
+    const own = distinctConsents(
+      workloads
+        .filter(({ node, concerns }) => concerns.some(({ allow }) => allow === wordsOfConsent({ code, node })))
+        .map(({ node }) => ({ code, node })),
+    );
+    return own.length > MOST_NAMED ? [{ code }] : own;
   });
 }
 
@@ -44,7 +47,7 @@ export function unknownNodeLines({ allowed }: Consents, nodes: readonly string[]
     .filter((given) => isOfWorkloads(given) && given.node !== undefined && !nodes.includes(given.node))
     .map(
       (given) =>
-        `--allow ${wordsOfConsent(given)} has no effect, because neither the cluster nor its file has a node ${given.node ?? ''}`,
+        `${allowFlags(given)} has no effect, because neither the cluster nor its file has a node ${given.node ?? ''}`,
     );
 }
 
@@ -62,14 +65,15 @@ export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], p
   const tries = effects.has('cannot-move')
     ? '. With blocked-drain, kubewright cordons the node, waits for the pods, and uncordons it if they stay'
     : '';
-  const flags = workloadFlags(open).join(' ');
+  const consents = workloadConsents(open);
+  const flags = allowFlags(...consents);
   const hint = open.some(({ concerns }) => concerns.some(({ why }) => why.endsWith(NO_REPLACEMENT)))
     ? 'make room for these pods: add a worker, or set spec.controlPlane.schedulable. Otherwise relax their budget, ' +
       `or set spec.rollout.drain.podsThatStay. Or add ${flags}, but blocked-drain helps only if room appears`
     : `fix what is listed, or add ${flags}${tries}`;
   requireFlags(purpose, {
     what: `${what} ${nameRanges(open.map(({ node }) => node))}`,
-    flags: workloadFlags(open),
+    consents,
     details:
       lines.length > SHOWN
         ? [...lines.slice(0, SHOWN), `and ${lines.length - SHOWN} more, which the plan lists`]

@@ -90,7 +90,7 @@ function advised(finding: FindingJson, { plan, json }: Pick<PlannedCluster, 'pla
       'kubewright apply has no step for this. Run kubewright verify again, and if it stays, correct it by hand';
     return { ...rest, fix: fault === undefined || fault.command !== undefined ? byHand : fault.fix };
   }
-  const flags = (json.allow ?? []).map((word) => (word.startsWith('--') ? word : `--allow ${word}`));
+  const flags = (json.allow ?? []).map((word) => `--allow ${word}`);
   if (flags.length === 0) return finding;
   const fix = `${finding.fix}. Its plan needs ${flags.join(' ')}, so read kubewright plan first`;
   return { ...rest, fix, command: ['kubewright apply', ...flags].join(' ') };

@@ -13,11 +13,12 @@ import { artifactRefsOf, filesOf } from '../artifacts/planned-artifact-refs.ts';
 import { wantedBy } from '../artifacts/wanted-artifacts.ts';
 import { checkAddonConsents } from '../consents/addon-consents.ts';
 import { checkConsents, checkDead, checkUntil, consentsForNext } from '../consents/check-consents.ts';
-import { SILENT } from '../consents/consents.ts';
-import { memberFlags } from '../consents/member-consents.ts';
+import { wordsOfConsent } from '../consents/consent-words.ts';
+import { SILENT, type Consent } from '../consents/consents.ts';
+import { memberConsents } from '../consents/member-consents.ts';
 import { refuseMissingFlags, withOneRefusal } from '../consents/missing-consents.ts';
 import { checkNextMinorConsent } from '../consents/next-minor-consent.ts';
-import { removalFlags } from '../consents/removal-consents.ts';
+import { removalConsents } from '../consents/removal-consents.ts';
 import { unknownNodeLines } from '../consents/workload-consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { sayWhatIsLeft } from '../journal/run-journal.ts';
@@ -44,6 +45,7 @@ import type { LeftDamage } from './left-damage.ts';
 import { planRepairStage } from './repair-stage.ts';
 import { repairWithRest } from './repair-with-rest.ts';
 import { checkRollbackConsent } from './rollback-consent.ts';
+import { withConsents } from './with-consents.ts';
 
 /** Looks at every machine and plans the changes to reach the state in the cluster file. Changes nothing. */
 export async function planCluster(loaded: LoadedCluster, given: PlanContext): Promise<PlannedCluster> {
@@ -97,14 +99,18 @@ async function planChanges(start: Start, context: PlanContext): Promise<PlannedC
 
   // 3. Choose the version: the next minor version on the way, or else the one in the file.
   refuseUnknownEtcd(sources.last.release);
-  const flags = checkNextMinorConsent(loaded.minor, look.input, context);
+  const ofMinor = checkNextMinorConsent(loaded.minor, look.input, context);
   const stage = await chooseVersion(loaded, look.input.snapshot, sources, context);
   if (stage !== undefined) {
     if (context.purpose.kind === 'run') await obtainLastVersion(stage, start, context);
     const planned = await planStage(stage, start, context);
-    if (planned.plan.steps.length > 0 || !stage.isOptional) return withFlagsAndFaults(planned, flags, left);
+    if (planned.plan.steps.length > 0 || !stage.isOptional) return withConsentsAndFaults(planned, ofMinor, left);
   }
-  return withFlagsAndFaults(await planVersion({ loaded, source: sources.last }, look, start, context), flags, left);
+  return withConsentsAndFaults(
+    await planVersion({ loaded, source: sources.last }, look, start, context),
+    ofMinor,
+    left,
+  );
 }
 
 /** Plans for exactly the version in `loaded`. */
@@ -119,7 +125,7 @@ async function planVersion(
 
   // 4. Judge the machines, before anything is built.
   refuseOlderRelease(loaded, first.input);
-  const { flags: warningFlags, ignoredChecks } = await judgeMachines(loaded, source, first, context);
+  const { consents: ofWarnings, ignoredChecks } = await judgeMachines(loaded, source, first, context);
 
   // 5. Get programs, images and charts.
   const { obtained, look } = await obtainArtifacts(loaded, source, first, context);
@@ -134,18 +140,16 @@ async function planVersion(
   checkWellFormed(answer.plan, new Set(addons.given.keys()));
 
   // 7. Find the harm that needs `--allow`.
-  const rollbackFlags = await checkRollbackConsent(answer.changes, look, context);
-  const addonFlags = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
+  const ofRollback = await checkRollbackConsent(answer.changes, look, context);
+  const ofAddons = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
   const notice = oldPluginNotice(addons.input, lastVersion);
   if (notice !== undefined) context.onProgress(notice);
   sayUnknownNodes(look.input, answer.removals, context);
   const judged = await refuseUnallowed(answer, cluster, snapshot, { ...context, fleet });
   const { plan, workloads, dependents } = judged;
-  const ofMembers = [...removalFlags(answer.removals), ...memberFlags(answer.unstarted)];
+  const ofMembers = [...removalConsents(answer.removals), ...memberConsents(answer.unstarted)];
   const consentsNeeded =
-    context.purpose.kind === 'run'
-      ? []
-      : [...rollbackFlags, ...warningFlags, ...ofMembers, ...addonFlags, ...judged.allow];
+    context.purpose.kind === 'run' ? [] : [...ofRollback, ...ofWarnings, ...ofMembers, ...ofAddons, ...judged.consents];
 
   const addonChanges = [...builtInChanges(answer.plan, snapshot), ...addons.changes];
   const held = heldWork({ ...addons.input, aside, artifacts }, answer);
@@ -155,7 +159,7 @@ async function planVersion(
     ...(answer.keys.length > 0 && { settings: settingsJson(answer.keys) }),
     ...(addonChanges.length > 0 && { addons: addonChanges }),
     ...(held.length > 0 && { held }),
-    allow: consentsNeeded.map(wordOf),
+    allow: consentsNeeded.map(wordsOfConsent),
     ...(workloads !== undefined && { workloads }),
     ...(dependents.length > 0 && { dependents }),
   };
@@ -206,15 +210,10 @@ async function obtainLastVersion(stage: Stage, start: Start, context: PlanContex
   await last.obtain(wanted);
 }
 
-const wordOf = (flag: string): string => flag.replace('--allow ', '');
-
-function withFlagsAndFaults(planned: PlannedCluster, flags: readonly string[], { faults }: LeftDamage): PlannedCluster {
-  const allow = [...flags.map(wordOf), ...(planned.json.allow ?? [])];
-  return {
-    ...planned,
-    consentsNeeded: [...flags, ...planned.consentsNeeded],
-    json: { ...planned.json, allow, ...(faults.length > 0 && { faults }) },
-  };
+function withConsentsAndFaults(planned: PlannedCluster, first: readonly Consent[], left: LeftDamage): PlannedCluster {
+  const { faults } = left;
+  const json = { ...planned.json, ...(faults.length > 0 && { faults }) };
+  return withConsents({ ...planned, json }, [...first, ...planned.consentsNeeded]);
 }
 
 /** Throws what needs no exact release. Asking its kubeadm may take a build of some minutes. */
@@ -257,7 +256,7 @@ function sayUnknownNodes(
 
 /**
  * Runs preflight, and reports the machines that the plan leaves out.
- * Returns the `--allow` flags that a run needs for the warnings.
+ * Returns the consents that a run needs for the warnings.
  */
 async function judgeMachines(
   loaded: LoadedCluster,

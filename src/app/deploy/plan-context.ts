@@ -5,6 +5,7 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { Reach } from '../fleet/fleet.ts';
 import type { BootContext } from '../look/observe-booted.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
+import type { Consent } from '../consents/consents.ts';
 import type { PlanMode } from './plan-mode.ts';
 import type { Attempt } from '../../rules/damage/choose-remedy.ts';
 import type { Diagnosis } from '../damage/diagnose-damage.ts';
@@ -34,8 +35,8 @@ export interface PlanContext extends PlanRequest {
 export interface PlannedCluster extends RunnablePlan {
   readonly loaded: LoadedCluster;
   readonly obtained: ObtainedArtifacts;
-  /** `--allow` flags that `apply` needs for this plan. Empty if the plan will run, because they were given. */
-  readonly consentsNeeded: readonly string[];
+  /** The consents that `apply` needs for this plan. Empty if the plan will run, because they were given. */
+  readonly consentsNeeded: readonly Consent[];
   /** The repairs of earlier plans of the command. */
   readonly repaired?: readonly Attempt[];
   /** The repairs of this plan. */

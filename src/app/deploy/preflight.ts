@@ -30,6 +30,7 @@ import { preflightFindings } from '../../rules/preflight/preflight-rules.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
+import { allowFlags, distinctConsents } from '../consents/consent-words.ts';
 import type { Consent, Purpose } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { Fleet } from '../fleet/fleet.ts';
@@ -158,13 +159,13 @@ function isAllowed({ code, node }: FindingJson, allowed: readonly Consent[]): bo
 
 /** What a plan takes over from a preflight that lets it continue. */
 export interface Passed extends Pick<Judged, 'ignoredChecks'> {
-  readonly flags: readonly string[];
+  readonly consents: readonly Consent[];
 }
 
 /**
  * Returns if the plan may continue. Otherwise throws before any change, with the whole report as its answer. The code
  * is `host-unreachable` if unreachable machines are the only problem, else `refused`.
- * If the plan is only shown, returns the flags that `apply` needs to permit the warnings.
+ * If the plan is only shown, returns the consents that `apply` needs to permit the warnings.
  */
 export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, context: PreflightContext): Promise<Passed> {
   const { purpose, onProgress } = context;
@@ -179,14 +180,14 @@ export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, conte
   const given = purpose.kind === 'preview' ? (purpose.allowed ?? []) : [];
   for (const line of passedWords({ ...judged, warnings: warnings.filter((warning) => !isAllowed(warning, given)) }))
     onProgress(line);
-  return { flags: consents === undefined ? flagsFor(warnings) : [], ignoredChecks: judged.ignoredChecks };
+  return { consents: consents === undefined ? consentsFor(warnings) : [], ignoredChecks: judged.ignoredChecks };
 }
 
 function withMissingFlags(judged: Judged, purpose: Purpose): Passed {
   const { report, warnings, ignoredChecks } = judged;
   const what = `preflight found ${count(warnings.length, 'warning')}`;
-  requireFlags(purpose, { what, flags: flagsFor(warnings), hint: howToGoOn(judged), answer: report });
-  return { flags: [], ignoredChecks };
+  requireFlags(purpose, { what, consents: consentsFor(warnings), hint: howToGoOn(judged), answer: report });
+  return { consents: [], ignoredChecks };
 }
 
 /** Lines about a preflight that lets the plan continue. */
@@ -209,7 +210,7 @@ function passedWords({ report, warnings, isUpgrade }: Judged): readonly string[]
     ...unseen,
     ...(warnings.length === 0
       ? []
-      : [`to continue despite these warnings, apply needs ${flagsFor(warnings).join(' ')}`]),
+      : [`to continue despite these warnings, apply needs ${allowFlags(...consentsFor(warnings))}`]),
     ...(rest.length === 0 ? [] : [`preflight has ${rest.join(' and ')}. To see them, run kubewright apply --check`]),
   ];
 }
@@ -251,19 +252,17 @@ export function howToGoOn({ errors, warnings }: Pick<Judged, 'errors' | 'warning
   const advice = errors.length === 0 ? 'fix the warnings' : 'fix the errors';
   return warnings.length === 0
     ? `${advice} and run the command again`
-    : `${advice}. To continue despite the warnings, add ${flagsFor(warnings).join(' ')}`;
+    : `${advice}. To continue despite the warnings, add ${allowFlags(...consentsFor(warnings))}`;
 }
 
 /** If more nodes than this have a warning, one flag permits it on all nodes. */
 const MOST_FLAGS = 3;
 
-function flagsFor(warnings: readonly FindingJson[]): readonly string[] {
+function consentsFor(warnings: readonly FindingJson[]): readonly Consent[] {
   const isOnMany = (code: string): boolean => warnings.filter((warning) => warning.code === code).length > MOST_FLAGS;
-  return [
-    ...new Set(
-      warnings.map(({ code, node }) => `--allow ${code}${node === undefined || isOnMany(code) ? '' : `=${node}`}`),
-    ),
-  ];
+  return distinctConsents(
+    warnings.map(({ code, node }) => (node === undefined || isOnMany(code) ? { code } : { code, node })),
+  );
 }
 
 /** An audit log may have to be read. */

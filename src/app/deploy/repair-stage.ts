@@ -17,7 +17,7 @@ import { chooseRemedy, type Attempt } from '../../rules/damage/choose-remedy.ts'
 import { COSTLY_REPAIR } from '../../rules/damage/costs.ts';
 import { allowedIn } from '../consents/consents.ts';
 import { LeftDamage } from './left-damage.ts';
-import { wordsOfConsent } from '../consents/consent-words.ts';
+import { distinctConsents, wordsOfConsent } from '../consents/consent-words.ts';
 
 /** What follows from the search for damage. */
 export type RepairStage =
@@ -168,12 +168,13 @@ function plannedOf(
   const { cluster, snapshot } = look.input;
   checkWellFormed(plan, new Set(look.secrets.keys()));
   const needed = context.purpose.kind === 'run' ? [] : attempts.flatMap(({ damage }) => damage.allow ?? []);
-  const allow = [...new Set(needed.map(({ code, name }) => `${code}=${name}`))];
+  const consentsNeeded = distinctConsents(needed.map(({ code, name }) => ({ code, node: name })));
+  const allow = consentsNeeded.map(wordsOfConsent);
   return {
     ...runnableFor(cluster, snapshot),
     ...{ ...rest, fleet: look.fleet, plan, snapshot, refused: [], given: look.secrets },
     json: { ...toJson(cluster.wide.name, plan), isRepair: true, faults: faultsOf(damages), allow },
-    consentsNeeded: allow.map((word) => `--allow ${word}`),
+    consentsNeeded,
     artifacts: filesOf(rest.obtained),
     repaired: repairedIn(context.mode),
     attempts,

@@ -6,7 +6,8 @@ import { minorsBetween } from '../../model/kubernetes-version.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
 import { rollbackIn, type Change } from '../../planners/changes/change.ts';
-import { allowedIn } from '../consents/consents.ts';
+import { allowFlags } from '../consents/consent-words.ts';
+import { allowedIn, type Consent } from '../consents/consents.ts';
 import { requireFlags } from '../consents/missing-consents.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 import type { Look } from './look-for-plan.ts';
@@ -16,17 +17,18 @@ import type { PlanContext } from './plan-context.ts';
 const TIMEOUT_MS = 600_000;
 const SHOWN = 50;
 
-/** Reports what a rollback would lose. Returns the flag that it needs, and rejects a run without that flag. */
+/** Reports what a rollback would lose. Returns the consent that it needs, and rejects a run without it. */
 export async function checkRollbackConsent(
   changes: readonly Change[],
   look: Look,
   context: PlanContext,
-): Promise<readonly string[]> {
+): Promise<readonly Consent[]> {
   const rollback = rollbackIn(changes);
   if (rollback === undefined) return [];
   const { purpose, onProgress } = context;
   const details = lossLines(await findLosses(look, context));
-  const flag = `--allow downgrade${details.length === 0 ? '' : '=objects'}`;
+  const consent = { code: 'downgrade', ...(details.length > 0 && { node: 'objects' }) };
+  const flag = allowFlags(consent);
   const what = `this plan rolls ${rollback.from === rollback.to ? 'etcd back for' : 'back to'} Kubernetes ${rollback.to}`;
   const isAllowed = allowedIn(purpose).some(
     ({ code, node }) => code === 'downgrade' && (node === 'objects' || (node === undefined && details.length === 0)),
@@ -35,11 +37,11 @@ export async function checkRollbackConsent(
     requireFlags(purpose, {
       what,
       details,
-      flags: [flag],
+      consents: [consent],
       hint: `check spec.kubernetes.version. To roll back, take a backup and add ${flag}`,
     });
   else for (const line of [isAllowed ? what : `${what}; apply needs ${flag}`, ...details]) onProgress(line);
-  return [flag];
+  return [consent];
 }
 
 type Losses = Observed<readonly string[]> | undefined;

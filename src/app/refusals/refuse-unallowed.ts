@@ -6,7 +6,7 @@ import type { SettleContext } from '../look/observe-settled.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { judgeWorkloads, type JudgedPlan } from '../workloads/judge-workloads.ts';
 import { refuseRejectedPods } from './refuse-rejected-pods.ts';
-import { judgeDependents, dependentFlags } from '../workloads/judge-dependents.ts';
+import { judgeDependents, dependentConsents } from '../workloads/judge-dependents.ts';
 import type { DependentJson } from '../../contract/plan.ts';
 
 /** Rejects what the user has not allowed, and what pods prevent. */
@@ -29,6 +29,6 @@ export async function refuseUnallowed(
   return {
     ...judged,
     dependents,
-    allow: purpose.kind === 'run' ? [] : [...judged.allow, ...dependentFlags(dependents)],
+    consents: purpose.kind === 'run' ? [] : [...judged.consents, ...dependentConsents(dependents)],
   };
 }

@@ -2,8 +2,9 @@ import { releaseListJson, type ReleaseJson, type ReleaseListJson } from '../../c
 import type { StatusJson } from '../../contract/status.ts';
 import { isForNewClusters, minorOf, minors } from '../../catalogue/catalogue.ts';
 import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
+import { allowFlags } from '../consents/consent-words.ts';
 import { isCached, type AvailableReleases } from './available-releases.ts';
-import { nextMinorFlag } from '../consents/next-minor-consent.ts';
+import { nextMinorConsent } from '../consents/next-minor-consent.ts';
 
 /** Upstream maintains the newest minor versions only (Kubernetes, "Version Skew Policy"). */
 const MAINTAINED = 3;
@@ -66,7 +67,7 @@ const isTooNew = (version: string): boolean => minorsBetween(`${minors.at(-1)?.m
 
 function whyUnsupported(version: string, newest: string): string | undefined {
   const minor = minorOf(version);
-  if (minor?.presumedFrom !== undefined) return `needs ${nextMinorFlag(minor)}`;
+  if (minor?.presumedFrom !== undefined) return `needs ${allowFlags(nextMinorConsent(minor))}`;
   if (minor === undefined)
     return isTooNew(version) ? 'needs a newer kubewright' : 'kubewright does not support this minor version';
   if (!isForNewClusters(version)) return 'kubewright only adopts and upgrades it';

@@ -1,4 +1,5 @@
-import type { Purpose } from '../consents/consents.ts';
+import { allowFlags, distinctConsents } from '../consents/consent-words.ts';
+import type { Consent, Purpose } from '../consents/consents.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { searchAddresses } from '../look/search-addresses.ts';
 import type { DependentJson } from '../../contract/plan.ts';
@@ -47,9 +48,8 @@ export async function judgeDependents(planned: Planned, context: SettleContext):
   return dependents;
 }
 
-export const dependentFlags = (dependents: readonly DependentJson[]): readonly string[] => [
-  ...new Set(dependents.flatMap(({ allow }) => (allow === undefined ? [] : [`--allow ${allow}`]))),
-];
+export const dependentConsents = (dependents: readonly DependentJson[]): readonly Consent[] =>
+  distinctConsents(dependents.flatMap(({ node, allow }) => (allow === undefined ? [] : [{ code: DEPENDENTS, node }])));
 
 /** An address stays if a node of the file has it. That of a control plane must also keep its API server. */
 function lostAddresses({ node, role, abandoned }: Removal, { cluster, snapshot }: Planned): readonly string[] {
@@ -84,10 +84,11 @@ function checkAllowed(dependents: readonly DependentJson[], purpose: Purpose): v
   const open = dependents.filter(({ node, allow }) => allow !== undefined && !isAllowed(node));
   if (open.length === 0) return;
   const nodes = nameRanges([...new Set(open.map(({ node }) => node))]);
+  const consents = dependentConsents(open);
   requireFlags(purpose, {
     what: `the cluster may depend on ${nodes}`,
-    flags: dependentFlags(open),
+    consents,
     details: open.map(({ node, object, why }) => `${node}: ${object} ${why}`),
-    hint: `fix what is listed (for the network plugin, see ${PLUGIN_REPAIR}), or add ${dependentFlags(open).join(' ')}`,
+    hint: `fix what is listed (for the network plugin, see ${PLUGIN_REPAIR}), or add ${allowFlags(...consents)}`,
   });
 }

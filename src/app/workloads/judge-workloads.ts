@@ -14,7 +14,8 @@ import { DEFAULT_DRAIN } from '../../model/rollout.ts';
 import type { HostId } from '../../plan/plan.ts';
 import type { DeployPlan, DeployStep } from '../../planners/board/step-types.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
-import { checkWorkloadConsents, workloadFlags } from '../consents/workload-consents.ts';
+import type { Consent } from '../consents/consents.ts';
+import { checkWorkloadConsents, workloadConsents } from '../consents/workload-consents.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { maintenanceOf } from './maintenance-of.ts';
 import { rebootEdits } from './reboot-edits.ts';
@@ -35,8 +36,8 @@ export interface JudgedPlan {
   readonly plan: DeployPlan;
   /** For the plan's JSON. Undefined if the plan concerns no pod. */
   readonly workloads: PlanJson['workloads'];
-  /** `--allow` flags that a run needs. Empty if the plan will run, because they were given. */
-  readonly allow: readonly string[];
+  /** The consents that a run needs. Empty if the plan will run, because they were given. */
+  readonly consents: readonly Consent[];
 }
 
 type Context = Pick<SettleContext, 'fleet' | 'signal' | 'purpose' | 'onProgress'>;
@@ -52,7 +53,7 @@ export async function judgeWorkloads(
   context: Context,
 ): Promise<JudgedPlan> {
   const { fleet, purpose } = context;
-  const unjudged = { plan, workloads: undefined, allow: [] };
+  const unjudged = { plan, workloads: undefined, consents: [] };
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const host = seen && fleet.get(seen.via);
   if (seen === undefined || host === undefined) return unjudged;
@@ -87,7 +88,7 @@ export async function judgeWorkloads(
   return {
     plan: withExpectedLosses(withUnmanaged(split, verdicts), verdicts),
     workloads: workloads.length === 0 ? undefined : workloads,
-    allow: purpose.kind === 'run' ? [] : workloadFlags(workloads),
+    consents: purpose.kind === 'run' ? [] : workloadConsents(workloads),
   };
 }
 

@@ -21,7 +21,7 @@ function outsideCode(text: string): readonly string[] {
 }
 
 it('has the summary and the folded steps, without colours or wrapped lines', async () => {
-  const { exitCode, stdout } = await markdown({ consentsNeeded: ['--allow swap-on=cp-1'] }, '--exit-code');
+  const { exitCode, stdout } = await markdown({ consentsNeeded: [{ code: 'swap-on', node: 'cp-1' }] }, '--exit-code');
   expect(exitCode).toBe(7);
   expect(stdout).toContain(
     '```text\ncluster demo: 2 steps on 1 node\n  cp-1         prepare the machine; create the cluster\n' +
@@ -59,7 +59,7 @@ it.each(['```', '````\n```\n</details><img src=x> @team', 'a\r```\r# forged', '\
         why: words,
         actions: [{ kind: 'file', role: 'goal', title: words, command: words, file }],
       } as const;
-      return { steps: [step], refused: [{ id: words, why: words }], consentsNeeded: [words] };
+      return { steps: [step], refused: [{ id: words, why: words }], consentsNeeded: [{ code: words }] };
     };
     expect(outsideCode((await markdown(worldOf(text))).stdout)).toEqual(
       outsideCode((await markdown(worldOf('plain'))).stdout),

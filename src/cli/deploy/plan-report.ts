@@ -3,6 +3,7 @@ import type { PlanReport } from '../../contract/page.ts';
 import { deadWords, fileWords, sourceFlagWords, untilWords } from '../flags/flags.ts';
 import { hostKeysWords, sudoWords } from '../flags/login-flags.ts';
 import { refusedLines } from '../run/skipped-steps.ts';
+import { allowFlags } from '../../app/consents/consent-words.ts';
 import { ownValuesOf, summaryViewOf, type DeployFlags } from './with-deployment.ts';
 
 /** A plan for the page. */
@@ -19,7 +20,7 @@ export function planReportOf(planned: PlannedCluster, flags: DeployFlags): PlanR
 
 /** The command line that runs a plan. */
 export function applyWords({ consentsNeeded }: PlannedCluster, flags: DeployFlags): string {
-  return `kubewright apply${deployWords(flags)}${consentsNeeded.map((flag) => ` ${flag}`).join('')}`;
+  return `kubewright apply${deployWords(flags)}${consentsNeeded.map((consent) => ` ${allowFlags(consent)}`).join('')}`;
 }
 
 /** The flags that `plan` and `apply` share, as part of a command line. */

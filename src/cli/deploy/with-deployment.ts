@@ -1,3 +1,4 @@
+import { allowFlags } from '../../app/consents/consent-words.ts';
 import { deployOperation, type DeployRequest } from '../../app/deploy/deploy-operation.ts';
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
 import type { ClusterFileOptions, LoadedCluster } from '../../app/files/cluster-file.ts';
@@ -61,5 +62,8 @@ export function summaryViewOf({
   snapshot: { cluster },
   consentsNeeded,
 }: PlannedCluster): Pick<SummaryView, 'members' | 'consents'> {
-  return { members: cluster.state === 'known' ? Object.keys(cluster.value.nodes) : [], consents: consentsNeeded };
+  return {
+    members: cluster.state === 'known' ? Object.keys(cluster.value.nodes) : [],
+    consents: consentsNeeded.map((consent) => allowFlags(consent)),
+  };
 }

@@ -1,3 +1,4 @@
+import type { Consent } from '../../app/consents/consents.ts';
 import type { ApplyContext, ApplyOutcome } from '../../app/run/apply-cluster.ts';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
@@ -22,7 +23,7 @@ export interface PlannedWorld {
   readonly texts?: PlanJson['texts'];
   readonly refused?: readonly { readonly id: string; readonly hostId?: string; readonly why: string }[];
   readonly warnings?: readonly string[];
-  readonly consentsNeeded?: readonly string[];
+  readonly consentsNeeded?: readonly Consent[];
   readonly newLock?: PlannedCluster['newLock'];
   readonly plugin?: 'flannel' | 'none';
   /** Findings of the checks after the run. */

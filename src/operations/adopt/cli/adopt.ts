@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { artifactNarrator } from '../../../app/artifacts/artifact-narrator.ts';
+import { allowFlags } from '../../../app/consents/consent-words.ts';
 import { PREVIEW, type Consent } from '../../../app/consents/consents.ts';
 import { deployOperation } from '../../../app/deploy/deploy-operation.ts';
 import { writeNewClusterFile } from '../../../app/files/write-new-cluster-file.ts';
@@ -111,18 +112,14 @@ async function withAdoptedFleet(
 async function check(context: CliContext, flags: AdoptFlags): Promise<void> {
   refuseEndRun(flags, '--check');
   await withAdoptedFleet(context, flags, { onlyLooks: true, secrets: false }, async ({ loaded, fleet }) => {
-    const {
-      report,
-      isConverted,
-      flags: needed,
-    } = await (
+    const { report, isConverted, consents } = await (
       await context.verbs.adopt()
     ).checkAdoption(loaded, settleContextOf(context, fleet, PREVIEW), flags.allow ?? []);
     const hasErrors = report.findings.some(({ severity }) => severity === 'error');
     answer(context.terminal, { ...report, ok: !hasErrors }, renderReport);
     const next = isConverted
       ? `kubewright adopt --finish${fileWords(flags.file)}${sudoWords(flags)}, or --undo`
-      : `run the command without --check${needed.length === 0 ? '' : `, and with ${needed.join(' ')}`}`;
+      : `run the command without --check${consents.length === 0 ? '' : `, and with ${allowFlags(...consents)}`}`;
     say(context.terminal, `next: ${hasErrors ? 'fix the errors, and check again' : next}`);
     exitWith(context, hasErrors ? exitCodes.refused : exitCodes.ok);
   });

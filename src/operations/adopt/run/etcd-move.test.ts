@@ -95,8 +95,8 @@ describe('etcd on three other machines', async () => {
   const loaded = await completedFile(before);
 
   it('needs its own consent, and says what is left to do', async () => {
-    const { report, flags } = await checkOn(before);
-    expect(flags).toEqual(['--allow move-etcd']);
+    const { report, consents } = await checkOn(before);
+    expect(consents).toEqual([{ code: 'move-etcd' }]);
     const evidence = report.findings.find(({ code }) => code === 'move-etcd')?.evidence.join('\n');
     expect(evidence).toMatch(
       /cp-1 gets a new member[^]*the member etcd3 \(https:\/\/10.0.0.33:2380\) is removed[^]*Stop etcd there/,
@@ -122,7 +122,7 @@ describe('etcd on three other machines', async () => {
     powerUp(world);
     const learner = world.cluster?.members.find(({ isLearner }) => isLearner);
     expect(learner?.name).toBe('cp-2');
-    expect((await checkOn(world, loaded)).flags).toContain('--allow move-etcd');
+    expect((await checkOn(world, loaded)).consents).toContainEqual({ code: 'move-etcd' });
     expect(await moved(world, loaded)).toEqual([]);
     expect(world.machine('cp-2').etcdMemberId).not.toBe(learner?.id);
   });
@@ -140,7 +140,7 @@ it.each<[string, EtcdPlaces]>([
 });
 
 it('names the pause if the only member is on a control plane', async () => {
-  expect((await checkOn(worldWith({ members: ['cp-1'] }))).flags).toContain('--allow api-pause');
+  expect((await checkOn(worldWith({ members: ['cp-1'] }))).consents).toContainEqual({ code: 'api-pause' });
 });
 
 it('lists what prevents a move', async () => {

@@ -187,5 +187,5 @@ it("adopt keeps none of Kubespray's defaults from the file if the cluster has ot
 it("neither import nor adopt asks for an --allow with Kubespray's defaults", async () => {
   const { report } = await importWith({});
   expect(report).not.toContain('--allow');
-  expect((await checkOn(world)).flags).toEqual([]);
+  expect((await checkOn(world)).consents).toEqual([]);
 });

@@ -1,3 +1,4 @@
+import { allowFlags, wordsOfConsent } from '../../../app/consents/consent-words.ts';
 import type { ReportJson } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { hasMovedEtcd } from '../../../facts/adoption/adoption-record.ts';
@@ -61,7 +62,7 @@ export async function planClusterAdoption(given: LoadedCluster, context: PlanReq
   };
 }
 
-async function passed({ loaded, report, flags }: AdoptionCheck, { purpose }: PlanRequest): Promise<LoadedCluster> {
+async function passed({ loaded, report, consents }: AdoptionCheck, { purpose }: PlanRequest): Promise<LoadedCluster> {
   const errors = report.findings.filter(({ severity }) => severity === 'error');
   if (errors.length > 0 || loaded === undefined)
     throw new AppError(
@@ -72,9 +73,9 @@ async function passed({ loaded, report, flags }: AdoptionCheck, { purpose }: Pla
         answer: report,
       },
     );
-  if (flags.length > 0 && purpose.kind === 'run' && (await purpose.consents.ask?.(report)) !== true)
+  if (consents.length > 0 && purpose.kind === 'run' && (await purpose.consents.ask?.(report)) !== true)
     throw new AppError('refused', 'the adoption has warnings; nothing was changed', {
-      hint: `to continue despite them, add ${flags.join(' ')}`,
+      hint: `to continue despite them, add ${allowFlags(...consents)}`,
       answer: report,
     });
   return loaded;
@@ -118,10 +119,10 @@ async function planWith(
       hint: 'fix the first one, then run the command again',
     });
   checkWellFormed(plan, new Set(given.keys()));
-  const consentsNeeded = context.purpose.kind === 'run' ? [] : check.flags;
+  const consentsNeeded = context.purpose.kind === 'run' ? [] : check.consents;
   const json = {
     ...toJson(cluster.wide.name, plan),
-    allow: consentsNeeded.map((flag) => flag.replace('--allow ', '')),
+    allow: consentsNeeded.map(wordsOfConsent),
   };
   return {
     ...runnableFor(cluster, snapshot),

@@ -1,4 +1,5 @@
-import { unallowedOf, workloadFlags } from '../../../app/consents/workload-consents.ts';
+import { allowFlags, wordsOfConsent } from '../../../app/consents/consent-words.ts';
+import { unallowedOf, workloadConsents } from '../../../app/consents/workload-consents.ts';
 import { kubeletSettingsOf } from '../../../app/deploy/kubelet-settings-of.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import { observeHost } from '../../../app/look/observe-fleet.ts';
@@ -188,16 +189,16 @@ async function runnable(
 ): Promise<RunnablePlan> {
   const { fleet, purpose, signal, onProgress } = context;
   checkWellFormed(drafted);
-  const { plan, workloads, allow } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
+  const { plan, workloads, consents } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
   const missing =
-    purpose.kind === 'preview' ? workloadFlags(unallowedOf(workloads ?? [], purpose.allowed ?? [])) : allow;
-  if (missing.length > 0) onProgress(`a run needs ${missing.join(' ')}`);
+    purpose.kind === 'preview' ? workloadConsents(unallowedOf(workloads ?? [], purpose.allowed ?? [])) : consents;
+  if (missing.length > 0) onProgress(`a run needs ${allowFlags(...missing)}`);
   const asked = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
   if (asked !== undefined && purpose.kind !== 'preview') await refuseRejectedPods(plan, asked, signal);
   const json = {
     ...toJson(cluster.wide.name, plan),
     ...(workloads !== undefined && { workloads }),
-    allow: allow.map((flag) => flag.replace('--allow ', '')),
+    allow: consents.map(wordsOfConsent),
   };
   return { ...runnableFor(cluster, snapshot), fleet, plan, json, refused: [], snapshot, artifacts: new Map() };
 }

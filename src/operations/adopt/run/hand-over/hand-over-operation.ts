@@ -1,5 +1,6 @@
 import { lookAtAll } from '../../../../adoptable/run/look-for-adoption.ts';
 import { artifactNarrator } from '../../../../app/artifacts/artifact-narrator.ts';
+import { withConsents } from '../../../../app/deploy/with-consents.ts';
 import { checkAddonConsents, type AddonConsent } from '../../../../app/consents/addon-consents.ts';
 import { deployOperation, type DeployRequest, type DeployVerbs } from '../../../../app/deploy/deploy-operation.ts';
 import type { PlanRequest, PlannedCluster } from '../../../../app/deploy/plan-context.ts';
@@ -98,9 +99,8 @@ async function withText(loaded: LoadedCluster, text: string, signal: AbortSignal
 function checked(planned: PlannedCluster, names: readonly string[], context: PlanRequest): PlannedCluster {
   const { json } = planned;
   refuseOtherChanges(json, names);
-  const flags = checkAddonConsents(consentsForEffects(json.addons ?? []), context.purpose, context.onProgress);
-  const allow = [...(json.allow ?? []), ...flags.map((flag) => flag.replace('--allow ', ''))];
-  return { ...planned, consentsNeeded: [...planned.consentsNeeded, ...flags], json: { ...json, allow } };
+  const consents = checkAddonConsents(consentsForEffects(json.addons ?? []), context.purpose, context.onProgress);
+  return withConsents(planned, [...planned.consentsNeeded, ...consents]);
 }
 
 function withoutSteps(loaded: LoadedCluster, snapshot: Snapshot): PlannedCluster {

@@ -1,5 +1,6 @@
+import { withConsents } from '../../../../app/deploy/with-consents.ts';
 import type { Purpose } from '../../../../app/consents/consents.ts';
-import { checkWorkloadConsents, workloadFlags } from '../../../../app/consents/workload-consents.ts';
+import { checkWorkloadConsents, workloadConsents } from '../../../../app/consents/workload-consents.ts';
 import type { PlannedCluster } from '../../../../app/deploy/plan-context.ts';
 import { workloadsJson } from '../../../../app/workloads/workloads-json.ts';
 import type { NodeWorkloadsJson } from '../../../../contract/workloads.ts';
@@ -27,13 +28,8 @@ export function judgeRestoredWorkloads(
   return (planned) => {
     const workloads = judge(bareAmong([...addresses.keys()], planned.snapshot));
     if (workloads.length === 0) return planned;
-    const flags = purpose.kind === 'run' ? [] : workloadFlags(workloads);
-    const { json, consentsNeeded } = planned;
-    const allow = [...(json.allow ?? []), ...flags.map((flag) => flag.replace('--allow ', ''))];
-    return {
-      ...planned,
-      consentsNeeded: [...consentsNeeded, ...flags],
-      json: { ...json, allow, workloads: [...workloads, ...(json.workloads ?? [])] },
-    };
+    const consents = purpose.kind === 'run' ? [] : workloadConsents(workloads);
+    const json = { ...planned.json, workloads: [...workloads, ...(planned.json.workloads ?? [])] };
+    return withConsents({ ...planned, json }, [...planned.consentsNeeded, ...consents]);
   };
 }
