@@ -21,7 +21,6 @@ import { addonActions } from '../../src/addons/plan/addon-actions.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { HELM } from '../../src/shell/addon-shell.ts';
 import { API_ACCESS } from '../../src/shell/api-requests.ts';
-import { pollUntil } from '../../src/util/poll.ts';
 import { ALL_FEATURES } from '../../src/model/features.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { EC_KEY, openssl } from '../lab-support/openssl.ts';
@@ -243,6 +242,7 @@ export class AddonBench {
     killWhen?: KillWhen,
     everyMs = 20,
   ): Promise<StepResult> {
+    const { daemons } = this.#local;
     let output = '';
     for (const actions of steps) {
       const { script, inputs } = compileActions(actions);
@@ -258,14 +258,14 @@ export class AddonBench {
       child.stdout.setEncoding('utf8').on('data', (text: string) => void (output += text));
       const closed = once(child, 'close') as Promise<[number | null]>;
       if (killWhen !== undefined) {
-        await pollUntil(async () => child.exitCode !== null || (await killWhen(output)) || undefined, {
+        await daemons.pollUntil(async () => child.exitCode !== null || (await killWhen(output)) || undefined, {
           what: 'the moment for the kill',
           deadlineMs: 200_000,
           everyMs,
         });
         if (child.exitCode === null) process.kill(-child.pid!, 'SIGKILL');
       }
-      const [exitCode] = await closed;
+      const [exitCode] = await daemons.during(() => closed);
       if (exitCode !== 0) return { exitCode, output };
     }
     return { exitCode: 0, output };

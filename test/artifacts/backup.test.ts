@@ -1,4 +1,3 @@
-import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -27,16 +26,16 @@ import { etcdctl } from '../../src/shell/kubectl.ts';
 import { PIDS_SHELL } from '../../src/shell/pod-processes.ts';
 import { AGE, STATE_DIR, UPLOAD_LOGIN } from '../../src/shell/remote-paths.ts';
 import { SNAPSHOT_SHELL } from '../../src/shell/snapshot-shell.ts';
-import { pollUntil } from '../../src/util/poll.ts';
 import { RUNNING, certify, fleetOf, kubernetesOf, writeKeys } from '../lab-support/node-with-etcd.ts';
 import { program, startHostBench, type HostBench } from '../protocol/host-bench.ts';
+import { Daemons } from '../lab-support/daemons.ts';
 
 const { signal } = new AbortController();
 const KEYS = 6;
 
+const daemons = new Daemons();
 let bench: HostBench;
 let opened: OpenSshHosts & { readonly host: Host };
-let etcd: ChildProcess;
 let programs: { readonly etcd: string; readonly etcdctl: string; readonly etcdutl: string };
 let age: string;
 let port: number;
@@ -68,13 +67,12 @@ beforeAll(async () => {
       'client-cert-auth': 'true',
     },
   };
-  etcd = spawn(
+  daemons.start(
     programs.etcd,
     Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
-    { stdio: 'ignore' },
   );
   opened = bench.open();
-  await pollUntil(
+  await daemons.pollUntil(
     async () =>
       (await onNode(`${etcdctl('endpoint', 'health')} > /dev/null 2>&1 && echo yes; :`)) === '' ? undefined : true,
     { what: 'etcd', deadlineMs: 60_000 },
@@ -86,11 +84,12 @@ beforeAll(async () => {
   );
 });
 
-afterAll(async () => {
-  etcd.kill('SIGKILL');
-  await opened[Symbol.asyncDispose]();
-  await bench.close();
-});
+afterAll(() =>
+  daemons.stopAll(async () => {
+    await opened[Symbol.asyncDispose]();
+    await bench.close();
+  }),
+);
 
 /** Runs a script on the machine with the paths and the port of this test. */
 function onNode(script: string): Promise<string> {

@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
@@ -17,9 +16,9 @@ import { runtimeFiles } from '../../src/planners/files/runtime.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { loadCluster } from '../../src/spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../src/spec/testing/cluster-texts.ts';
-import { pollUntil } from '../../src/util/poll.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { selfSigned } from '../lab-support/openssl.ts';
+import { Daemons } from '../lab-support/daemons.ts';
 
 const scratch = scratchDirectory();
 
@@ -65,15 +64,15 @@ snapshotter = 'native'\n[plugins.'io.containerd.cri.v1.runtime'.cni]\nconf_dir =
   const artifacts = await ensureArtifacts(release('1.36.3'), ['containerd', 'ctr', 'crictl'], {
     signal: new AbortController().signal,
   });
-  const runtime = spawn(artifacts.get('containerd')!.path, ['-c', top + CONTAINERD_CONFIG], { stdio: 'ignore' });
-  const ended = once(runtime, 'exit');
-  onTestFinished(async () => void (runtime.kill(), await ended));
+  const daemons = new Daemons();
+  const runtime = daemons.start(artifacts.get('containerd')!.path, ['-c', top + CONTAINERD_CONFIG]);
+  onTestFinished(() => runtime.stop('SIGTERM').then(() => daemons.stopAll()));
   const plugins = async (): Promise<string | undefined> =>
     (await runProgram(artifacts.get('ctr')!.path, ['-a', socket, 'plugins', 'ls'], { expect: 'any' })).stdout ||
     undefined;
   return {
     isServing: new RegExp(SERVING_LINE, 'm').test(
-      await pollUntil(plugins, { what: 'containerd to answer', deadlineMs: 60_000 }),
+      await daemons.pollUntil(plugins, { what: 'containerd to answer', deadlineMs: 60_000 }),
     ),
     crictl: (...words: readonly string[]) =>
       runProgram(

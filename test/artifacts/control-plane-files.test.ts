@@ -1,8 +1,6 @@
 import { execFile } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
@@ -11,7 +9,6 @@ import { issueLogin } from '../../src/app/kubeconfigs/issue-login.ts';
 import { ADMIN_CONF } from '../../src/facts/kubernetes-paths.ts';
 import { FILE_FLAGS } from '../../src/model/control-plane-files.ts';
 import { readFiles } from '../../src/spec/files/read-files.ts';
-import { pollUntil } from '../../src/util/poll.ts';
 import { authenticationFor, startOidcServer, type OidcServer } from '../lab-support/oidc-server.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { RSA_KEY, selfSigned } from '../lab-support/openssl.ts';
@@ -121,13 +118,13 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await local.remove();
   await oidc[Symbol.asyncDispose]();
+  await local.remove();
 });
 
 it('a real API server takes the login of a real identity provider with a private CA, and audits it', async () => {
   const header = `Authorization: Bearer ${await oidc.login('alice')}`;
-  const user = await pollUntil(
+  const user = await local.daemons.pollUntil(
     () => whoIs('-H', header).then((answer) => (answer.endsWith('201') ? answer : undefined)),
     { what: 'the login', deadlineMs: 60_000, everyMs: 500 },
   );
@@ -184,8 +181,8 @@ it('ends at its start with a broken file, and says why', async () => {
       'secure-port': local.ports.manager,
       ...install({ authentication: { ...authenticationFor(oidc), jwts: [] } }),
     },
-    { messages: 'pipe' },
+    { mayEnd: true },
   );
-  const [said, [exitCode]] = await Promise.all([text(broken.stderr!), once(broken, 'exit')]);
-  expect([exitCode, said]).toEqual([1, expect.stringContaining('jwts')]);
+  const { exitCode, messages } = await broken.ended;
+  expect([exitCode, messages]).toEqual([1, expect.stringContaining('jwts')]);
 });

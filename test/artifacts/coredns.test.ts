@@ -34,8 +34,8 @@ const field = (object: string, path: string): string => system('get', object, '-
 const corefile = (): string => field('configmap/coredns', '.data.Corefile');
 const CONTAINER = '.spec.template.spec.containers[0]';
 
-function run(action: Action, more: Readonly<Record<string, string>> = {}): void {
-  const { exitCode, output } = local.run(action, { ...values, ...more });
+async function run(action: Action, more: Readonly<Record<string, string>> = {}): Promise<void> {
+  const { exitCode, output } = await local.run(action, { ...values, ...more });
   expect(exitCode, output).toBe(0);
 }
 
@@ -53,14 +53,14 @@ beforeAll(async () => {
 
 afterAll(() => local.remove());
 
-it("creates kubeadm's CoreDNS at another address, with the Corefile that plans expect", () => {
-  run({ kind: 'kubeadm-addon', addon: 'coredns', config });
-  run({ kind: 'dns-address', address: '10.96.0.3', config });
+it("creates kubeadm's CoreDNS at another address, with the Corefile that plans expect", async () => {
+  await run({ kind: 'kubeadm-addon', addon: 'coredns', config });
+  await run({ kind: 'dns-address', address: '10.96.0.3', config });
   expect(field('service/kube-dns', '.spec.clusterIP')).toBe('10.96.0.3');
   expect(corefile()).toBe(defaultCorefile('corp.local'));
 });
 
-it('keeps replicas, resources and volumes when it applies its own changes, repairs CoreDNS or upgrades it', () => {
+it('keeps replicas, resources and volumes when it applies its own changes, repairs CoreDNS or upgrades it', async () => {
   const template = {
     spec: {
       volumes: [{ name: 'zones', emptyDir: {} }],
@@ -71,7 +71,7 @@ it('keeps replicas, resources and volumes when it applies its own changes, repai
   const objects =
     'apiVersion: apps/v1\nkind: Deployment\n' +
     'metadata: { name: coredns, namespace: kube-system }\nspec:\n  replicas: 2\n';
-  run(
+  await run(
     {
       kind: 'objects',
       title: 'spread',
@@ -82,7 +82,7 @@ it('keeps replicas, resources and volumes when it applies its own changes, repai
     { objects },
   );
   system('delete', 'serviceaccount/coredns');
-  run({ kind: 'kubeadm-addon', addon: 'coredns', dnsAddress: '10.96.0.3', config });
+  await run({ kind: 'kubeadm-addon', addon: 'coredns', dnsAddress: '10.96.0.3', config });
   const upgrade = upgradeCoreDns(config, 'coredns:next')
     .replaceAll(ADMIN_CONF, local.root.at(ADMIN_CONF))
     .replaceAll('/run/kubewright', local.root.at('run'));
@@ -99,8 +99,8 @@ it('keeps replicas, resources and volumes when it applies its own changes, repai
   expect(field('serviceaccount/coredns', '.metadata.name')).toBe('coredns');
 });
 
-it('changes the Corefile and the resources, and puts both back if a new pod ends again and again', () => {
-  const change = (extraPlugins: string, memory: string, isProven: boolean) => {
+it('changes the Corefile and the resources, and puts both back if a new pod ends again and again', async () => {
+  const change = async (extraPlugins: string, memory: string, isProven: boolean) => {
     const was = corefile();
     const { text } = corefileWith(was, { extraPlugins: extraPlugins as ClusterScoped<string> }) as {
       readonly text: string;
@@ -118,9 +118,9 @@ it('changes the Corefile and the resources, and puts both back if a new pod ends
       fields: 'resources',
       isProven,
     };
-    return { text, ...local.run(action, { corefile: text, patch }) };
+    return { text, ...(await local.run(action, { corefile: text, patch })) };
   };
-  const first = change('log . "\\" $HOME é {remote}"\n\t# a tab', '1024Mi', false);
+  const first = await change('log . "\\" $HOME é {remote}"\n\t# a tab', '1024Mi', false);
   expect(first.exitCode, first.output).toBe(0);
   expect([corefile(), field('deployment/coredns', `${CONTAINER}.resources`)]).toEqual([
     first.text,

@@ -113,10 +113,10 @@ it.each([
   ['stop', 1, false, true, /^pod default\/stop-db on stop: The disruption budget stop-db needs/m],
   ['leave', 0, true, true, /^kubewright: warning: going on despite pod default\/leave-db/m],
   ['delete', 0, true, false, /^kubewright: warning: deleting pod default\/delete-db/m],
-] as const)('podsThatStay: %s', (...[podsThatStay, exitCode, staysCordoned, stays, words]) => {
+] as const)('podsThatStay: %s', async (...[podsThatStay, exitCode, staysCordoned, stays, words]) => {
   create(node(podsThatStay));
   createProtected(`${podsThatStay}-db`);
-  const ran = local.run(drain(podsThatStay, { timeoutSeconds: 2, podsThatStay }));
+  const ran = await local.run(drain(podsThatStay, { timeoutSeconds: 2, podsThatStay }));
   expect(ran.output).toMatch(words);
   expect([ran.exitCode, isCordoned(podsThatStay), exists(`pod/${podsThatStay}-db`)]).toEqual([
     exitCode,
@@ -125,11 +125,11 @@ it.each([
   ]);
 });
 
-it('a drain can leave CoreDNS and metrics-server on the last node that takes them', () => {
+it('a drain can leave CoreDNS and metrics-server on the last node that takes them', async () => {
   create(node('last'), pod('last-web'), pod('last-dns', { labels: { 'k8s-app': 'kube-dns' } }));
   createProtected('last-metrics');
   local.kubectl('label', 'pod', 'last-metrics', 'k8s-app=metrics-server');
-  expect(local.run({ ...drain('last', { timeoutSeconds: 120 }), keepsSystemPods: true })).toMatchObject({
+  expect(await local.run({ ...drain('last', { timeoutSeconds: 120 }), keepsSystemPods: true })).toMatchObject({
     exitCode: 0,
   });
   expect(['web', 'dns', 'metrics'].filter((name) => exists(`pod/last-${name}`))).toEqual(['dns', 'metrics']);
@@ -252,11 +252,11 @@ it('a drain tries again while an admission policy rejects the eviction (kured#12
 
 it.each([drain('held'), { kind: 'node-out-of-service', node: 'dead' } as const])(
   '$kind does not wait for the finalizer of a pod that has ended',
-  (action) => {
+  async (action) => {
     create(node(action.node), pod(`${action.node}-1`, { finalizers: ['example.com/hold'] }));
     setStatus(`pod/${action.node}-1`, { phase: 'Failed' });
     local.kubectl('delete', 'pod', `${action.node}-1`, '--wait=false');
-    expect(local.run(action)).toMatchObject({
+    expect(await local.run(action)).toMatchObject({
       exitCode: 0,
       output: expect.stringContaining(
         `pod default/${action.node}-1 has ended, but the finalizer example.com/hold keeps its object`,
@@ -265,7 +265,7 @@ it.each([drain('held'), { kind: 'node-out-of-service', node: 'dead' } as const])
   },
 );
 
-it('a drain waits a limited time for volumes, but not for those of pods that stay (cluster-api#6285)', () => {
+it('a drain waits a limited time for volumes, but not for those of pods that stay (cluster-api#6285)', async () => {
   const attachment = (name: string): object => ({
     apiVersion: 'storage.k8s.io/v1',
     kind: 'VolumeAttachment',
@@ -290,7 +290,7 @@ it('a drain waits a limited time for volumes, but not for those of pods that sta
     { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'logs' }, spec },
     staying,
   );
-  const { exitCode, output } = local.run(drain('disks', { volumeTimeoutSeconds: 4 }));
+  const { exitCode, output } = await local.run(drain('disks', { volumeTimeoutSeconds: 4 }));
   expect(output).toMatch(
     /warning: these volumes are still attached to disks, so their pods may not start elsewhere: slow$/m,
   );
@@ -300,7 +300,7 @@ it('a drain waits a limited time for volumes, but not for those of pods that sta
 it(
   'the judgement reads all pages and agrees with kubectl about a pod without a controller, ' +
     'which ends only if the plan names it',
-  () => {
+  async () => {
     create(node('bare'), pod('bare-owned', { ownerReferences: [OWNER] }));
     const facts = parseWorkloads(sh(WORKLOADS_SCRIPT.replace('limit=500', 'limit=2')));
     expect(facts.nodes.map(({ name }) => `node/${name}`)).toEqual(
@@ -316,14 +316,14 @@ it(
     );
     expect(verdict?.concerns).toMatchObject([{ object: 'pod default/bare-owned', needs: 'pod-loss' }]);
     expect(() => local.kubectl('drain', 'bare', '--dry-run=client')).toThrow(/declare no controller/);
-    expect(local.run({ ...drain('bare'), ends: ['default/other'] })).toMatchObject({
+    expect(await local.run({ ...drain('bare'), ends: ['default/other'] })).toMatchObject({
       exitCode: 1,
       output: expect.stringContaining('pod default/bare-owned on bare has no controller'),
     });
-    expect([local.run({ ...drain('bare'), ends: ['default/bare-owned'] }).exitCode, exists('pod/bare-owned')]).toEqual([
-      0,
-      false,
-    ]);
+    expect([
+      (await local.run({ ...drain('bare'), ends: ['default/bare-owned'] })).exitCode,
+      exists('pod/bare-owned'),
+    ]).toEqual([0, false]);
   },
 );
 

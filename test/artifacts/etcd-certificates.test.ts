@@ -1,12 +1,12 @@
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
-import { pollUntil } from '../../src/util/poll.ts';
 import { freePort } from './free-port.ts';
+import { Daemons } from '../lab-support/daemons.ts';
 
 const NAMES = ['m1', 'm2', 'm3'];
 const FOUND_WITHIN_MS = 60_000;
@@ -31,7 +31,7 @@ done`;
 
 let directory: string;
 let programs: Readonly<Record<'etcd' | 'etcdctl', string>>;
-let members: readonly ChildProcess[] = [];
+const daemons = new Daemons();
 const sign = (lastDay: string): void =>
   void execFileSync('sh', ['-c', SIGN, 'sign', lastDay], { cwd: directory, stdio: 'ignore' });
 
@@ -43,10 +43,7 @@ beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'kw-etcd-'));
 });
 
-afterAll(() => {
-  for (const member of members) member.kill();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterAll(() => daemons.stopAll(() => rmSync(directory, { recursive: true, force: true })));
 
 /**
  * `certs renew` relies on it: it first replaces the files on all control planes,
@@ -61,7 +58,7 @@ it('members of etcd find each other without a restart once their expired certifi
       client: `https://127.0.0.1:${await freePort()}`,
     })),
   );
-  members = urls.map(({ name, peer, client }) => {
+  for (const { name, peer, client } of urls) {
     const own = {
       'cert-file': `${name}.crt`,
       'key-file': `${name}.key`,
@@ -89,8 +86,8 @@ it('members of etcd find each other without a restart once their expired certifi
       '--client-cert-auth',
       '--peer-client-cert-auth',
     ];
-    return spawn(programs.etcd, words, { cwd: directory, stdio: 'ignore' });
-  });
+    daemons.start(programs.etcd, words, { cwd: directory });
+  }
   const write = (): true | undefined => {
     const login = ['--cacert=ca.crt', '--cert=m1.crt', '--key=m1.key', '--command-timeout=2s', '--dial-timeout=2s'];
     try {
@@ -104,9 +101,12 @@ it('members of etcd find each other without a restart once their expired certifi
     }
   };
   await expect(
-    pollUntil(async () => write(), { what: 'a write with expired certificates', deadlineMs: 8000 }),
+    daemons.pollUntil(async () => write(), { what: 'a write with expired certificates', deadlineMs: 8000 }),
   ).rejects.toThrow('a write with expired certificates');
   sign('tomorrow');
-  await pollUntil(async () => write(), { what: 'a write with the new certificates', deadlineMs: FOUND_WITHIN_MS });
-  expect(members.map(({ exitCode }) => exitCode)).toEqual([null, null, null]);
+  await daemons.pollUntil(async () => write(), {
+    what: 'a write with the new certificates',
+    deadlineMs: FOUND_WITHIN_MS,
+  });
+  await expect(daemons.stopAll()).resolves.toBeUndefined();
 });

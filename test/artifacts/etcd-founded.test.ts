@@ -1,5 +1,4 @@
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
@@ -10,6 +9,7 @@ import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { ETCD_DATA } from '../../src/facts/kubernetes-paths.ts';
 import { EXISTING_CLUSTER } from '../../src/model/etcd.ts';
 import { INIT_MARK } from '../../src/shell/remote-paths.ts';
+import { Daemons } from '../lab-support/daemons.ts';
 
 const PEER = 'https://127.0.0.1:2380';
 const CLIENT = 'unix://client:1';
@@ -52,7 +52,8 @@ it.each(['overlayfs', 'zfs'])('makes data with which the pod starts, after an in
   expect(found(name)).toMatchObject({ exitCode: 0, output: [] });
   expect([readdirSync(root.at(ETCD_DATA)), readdirSync(root.at('run/kubewright'))]).toEqual([['member'], []]);
   expect(isMarked()).toBe(true);
-  const pod = spawn(etcd, OF_POD, { cwd: root.path, stdio: 'ignore' });
+  const daemons = new Daemons();
+  daemons.start(etcd, OF_POD, { cwd: root.path });
   const ask = (...words: readonly string[]): string =>
     execFileSync(etcdctl, [`--endpoints=${CLIENT}`, '--dial-timeout=60s', '--command-timeout=60s', ...words], {
       cwd: root.path,
@@ -62,8 +63,7 @@ it.each(['overlayfs', 'zfs'])('makes data with which the pod starts, after an in
     expect(ask('put', 'a', 'b')).toBe('OK\n');
     expect(ask('member', 'list').replace(/^\w+/, '')).toBe(`, started, cp-1, ${PEER}, https://127.0.0.1:2379, false\n`);
   } finally {
-    pod.kill('SIGKILL');
-    await once(pod, 'exit');
+    await daemons.stopAll();
   }
 });
 

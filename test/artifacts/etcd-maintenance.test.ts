@@ -1,4 +1,4 @@
-import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import type { EtcdMemberFact } from '../../src/facts/cluster-facts.ts';
 import { etcdMemberSections, parseEtcdMembers } from '../../src/facts/probes/etcd-members.ts';
 import { etcdSnapshotFiles } from '../../src/planners/files/etcd-snapshots.ts';
 import { STATE_DIR } from '../../src/shell/remote-paths.ts';
-import { pollUntil } from '../../src/util/poll.ts';
+import { Daemons, type Daemon } from '../lab-support/daemons.ts';
 
 const { signal } = new AbortController();
 const QUOTA_BYTES = 3_000_000;
@@ -27,7 +27,8 @@ interface Member {
 }
 
 const folder = mkdtempSync('/dev/shm/kw-etcd-');
-const running = new Map<string, ChildProcess>();
+const daemons = new Daemons();
+const running = new Map<string, Daemon>();
 let members: readonly Member[];
 let program: string;
 let etcd: string;
@@ -51,11 +52,12 @@ beforeAll(async () => {
   await allHealthy();
 });
 
-afterAll(() => {
-  for (const child of running.values()) child.kill('SIGKILL');
-  for (const { root } of members) root.remove();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() =>
+  daemons.stopAll(() => {
+    for (const { root } of members) root.remove();
+    rmSync(folder, { recursive: true, force: true });
+  }),
+);
 
 function start({ name, client, peer }: Member, quotaBytes: number): void {
   const flags = {
@@ -80,14 +82,17 @@ function start({ name, client, peer }: Member, quotaBytes: number): void {
     },
   };
   const words = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
-  running.set(name, spawn(etcd, words, { stdio: 'ignore' }));
+  running.set(name, daemons.start(etcd, words));
 }
 
 const allHealthy = (): Promise<true> =>
-  pollUntil(async () => (seen().filter(({ isHealthy }) => isHealthy).length === members.length ? true : undefined), {
-    what: 'etcd',
-    deadlineMs: 120_000,
-  });
+  daemons.pollUntil(
+    async () => (seen().filter(({ isHealthy }) => isHealthy).length === members.length ? true : undefined),
+    {
+      what: 'etcd',
+      deadlineMs: 120_000,
+    },
+  );
 
 async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer());
@@ -226,7 +231,7 @@ it('a full etcd is seen as full and healthy, and accepts changes again afterward
 it('an etcd that is full of objects keeps its alarm', async () => {
   const [first, second] = members as [Member, Member];
   fill((index) => `object-${index}`);
-  running.get(first.name)?.kill('SIGKILL');
+  await running.get(first.name)!.stop();
   // A member whose objects alone are above its quota.
   start(first, QUOTA_BYTES / 3);
   await allHealthy();

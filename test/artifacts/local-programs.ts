@@ -1,33 +1,34 @@
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Action } from '../../src/actions/action.ts';
 import { FakeRoot } from '../../src/actions/testing/run-compiled.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { ADMIN_CONF, PKI_DIR } from '../../src/facts/kubernetes-paths.ts';
-import { pollUntil } from '../../src/util/poll.ts';
 import { freePort } from './free-port.ts';
 import type { Release } from '../../src/catalogue/release.ts';
+import { Daemons, type Daemon, type DaemonOptions } from '../lab-support/daemons.ts';
 
 const NAMES = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl'] as const;
 const STARTED_WITHIN_MS = 400_000;
 
 type Flags = Readonly<Record<string, string | number>>;
 
-interface Started {
-  readonly messages?: 'pipe';
+interface Started extends Pick<DaemonOptions, 'mayEnd'> {
   /** Starts again after its end, as a kubelet does it. `pids` has its process. */
   readonly pids?: string;
 }
 
-const FOREVER = 'pids=$1; shift; while [ ! -e "$pids.over" ]; do "$@" & echo $! > "$pids"; wait $!; done';
+/** A program may exit a few times while the API server restarts. It may be killed any number of times. */
+const RESTARTING = `pids=$1; shift; exits=0
+while [ $exits -lt 5 ]; do "$@" & echo $! > "$pids"; wait $!; [ $? = 137 ] || exits=$((exits + 1)); done; exit 1`;
 
 /**
  * The real programs of a control plane on the loopback of this machine. A directory stands for the disk of its node.
  */
 export class LocalPrograms {
   readonly root = new FakeRoot();
-  readonly #running: ChildProcess[] = [];
+  readonly daemons = new Daemons();
   #programs: Readonly<Record<string, string>> = {};
   ports: Readonly<Record<'etcd' | 'peer' | 'api' | 'manager', number>> = { etcd: 0, peer: 0, api: 0, manager: 0 };
 
@@ -74,15 +75,10 @@ export class LocalPrograms {
     });
   }
 
-  /**
-   * Starts a program. With `pipe`, the test must read its messages, because the program stops when the pipe is full.
-   */
-  start(name: (typeof NAMES)[number], flags: Flags, { messages, pids }: Started = {}): ChildProcess {
+  start(name: (typeof NAMES)[number], flags: Flags, { pids, ...options }: Started = {}): Daemon {
     const command = [this.#programs[name] ?? '', ...Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)];
-    const [program = '', ...words] = pids === undefined ? command : ['sh', '-c', FOREVER, 'sh', pids, ...command];
-    const child = spawn(program, words, { stdio: ['ignore', 'ignore', messages ?? 'ignore'], detached: true });
-    this.#running.push(child);
-    return child;
+    const [program = '', ...words] = pids === undefined ? command : ['sh', '-c', RESTARTING, 'sh', pids, ...command];
+    return this.daemons.start(program, words, options);
   }
 
   startEtcd(): string {
@@ -130,39 +126,29 @@ export class LocalPrograms {
         return undefined;
       }
     };
-    return pollUntil(look, { what, deadlineMs: STARTED_WITHIN_MS, everyMs: 500 });
+    return this.daemons.pollUntil(look, { what, deadlineMs: STARTED_WITHIN_MS, everyMs: 500 });
   }
 
-  /** Ends everything that it started. */
-  async remove(): Promise<void> {
-    for (const { pid } of this.#running) if (pid !== undefined) end(pid);
-    await Promise.all(
-      this.#running.map(
-        async (child) =>
-          (child.exitCode ?? child.signalCode) === null && new Promise((resolve) => child.once('exit', resolve)),
-      ),
-    );
-    this.root.remove();
+  /** Ends everything that it started. Throws if a program had died. */
+  remove(): Promise<void> {
+    return this.daemons.stopAll(() => this.root.remove());
   }
 
   /** Runs a script of kubewright against the real API server. Returns the values that it provides. */
-  run(
+  async run(
     action: Action,
     values: Readonly<Record<string, string>> = {},
-  ): { readonly exitCode: number | null; readonly output: string; readonly slots: Readonly<Record<string, string>> } {
-    const { exitCode, output, markers } = this.root.run([{ role: 'means', action }], values);
+  ): Promise<{
+    readonly exitCode: number | null;
+    readonly output: string;
+    readonly slots: Readonly<Record<string, string>>;
+  }> {
+    const { exitCode, output, markers } = await this.daemons.during((signal) =>
+      this.root.runBeside([{ role: 'means', action }], values, signal),
+    );
     const slots = markers.flatMap((marker) =>
       marker.type === 'slot' ? [[marker.slot, Buffer.from(marker.base64, 'base64').toString('utf8')] as const] : [],
     );
     return { exitCode, output: output.join('\n'), slots: Object.fromEntries(slots) };
-  }
-}
-
-/** Ends the process and all that it started. */
-function end(pid: number): void {
-  try {
-    process.kill(-pid, 'SIGKILL');
-  } catch {
-    // It has ended by itself.
   }
 }

@@ -1,5 +1,3 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -13,9 +11,9 @@ import { runtimeFiles } from '../../src/planners/files/runtime.ts';
 import type { Planned } from '../../src/plan/plan.ts';
 import type { Action } from '../../src/actions/action.ts';
 import { runProgram } from '../../src/process/run-program.ts';
-import { pollUntil } from '../../src/util/poll.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { startRegistry, type SmallRegistry } from '../lab-support/small-registry.ts';
+import { Daemons, type Daemon } from '../lab-support/daemons.ts';
 
 const MIRRORED = 'registry.example.internal';
 const LOGIN = 'cm9ib3Q6c2VjcmV0';
@@ -26,7 +24,8 @@ describe('images that the runtime pulls itself', () => {
   const socket = join(scratch, 'c.sock');
   let root: FakeRoot;
   let registry: SmallRegistry;
-  let runtime: ChildProcess;
+  const daemons = new Daemons();
+  let runtime: Daemon;
   let ctr = '';
   let crictl = '';
 
@@ -37,16 +36,15 @@ describe('images that the runtime pulls itself', () => {
     const path = (name: string): string => artifacts.get(name as 'ctr')?.path ?? name;
     [ctr, crictl] = [path('ctr'), path('crictl')];
     writeFileSync(join(scratch, 'config.toml'), configOf(scratch, socket));
-    runtime = spawn(path('containerd'), ['-c', join(scratch, 'config.toml')], { stdio: 'ignore' });
-    await pollUntil(async () => (existsSync(socket) && (await isServing(crictl, socket)) ? true : undefined), {
+    runtime = daemons.start(path('containerd'), ['-c', join(scratch, 'config.toml')]);
+    await daemons.pollUntil(async () => (existsSync(socket) && (await isServing(crictl, socket)) ? true : undefined), {
       what: 'containerd to serve',
       deadlineMs: 60_000,
     });
   });
   afterAll(async () => {
-    const ended = once(runtime, 'exit');
-    runtime.kill();
-    await ended;
+    await runtime.stop('SIGTERM');
+    await daemons.stopAll();
   });
   beforeEach(async () => {
     registry = await startRegistry(scratch);

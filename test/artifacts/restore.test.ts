@@ -1,4 +1,4 @@
-import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,9 +11,9 @@ import { sealSnapshot } from '../../src/operations/backup/run/restore/seal-snaps
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { SNAPSHOT_KEY } from '../../src/planners/planning/restoration.ts';
-import { pollUntil } from '../../src/util/poll.ts';
 import { freePort } from './free-port.ts';
 import { HOSTNAME, pinnedTo } from '../../src/facts/workloads/testing/api-objects.ts';
+import { Daemons } from '../lab-support/daemons.ts';
 
 const { signal } = new AbortController();
 const NAMES = ['etcd', 'etcdctl', 'etcdutl', 'kube-apiserver', 'kubectl'] as const;
@@ -58,7 +58,7 @@ const OBJECTS: readonly object[] = [
 let programs: Readonly<Record<(typeof NAMES)[number], string>>;
 let folder: string;
 let ports: readonly number[];
-const running: ChildProcess[] = [];
+const daemons = new Daemons();
 const root = new FakeRoot();
 
 beforeAll(async () => {
@@ -72,21 +72,12 @@ beforeAll(async () => {
   writeFileSync(join(folder, 'tokens.csv'), 'token,admin,1,"system:masters"\n');
 });
 
-afterAll(async () => {
-  await stopAll();
-  rmSync(folder, { recursive: true, force: true });
-  root.remove();
-});
-
-async function stopAll(): Promise<void> {
-  await Promise.all(
-    running.splice(0).map(async (child) => {
-      const ended = new Promise((resolve) => child.once('exit', resolve));
-      child.kill('SIGKILL');
-      await ended;
-    }),
-  );
-}
+afterAll(() =>
+  daemons.stopAll(() => {
+    rmSync(folder, { recursive: true, force: true });
+    root.remove();
+  }),
+);
 
 const url = (index: number): string => `http://127.0.0.1:${ports[index]}`;
 const etcdctl = (...words: readonly string[]): string =>
@@ -116,9 +107,7 @@ function kubectl(words: readonly string[], input = ''): string {
 async function serve(data: string, member: string): Promise<void> {
   const urls = ['--listen-client-urls', url(0), '--advertise-client-urls', url(0), '--listen-peer-urls', url(1)];
   const own = ['--name', member, '--initial-advertise-peer-urls', url(1), '--initial-cluster', `${member}=${url(1)}`];
-  running.push(
-    spawn(programs.etcd, ['--data-dir', data, ...urls, ...own, '--log-level', 'error'], { stdio: 'ignore' }),
-  );
+  daemons.start(programs.etcd, ['--data-dir', data, ...urls, ...own, '--log-level', 'error']);
   const flags = {
     ...{
       'etcd-servers': url(0),
@@ -138,12 +127,9 @@ async function serve(data: string, member: string): Promise<void> {
       'service-account-signing-key-file': join(folder, 'sa.key'),
     },
   };
-  running.push(
-    spawn(
-      programs['kube-apiserver'],
-      Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
-      { stdio: 'ignore' },
-    ),
+  daemons.start(
+    programs['kube-apiserver'],
+    Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
   );
   const isReady = async (): Promise<true | undefined> => {
     try {
@@ -152,7 +138,7 @@ async function serve(data: string, member: string): Promise<void> {
       return undefined;
     }
   };
-  await pollUntil(isReady, { what: 'the API server', deadlineMs: 400_000 });
+  await daemons.pollUntil(isReady, { what: 'the API server', deadlineMs: 400_000 });
 }
 
 /** Runs the action in a directory instead of the whole machine. Its `ctr` mounts an image by links to the programs. */
@@ -226,7 +212,7 @@ it('a snapshot of a real API server is restored without the machines of before, 
   etcdctl('snapshot', 'save', snapshot);
   const before = objectsOf(KEPT);
   const revision = revisionNow();
-  await stopAll();
+  await daemons.stopAll();
 
   const found = await readBackupObjects(snapshot, signal);
   expect(found).toMatchObject({
@@ -290,5 +276,5 @@ it('a snapshot of a real API server is restored without the machines of before, 
   expect(names('leases', '-n', 'kube-node-lease')).toEqual([]);
   expect(revisionNow()).toBeGreaterThan(revision + BUMP);
   expect(() => etcdctl('get', '--rev', String(revision), '/registry')).toThrow('Command failed');
-  await stopAll();
+  await daemons.stopAll();
 });

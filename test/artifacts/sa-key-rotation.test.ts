@@ -18,8 +18,11 @@ const [key, publicKey] = [slot('key'), slot('pub')];
 let next: Readonly<Record<string, string>> = {};
 let old = '';
 
-function run(action: Action, values?: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  const { exitCode, output, slots } = local.run(action, values);
+async function run(
+  action: Action,
+  values?: Readonly<Record<string, string>>,
+): Promise<Readonly<Record<string, string>>> {
+  const { exitCode, output, slots } = await local.run(action, values);
   expect(exitCode, output).toBe(0);
   return slots;
 }
@@ -50,11 +53,11 @@ const keyOf = (token: string): string =>
   (JSON.parse(Buffer.from(token.split('.')[0] ?? '', 'base64url').toString('utf8')) as { readonly kid: string }).kid;
 
 /** As the plan has it for this state. */
-function turn(state: Exclude<SaKeyState, 'old'>): void {
+async function turn(state: Exclude<SaKeyState, 'old'>): Promise<void> {
   const accepted = { both: [{ text: 'old' }, publicKey], signing: [publicKey, { text: 'old' }], new: [publicKey] }[
     state
   ];
-  run(
+  await run(
     {
       kind: 'sa-keys',
       node: 'cp-1',
@@ -67,7 +70,7 @@ function turn(state: Exclude<SaKeyState, 'old'>): void {
   );
   // A control plane that joined after an interruption does not have this file.
   rmSync(root.at(NEW_SA_PUBLIC_KEY));
-  run({ kind: 'sa-keys-proven', state, apiServers: [url()], ...(state === 'both' && { next: publicKey }) }, next);
+  await run({ kind: 'sa-keys-proven', state, apiServers: [url()], ...(state === 'both' && { next: publicKey }) }, next);
 }
 
 beforeAll(async () => {
@@ -171,8 +174,8 @@ it(
     const before = { token: newToken(), inSecret: secretToken() };
     const oldKeys = publicKeyBlocks(old).map(keyIdOf);
     expect([keyOf(before.token), keyOf(before.inSecret)]).toEqual([...oldKeys, ...oldKeys]);
-    run({ kind: 'new-sa-key' });
-    next = run({
+    await run({ kind: 'new-sa-key' });
+    next = await run({
       kind: 'read-files',
       title: 'the new key',
       files: [
@@ -182,14 +185,14 @@ it(
     });
     const newKey = keyIdOf(next['pub'] ?? '');
 
-    turn('both');
+    await turn('both');
     expect([keyOf(newToken()), statusWith(before.token), statusWith(before.inSecret)]).toEqual([
       ...oldKeys,
       '200',
       '200',
     ]);
 
-    turn('signing');
+    await turn('signing');
     const after = newToken();
     expect([keyOf(after), statusWith(after), statusWith(before.token), statusWith(before.inSecret)]).toEqual([
       newKey,
@@ -198,17 +201,17 @@ it(
       '200',
     ]);
 
-    run({
+    await run({
       kind: 'controllers-restarted',
       node: 'cp-1',
       health: { server: `https://127.0.0.1:${local.ports.manager}`, path: '/healthz' },
     });
-    for (const _again of [1, 2]) run({ kind: 'secret-tokens', oldKeys });
+    for (const _again of [1, 2]) await run({ kind: 'secret-tokens', oldKeys });
     expect([keyOf(secretToken()), statusWith(secretToken())]).toEqual([newKey, '200']);
     // API servers remember for ten seconds that they have accepted a token.
     await local.waitFor('the end of the old token', () => statusWith(before.inSecret) === '401');
 
-    turn('new');
+    await turn('new');
     expect([statusWith(after), statusWith(secretToken()), statusWith(before.token)]).toEqual(['200', '200', '401']);
   },
 );

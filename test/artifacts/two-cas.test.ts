@@ -1,4 +1,4 @@
-import { execFileSync, type ChildProcess } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
@@ -6,6 +6,7 @@ import { parseApiClients, API_CLIENTS_SCRIPT } from '../../src/facts/api-clients
 import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { RSA_KEY, selfSigned } from '../lab-support/openssl.ts';
+import type { Daemon } from '../lab-support/daemons.ts';
 
 const EXTENSIONS = [
   '-n',
@@ -23,12 +24,12 @@ const at = (name: string): string => local.at(name);
 const kubectl = (...words: readonly string[]): string => local.kubectl(...words);
 
 /** Runs a script of kubewright against the real API server. */
-function run(action: Action): void {
-  const { exitCode, output } = local.run(action);
+async function run(action: Action): Promise<void> {
+  const { exitCode, output } = await local.run(action);
   expect(exitCode, output).toBe(0);
 }
 
-const manager = (signing: string, messages?: 'pipe'): ChildProcess =>
+const manager = (signing: string, mayEnd = false): Daemon =>
   local.start(
     'kube-controller-manager',
     {
@@ -47,7 +48,7 @@ const manager = (signing: string, messages?: 'pipe'): ChildProcess =>
       },
       ...{ 'service-account-private-key-file': at('sa.key') },
     },
-    messages && { messages },
+    { mayEnd },
   );
 
 beforeAll(async () => {
@@ -67,26 +68,20 @@ afterAll(() => local.remove());
 
 /** `rotate ca` relies on all of this. */
 it('a controller manager signs with one CA, and publishes both; an API server forgets none by itself', async () => {
-  let said = '';
-  const failing = manager(root.at(CLUSTER_CA), 'pipe');
-  failing.stderr?.on('data', (text: Buffer) => void (said += text.toString()));
-  await local.waitFor('the end of a controller manager with two CAs for signing', () => failing.exitCode !== null);
-  expect({ exitCode: failing.exitCode, isReason: said.includes('expected 1 certificate') }).toEqual({
-    exitCode: 1,
-    isReason: true,
-  });
+  const { exitCode, messages } = await manager(root.at(CLUSTER_CA), true).ended;
+  expect([exitCode, messages]).toEqual([1, expect.stringContaining('expected 1 certificate')]);
   const working = manager(at('old.crt'));
   await local.waitFor('the published CAs', () => kubectl('get', 'configmap', 'kube-root-ca.crt', '-o', 'name') !== '');
-  run({ kind: 'published-cas', isLast: false });
+  await run({ kind: 'published-cas', isLast: false });
   expect(kubectl(...EXTENSIONS).match(/BEGIN/g)).toHaveLength(2);
-  working.kill('SIGKILL');
+  await working.stop();
   writeFileSync(root.at(CLUSTER_CA), readFileSync(at('new.crt')));
   manager(at('old.crt'));
-  run({ kind: 'published-cas', isLast: true });
+  await run({ kind: 'published-cas', isLast: true });
   expect(kubectl(...EXTENSIONS)).toBe(readFileSync(at('new.crt'), 'utf8'));
 });
 
-it('finds workloads that may use the API, and restarts their pods', () => {
+it('finds workloads that may use the API, and restarts their pods', async () => {
   for (const name of ['web', 'operator']) kubectl('create', 'deployment', name, '--image=none', '--replicas=0');
   kubectl('create', 'serviceaccount', 'operator');
   kubectl('set', 'serviceaccount', 'deployment/operator', 'operator');
@@ -97,7 +92,7 @@ it('finds workloads that may use the API, and restarts their pods', () => {
     env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, HOME: root.path },
   });
   expect(parseApiClients(answer)).toEqual({ workloads: ['default/Deployment/operator'], others: [] });
-  run({ kind: 'api-clients-restarted', workloads: ['default/Deployment/operator'], digest: 'CA after x' });
+  await run({ kind: 'api-clients-restarted', workloads: ['default/Deployment/operator'], digest: 'CA after x' });
   expect(kubectl('get', 'deployment', 'operator', '-o', 'jsonpath={.spec.template.metadata.annotations}')).toContain(
     'CA after x',
   );

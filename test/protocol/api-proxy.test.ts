@@ -1,4 +1,4 @@
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:https';
@@ -10,14 +10,15 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { membership } from '../../src/model/membership.ts';
 import { API_PROXY_CA, apiProxyFiles } from '../../src/planners/files/api-proxy.ts';
 import { API_PROXY_SOCKET } from '../../src/shell/remote-paths.ts';
-import { pollUntil } from '../../src/util/poll.ts';
 import { selfSigned } from '../lab-support/openssl.ts';
+import { Daemons } from '../lab-support/daemons.ts';
 
 const HOST = 'api.demo.kubewright.internal';
 const SYSTEM_PATH = `${process.env['PATH'] ?? ''}:/usr/sbin`;
 const hasHaproxy = spawnSync('haproxy', ['-v'], { env: { ...process.env, PATH: SYSTEM_PATH } }).status === 0;
 
 let directory = '';
+const daemons = new Daemons();
 const ended: (() => unknown)[] = [];
 beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), 'kw-proxy-'));
@@ -31,6 +32,7 @@ beforeAll(() => {
 });
 afterEach(async () => {
   for (const end of ended.splice(0)) await end();
+  await daemons.stopAll();
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
@@ -78,11 +80,7 @@ async function proxyTo(ports: readonly number[]): Promise<number> {
       .replaceAll(API_PROXY_CA, join(directory, 'cluster.crt'))
       .replaceAll(API_PROXY_SOCKET, socket),
   );
-  const child: ChildProcess = spawn('haproxy', ['-db', '-f', file], {
-    env: { ...process.env, PATH: SYSTEM_PATH },
-    stdio: 'ignore',
-  });
-  ended.push(() => child.kill('SIGKILL'));
+  daemons.start('haproxy', ['-db', '-f', file], { env: { ...process.env, PATH: SYSTEM_PATH } });
   await until('the first checks', async () => {
     const said = await askSocket(socket);
     return said !== '' && !said.includes('INI,');
@@ -103,11 +101,10 @@ async function askSocket(path: string): Promise<string> {
 }
 
 async function until(what: string, isSo: () => Promise<boolean> | boolean): Promise<void> {
-  await pollUntil(async () => ((await isSo()) ? true : undefined), {
+  await daemons.pollUntil(async () => ((await isSo()) ? true : undefined), {
     what,
     deadlineMs: 20_000,
     everyMs: 50,
-    signal: new AbortController().signal,
   });
 }
 

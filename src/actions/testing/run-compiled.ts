@@ -169,10 +169,12 @@ export class FakeRoot {
   async runBeside(
     actions: readonly Planned<Action>[],
     values: Readonly<Record<string, string>> = {},
+    signal?: AbortSignal,
   ): Promise<CompiledRun> {
     const child = spawn('sh', this.#prepare(actions, values), {
       ...this.#options,
       stdio: ['ignore', 'pipe', 'ignore'],
+      signal,
     });
     let stdout = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => void (stdout += text));

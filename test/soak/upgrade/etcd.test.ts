@@ -1,4 +1,4 @@
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ensureArtifacts } from '../../../src/artifacts/ensure-artifacts.ts';
 import { release } from '../../../src/catalogue/catalogue.ts';
-import { pollUntil } from '../../../src/util/poll.ts';
+import { Daemons, type Daemon } from '../../lab-support/daemons.ts';
 
 const { signal } = new AbortController();
 const run = promisify(execFile);
@@ -20,7 +20,8 @@ interface Member {
 }
 
 const folder = mkdtempSync('/dev/shm/kw-etcd-upgrade-');
-const running = new Map<string, ChildProcess>();
+const daemons = new Daemons();
+const running = new Map<string, Daemon>();
 const programs = { old: '', bridge: '', new: '', ctl: '' };
 
 beforeAll(async () => {
@@ -36,10 +37,7 @@ beforeAll(async () => {
   });
 });
 
-afterAll(() => {
-  for (const child of running.values()) child.kill('SIGKILL');
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => daemons.stopAll(() => rmSync(folder, { recursive: true, force: true })));
 
 async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer());
@@ -73,16 +71,10 @@ function start(
     ...{ 'unsafe-no-fsync': true, 'heartbeat-interval': 1000, 'election-timeout': 10_000 },
   };
   const words = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
-  running.set(data, spawn(program, words, { stdio: 'ignore' }));
+  running.set(data, daemons.start(program, words));
 }
 
-async function stop({ data }: Member): Promise<void> {
-  const child = running.get(data)!;
-  running.delete(data);
-  const ended = new Promise((resolve) => child.once('exit', resolve));
-  child.kill('SIGTERM');
-  await ended;
-}
+const stop = ({ data }: Member): Promise<void> => running.get(data)!.stop('SIGTERM');
 
 const ctl = async (member: Member, ...words: readonly string[]): Promise<string> =>
   (await run(programs.ctl, [`--endpoints=${member.client}`, '--dial-timeout=30s', '--command-timeout=60s', ...words]))
@@ -104,7 +96,7 @@ async function healthy(members: readonly Member[]): Promise<void> {
     );
     return answers.every(Boolean) ? true : undefined;
   };
-  await pollUntil(areAll, { what: 'all members to be healthy', deadlineMs: HEALTHY_WITHIN_MS });
+  await daemons.pollUntil(areAll, { what: 'all members to be healthy', deadlineMs: HEALTHY_WITHIN_MS });
 }
 
 /** etcd accepts a change only if all members have been connected for 5 seconds. */
@@ -114,7 +106,7 @@ async function change(observer: Member, ...words: readonly string[]): Promise<vo
       () => true,
       () => undefined,
     );
-  await pollUntil(isDone, { what: `etcd to ${words.join(' ')}`, deadlineMs: HEALTHY_WITHIN_MS, everyMs: 1000 });
+  await daemons.pollUntil(isDone, { what: `etcd to ${words.join(' ')}`, deadlineMs: HEALTHY_WITHIN_MS, everyMs: 1000 });
 }
 
 /**
@@ -139,8 +131,9 @@ it('no member that was replaced comes back when etcd gets its next minor version
     const old = members[index]!;
     const observer = members[(index + 1) % 3]!;
     const id = (await listOf(observer)).find((line) => line.includes(old.peer))!.split(',')[0]!;
-    await change(observer, 'remove', id);
+    // A member that is removed while it runs exits by itself.
     await stop(old);
+    await change(observer, 'remove', id);
     await change(observer, 'add', next.name, `--peer-urls=${next.peer}`);
     members[index] = next;
     start(programs.old, next, members, 'existing');
