@@ -12,6 +12,8 @@ export interface NodeEntry {
   readonly role: 'control-plane' | 'worker';
   readonly labels: Readonly<Record<string, string>>;
   readonly taints: readonly string[];
+  readonly hold?: boolean;
+  readonly pool?: string;
   readonly apiServer?: ComponentEntry;
   readonly controllerManager?: ComponentEntry;
   readonly scheduler?: ComponentEntry;
@@ -45,6 +47,10 @@ export interface ClusterEntry {
   readonly proxy?: object | undefined;
   readonly registries?: object;
   readonly endpoint?: object;
+  /** These three have the form of their keys in the cluster file. */
+  readonly pools?: Readonly<Record<string, object>> | undefined;
+  readonly rollout?: object | undefined;
+  readonly os?: object | undefined;
   /** Texts by their key below `spec.controlPlane.files`. */
   readonly files?: Readonly<Record<string, string>>;
 }
@@ -172,6 +178,9 @@ function clusterFile({
       ...(proxy !== undefined && { proxy }),
       registries,
       machines: entry.machines,
+      pools: entry.pools,
+      rollout: entry.rollout,
+      os: entry.os,
       addons: { metricsServer: { enabled: metricsServer } },
       nodes,
     },

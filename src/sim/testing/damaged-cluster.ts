@@ -76,7 +76,7 @@ export class DamagedCluster implements SimDamage {
   answers: (node: string, sections: Sections) => Sections = (_node, sections) => sections;
   /** Simulates a planner with a defect. */
   mutate = (step: DeployStep): DeployStep => step;
-  readonly #entry: ClusterEntry;
+  #entry: ClusterEntry;
 
   /** `edit`: a change of the cluster file that is not applied yet. */
   constructor(edit: (entry: ClusterEntry) => ClusterEntry = (entry) => entry) {
@@ -89,6 +89,11 @@ export class DamagedCluster implements SimDamage {
     }
     for (const { configMap, key, text, isReadable = Boolean } of wanted.entries)
       if (!isReadable(this.entry(configMap, key))) this.setEntry(configMap, key, text);
+  }
+
+  /** Changes the cluster file for the following commands. Only the constructor's edit can add a machine. */
+  edit(change: (entry: ClusterEntry) => ClusterEntry): void {
+    this.#entry = change(this.#entry);
   }
 
   entry(configMap: string, key: string): string {
@@ -182,7 +187,8 @@ export class DamagedCluster implements SimDamage {
     settleWorld(this.world);
     const fleet = new Map([...operator.fleet].map(([name, host]) => [name, this.#answering(name, host)]));
     const mode = { kind: 'apply', changed: undefined, repaired: [] } as const;
-    return { fleet, purpose, mode, signal: never(), onProgress: (line) => void this.world.said.push(line) };
+    const { until, said } = this.world;
+    return { fleet, purpose, mode, until, signal: never(), onProgress: (line) => void said.push(line) };
   }
 
   #answering(name: string, host: Host): Host {
