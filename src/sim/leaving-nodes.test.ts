@@ -95,6 +95,9 @@ it('drains a control plane whose etcd member is down while its kubelet reports',
   const world = running();
   world.deeds.push(...deployed.deeds);
   world.machine('cp-2').remove(manifestPath('etcd'));
+  // Its Node stays Ready for the grace period of the node controller.
+  const isReady = world.isReady.bind(world);
+  world.isReady = (name) => (name === 'cp-2' ? world.machine(name).hasKubelet : isReady(name));
   const left = without('cp-2');
   const { planned, outcome } = await applyOn(world, left);
   const own = planned.plan.steps.map(({ id }) => id).filter((id) => id.startsWith('cp-2/'));

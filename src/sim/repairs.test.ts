@@ -224,7 +224,10 @@ it.each([
 ])('blames containerd only if it has failed to create a sandbox twice (%i)', async (times, title) => {
   const error = 'sandbox|level=error msg="RunPodSandbox for kube-proxy-x failed, error" error="missing parent"\n';
   const node = nodeWith(`${error.repeat(times)}${working('kubelet.service')}`);
-  const { json } = await planWith({ 'w-1': { stops: 'kubewright-api-proxy.service', inspection: { node } } });
+  // The stopped proxy only makes the node a suspect.
+  const world = Object.assign(copyWorld(deployed, cluster), { isReady: () => true });
+  const ill = { 'w-1': { stops: 'kubewright-api-proxy.service', inspection: { node } } };
+  const { json } = await planWith(ill, running(), world);
   const advice = {
     title,
     command: 'kubewright apply',

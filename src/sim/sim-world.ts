@@ -2,7 +2,7 @@ import { LOCAL_BALANCERS } from '../adoptable/plan/found-cluster.ts';
 import type { VirtualClock } from '../engine/virtual-clock.ts';
 import type { ClusterFacts, EtcdMemberFact, WorkloadFact } from '../facts/cluster-facts.ts';
 import { DNS_FIELDS_ANNOTATION } from '../facts/coredns-state.ts';
-import { manifestPath, PKI_DIR } from '../facts/kubernetes-paths.ts';
+import { KUBELET_CONF, manifestPath, PKI_DIR } from '../facts/kubernetes-paths.ts';
 import type { Host } from '../hosts/host.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { addressesOf } from '../model/dual-stack.ts';
@@ -20,6 +20,8 @@ import { apiServerVersion } from './versions.ts';
 
 const ETCD_PEER = `${PKI_DIR}/etcd/peer.crt`;
 const API_SERVER = `${PKI_DIR}/apiserver.crt`;
+/** A load balancer outside the nodes. kubewright's proxy has another port. */
+const OUTER_BALANCER = /^https:\/\/[a-z][\w-]*\.[\w.-]+:6443$/;
 
 /** An action that may happen only once, or must not happen at a wrong time. */
 export interface Deed {
@@ -210,10 +212,11 @@ export class SimWorld {
       return this.isServing(machine);
     const named = [...this.machines.values()].find(({ address }) => server === `https://${address}:6443`);
     if (named !== undefined) return this.isServing(named);
-    return (
-      (machine.isRunning(API_PROXY_UNIT) || LOCAL_BALANCERS.some((path) => machine.has(path))) &&
-      [...this.machines.values()].some((other) => this.isServing(other))
-    );
+    const hasBalancer =
+      OUTER_BALANCER.test(server) ||
+      machine.isRunning(API_PROXY_UNIT) ||
+      LOCAL_BALANCERS.some((path) => machine.has(path));
+    return hasBalancer && [...this.machines.values()].some((other) => this.isServing(other));
   }
 
   /** The cluster as the API server on this machine shows it. */
@@ -280,7 +283,16 @@ export class SimWorld {
     };
   }
 
-  /** A node is Ready if its kubelet has registered and there is a network plugin. */
+  /**
+   * Whether the kubelet reaches an API server: a control plane its own, and a worker any behind its proxy.
+   * A restart of that server ends before the Node counts as silent.
+   */
+  #reports(machine: SimMachine): boolean {
+    const server = machine.facts.kubeconfigs[KUBELET_CONF]?.server;
+    return server !== undefined && (this.#restarting.has(machine) || this.reaches(machine, server));
+  }
+
+  /** A node is Ready if its kubelet has registered and still reports, and if there is a network plugin. */
   isReady(name: string): boolean {
     const hasNetwork =
       Object.entries(this.cluster?.workloads ?? {}).some(
@@ -289,7 +301,7 @@ export class SimWorld {
     return (
       hasNetwork &&
       [...this.machines.values()].some(
-        (machine) => machine.name === name && machine.hasKubelet && machine.hasRegistered,
+        (machine) => machine.name === name && machine.hasKubelet && machine.hasRegistered && this.#reports(machine),
       )
     );
   }
