@@ -1,12 +1,12 @@
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import { clusterKey, processKey } from '../../facts/keys.ts';
-import { highestVersionKey, imageIn, imageVersion } from '../../facts/node-versions.ts';
+import { imageIn, imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { after, isPlanned, ofNodes, unrefused, type StepHandle } from '../board/step-handle.ts';
-import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
+import { CONTROL_PLANES, means } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
 import { withValue } from '../documents/yaml-edit.ts';
 import { rollOut } from '../drains/roll-out.ts';
@@ -24,6 +24,7 @@ import {
 } from '../planning/planning.ts';
 import { changeImage } from './change-image.ts';
 import { agreementGate, changeKubelet, changeStaticPods, upgradeBuiltIns, type Upgrading } from './plan-upgrade.ts';
+import { recordVersion } from './record-rollback.ts';
 import { kubeletUpgrade } from './upgrade-kubelet.ts';
 
 const IMAGE = 'spec.containers.0.image';
@@ -101,16 +102,6 @@ export function planRollback(
   // 5. etcd. Joins and restores would use that of the release.
   rollBackEtcd(planning, controlPlanes, turns);
   return { last: turns.last() };
-}
-
-function recordVersion({ board }: Planning, version: string, turns: Turns): void {
-  if (compareVersions(version, board.read(undefined, highestVersionKey) ?? '') <= 0) return;
-  turns.require({
-    id: 'cluster/record-version',
-    title: `record that the cluster has run ${version}`,
-    on: { anyOf: CONTROL_PLANES },
-    actions: [goal({ kind: 'version-recorded', version })],
-  });
 }
 
 /** Only `--until` may leave newer kubelets. The rollback then ends before the control planes. */
