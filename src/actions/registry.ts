@@ -78,7 +78,7 @@ import { podsKeptKind, podsNotedKind } from './kinds/pods-kept.ts';
 import { portCertificatesKind } from './kinds/port-certificates.ts';
 import { programKind } from './kinds/program.ts';
 import { budgetsAskedKind, memberRebuiltKind, stateSetAsideKind } from './kinds/rebuilt.ts';
-import { authorsRecordedKind, departedNodesKind, versionRecordedKind } from './kinds/records.ts';
+import { authorsRecordedKind, departedNodesKind, entryRecordedKind } from './kinds/records.ts';
 import { runtimeRestartedKind } from './kinds/runtime-restarted.ts';
 import { secretsEncryptedKind } from './kinds/secrets-encrypted.ts';
 import { servingNamesKind } from './kinds/serving-names.ts';
@@ -230,7 +230,7 @@ export const registry = {
   'tokens-revoked': tokensRevokedKind,
   'addons-upgraded': addonsUpgradedKind,
   'etcd-downgrade': etcdDowngradeKind,
-  'version-recorded': versionRecordedKind,
+  'entry-recorded': entryRecordedKind,
   'kubeadm-upgraded': kubeadmUpgradedKind,
   'upgrade-proven': upgradeProvenKind,
   'kubelet-prepared': kubeletPreparedKind,

@@ -54,6 +54,22 @@ export function withAsked(held: Features, asked: AskedFeatures = []): Features {
   return new Set([...held, ...(typeof asked === 'number' ? featuresOfVersion(asked) : asked)]);
 }
 
+/**
+ * These reach the whole cluster at once, and a plan without them would not undo them. So they cannot be tried.
+ * Without `encrypted-secrets`, it would also make the Secrets unreadable.
+ */
+const ONE_WAY: readonly Feature[] = [
+  'encrypted-secrets',
+  'kube-proxy-cpu-request',
+  'certificate-timer',
+  'hubble-renewal',
+];
+
+export const canBeTried = (name: Feature): boolean => !ONE_WAY.includes(name);
+
+export const without = (features: Features, others: Features): Features =>
+  new Set([...features].filter((name) => !others.has(name)));
+
 /** Features as a cluster records them. Earlier versions of kubewright read only the number. */
 export interface FeatureRecord {
   /** The newest version of which the cluster has all features. Absent for version 1. */

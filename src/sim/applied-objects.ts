@@ -5,6 +5,7 @@ import { parseAllDocuments } from 'yaml';
 import type { SimCluster } from './sim-cluster.ts';
 import { AUTHOR_PREFIX } from '../facts/setting-authors.ts';
 import { HIGHEST_VERSION } from '../facts/node-versions.ts';
+import { TRIED_ENTRY } from '../facts/recorded-features.ts';
 
 interface ApiObject {
   readonly kind: string;
@@ -29,10 +30,10 @@ export function appliedObjects(cluster: SimCluster, text: string): void {
     ...Object.fromEntries(objects.map((object) => [nameOfObject(object), object])),
   };
   const maps = objects.filter(({ kind }) => kind === 'ConfigMap');
-  // A server-side apply keeps the entries of authors and of an adoption, because they have another manager.
+  // A server-side apply keeps the entries that were patched, because they have another manager.
   const kept = Object.entries(cluster.configMaps[OWN_CONFIG_MAP] ?? {}).filter(
     ([key]) =>
-      [STATE_ENTRY, HIGHEST_VERSION].includes(key) ||
+      [STATE_ENTRY, HIGHEST_VERSION, TRIED_ENTRY].includes(key) ||
       key.startsWith(AUTHOR_PREFIX) ||
       CONVERTED_ENTRIES.some((entry) => keptKey(entry) === key),
   );

@@ -76,7 +76,7 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   },
   ...rebootEffects,
   'reboots-noted': changeCluster,
-  'version-recorded': changeCluster,
+  'entry-recorded': changeCluster,
   ...caEffects,
   ...saKeyEffects,
   ...certificateEffects,

@@ -169,7 +169,7 @@ const spec = z.strictObject({
     .union([z.array(z.enum(featureNames)), z.literal(2)])
     .optional()
     .describe(
-      'newer defaults to turn on in a running cluster, by name. You cannot turn them off again. `2` stands for the first eight. New clusters always get all',
+      'newer defaults to turn on in a running cluster, by name. Once all nodes have one, you cannot turn it off again. `2` stands for the first eight. New clusters always get all',
     ),
   rollout: rollout.prefault({}),
   pools: z

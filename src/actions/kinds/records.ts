@@ -9,7 +9,6 @@ import { canonicalJson } from '../../util/canonical-json.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import { doneIf, type Kind, type MeansKind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
-import { HIGHEST_VERSION, highestVersionKey } from '../../facts/node-versions.ts';
 
 /** Records who applies these settings, and when. The host knows both, so the plan is the same for everybody. */
 export interface AuthorsRecordedAction {
@@ -37,22 +36,31 @@ kw_pause=2 kw_until ${RECORDED_SECONDS} 'the API' record \
   },
 };
 
-/** The cluster records the highest version that it has run. */
-export interface VersionRecordedAction {
-  readonly kind: 'version-recorded';
-  readonly version: string;
+/** An entry of kubewright's ConfigMap. It outlasts changes of the settings, because a patch has another manager. */
+export interface EntryRecordedAction {
+  readonly kind: 'entry-recorded';
+  readonly entry: string;
+  /** Empty: the entry is deleted. */
+  readonly text: string;
 }
 
-export const versionRecordedKind: Kind<VersionRecordedAction> = {
-  words: ({ version }) => `write the version ${version} to ConfigMap ${OWN_CONFIG_MAP}`,
+export const entryRecordedKind: Kind<EntryRecordedAction> = {
+  words: ({ entry, text }) => `${text === '' ? 'delete' : 'write'} the entry ${entry} of ConfigMap ${OWN_CONFIG_MAP}`,
   details: () => ({}),
-  progress: ({ version }, reading) => doneIf(reading.read(highestVersionKey), (value) => value === version),
-  script: ({ version }) => ({
-    shell: `${PATCH} -p ${quote(JSON.stringify({ data: { [HIGHEST_VERSION]: version } }))}`,
+  progress: ({ entry, text }, reading) =>
+    doneIf(
+      reading.read(
+        clusterKey(`entry ${entry}`, ({ configMaps }): string => configMaps[OWN_CONFIG_MAP]?.[entry] ?? '', String),
+      ),
+      (found) => found === text,
+    ),
+  script: ({ entry, text }) => ({
+    shell: `${PATCH} -p ${quote(JSON.stringify({ data: { [entry]: text === '' ? null : text } }))}`,
   }),
-  predict: ({ version }, view) =>
+  predict: ({ entry, text }, view) =>
     withCluster(view, ({ configMaps }) => {
-      const own = { ...configMaps[OWN_CONFIG_MAP], [HIGHEST_VERSION]: foreign(version) };
+      const { [entry]: _old, ...others } = configMaps[OWN_CONFIG_MAP] ?? {};
+      const own = text === '' ? others : { ...others, [entry]: foreign(text) };
       return { configMaps: { ...configMaps, [OWN_CONFIG_MAP]: own } };
     }),
 };

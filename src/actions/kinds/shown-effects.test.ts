@@ -152,7 +152,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     authors-recorded
     etcd-alarm-absent | etcdctl alarm disarm
     etcd-downgrade | etcdctl downgrade enable 3.6
-    version-recorded
+    entry-recorded
     pod-tried
     login-checked
     change-kept

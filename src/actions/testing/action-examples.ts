@@ -214,7 +214,7 @@ export const actionExamples: readonly Action[] = [
   { kind: 'authors-recorded', entries: ['author-0123456789abcdef'] },
   { kind: 'etcd-alarm-absent' },
   { kind: 'etcd-downgrade', to: '3.6' },
-  { kind: 'version-recorded', version: '1.37.2' },
+  { kind: 'entry-recorded', entry: 'highest-version', text: '1.37.2' },
   { kind: 'pod-tried', node: 'w-1', image: 'registry.k8s.io/pause:3.10' },
   { kind: 'login-checked' },
   { kind: 'change-kept' },

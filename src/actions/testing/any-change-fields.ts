@@ -6,7 +6,7 @@ const image = fc.constant('registry.k8s.io/pause:3.10');
 /** Any fields of the kinds that accompany a change of settings or versions. */
 export const anyChangeFields = {
   'authors-recorded': fc.record({ entries: fc.subarray(['author-0123', 'author-4567']) }),
-  'version-recorded': fc.constant({ version: '1.37.2' }),
+  'entry-recorded': fc.record({ entry: fc.constant('highest-version'), text: fc.constantFrom('', '1.37.2') }),
   'etcd-downgrade': fc.constantFrom({}, { to: '3.6' }),
   'pod-starts': fc.record(
     {

@@ -34,12 +34,13 @@ export function unreviewedOf(steps: readonly PlanStepJson[], reviewed: PlanJson)
 
 const isDrain = ({ kind }: PlanStepJson['actions'][number]): boolean => kind === 'node-drained';
 
-/** The id that plans of kubewright 0.1.0 have for the step. */
-const formerId = ({ id }: PlanStepJson): string => id.replace(/\/forget-join$/, '/forget');
+/** The id of the step that has these actions in plans of earlier versions. */
+const formerId = ({ id }: PlanStepJson): string =>
+  id === 'cluster/defaults' ? 'cluster/dns' : id.replace(/\/forget-join$/, '/forget');
 
 /** These belong to the change that they accompany. Plans of earlier versions have only that change. */
 const IMPLIED: ReadonlySet<string> = new Set([
-  ...['etcd-handed-over', 'pod-tried', 'pod-starts', 'authors-recorded'],
+  ...['etcd-handed-over', 'pod-tried', 'pod-starts', 'authors-recorded', 'entry-recorded'],
   ...['way-back-armed', 'login-checked', 'change-kept', 'file-recorded'],
 ]);
 

@@ -1,6 +1,5 @@
 import type { PlanJson } from '../../contract/plan.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { recordedFeatures } from '../../facts/recorded-features.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { conditionsScript, unmetConditions } from '../../facts/workloads/conditions.ts';
 import { judgeMaintenance, type NodeVerdict } from '../../facts/workloads/judge-maintenance.ts';
@@ -9,9 +8,10 @@ import { idOf, type Place, type WorkloadFacts } from '../../facts/workloads/work
 import { WORKLOADS_SCRIPT } from '../../facts/workloads/workloads-script.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { withAsked } from '../../model/features.ts';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
 import type { HostId } from '../../plan/plan.ts';
+import { DraftBoard } from '../../planners/board/draft-board.ts';
+import { wantedDefaults } from '../../planners/changes/cluster-record.ts';
 import type { DeployPlan, DeployStep } from '../../planners/board/step-types.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
 import type { Consent } from '../consents/consents.ts';
@@ -59,7 +59,7 @@ export async function judgeWorkloads(
   if (seen === undefined || host === undefined) return unjudged;
   const background = {
     cluster,
-    defaults: withAsked(recordedFeatures(seen), cluster.wide.defaults),
+    defaults: wantedDefaults(new DraftBoard(snapshot), cluster.wide),
     nodes: seen.nodes,
     hosts: snapshot.hosts,
     removals,

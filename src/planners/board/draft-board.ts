@@ -208,6 +208,11 @@ export class DraftBoard {
     return byHost;
   }
 
+  /** The planned steps so far, for a step that waits for them all. */
+  planned(): readonly StepHandle[] {
+    return [...this.#steps.keys()].map((id) => handle(id, 'planned'));
+  }
+
   /** The planned steps so far, in order. */
   steps(): readonly DeployStep[] {
     return [...this.#steps.values()];

@@ -2,10 +2,12 @@ import { APPLIED_DIGEST_ENTRY } from '../../actions/kinds/objects.ts';
 import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import type { NodeContext } from '../../model/cluster.ts';
+import { without } from '../../model/features.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 import type { BuiltInAddon, PartContext } from '../../parts/part.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { after, type DraftNeed, type SomeStep } from '../board/step-handle.ts';
+import { triedDefaults } from '../changes/cluster-record.ts';
 import { APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import type { Planning } from '../planning/planning.ts';
@@ -16,8 +18,11 @@ import { coreDnsGoals } from './plan-kubeadm-built-ins.ts';
 import { digestOf } from './objects-action.ts';
 
 /** Records the applied settings in the cluster. Later runs compare the file with them. */
-export function appliedSettingsAction({ wide, board, defaults }: Planning): Planned<Action> {
-  const [map] = appliedSettingsObjects(wide, defaults) as [SharedDocument & { readonly data: object }];
+export function appliedSettingsAction(
+  { wide, board, defaults }: Planning,
+  tried = triedDefaults(board),
+): Planned<Action> {
+  const [map] = appliedSettingsObjects(wide, without(defaults, tried)) as [SharedDocument & { readonly data: object }];
   const digest = digestOf([map]);
   const objects = board.texts.add(
     sharedText({ ...map, data: { ...map.data, [APPLIED_DIGEST_ENTRY]: digest } } as SharedDocument),

@@ -1,7 +1,16 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { ENCRYPTION_FLAG } from '../../model/encryption-config.ts';
-import { featuresOfRecord, featuresOfVersion, withAsked, type Features } from '../../model/features.ts';
+import {
+  NO_FEATURES,
+  featuresOfRecord,
+  featuresOfVersion,
+  withAsked,
+  without,
+  type Features,
+} from '../../model/features.ts';
+import { triedFeatures } from '../../facts/recorded-features.ts';
+import type { ClusterWide } from '../../model/cluster.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { APPLIED_ENTRY, APPLIED_SETTINGS, type AppliedSettings } from '../documents/applied-settings.ts';
 import { featuresOfFlags } from '../documents/default-flags.ts';
@@ -102,8 +111,31 @@ export function brokenRecords(board: DraftBoard): readonly { readonly configMap:
   ];
 }
 
-/** The features of a running cluster. If a run died before it recorded them, the flags show them. */
+/** The features that count only while the file lists them, after the steps so far. */
+export function triedDefaults(board: DraftBoard): Features {
+  const cluster = board.peek();
+  return cluster.state === 'known' ? triedFeatures(cluster.value) : NO_FEATURES;
+}
+
+/** The features of a running cluster, with those that only some nodes may have. */
 export function defaultsOfCluster(board: DraftBoard): Features {
+  return withAsked(settledDefaults(board), [...triedDefaults(board)]);
+}
+
+type Asking = Pick<ClusterWide, 'defaults'>;
+
+/** The features that a running cluster keeps with this file. */
+export function keptDefaults(board: DraftBoard, { defaults }: Asking): Features {
+  return without(defaultsOfCluster(board), without(triedDefaults(board), withAsked(NO_FEATURES, defaults)));
+}
+
+/** The features that `apply` gives a running cluster. */
+export function wantedDefaults(board: DraftBoard, wide: Asking): Features {
+  return withAsked(keptDefaults(board, wide), wide.defaults);
+}
+
+/** If a run died before it recorded the features, the flags show them. */
+function settledDefaults(board: DraftBoard): Features {
   const applied = appliedSettings(board);
   const ofFlags = featuresOfFlags(heldFlags(heldConfiguration(board) ?? {}));
   const recorded = applied === undefined ? ofFlags : featuresOfRecord(applied);

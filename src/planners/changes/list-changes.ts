@@ -7,7 +7,7 @@ import { daysOfPeriod, USUAL_KEY_TYPE } from '../../model/certificates.ts';
 import { PROVIDED_ADDRESSES } from '../../model/cloud-provider.ts';
 import type { Cluster, ClusterWide, SharedSettings } from '../../model/cluster.ts';
 import { DNS_INDEX } from '../../model/dns.ts';
-import { recordOf, withAsked } from '../../model/features.ts';
+import { recordOf, without } from '../../model/features.ts';
 import { NODE_IPV6_PREFIX } from '../../model/ipv6.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
@@ -21,7 +21,13 @@ import type { AppliedSettings } from '../documents/applied-settings.ts';
 import { NODE_IPV6_MASK_FLAG, NODE_MASK_FLAG } from '../documents/default-flags.ts';
 import { settingsTree } from '../documents/shared-text.ts';
 import type { Change, ClusterChange } from './change.ts';
-import { appliedSettings, brokenRecords, defaultsOfCluster, heldConfiguration } from './cluster-record.ts';
+import {
+  appliedSettings,
+  brokenRecords,
+  defaultsOfCluster,
+  heldConfiguration,
+  wantedDefaults,
+} from './cluster-record.ts';
 import { nodeSettingChanges, sharedFlagChanges, shownSetting, type Compared } from './component-changes.ts';
 import { nodeChanges, nodesOfBeginning } from './node-changes.ts';
 import { sansOfNodes } from './sans-of-nodes.ts';
@@ -192,12 +198,14 @@ function fieldChanges(
     .map((field) => setting(`${under}.${field}`, wanted[field], applied[field]));
 }
 
-function defaultsChange({ defaults }: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
+function defaultsChange(wide: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
+  const { defaults } = wide;
   const found = defaultsOfCluster(board);
-  const wanted = withAsked(found, defaults);
-  if (wanted.size === found.size) return [];
+  const wanted = wantedDefaults(board, wide);
+  const isUndoing = without(found, wanted).size > 0;
+  if (!isUndoing && wanted.size === found.size) return [];
   return [
-    typeof defaults === 'number'
+    typeof defaults === 'number' && !isUndoing
       ? setting('spec.defaults', defaults, recordOf(found).defaults ?? 1)
       : setting('spec.defaults', [...wanted], [...found]),
   ];
@@ -210,7 +218,7 @@ const isInstalled = (board: DraftBoard, part: Part): boolean =>
   board.read(undefined, workloadKey(mainWorkloadOf(part))) === true;
 
 function builtInChanges(wide: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
-  const { unwanted } = partsOf({ wide, defaults: withAsked(defaultsOfCluster(board), wide.defaults) });
+  const { unwanted } = partsOf({ wide, defaults: wantedDefaults(board, wide) });
   return unwanted.flatMap((addon) =>
     addon.key !== undefined &&
     isInstalled(board, addon) &&

@@ -33,6 +33,8 @@ export interface Deployment {
   readonly held: readonly NodeContext[];
   /** Whether a cluster runs, and an API server has answered. */
   readonly isRunning: boolean;
+  /** The run has `--until`. */
+  readonly isTrial: boolean;
   /** The control plane that creates the cluster. */
   readonly creator: NodeContext | undefined;
   readonly hosts: readonly HostFacts[];

@@ -9,6 +9,7 @@ import { installAddons, installBuiltIns, installNetworkAddons } from './phases/i
 import { join } from './phases/join.ts';
 import { runKubeVip } from './phases/kube-vip.ts';
 import { recordAuthors } from './phases/record-authors.ts';
+import { settleDefaults, tryDefaults } from './phases/record-defaults.ts';
 import { announceMoves, rejoin } from './phases/rejoin.ts';
 import { remove, removeDead } from './phases/remove.ts';
 import { renewKubelets } from './phases/renew-kubelets.ts';
@@ -55,6 +56,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(create)
     .next(serveApi)
     .next(disarmEtcd)
+    .next(tryDefaults)
     .next(renewKubelets)
     .next(connectHeld)
     .next(installBuiltIns)
@@ -74,5 +76,6 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(installAddons)
     .next(recordAuthors)
     .next(narrowKubeletFilters)
-    .next(closeFirewalls).reached;
+    .next(closeFirewalls)
+    .next(settleDefaults).reached;
 }

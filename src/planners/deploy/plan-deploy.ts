@@ -7,7 +7,7 @@ import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import { contextOf, type Cluster, type ClusterWide, type ClusterNode } from '../../model/cluster.ts';
-import { ALL_FEATURES, NO_FEATURES, withAsked, type Features } from '../../model/features.ts';
+import { ALL_FEATURES, NO_FEATURES, type Features } from '../../model/features.ts';
 import { partsOf, type Parts } from '../../parts/parts-of.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { AddonWork } from '../planning/addon-work.ts';
@@ -15,7 +15,7 @@ import type { ArtifactRefs } from '../planning/artifact-refs.ts';
 import { rollbackIn, type Change, type Unsupported } from '../changes/change.ts';
 import { sortChanges } from '../changes/sort-changes.ts';
 import { type LeftOut, type Removal, addressOf } from '../changes/departures.ts';
-import { defaultsOfCluster } from '../changes/cluster-record.ts';
+import { wantedDefaults } from '../changes/cluster-record.ts';
 import { listChanges } from '../changes/list-changes.ts';
 import { checkQuorum, expectedMembers, type QuorumNotes } from '../changes/check-quorum.ts';
 import { departuresOf } from './deployment.ts';
@@ -193,6 +193,7 @@ function draftDeploy(input: DeployInput): Drafted {
     held: contexts.filter(({ node }) => held.has(node.name)),
     staying,
     isRunning,
+    isTrial: until !== undefined,
     creator: 'init' in start ? start.init : undefined,
     hosts: knownHosts(snapshot).map(([, facts]) => facts),
     leaving,
@@ -248,8 +249,8 @@ function planningOf(
 }
 
 /** A cluster that cannot be observed gets no new defaults, because nothing runs there. */
-function defaultsFrom(board: DraftBoard, start: Start, { defaults }: Pick<ClusterWide, 'defaults'>): Features {
-  if ('running' in start) return withAsked(defaultsOfCluster(board), defaults);
+function defaultsFrom(board: DraftBoard, start: Start, wide: ClusterWide): Features {
+  if ('running' in start) return wantedDefaults(board, wide);
   return 'init' in start ? ALL_FEATURES : NO_FEATURES;
 }
 

@@ -20,7 +20,7 @@ import { featuresOfRecord, type Feature, type Features } from '../../model/featu
 import { partsOf } from '../../parts/parts-of.ts';
 import { AUDIT_POLICY, ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { DraftBoard } from '../board/draft-board.ts';
-import { defaultsOfCluster } from '../changes/cluster-record.ts';
+import { keptDefaults } from '../changes/cluster-record.ts';
 import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
 import { VERSION_KEY, whyFileDiffers } from './file-fits.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
@@ -70,7 +70,7 @@ export const isOtherFile = ({ cluster, snapshot, memberNode }: Recipient): boole
 export function planningOf({ cluster, snapshot, artifacts, release, isContent }: ContentInput): Planning {
   const { wide } = cluster;
   const board = new DraftBoard(snapshot);
-  const defaults = snapshot.cluster.state === 'known' ? defaultsOfCluster(board) : defaultsOnNodes(cluster, snapshot);
+  const defaults = snapshot.cluster.state === 'known' ? keptDefaults(board, wide) : defaultsOnNodes(cluster, snapshot);
   const parts = partsOf({ wide, defaults, found: foundNetworkOf(snapshot.cluster) });
   return { wide, board, artifacts, release, defaults, parts, isContent, ca: undefined, leftOut: new Map() };
 }

@@ -9,9 +9,8 @@ import {
   controlPlaneComponents,
   type ControlPlaneComponent,
 } from '../../model/control-plane-components.ts';
-import { withAsked } from '../../model/features.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { defaultsOfCluster, heldConfiguration } from '../changes/cluster-record.ts';
+import { defaultsOfCluster, heldConfiguration, wantedDefaults } from '../changes/cluster-record.ts';
 import { heldFlags } from '../changes/component-changes.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import { componentPatch } from '../documents/patches.ts';
@@ -47,7 +46,7 @@ const nameOf = (word: string): string => word.split('=')[0] ?? '';
 export function manualFlags(cluster: Cluster, snapshot: Snapshot): readonly ManualFlag[] {
   if (snapshot.cluster.state !== 'known') return [];
   const board = new DraftBoard(snapshot);
-  const defaults = withAsked(defaultsOfCluster(board), cluster.wide.defaults);
+  const defaults = new Set([...defaultsOfCluster(board), ...wantedDefaults(board, cluster.wide)]);
   const held = heldFlags(heldConfiguration(board) ?? {});
   const ofComponent = (context: NodeContext, component: ControlPlaneComponent): readonly ManualFlag[] => {
     const [node, program] = [context.node.name, CONTROL_PLANE_PROGRAMS[component]];

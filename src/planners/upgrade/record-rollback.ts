@@ -1,4 +1,4 @@
-import { highestVersionKey } from '../../facts/node-versions.ts';
+import { HIGHEST_VERSION, highestVersionKey } from '../../facts/node-versions.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import type { Turns } from '../board/turns.ts';
@@ -10,6 +10,6 @@ export function recordVersion({ board }: Planning, version: string, turns: Turns
     id: 'cluster/record-version',
     title: `record that the cluster has run ${version}`,
     on: { anyOf: CONTROL_PLANES },
-    actions: [goal({ kind: 'version-recorded', version })],
+    actions: [goal({ kind: 'entry-recorded', entry: HIGHEST_VERSION, text: version })],
   });
 }

@@ -4,7 +4,7 @@ import type { Features } from '../../../../model/features.ts';
 import { compareVersions, minorsBetween } from '../../../../model/kubernetes-version.ts';
 import { known } from '../../../../plan/fact.ts';
 import { toHostId } from '../../../../plan/plan.ts';
-import { configuresEncryption, defaultsOfCluster } from '../../../../planners/changes/cluster-record.ts';
+import { configuresEncryption, keptDefaults } from '../../../../planners/changes/cluster-record.ts';
 import { listChanges } from '../../../../planners/changes/list-changes.ts';
 import { DraftBoard } from '../../../../planners/board/draft-board.ts';
 import { AppError } from '../../../../errors/app-error.ts';
@@ -49,7 +49,7 @@ export function fitToFile({ path, cluster }: LoadedCluster, backup: OpenedBackup
   const contradictions = listChanges(cluster, board, { isRunning: true }).flatMap((change) =>
     change.change === 'setting' && change.why !== undefined ? [`${change.field}: ${change.why}`] : [],
   );
-  if (contradictions.length === 0) return { defaults: restorableFeatures(board, backup) };
+  if (contradictions.length === 0) return { defaults: restorableFeatures(board, backup, cluster) };
   throw new AppError('refused', `${path} does not fit the cluster in the backup; nothing was changed`, {
     details: contradictions,
     hint: 'change these values in the file back to those of the backup. The backup contains its own cluster file',
@@ -60,8 +60,12 @@ export function fitToFile({ path, cluster }: LoadedCluster, backup: OpenedBackup
  * A cluster records that it adopts encryption before its control planes have a file for that.
  * A backup from in between has only Secrets in plain text.
  */
-function restorableFeatures(board: DraftBoard, { manifest }: OpenedBackup): Features {
-  const features = defaultsOfCluster(board);
+function restorableFeatures(
+  board: DraftBoard,
+  { manifest }: OpenedBackup,
+  { wide }: LoadedCluster['cluster'],
+): Features {
+  const features = keptDefaults(board, wide);
   const isBegun = configuresEncryption(board) || manifest.files.some(({ source }) => source === ENCRYPTION_CONFIG);
   return isBegun ? features : new Set([...features].filter((name) => name !== 'encrypted-secrets'));
 }
