@@ -78,6 +78,7 @@ import { podsKeptKind, podsNotedKind } from './kinds/pods-kept.ts';
 import { portCertificatesKind } from './kinds/port-certificates.ts';
 import { programKind } from './kinds/program.ts';
 import { budgetsAskedKind, memberRebuiltKind, stateSetAsideKind } from './kinds/rebuilt.ts';
+import { attemptNotedKind, attemptsClosedKind } from './kinds/attempts.ts';
 import { authorsRecordedKind, departedNodesKind, entryRecordedKind } from './kinds/records.ts';
 import { runtimeRestartedKind } from './kinds/runtime-restarted.ts';
 import { secretsEncryptedKind } from './kinds/secrets-encrypted.ts';
@@ -124,6 +125,8 @@ export const registry = {
   'address-given-up': addressGivenUpKind,
   'address-handed-over': addressHandedOverKind,
   'address-served': addressServedKind,
+  'attempt-noted': attemptNotedKind,
+  'attempts-closed': attemptsClosedKind,
   'authors-recorded': authorsRecordedKind,
   'certificates-renewed': certificatesRenewedKind,
   'component-settings': componentSettingsKind,

@@ -180,6 +180,18 @@ const held = z
   .optional()
   .describe('workers on hold; absent if there are none');
 
+const waiting = z
+  .array(
+    z.strictObject({
+      node: z.string(),
+      why: z.string().describe('what the work waits for'),
+      waiting: z.array(z.string()).readonly().describe('titles of the steps or commands'),
+    }),
+  )
+  .readonly()
+  .optional()
+  .describe('other work that this plan leaves for later, such as with --until; absent if there is none');
+
 export const planSchema = z.strictObject({
   ...headerOf('Plan'),
   digest,
@@ -196,6 +208,7 @@ export const planSchema = z.strictObject({
   workloads,
   dependents,
   held,
+  waiting,
   estimate: estimate.optional(),
 });
 

@@ -5,6 +5,8 @@ export type MaxUnavailable = number | `${number}%`;
 export interface RolloutGroup {
   /** How many of them may be unavailable at the same time. */
   readonly maxUnavailable: MaxUnavailable;
+  /** The cluster file has the limit. It then also stops drains while too many workers are out. */
+  readonly isSet?: true;
   readonly workers: readonly string[];
 }
 

@@ -1,27 +1,38 @@
 import type { PlanJson } from '../contract/plan.ts';
 import { nameRanges } from '../util/name-ranges.ts';
 
-/** One line for nodes on hold with the same work. */
-export function heldLines({ held = [] }: Pick<PlanJson, 'held'>): readonly string[] {
+/** One line for nodes that wait with the same work, on hold or not. */
+export function heldLines({ held = [], waiting = [] }: Pick<PlanJson, 'held' | 'waiting'>): readonly string[] {
   const groups = new Map<string, readonly string[]>();
-  for (const { node, waiting, unknown } of held) {
-    const titles = waiting.map((title) =>
+  const add = (node: string, words: string): void => void groups.set(words, [...(groups.get(words) ?? []), node]);
+  for (const { node, waiting: titles, unknown } of held) {
+    const parts = [
+      ...(titles.length === 0 ? [] : [`Waiting: ${titleWords(node, titles)}`]),
+      ...(unknown === undefined ? [] : [`Not checked: ${unknown}`]),
+    ];
+    add(node, ` on hold. ${parts.join('. ') || 'No change waits'}`);
+  }
+  for (const { node, why, waiting: titles } of waiting) add(node, `, waiting for ${why}: ${titleWords(node, titles)}`);
+  return [...groups].map(([words, nodes]) => `${nameRanges(nodes)}${words}`);
+}
+
+const titleWords = (node: string, titles: readonly string[]): string =>
+  titles
+    .map((title) =>
       title
         .split(' ')
         .map((word) => (word === node ? 'the node' : word))
         .join(' '),
-    );
-    const parts = [
-      ...(titles.length === 0 ? [] : [`Waiting: ${titles.join('; ')}`]),
-      ...(unknown === undefined ? [] : [`Not checked: ${unknown}`]),
-    ];
-    const words = parts.join('. ') || 'No change waits';
-    groups.set(words, [...(groups.get(words) ?? []), node]);
-  }
-  return [...groups].map(([words, nodes]) => `${nameRanges(nodes)} on hold. ${words}`);
-}
+    )
+    .join('; ');
 
 /** Limits a statement about the whole cluster. */
-export function exceptHeld(words: string, { held }: Pick<PlanJson, 'held'>): string {
-  return held === undefined ? words : `${words}, except for ${nameRanges(held.map(({ node }) => node))} on hold`;
+export function exceptHeld(words: string, { held, waiting }: Pick<PlanJson, 'held' | 'waiting'>): string {
+  const namesOf = (all: readonly { readonly node: string }[]): string =>
+    nameRanges([...new Set(all.map(({ node }) => node))]);
+  const exceptions = [
+    ...(held === undefined ? [] : [`${namesOf(held)} on hold`]),
+    ...(waiting === undefined ? [] : [`the work that waits on ${namesOf(waiting)}`]),
+  ];
+  return exceptions.length === 0 ? words : `${words}, except for ${exceptions.join(', and ')}`;
 }

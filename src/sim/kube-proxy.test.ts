@@ -83,6 +83,7 @@ describe('a running cluster', () => {
         'cluster/kube-proxy-mode',
         ...turnOf('cp-1'),
         ...turnOf('w-1'),
+        'cluster/end-rollout',
         'cluster/authors',
       ]);
       expect(configOf(world)).toMatchObject({ mode: change.kubeProxyMode ?? 'iptables' });
@@ -93,7 +94,7 @@ describe('a running cluster', () => {
     const world = running();
     await settle(world, { kubeProxyMode: 'nftables' });
     world.cluster!.put({ ...world.cluster!.nodes['w-1']!, annotations: { [SWITCH_DUE_ANNOTATION]: 'nftables' } });
-    expect(await settle(world, { kubeProxyMode: 'nftables' })).toEqual(turnOf('w-1'));
+    expect(await settle(world, { kubeProxyMode: 'nftables' })).toEqual([...turnOf('w-1'), 'cluster/end-rollout']);
   });
 
   it('says what changes for NodePorts', () => {

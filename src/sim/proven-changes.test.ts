@@ -141,7 +141,7 @@ describe('the plan', () => {
     await applyOn(world, fileWith(spec(1), 'endpoint: { external: a.example.com }'));
     const { json } = await planOn(world, fileWith(`${spec(2)}\n${NVIDIA}`, 'endpoint: { external: b.example.com }'));
     expect(summaryOf(json)).toMatchInlineSnapshot(`
-      "cluster demo: 8 steps on 4 nodes
+      "cluster demo: 9 steps on 4 nodes
         setting           spec.endpoint.external: a.example.com -> b.example.com
                             the API servers get new certificates, without a restart
                             undoes what USER applied on DATE
@@ -167,10 +167,12 @@ describe('the plan', () => {
     const changed = fileWith('controlPlane: { etcd: { extraArgs: { snapshot-count: 5000 } } }');
     const step = (await planOn(running(), changed)).plan.steps.find(({ id }) => id === 'cp-1/etcd');
     expect(step?.actions.map(({ action }) => action.kind)).toEqual([
+      'attempt-noted',
       'way-back-armed',
       'component-settings',
       'change-kept',
       'api-serving',
+      'attempt-noted',
     ]);
   });
 

@@ -350,3 +350,23 @@ it('verify looks again at a failed check that a missing binding cannot explain',
   expect(codes[0]).toBe('object-damaged');
   expect(ill.world.said).toContain('inspecting the machines again, because a check failed');
 });
+
+it('an upgrade keeps a binding for joins deleted', async () => {
+  const name = 'clusterrolebinding/kubeadm:node-autoapprove-bootstrap';
+  const ill = new DamagedCluster(edits['a patch release'].file);
+  ill.objects.delete(name);
+  expect((await ill.apply()).done).toEqual(expect.arrayContaining(['cp-1/upgrade', 'w-3/upgrade-kubelet']));
+  expect(ill.objects.has(name)).toBe(false);
+});
+
+it('an upgrade passes a worker whose repair is withheld', async () => {
+  const ill = new DamagedCluster(edits['a patch release'].file);
+  ill.world.machine('w-1').enable(KUBELET, false);
+  ill.world.machine('w-1').stop(KUBELET);
+  ill.world.machine('w-1').remove(KUBELET_CLIENT_CERTIFICATE);
+  const { exitCode, done } = await ill.apply();
+  expect([exitCode, done.filter((id) => /^w-.\/upgrade-kubelet/.test(id))]).toEqual([
+    4,
+    ['w-2/upgrade-kubelet', 'w-3/upgrade-kubelet'],
+  ]);
+});

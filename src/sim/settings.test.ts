@@ -72,6 +72,7 @@ describe('a changed setting of all kubelets', () => {
         ...['w-1', 'cp-1', 'cp-2', 'cp-3', 'w-2', 'w-3', 'w-4', 'w-5'].map((node) => `${node}/kubelet`),
         ...RECORDS,
         'cluster/kubelet-settings',
+        'cluster/end-rollout',
         'cluster/authors',
       ]);
       for (const machine of world.machines.values())
@@ -102,7 +103,7 @@ it('a changed setting of one kubelet changes that node only', async () => {
     node.name === 'w-2' ? { ...node, kubelet: { config: { maxPods: 50 } } } : node,
   );
   const { steps } = await apply(running(), changed({ nodes }));
-  expect(steps).toEqual(['w-2/prepare', 'w-2/kubelet', 'cluster/authors']);
+  expect(steps).toEqual(['w-2/prepare', 'w-2/kubelet', 'cluster/end-rollout', 'cluster/authors']);
 });
 
 it('a configuration that somebody has changed by hand is shown with the difference and put back', async () => {
@@ -115,7 +116,7 @@ it('a configuration that somebody has changed by hand is shown with the differen
     { mode: '600' },
   );
   const { plan } = await planOn(world, loadedOf(cluster));
-  expect(plan.steps.map(({ id }) => id)).toEqual(['w-3/kubelet']);
+  expect(plan.steps.map(({ id }) => id)).toEqual(['w-3/kubelet', 'cluster/end-rollout']);
   await apply(world, cluster);
   expect(parse(machine.text(KUBELET_CONFIG))).toEqual(before);
 });
@@ -133,7 +134,7 @@ describe('a changed flag of a control plane component', () => {
       `${node}/prove`,
       `${node}/applied`,
     ]);
-    expect(steps).toEqual([...turns, 'cluster/control-plane-settings', 'cluster/authors']);
+    expect(steps).toEqual([...turns, 'cluster/control-plane-settings', 'cluster/end-rollout', 'cluster/authors']);
     expect(started.filter((id) => id !== 'cluster/authors')).toEqual(steps.slice(0, -1));
     for (const node of ['cp-1', 'cp-2', 'cp-3']) expect(command(world, node)).toContain('--kube-api-qps=60');
     expect(world.cluster?.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration']).toContain('kube-api-qps');
@@ -168,7 +169,7 @@ it('flags that somebody has changed by hand are shown with the difference and pu
   const before = machine.command('kube-apiserver');
   machine.write(path, machine.text(path).replace('--authorization-mode=Node,RBAC', '--authorization-mode=AlwaysAllow'));
   const { plan } = await planOn(world, loadedOf(cluster));
-  expect(plan.steps.map(({ id }) => id)).toEqual(['cp-2/kube-apiserver', 'cp-2/prove']);
+  expect(plan.steps.map(({ id }) => id)).toEqual(['cp-2/kube-apiserver', 'cp-2/prove', 'cluster/end-rollout']);
   await apply(world, cluster);
   expect(machine.command('kube-apiserver')).toEqual(before);
 });
@@ -178,7 +179,7 @@ it('a flag of one node changes that node only, and goes when the file no longer 
   const nodes = entry.nodes.map((node) => (node.name === 'cp-2' ? { ...node, controllerManager: bound } : node));
   const world = running();
   const before = world.machine('cp-2').command('kube-controller-manager');
-  const steps = ['cp-2/prepare', 'cp-2/kube-controller-manager', 'cp-2/prove', 'cp-2/applied'];
+  const steps = ['cp-2/prepare', 'cp-2/kube-controller-manager', 'cp-2/prove', 'cp-2/applied', 'cluster/end-rollout'];
   expect((await apply(world, changed({ nodes }))).steps).toEqual([...steps, 'cluster/authors']);
   expect(world.machine('cp-2').command('kube-controller-manager').at(-1)).toBe('--bind-address=10.0.0.12');
   expect((await apply(world, cluster)).steps).toEqual(steps);
@@ -271,6 +272,7 @@ it('a Pod Security Standard comes to the API servers, and goes', async () => {
     ...nodes.map((node) => `${node}/prepare`),
     ...nodes.flatMap((node) => [`${node}/kube-apiserver`, `${node}/prove`, `${node}/applied`]),
     'cluster/control-plane-settings',
+    'cluster/end-rollout',
     'cluster/authors',
   ]);
   expect((await planOn(world, loadedOf(cluster))).json.settings).toMatchObject([
@@ -285,7 +287,7 @@ it('after the restart of an API server, its step waits for the node and its pods
   const { plan } = await planOn(running(), loadedOf(changed({ extraArgs: { v: '3' } })));
   const lastActions = plan.steps
     .filter(({ id }) => id.endsWith('/kube-apiserver'))
-    .map(({ actions }) => actions.at(-1)?.action);
+    .map(({ actions }) => actions.at(-2)?.action);
   expect(lastActions).toMatchObject(['cp-1', 'cp-2', 'cp-3'].map((node) => ({ kind: 'node-reporting', node })));
 });
 

@@ -7,6 +7,7 @@ import { noteGround } from './sim-ledger.ts';
 import type { SimMachine } from './sim-machine.ts';
 import { ScriptFailed, type Effect, type Work } from './work.ts';
 import { UPGRADE_UNPROVEN } from '../shell/remote-paths.ts';
+import { attemptAnnotation, attemptText } from '../facts/attempts.ts';
 
 function obstacleOn({ world, machine }: Work): string | undefined {
   return machine.hasKubelet ? world.obstacleToPods(machine) : 'its kubelet or containerd does not run';
@@ -40,18 +41,33 @@ function rollback(machine: SimMachine, { paths, sysctls }: StepRollback): (same:
   };
 }
 
-/** Effects of the pod tests around a change. */
+/** Effects of the pod tests and the records around a change. */
 export const stepCheckEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'pod-tried': async ({ isUpgrade }, work) => {
     if ((await tryPod(work)) !== undefined) return;
     if (isUpgrade === true) work.machine.write(UPGRADE_UNPROVEN, '');
     else passed.add(work);
   },
-  'pod-starts': async ({ isUpgrade }, work) => {
+  'pod-starts': async ({ isUpgrade, isRetry }, work) => {
     const hasPassed = isUpgrade === true ? work.machine.has(UPGRADE_UNPROVEN) : passed.has(work);
-    const obstacle = hasPassed ? await tryPod(work) : undefined;
+    const obstacle = hasPassed || isRetry ? await tryPod(work) : undefined;
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
     if (isUpgrade === true) work.machine.remove(UPGRADE_UNPROVEN);
+  },
+  'attempt-noted': ({ node, attempt }, { world }) => {
+    const now = world.cluster?.nodes[node];
+    if (now === undefined || !world.isReady(node)) return;
+    const annotations = { ...now.annotations, [attemptAnnotation(attempt.topic)]: attemptText(attempt) };
+    world.cluster?.put({ ...now, annotations });
+  },
+  'attempts-closed': ({ topic, nodes }, { world, machine }) => {
+    if (!world.isServing(machine)) throw new ScriptFailed('the connection to the server was refused');
+    for (const name of nodes) {
+      const now = world.cluster?.nodes[name];
+      if (now === undefined) throw new ScriptFailed(`nodes "${name}" not found`);
+      const { [attemptAnnotation(topic)]: _closed, ...annotations } = now.annotations;
+      world.cluster?.put({ ...now, annotations });
+    }
   },
   'way-back-armed': ({ back }, { machine }) => {
     noteGround(machine);

@@ -8,6 +8,9 @@ import { apiServerVersion } from './versions.ts';
 import { textOf, ScriptFailed, type Effect } from './work.ts';
 import { compareVersions } from '../model/kubernetes-version.ts';
 import { UPGRADE_DIR } from '../shell/remote-paths.ts';
+import { objectName } from '../model/part-lists.ts';
+import { OBJECTS_OF_NODES, refOf } from '../parts/kubeadm-objects.ts';
+import { damageIn } from './repair-effects.ts';
 
 /**
  * kubeadm changes no add-on while a control plane of the cluster has another version (phases/upgrade/postupgrade.go).
@@ -50,6 +53,9 @@ export const upgradeEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[
     // The phase bootstrap-token of the first control plane publishes cluster-info.
     if (cluster !== undefined && (action.isFirst || action.hidesClusterInfo === true))
       cluster.isClusterInfoPrivate = action.hidesClusterInfo === true;
+    const objects = damageIn.get(work.world)?.objects;
+    for (const object of action.isFirst ? OBJECTS_OF_NODES : []) objects?.set(objectName(refOf(object)), object);
+    for (const name of action.deletes ?? []) objects?.delete(name);
   },
   'etcd-saved': async ({ node, server }, { world, machine, pause }) => {
     await pause();

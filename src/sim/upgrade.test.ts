@@ -44,6 +44,7 @@ describe('three control planes and two workers get the next minor version', () =
       'cluster/upgrade-addons',
       ...['w-1', 'w-2'].flatMap((node) => turn(node)),
       'cluster/ready',
+      'cluster/end-rollout',
     ]);
     const firstRestart = started.indexOf('cp-3/save-etcd');
     expect(started.slice(firstRestart).filter((step) => step.endsWith('/images'))).toEqual([]);

@@ -156,9 +156,10 @@ export const rollout = z.strictObject({
   workers: z
     .strictObject({
       maxUnavailable: maxUnavailable
-        .default(1)
+        .optional()
+        .meta({ default: 1 })
         .describe(
-          'how many workers an upgrade, a reboot, os update or a change with drains may make unavailable at the same time: a number or a percentage like 25%. Each batch takes them from different zones if possible',
+          'how many workers an upgrade, a reboot, os update or a change with drains may make unavailable at the same time: a number or a percentage like 25%. Each batch takes them from different zones if possible. If you set it, workers that are down or cordoned count too',
         ),
     })
     .prefault({}),

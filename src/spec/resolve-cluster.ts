@@ -93,11 +93,13 @@ function resolveRollout({ rollout, pools, nodes }: ClusterFile['spec']): readonl
   const limited = Object.keys(pools)
     .filter((name) => pools[name]?.maxUnavailable !== undefined)
     .sort(compareStrings);
-  return [...limited, undefined].map((name) => ({
+  const limitOf = (pool: string | undefined): Omit<RolloutGroup, 'workers'> => {
     // The schema allows only percentages as texts.
-    maxUnavailable: (name === undefined
-      ? rollout.workers.maxUnavailable
-      : (pools[name]?.maxUnavailable ?? 1)) as MaxUnavailable,
+    const given = (pool === undefined ? rollout.workers : pools[pool])?.maxUnavailable as MaxUnavailable | undefined;
+    return given === undefined ? { maxUnavailable: 1 } : { maxUnavailable: given, isSet: true };
+  };
+  return [...limited, undefined].map((name) => ({
+    ...limitOf(name),
     workers: nodes
       .filter(
         (entry) => roleOf(entry) === 'worker' && (limited.includes(entry.pool ?? '') ? entry.pool : undefined) === name,

@@ -25,12 +25,15 @@ import { proofShell, READY_SECONDS, watchShell, type UpgradedPod } from './upgra
 import { wakePodShell } from './wake-pod-shell.ts';
 import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 import { AWAIT_LEADERS } from './await-leaders.ts';
+import { kubectl } from '../../shell/kubectl.ts';
 
 /** The static pods of this control plane have the version, and work. */
 export interface KubeadmUpgradedAction {
   readonly kind: 'kubeadm-upgraded';
   /** cluster-info stays private. */
   readonly hidesClusterInfo?: true;
+  /** Objects that kubeadm creates again, although somebody has deleted them. As `kind/name`. */
+  readonly deletes?: readonly string[];
   readonly node: string;
   /** With its leading `v`. */
   readonly version: string;
@@ -220,6 +223,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       // What all nodes share changes only now. So the version that does not work reaches no other node.
       kubeadmShell(action, [...OF_PODS, ...(action.isRollback ? ['kubelet-config'] : [])]),
       ...(action.hidesClusterInfo === true ? [HIDE_CLUSTER_INFO] : []),
+      ...(action.deletes === undefined ? [] : [kubectl('delete', '--ignore-not-found', ...action.deletes)]),
       'kw_end_renewal',
       `${REMOVE_COPIES} ${MEMBER_PATCHES} ${UPGRADE_DIR}`,
     ].join('\n'),

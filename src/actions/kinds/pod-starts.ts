@@ -23,6 +23,8 @@ export interface PodStartsAction extends TestPod {
   readonly kind: 'pod-starts';
   /** What changes, as keys of the cluster file. Empty if only programs or kubewright's own files change. */
   readonly keys: readonly string[];
+  /** An earlier attempt of the change has failed. A pod must start now, even if none started before. */
+  readonly isRetry?: true;
   readonly isUpgrade?: true;
 }
 
@@ -72,12 +74,11 @@ export const podStartsKind: Kind<PodStartsAction> = {
     return traces.some((trace) => trace.state === 'known' && trace.value.type !== 'absent') ? 'absent' : 'done';
   },
   lasts: () => LASTS,
-  script: ({ node, image, isUpgrade }) => {
+  script: ({ node, image, isUpgrade, isRetry }) => {
     const mark = markOf(isUpgrade);
     // A kubelet of another version may restart the network plugin.
     return {
-      shell: `[ -e ${mark} ] || exit 0
-${testPodShell(node, image)}
+      shell: `${isRetry ? '' : `[ -e ${mark} ] || exit 0\n`}${testPodShell(node, image)}
 is_patient=${isUpgrade === true ? 'yes' : ''}
 fail() { ${say(`no new pod starts on ${node}`)}; exit 1; }
 ${takesPods(TEST_POD_SECONDS)} || fail

@@ -149,6 +149,8 @@ it('shows of each action what it runs, restarts and writes', () => {
     daemon-pods-ready | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=w-1
     component-running
     pods-kept
+    attempt-noted
+    attempts-closed
     authors-recorded
     etcd-alarm-absent | etcdctl alarm disarm
     etcd-downgrade | etcdctl downgrade enable 3.6

@@ -1,3 +1,4 @@
+import type { NodeFact } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
 import { COMMANDS_DUE_ANNOTATION, type RolloutCommand } from '../../model/rollout.ts';
@@ -19,6 +20,8 @@ export interface CommandsDueAction {
   readonly kind: 'commands-due';
   readonly node: string;
   readonly isDue: boolean;
+  /** Those on the node itself have run. */
+  readonly isPartly?: true;
 }
 
 /** The command's own exit code must not pass for one of those that kubewright gives a meaning. */
@@ -46,8 +49,22 @@ export const userCommandKind: MeansKind<UserCommandAction> = {
   script: (action) => ({ shell: commandShell(action) }),
 };
 
-const annotate = ({ node, isDue }: CommandsDueAction): string =>
-  kubectl('annotate', 'node', node, '--overwrite', `${COMMANDS_DUE_ANNOTATION}${isDue ? '=true' : '-'}`);
+const PARTLY = 'control-plane';
+
+function valueOf({ isDue, isPartly }: CommandsDueAction): string | undefined {
+  if (!isDue) return undefined;
+  return isPartly ? PARTLY : 'true';
+}
+
+function annotate(action: CommandsDueAction): string {
+  const value = valueOf(action);
+  const change = value === undefined ? '-' : `=${value}`;
+  return kubectl('annotate', 'node', action.node, '--overwrite', `${COMMANDS_DUE_ANNOTATION}${change}`);
+}
+
+/** Whether the commands on the node itself have run, and only those on a control plane are due. */
+export const isPartlyDue = ({ annotations }: Pick<NodeFact, 'annotations'>): boolean =>
+  annotations[COMMANDS_DUE_ANNOTATION] === PARTLY;
 
 export const commandsDueKey = (node: string): FactKey<View, boolean> =>
   clusterKey(
@@ -56,15 +73,27 @@ export const commandsDueKey = (node: string): FactKey<View, boolean> =>
     String,
   );
 
+const partlyDueKey = (node: string): FactKey<View, boolean> =>
+  clusterKey(
+    `commands on ${node} have run`,
+    ({ nodes }) => nodes[node] !== undefined && isPartlyDue(nodes[node]),
+    String,
+  );
+
 export const commandsDueKind: Kind<CommandsDueAction> = {
-  words: ({ node, isDue }) => `note that the commands after the return of ${node} ${isDue ? 'are due' : 'have run'}`,
+  words: ({ node, isDue, isPartly }) =>
+    isPartly
+      ? `note that the commands on ${node} itself have run`
+      : `note that the commands after the return of ${node} ${isDue ? 'are due' : 'have run'}`,
   details: (action) => ({ command: annotate(action) }),
-  progress: ({ node, isDue }, reading) => doneIf(reading.read(commandsDueKey(node)), (value) => value === isDue),
+  progress: ({ node, isDue, isPartly = false }, reading) => {
+    const due = doneIf(reading.read(commandsDueKey(node)), (value) => value === isDue);
+    return due === 'done' && isDue ? doneIf(reading.read(partlyDueKey(node)), (value) => value === isPartly) : due;
+  },
   script: (action) => ({ shell: annotate(action) }),
-  predict: ({ node, isDue }, view) =>
-    withNode(view, node, (now) => {
-      const { [COMMANDS_DUE_ANNOTATION]: _mark, ...others } = now.annotations;
-      const annotations = isDue ? { ...others, [COMMANDS_DUE_ANNOTATION]: 'true' } : others;
-      return { ...now, annotations };
+  predict: (action, view) =>
+    withNode(view, action.node, (now) => {
+      const [{ [COMMANDS_DUE_ANNOTATION]: _mark, ...others }, value] = [now.annotations, valueOf(action)];
+      return { ...now, annotations: value === undefined ? others : { ...others, [COMMANDS_DUE_ANNOTATION]: value } };
     }),
 };

@@ -211,6 +211,8 @@ export const actionExamples: readonly Action[] = [
   { kind: 'daemon-pods-ready', node: 'w-1', workloads: ['kube-system/DaemonSet/kube-proxy'], deadlineSeconds: 180 },
   { kind: 'component-running', component: 'kube-scheduler', command: ['kube-scheduler', '--v=2'] },
   { kind: 'pods-kept', node: 'w-1' },
+  { kind: 'attempt-noted', node: 'w-1', attempt: { topic: 'kubelet', hasPassed: false, to: ['1f0c93ab'], from: [] } },
+  { kind: 'attempts-closed', topic: 'kubelet', nodes: ['w-1', 'w-2'] },
   { kind: 'authors-recorded', entries: ['author-0123456789abcdef'] },
   { kind: 'etcd-alarm-absent' },
   { kind: 'etcd-downgrade', to: '3.6' },

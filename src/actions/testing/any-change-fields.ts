@@ -5,6 +5,15 @@ const image = fc.constant('registry.k8s.io/pause:3.10');
 
 /** Any fields of the kinds that accompany a change of settings or versions. */
 export const anyChangeFields = {
+  'attempt-noted': fc.constantFrom(
+    { node: 'w-1', attempt: { topic: 'kubelet', hasPassed: false, to: ['1f0c93ab'], from: [] } },
+    {
+      node: 'w-1',
+      attempt: { topic: 'kube-proxy', hasPassed: true, to: ['1f0c93ab'], from: ['77e2d410'] },
+      asAdmin: true,
+    },
+  ),
+  'attempts-closed': fc.constant({ topic: 'upgrade', nodes: ['w-1', 'w-2'] }),
   'authors-recorded': fc.record({ entries: fc.subarray(['author-0123', 'author-4567']) }),
   'entry-recorded': fc.record({ entry: fc.constant('highest-version'), text: fc.constantFrom('', '1.37.2') }),
   'etcd-downgrade': fc.constantFrom({}, { to: '3.6' }),

@@ -84,9 +84,10 @@ export function planAddonSteps(planning: Planning, before: AddonSteps, turn: Tur
   return { tools, byName };
 }
 
-function despiteHolds({ heldDown = 0 }: Planning, actions: readonly Planned<Action>[]): readonly Planned<Action>[] {
+function despiteHolds({ board }: Planning, actions: readonly Planned<Action>[]): readonly Planned<Action>[] {
+  const nodesDown = board.account.stayingDown().length;
   return actions.map((each) =>
-    each.action.kind === 'addon-ready' && heldDown > 0 ? means({ ...each.action, nodesDown: heldDown }) : each,
+    each.action.kind === 'addon-ready' && nodesDown > 0 ? means({ ...each.action, nodesDown }) : each,
   );
 }
 

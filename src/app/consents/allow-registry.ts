@@ -2,11 +2,26 @@ import { AppError } from '../../errors/app-error.ts';
 import { operationAllows } from '../../operations/allow.ts';
 import { preflightRules } from '../../rules/preflight/preflight-rules.ts';
 import { suggest } from '../../spec/suggest.ts';
-import { applyAllows, formOf, lockAllows, needsName, resetAllows, type AllowList, type AllowWord } from './allow.ts';
+import {
+  applyAllows,
+  formOf,
+  lockAllows,
+  needsName,
+  planAllows,
+  resetAllows,
+  type AllowList,
+  type AllowWord,
+} from './allow.ts';
 import { wordsOfConsent } from './consent-words.ts';
 import type { Consent } from './consents.ts';
 
-export const allowRegistry: readonly AllowList[] = [applyAllows, resetAllows, lockAllows, ...operationAllows];
+export const allowRegistry: readonly AllowList[] = [
+  applyAllows,
+  planAllows,
+  resetAllows,
+  lockAllows,
+  ...operationAllows,
+];
 
 /** The rules of preflight that can give a warning. Nobody can allow an error. */
 export const preflightWords: readonly AllowWord[] = preflightRules

@@ -41,6 +41,11 @@ export const workloadWords = [
   { code: 'data-loss', takes: '[=NODE]', meaning: 'continue although data on the node is lost' },
 ] as const satisfies readonly AllowWord[];
 
+export const rolloutWords = [
+  { code: 'failed-change', takes: '=NODE', meaning: 'let a change go on although this node is not healthy with it' },
+  { code: 'unavailable', takes: '[=NODE]', meaning: 'drain workers although this exceeds maxUnavailable' },
+] as const satisfies readonly AllowWord[];
+
 export const addonWords = [
   { code: 'remove-addon', takes: '=ADDON', meaning: 'remove an add-on that is no longer in the cluster file' },
   { code: 'take-over', takes: '=ADDON', meaning: 'take over a release or objects that kubewright did not install' },
@@ -76,12 +81,16 @@ export const applyAllows: AllowList = {
       meaning: 'continue although the network, DNS or a static pod needs the node',
     },
     ...workloadWords,
+    ...rolloutWords,
     ...addonWords,
     ...lockAllows.words,
   ],
   hasPreflight: true,
   ignoresBareWords: true,
 };
+
+/** Only these words change which steps a plan has, so a plan for review needs them too. */
+export const planAllows: AllowList = { commands: ['plan'], words: rolloutWords };
 
 export const resetAllows = {
   commands: ['reset'],

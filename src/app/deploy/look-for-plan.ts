@@ -16,6 +16,7 @@ import { repairProbes } from '../../planners/repair/repair-content.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { count } from '../../util/count.ts';
 import { predictedArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
+import { allowedIn } from '../consents/consents.ts';
 import { reinstalledOf } from '../consents/removal-consents.ts';
 import { isMajorityBroken } from '../damage/diagnose-damage.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -34,9 +35,7 @@ import { changedIn, restoringIn } from './plan-mode.ts';
 /** The result of one look at the machines. */
 export interface Look {
   /** Everything that the planners need. The digests of the artifacts are not known yet. */
-  readonly input: Omit<DeployInput, 'aside'>;
-  /** Nodes of the file that were not inspected. */
-  readonly aside: ReadonlySet<string>;
+  readonly input: DeployInput;
   /** Given if the nodes download their programs. */
   readonly published: ReturnType<typeof publishedFor> | undefined;
   /** The user's secrets, by their slots. */
@@ -47,7 +46,7 @@ export interface Look {
   readonly fleet: Fleet;
 }
 
-type BeforeLook = Omit<Look, 'input' | 'aside'> & { readonly input: Omit<DeployInput, 'snapshot'> };
+type BeforeLook = Omit<Look, 'input'> & { readonly input: Omit<DeployInput, 'snapshot'> };
 
 /**
  * Looks at the machines that the change concerns.
@@ -70,6 +69,7 @@ export async function firstLook(
     isContent: judgeOf(secrets),
     dead: new Set(context.dead),
     until: context.until,
+    allowed: allowedIn(purpose),
     reinstalled: purpose.kind === 'run' ? reinstalledOf(purpose.consents) : undefined,
     restoration: restoring.restoration,
   };
@@ -112,8 +112,7 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   const whole = await withLeavingMachines(cluster, snapshot, { ...context, fleet, probes });
   return {
     ...before,
-    input: { ...input, restoration, snapshot: whole.snapshot },
-    aside: new Set(notLookedAt(cluster, looked)),
+    input: { ...input, restoration, snapshot: whole.snapshot, aside: new Set(notLookedAt(cluster, looked)) },
     fleet: whole.fleet,
   };
 }
@@ -123,7 +122,7 @@ function concernsOthers({ input, looked }: BeforeLook, snapshot: Snapshot, { fle
   const changed = changedIn(mode) ?? new Set();
   return (
     looked !== fleet &&
-    !isEnough(input.cluster, { looked, changed, snapshot }, () => planDeploy({ ...input, snapshot }))
+    !isEnough(input.cluster, { looked, changed, snapshot }, () => planDeploy({ ...input, snapshot, aside: new Set() }))
   );
 }
 

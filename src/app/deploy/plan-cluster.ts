@@ -4,8 +4,9 @@ import { cacheRoot } from '../../artifacts/cache.ts';
 import { bytesToSend } from '../../artifacts/packed-artifacts.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
-import { heldWork } from '../../planners/deploy/held-work.ts';
 import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
+import { waitingWork } from '../../planners/deploy/waiting-work.ts';
+import type { LeftDamage } from '../../planners/repair/left-damage.ts';
 import { quote } from '../../shell/quote.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { artifactsForPlan, gettingWords } from '../artifacts/needed-artifacts.ts';
@@ -41,7 +42,7 @@ import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import { repairedIn } from './plan-mode.ts';
 import { withAddons } from './plan-with-addons.ts';
 import { preflight, type Passed } from './preflight.ts';
-import type { LeftDamage } from './left-damage.ts';
+import { explainByFaults, faultsLeft } from './left-faults.ts';
 import { planRepairStage } from './repair-stage.ts';
 import { repairWithRest } from './repair-with-rest.ts';
 import { checkRollbackConsent } from './rollback-consent.ts';
@@ -81,7 +82,7 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
       await sources.refuseUnfit?.(look.input, planned.json.changes ?? []);
       return { ...planned, repaired: repairedIn(context.mode) };
     } catch (error) {
-      throw left.explain(error, ` -f ${quote(loaded.path)}`);
+      throw explainByFaults(error, left, ` -f ${quote(loaded.path)}`);
     }
   });
 }
@@ -129,13 +130,14 @@ async function planVersion(
 
   // 5. Get programs, images and charts.
   const { obtained, look } = await obtainArtifacts(loaded, source, first, context);
-  const { aside, published, fleet } = look;
+  const { published, fleet } = look;
   const addons = await withAddons(loaded, look, { ...context, source, obtained, fleet, lockedAddons, lastVersion });
   const { snapshot } = addons.input;
 
   // 6. Plan. Earlier runs of the planner only decide what to observe or fetch, so they lack these inputs.
   const artifacts = artifactRefsOf(addons.obtained, published);
-  const answer = left.planDespite({ ...addons.input, aside, ignoredChecks, artifacts });
+  const input = { ...addons.input, left, ignoredChecks, artifacts };
+  const answer = planDeploy(input);
   refuseWhatCannotBe(loaded, snapshot, answer);
   checkWellFormed(answer.plan, new Set(addons.given.keys()));
 
@@ -152,20 +154,27 @@ async function planVersion(
     context.purpose.kind === 'run' ? [] : [...ofRollback, ...ofWarnings, ...ofMembers, ...ofAddons, ...judged.consents];
 
   const addonChanges = [...builtInChanges(answer.plan, snapshot), ...addons.changes];
-  const held = heldWork({ ...addons.input, aside, artifacts }, answer);
+  const { held, others: waiting } = waitingWork(input, answer);
   const json = {
     ...toJson(cluster.wide.name, plan),
     changes: changesJson(answer.changes),
     ...(answer.keys.length > 0 && { settings: settingsJson(answer.keys) }),
     ...(addonChanges.length > 0 && { addons: addonChanges }),
     ...(held.length > 0 && { held }),
+    ...(waiting.length > 0 && { waiting }),
     allow: consentsNeeded.map(wordsOfConsent),
     ...(workloads !== undefined && { workloads }),
     ...(dependents.length > 0 && { dependents }),
   };
   return {
     ...runnableFor(cluster, snapshot),
-    ...{ fleet, loaded, consentsNeeded, plan, json, snapshot, obtained },
+    fleet,
+    loaded,
+    consentsNeeded,
+    plan,
+    json,
+    snapshot,
+    obtained,
     given: addons.given,
     refused: answer.refused,
     addonPins: addons.pins,
@@ -211,7 +220,7 @@ async function obtainLastVersion(stage: Stage, start: Start, context: PlanContex
 }
 
 function withConsentsAndFaults(planned: PlannedCluster, first: readonly Consent[], left: LeftDamage): PlannedCluster {
-  const { faults } = left;
+  const faults = faultsLeft(left);
   const json = { ...planned.json, ...(faults.length > 0 && { faults }) };
   return withConsents({ ...planned, json }, [...first, ...planned.consentsNeeded]);
 }
@@ -261,10 +270,10 @@ function sayUnknownNodes(
 async function judgeMachines(
   loaded: LoadedCluster,
   { packages, architectures }: ArtifactSource,
-  { input, aside, fleet }: Look,
+  { input, fleet }: Look,
   context: PlanContext,
 ): Promise<Passed> {
-  const { cluster, snapshot } = input;
+  const { cluster, snapshot, aside = new Set() } = input;
   const { onProgress } = context;
   if (aside.size > 0) onProgress(`skipping ${nameRanges([...aside])}, which this change does not affect`);
   for (const line of doubtLines(cluster.nodes, snapshot)) onProgress(line);
@@ -301,7 +310,7 @@ async function obtainArtifacts(
   const missing = await source.countMissing(wanted);
   if (missing === 0) return { obtained: await source.obtain(wanted), look };
   // This run of the planner only gives refusals. Its plan lacks the artifacts, and is old after the download.
-  refuseWhatCannotBe(loaded, look.input.snapshot, planDeploy({ ...look.input, aside: look.aside }));
+  refuseWhatCannotBe(loaded, look.input.snapshot, planDeploy(look.input));
   refuseMissingFlags(context.purpose);
   context.onProgress(gettingWords(missing, source, wanted));
   const obtained = await source.obtain(wanted);

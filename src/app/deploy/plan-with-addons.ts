@@ -24,7 +24,7 @@ export interface WithAddons {
 /** Renders the charts and manifests that need it. A cluster without any costs no round trip. */
 export async function withAddons(
   loaded: LoadedCluster,
-  { input, aside, secrets }: Look,
+  { input, secrets }: Look,
   context: AddonPlanContext & Pick<PlanContext, 'mode'>,
 ): Promise<WithAddons> {
   const { obtained, mode } = context;
@@ -37,7 +37,7 @@ export async function withAddons(
     return { input, obtained, given: secrets, changes: [], consents: [], pins: [] };
   // These reasons need no download, and explain more than what a chart would say about the same change.
   // The real plan needs the rendered charts, so the planner runs here without them, only for its refusals.
-  refuseWhatCannotBe(loaded, input.snapshot, planDeploy({ ...input, aside }));
+  refuseWhatCannotBe(loaded, input.snapshot, planDeploy(input));
   const { work, snapshot, images, given, ...rest } = await addonsForPlan(input, context);
   return {
     ...rest,

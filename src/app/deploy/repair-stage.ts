@@ -16,7 +16,7 @@ import { changedIn, repairedIn } from './plan-mode.ts';
 import { chooseRemedy, type Attempt } from '../../rules/damage/choose-remedy.ts';
 import { COSTLY_REPAIR } from '../../rules/damage/costs.ts';
 import { allowedIn } from '../consents/consents.ts';
-import { LeftDamage } from './left-damage.ts';
+import { NO_DAMAGE_LEFT, type LeftDamage } from '../../planners/repair/left-damage.ts';
 import { distinctConsents, wordsOfConsent } from '../consents/consent-words.ts';
 
 /** What follows from the search for damage. */
@@ -71,7 +71,7 @@ export async function planRepairStage(
 ): Promise<RepairStage> {
   const { mode, purpose } = context;
   // A restore replaces what is broken.
-  if (mode.kind === 'restore') return { next: 'changes', look: first, left: new LeftDamage() };
+  if (mode.kind === 'restore') return { next: 'changes', look: first, left: NO_DAMAGE_LEFT };
   if (mode.kind === 'edit' || mode.kind === 'hand-over') return withoutRepairs(first, context);
   const { look, seen, damages: found } = await diagnose(first, context);
   const { repaired } = mode;
@@ -117,7 +117,7 @@ function leftOf(
     .filter(({ title }) => !tried.some(({ damage }) => damage.cure.by === 'pods' && damage.title === title))
     .map((each) => (isUnasked(each, context) || awaitsApi(each, input) ? each : beyondRepair(each, input)));
   const withheld = left.filter((each) => isWithheld(each, isUnasked(each, context)));
-  return new LeftDamage(left, withheld);
+  return { damages: left, withheld };
 }
 
 /** A command that edits the file has its own task. But its plan must not make a costly repair on the way. */
@@ -125,7 +125,7 @@ async function withoutRepairs(look: Look, { signal, onProgress, mode }: PlanCont
   const request = { cluster: look.input.cluster, fleet: look.looked, signal, onProgress };
   const { damages } = await diagnoseComponents(look.input, request);
   const withheld = damages.filter((each) => isWithheld(each, true) && !changedIn(mode)?.has(each.node ?? ''));
-  return { next: 'changes', look, left: new LeftDamage([], withheld) };
+  return { next: 'changes', look, left: { damages: [], withheld } };
 }
 
 /** Asks the nodes that look ill, and those that were just repaired. Only a rebuild compares the members' data. */

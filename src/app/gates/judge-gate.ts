@@ -1,5 +1,5 @@
 import type { GateVerdict } from '../../engine/ports.ts';
-import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
+import type { EtcdMemberFact, NodeFact } from '../../facts/cluster-facts.ts';
 import { memberDifferences, type MemberList } from '../../facts/decisions/member-differences.ts';
 import { whyAlive } from '../../facts/decisions/node-death.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
@@ -23,6 +23,8 @@ import { joinableVerdict } from './joinable-verdict.ts';
 import { judgeConditions } from './judge-conditions.ts';
 import { removableVerdict, sparedVerdict } from './quorum-verdicts.ts';
 import { readyVerdict } from './ready-verdict.ts';
+import { changeVerdict, limitVerdict } from './rollout-verdicts.ts';
+import type { RolloutGroup } from '../../model/rollout.ts';
 
 const closed = (why: string, details: readonly string[] = []): GateVerdict => ({
   open: false,
@@ -36,6 +38,8 @@ export interface GateWorld {
   /** Expected state of the nodes, if known. */
   readonly expected: ExpectedCluster | undefined;
   readonly reader: ClusterReader;
+  /** The workers of the cluster file, with their limits. */
+  readonly groups?: readonly RolloutGroup[] | undefined;
 }
 
 /** Checks a gate once, on fresh facts. */
@@ -55,8 +59,12 @@ export function judgeGate(gate: Gate, world: GateWorld, signal: AbortSignal): Pr
       return judgeAgreement(gate, world, signal);
     case 'conditions-hold':
       return judgeConditions(gate.conditions, world, signal);
+    case 'change-works':
+      return judgeNodes(world, signal, (nodes) => changeVerdict(gate, nodes));
+    case 'limit-kept':
+      return judgeNodes(world, signal, (nodes) => limitVerdict(gate, world.groups ?? [], nodes));
     case 'node-ready':
-      return judgeReady(gate.node, world, signal);
+      return judgeNodes(world, signal, (nodes) => readyVerdict(gate.node, nodes[gate.node]));
     case 'rebooted':
       return judgeRebooted(gate, world.fleet, signal);
     case 'node-silent':
@@ -119,9 +127,13 @@ async function judgeRebooted(
     : rebootedVerdict(gate, await observeHost(host, [{ probe: 'reboot' }], signal));
 }
 
-async function judgeReady(node: string, { reader }: GateWorld, signal: AbortSignal): Promise<GateVerdict> {
+async function judgeNodes(
+  { reader }: GateWorld,
+  signal: AbortSignal,
+  verdict: (nodes: Readonly<Record<string, NodeFact>>) => GateVerdict,
+): Promise<GateVerdict> {
   const seen = await reader.read(signal);
-  return seen.state === 'known' ? readyVerdict(node, seen.value.nodes[node]) : closed(seen.why);
+  return seen.state === 'known' ? verdict(seen.value.nodes) : closed(seen.why);
 }
 
 async function judgeSilent(node: string, { reader }: GateWorld, signal: AbortSignal): Promise<GateVerdict> {

@@ -77,6 +77,10 @@ function gateWords(gate: Gate): string {
       return 'the etcd members agree with each other and with the nodes';
     case 'conditions-hold':
       return gate.conditions.map(conditionWords).join('; ');
+    case 'change-works':
+      return 'the nodes that have this change are Ready';
+    case 'limit-kept':
+      return `maxUnavailable holds without ${gate.taken.join(', ')}`;
     case 'node-ready':
       return `the new node ${gate.node} is Ready`;
     case 'rebooted':

@@ -179,7 +179,8 @@ function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): P
     },
     onlyWaits: ({ actions }) => endsWithRun(actions),
     explain: explainFailures({ fleet, controlPlanes: () => reader.controlPlanes, cluster: planned.desiredCluster }),
-    judge: (gate, signal) => judgeGate(gate, { fleet, expected, reader }, signal),
+    judge: (gate, signal) =>
+      judgeGate(gate, { fleet, expected, reader, groups: planned.desiredCluster?.rollout }, signal),
     lock: async (hostIds, signal) => {
       const reachable = new Set(knownHosts(planned.snapshot).map(([hostId]) => hostId));
       const wanted = new Set<HostId>([...hostIds, ...reader.controlPlanes].filter((hostId) => reachable.has(hostId)));

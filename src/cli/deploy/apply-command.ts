@@ -1,4 +1,4 @@
-import { applyAllows } from '../../app/consents/allow.ts';
+import { applyAllows, planAllows } from '../../app/consents/allow.ts';
 import { allowFlag, yesAliases } from '../flags/consent-flags.ts';
 import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, untilFlag } from '../flags/flags.ts';
 import { bootTimeoutFlag, hostKeysFlag, sudoFlags } from '../flags/login-flags.ts';
@@ -61,6 +61,7 @@ export const planCommand = buildCommand<PlanFlags, []>({
       ...hostKeysFlag,
       ...deadFlag,
       ...untilFlag,
+      ...allowFlag(planAllows),
       ...commonFlags,
       output: { ...commonFlags.output, values: [...commonFlags.output.values, 'markdown', 'html'] },
       exitCode: { kind: 'boolean', optional: true, withNegated: false, brief: 'exit with 7 if there are changes' },

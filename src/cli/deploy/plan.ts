@@ -1,4 +1,4 @@
-import { PREVIEW } from '../../app/consents/consents.ts';
+import type { Consent } from '../../app/consents/consents.ts';
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
 import { estimated } from '../../app/flow/estimated.ts';
 import type { PlanJson } from '../../contract/plan.ts';
@@ -9,6 +9,7 @@ import { renderPlanMarkdown } from '../../render/plan-markdown.ts';
 import { renderPlan } from '../../render/plan.ts';
 import { renderSummary } from '../../render/summary.ts';
 import { exitWith, type CliContext } from '../context.ts';
+import { consentWords } from '../flags/consent-flags.ts';
 import type { CommonFlags } from '../flags/flags.ts';
 import { refusedLines, sayRefused } from '../run/skipped-steps.ts';
 import { answer, say, type Words } from '../terminal.ts';
@@ -20,11 +21,12 @@ export interface PlanFlags extends Omit<CommonFlags, 'output'>, DeployFlags {
   readonly output: CommonFlags['output'] | 'markdown' | 'html';
   readonly exitCode?: boolean;
   readonly details?: boolean;
+  readonly allow?: readonly Consent[];
 }
 
 export async function plan(this: CliContext, flags: PlanFlags): Promise<void> {
-  const { exitCode, details, output } = flags;
-  await withDeployment(this, flags, { purpose: PREVIEW }, async ({ operation }) => {
+  const { exitCode, details, output, allow = [] } = flags;
+  await withDeployment(this, flags, { purpose: { kind: 'preview', allowed: allow } }, async ({ operation }) => {
     const planned = await estimated(operation, this.verbs).plan();
     const { json, refused, loaded } = planned;
     const inFull: Words<PlanJson> = (value, paint) =>
@@ -55,5 +57,9 @@ export async function plan(this: CliContext, flags: PlanFlags): Promise<void> {
 
 /** Commands that show the whole plan, and that run it. */
 function nextLines(flags: PlanFlags, planned: PlannedCluster): readonly string[] {
-  return [`details: kubewright plan${deployWords(flags)} --details`, `next:    ${applyWords(planned, flags)}`];
+  const given = consentWords(flags.allow ?? []);
+  return [
+    `details: kubewright plan${deployWords(flags)}${given} --details`,
+    `next:    ${applyWords(planned, flags)}${given}`,
+  ];
 }

@@ -11,6 +11,9 @@ import { waitsFor } from '../../plan/waits-for.ts';
 import { guardOf } from './disruption-guard.ts';
 import { isPlanned, type DraftNeed, type StepHandle } from './step-handle.ts';
 import type { DeployPlan, DeployStep, Draft, Reach } from './step-types.ts';
+import { FREE, NodeAccount } from './node-account.ts';
+import { RolloutRule, type Passed } from './rollout-rule.ts';
+import { DoubtfulSteps, nodesOf, onceEach } from './step-needs.ts';
 
 /**
  * A step that is not planned. Either a fact that it relies on could not be observed,
@@ -31,6 +34,7 @@ export const MOST_SHARED_NEEDS = 32;
  * Planners add their drafts here, in the order of their needs. A draft becomes a step if one of its goals is not met on
  * the predicted facts after the earlier steps. All facts that are read become the plan's basis.
  * A step waits for the last one that takes down the same thing, whichever planner has drafted that.
+ * No draft passes that the account of the nodes or the rollout rule forbids.
  */
 export class DraftBoard {
   readonly texts = collectTexts();
@@ -48,11 +52,32 @@ export class DraftBoard {
   readonly #lastDown = new Map<string, string>();
   #held: readonly DraftNeed[] = [];
   #barriers = 0;
+  #account = new NodeAccount();
+  #rule = new RolloutRule(this.#account);
+  /** Refused steps that count like failed ones. */
+  readonly #stopped = new Set<string>();
+  readonly #doubtfulNodes = new Set<string>();
+  readonly #doubtful = new DoubtfulSteps();
 
   constructor(observed: Snapshot) {
     this.#observed = observed;
     this.#hosts = { ...observed.hosts };
     this.#cluster = observed.cluster;
+  }
+
+  get account(): NodeAccount {
+    return this.#account;
+  }
+
+  get rule(): RolloutRule {
+    return this.#rule;
+  }
+
+  /** Call it once, before the drafts for these nodes. */
+  enforce(account: NodeAccount): void {
+    this.#account = account;
+    this.#rule = new RolloutRule(account);
+    for (const name of account.named('doubtful')) this.#doubtfulNodes.add(name);
   }
 
   /**
@@ -77,16 +102,9 @@ export class DraftBoard {
   /** Adds the draft as a step, unless all its goals are met or it is refused. Throws if another step has its id. */
   add(draft: Draft): StepHandle {
     this.#note(draft);
-    if (this.#refused.has(draft.id)) return handle(draft.id, 'refused');
-    const judged = this.#judge(draft);
-    if (!judged.pending.some(({ role }) => role === 'goal')) return handle(draft.id, 'met');
-    const blocked = this.#refuseBlocked(draft);
-    if (blocked !== undefined) return blocked;
-    if (judged.unseen !== undefined)
-      return this.refuse(draft.id, hostIdOf(draft), `could not check whether to ${judged.unseen}`);
-    // Offered steps run before this one, and change the predicted facts too.
-    const { pending, after } = this.#takeOffers(draft) ? this.#judge(draft) : judged;
-    return this.#plan(draft, pending, after);
+    const step = this.#addGoals(draft);
+    this.#rule.drafted(draft, step);
+    return step;
   }
 
   /**
@@ -111,10 +129,13 @@ export class DraftBoard {
   /** Adds a helper step that has no goal of its own. It provides slots for a planned step, or proves its result. */
   addMeans(draft: Draft): StepHandle {
     this.#note(draft);
-    return (
-      this.#refuseBlocked(draft) ??
-      this.#plan(draft, draft.actions, predicted(draft.actions, this.#view(hostIdOf(draft))))
-    );
+    const verdict = this.#admit(draft, draft.actions);
+    const step =
+      'state' in verdict
+        ? verdict
+        : this.#plan(draft, draft.actions, predicted(draft.actions, this.#view(hostIdOf(draft))), verdict);
+    this.#rule.drafted(draft, step);
+    return step;
   }
 
   /**
@@ -176,7 +197,7 @@ export class DraftBoard {
 
   refuse(id: string, hostId: HostId | undefined, why: string): StepHandle {
     this.#expectNoStep(id);
-    this.#refused.set(id, { id, hostId, why });
+    this.#refused.set(id, { id, hostId, why, ...(this.#isReported(hostId) && { isImplied: true }) });
     return handle(id, 'refused');
   }
 
@@ -231,8 +252,60 @@ export class DraftBoard {
     ];
   }
 
-  plan(desired: string): DeployPlan {
-    return { desired, basis: this.#basis.relied(), steps: this.steps(), texts: this.texts.all() };
+  /** `withoutWaits`: a plan that would only wait has no steps. */
+  plan(desired: string, { withoutWaits = false } = {}): DeployPlan {
+    const steps = withoutWaits && this.onlyWaits() ? [] : this.steps();
+    return { desired, basis: this.#basis.relied(), steps, texts: this.texts.all() };
+  }
+
+  onlyWaits(): boolean {
+    return this.steps().every(({ actions }) => actions.every(({ action }) => kindOf(action).onlyWaits()));
+  }
+
+  #addGoals(draft: Draft): StepHandle {
+    if (this.#refused.has(draft.id)) return handle(draft.id, this.#stopped.has(draft.id) ? 'stopped' : 'refused');
+    const judged = this.#judge(draft);
+    if (!judged.pending.some(({ role }) => role === 'goal')) return handle(draft.id, 'met');
+    const verdict = this.#admit(draft, judged.pending);
+    if ('state' in verdict) return verdict;
+    if (judged.unseen !== undefined)
+      return this.refuse(draft.id, hostIdOf(draft), `could not check whether to ${judged.unseen}`);
+    // Offered steps run before this one, and change the predicted facts too.
+    const { pending, after } = this.#takeOffers(draft) ? this.#judge(draft) : judged;
+    return this.#plan(draft, pending, after, verdict);
+  }
+
+  /** Decides whether a draft with this work may become a step. Otherwise returns what has become of it. */
+  #admit(draft: Draft, pending: readonly Planned<Action>[]): Passed | StepHandle {
+    const { changes = [], keepsConnected, takesOut } = draft;
+    const hostId = hostIdOf(draft);
+    const node = hostId ?? changes[0]?.node;
+    const { standing = FREE, role } = (node === undefined ? undefined : this.#account.of(node)) ?? {};
+    const isWaiting =
+      standing.is === 'held' || standing.is === 'aside' || (standing.is === 'deferred' && changes.length > 0);
+    if (isWaiting && keepsConnected !== true) return handle(draft.id, 'met');
+    const blocked = this.#refuseBlocked(draft);
+    if (blocked !== undefined) return blocked;
+    const actions = pending.map(({ action }) => action);
+    if (standing.is === 'left-out' && (standing.isWithheld || actions.some((action) => !kindOf(action).onlyWaits())))
+      return this.#skip(draft, standing.why, { stops: standing.isWithheld === true && role === 'control-plane' });
+    const withheld = this.#account.withheld?.whyNot(actions);
+    if (withheld !== undefined) return this.#skip(draft, withheld, { stops: true });
+    const verdict = this.#rule.judge(changes, takesOut ?? takenOutBy(actions), this.#cluster);
+    return 'why' in verdict ? this.#skip(draft, verdict.why, verdict) : verdict;
+  }
+
+  #skip(draft: Draft, why: string, { stops, isImplied = false }: { stops: boolean; isImplied?: boolean }): StepHandle {
+    const { id } = draft;
+    const step = this.refuse(id, hostIdOf(draft), why);
+    if (isImplied) this.#refused.set(id, { id, hostId: hostIdOf(draft), why, isImplied });
+    if (stops) this.#stopped.add(id);
+    return stops ? handle(id, 'stopped') : step;
+  }
+
+  #isReported(hostId: HostId | undefined): boolean {
+    const standing = hostId === undefined ? FREE : this.#account.standingOf(hostId);
+    return standing.is === 'left-out' && standing.isReported === true;
   }
 
   #readingOf(facts: View, hostId: HostId | undefined): Reading<View> {
@@ -271,8 +344,14 @@ export class DraftBoard {
   }
 
   #refuseBlocked(draft: Draft): StepHandle | undefined {
-    const blocker = draft.needs?.find(({ step, when }) => when === 'succeeded' && this.#refused.has(step.id))?.step;
-    return blocker && this.refuse(draft.id, hostIdOf(draft), `needs ${blocker.id}, which is skipped`);
+    const blockers = (draft.needs ?? []).flatMap(
+      ({ step, when }) => (when === 'succeeded' && this.#refused.get(step.id)) || [],
+    );
+    const [blocker] = blockers;
+    if (blocker === undefined) return undefined;
+    const stops = blockers.some(({ id }) => this.#stopped.has(id));
+    const isImplied = stops || this.#isReported(blocker.hostId);
+    return this.#skip(draft, `needs ${blocker.id}, which is skipped`, { stops, isImplied });
   }
 
   /** Plans the offered steps that the draft needs. Returns true if there were any. */
@@ -296,6 +375,8 @@ export class DraftBoard {
     let reading = this.reading(hostId);
     let unseen: string | undefined;
     for (const planned of draft.actions) {
+      const { action } = planned;
+      if (action.kind === 'rolled-out' && this.#account.withheld?.workloads.includes(action.workload)) continue;
       const bound = kindOf(planned.action);
       const progress = planned.role === 'means' ? 'absent' : bound.progress(reading);
       if (progress === 'done') continue;
@@ -309,11 +390,11 @@ export class DraftBoard {
   }
 
   /** Makes the draft a step, and stores its predictions. */
-  #plan(draft: Draft, pending: readonly Planned<Action>[], after: View): StepHandle {
+  #plan(draft: Draft, pending: readonly Planned<Action>[], after: View, passed: Passed): StepHandle {
     const { id, on } = draft;
     this.#expectNoStep(id);
     const { takesDown, gates, first } = guardOf(draft, pending);
-    const needs = this.#needsOf(draft, takesDown);
+    const needs = this.#needsOf(draft, takesDown, passed.proofs);
     const provides = pending.flatMap(({ action }) => kindOf(action).provides()).map(({ slot }) => slot.slot);
     const goals = pending.filter(({ role }) => role === 'goal').map(({ action }) => action);
     const title = draft.titleFor?.(goals) ?? draft.title;
@@ -328,8 +409,8 @@ export class DraftBoard {
       needs,
       provides,
       ...(takesDown.length > 0 && { takesDown }),
-      gates: [...gates, ...(draft.gates ?? [])],
-      actions: [...first, ...pending],
+      gates: [...gates, ...(draft.gates ?? []), ...passed.gates],
+      actions: [...first, ...this.#rule.noting(draft, pending)],
     });
     for (const what of takesDown) this.#lastDown.set(what, id);
     const hostId = hostIdOf(draft);
@@ -339,17 +420,30 @@ export class DraftBoard {
     return handle(id, 'planned');
   }
 
-  /** Each planned step once. One that must succeed need not be listed as finished too. */
-  #needsOf(draft: Draft, takesDown: readonly string[]): readonly Need[] {
-    const needs = new Map<string, Need>();
-    for (const { step, when } of [...this.#held, ...(draft.needs ?? [])])
-      if (this.#steps.has(step.id) && needs.get(step.id)?.when !== 'succeeded')
-        needs.set(step.id, { step: step.id, when });
+  /** The planned steps that the draft waits for. It needs the success of `proofs`, even if they are doubtful. */
+  #needsOf(draft: Draft, takesDown: readonly string[], proofs: readonly StepHandle[]): readonly Need[] {
+    const given = [...this.#held, ...(draft.needs ?? [])].filter(({ step }) => this.#steps.has(step.id));
+    const own = this.#withDoubts(draft, onceEach(given.map(({ step, when }) => ({ step: step.id, when }))));
+    const needs = [...onceEach([...own, ...proofs.map(({ id }) => ({ step: id, when: 'succeeded' }) as const)])];
     for (const step of takesDown.flatMap((what) => this.#lastDown.get(what) ?? []))
-      if (!waitsFor([...needs.values()], step, this.#steps)) needs.set(step, { step, when: 'succeeded' });
-    return [...needs.values()];
+      if (!waitsFor(needs, step, this.#steps)) needs.push({ step, when: 'succeeded' });
+    const nodes = this.#doubtfulNodes.size === 0 ? [] : nodesOf(draft);
+    const isDoubtful = nodes.length > 0 && nodes.every((node) => this.#doubtfulNodes.has(node));
+    if (isDoubtful || (draft.awaitsAll && this.#doubtfulNodes.size > 0)) this.#doubtful.add(draft.id, nodes, needs);
+    return onceEach(needs);
+  }
+
+  #withDoubts(draft: Draft, needs: readonly Need[]): readonly Need[] {
+    for (const change of draft.changes ?? [])
+      if (this.#rule.revertsFailure(change)) this.#doubtfulNodes.add(change.node);
+    return this.#doubtful.isEmpty || draft.awaitsAll ? needs : this.#doubtful.eased(needs, nodesOf(draft));
   }
 }
+
+const takenOutBy = (actions: readonly Action[]): readonly string[] =>
+  actions.flatMap((action) =>
+    action.kind === 'node-drained' || (action.kind === 'node-cordon' && action.isCordoned) ? action.node : [],
+  );
 
 const handle = (id: string, state: StepHandle['state']): StepHandle => ({ id, state }) as StepHandle;
 

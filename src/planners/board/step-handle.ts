@@ -11,9 +11,10 @@ export interface StepHandle {
   readonly id: string;
   /**
    * `met`: it has nothing to do, and nobody waits for it. `offered`: it is planned if a planned step needs it.
-   * `refused`: steps that need it are refused too.
+   * `refused`: steps that need it are refused too. `stopped`: the same, and as after a failure, no planner goes on
+   * without it.
    */
-  readonly state: 'planned' | 'met' | 'offered' | 'refused';
+  readonly state: 'planned' | 'met' | 'offered' | 'refused' | 'stopped';
 }
 
 /** A `Need` of a draft. */
@@ -36,11 +37,11 @@ export const finished = (...steps: readonly SomeStep[]): readonly DraftNeed[] =>
   present(steps).map((step) => ({ step, when: 'finished' }));
 
 export const isPlanned = (step: SomeStep): boolean => step?.state === 'planned';
-export const isRefused = (step: SomeStep): boolean => step?.state === 'refused';
+export const isRefused = (step: SomeStep): boolean => step?.state === 'refused' || step?.state === 'stopped';
 
 /** Leaves out refused steps, so that a machine that could not be observed does not block others. */
 export const unrefused = (steps: readonly SomeStep[]): readonly StepHandle[] =>
-  present(steps).filter((step) => !isRefused(step));
+  present(steps).filter(({ state }) => state !== 'refused');
 
 /** Drafts something for each node, and keeps the results by the nodes' names. */
 export function byNode<T>(contexts: readonly NodeContext[], plan: (context: NodeContext) => T): ReadonlyMap<string, T> {

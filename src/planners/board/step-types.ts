@@ -4,6 +4,7 @@ import type { Reported } from '../../model/reported.ts';
 import type { HostId, Plan, Planned, Step } from '../../plan/plan.ts';
 import type { DraftNeed } from './step-handle.ts';
 import type { RolloutCondition } from '../../model/rollout.ts';
+import type { Topic } from '../../facts/attempts.ts';
 
 /** A condition judged on fresh facts. */
 export type Gate =
@@ -33,6 +34,21 @@ export type Gate =
   | { readonly gate: 'node-silent'; readonly node: string; readonly deadlineMs: number }
   /** The user's objects have the states that `spec.rollout.conditions` names. */
   | { readonly gate: 'conditions-hold'; readonly conditions: readonly RolloutCondition[]; readonly deadlineMs: number }
+  /** All nodes that have passed with this change are still Ready, except the excused ones. */
+  | {
+      readonly gate: 'change-works';
+      readonly topic: Topic;
+      readonly to: readonly string[];
+      readonly excused: readonly string[];
+      readonly deadlineMs: number;
+    }
+  /** Without the workers `taken`, their group stays within the `maxUnavailable` that the user has set. */
+  | {
+      readonly gate: 'limit-kept';
+      readonly taken: readonly string[];
+      readonly uncounted: readonly string[];
+      readonly deadlineMs: number;
+    }
   /** The same machine answers with another boot ID. `isOptional`: or it needs no reboot and has begun none. */
   | {
       readonly gate: 'rebooted';
@@ -112,6 +128,22 @@ export interface TurnOnControlPlane {
 /** The machines that a step is about: one node, the nodes that join, or all. */
 export type Reach = { readonly node: string } | 'joining' | 'all';
 
+/** One value that a change sets. Equal changes have equal texts on all nodes. No text may contain a secret. */
+export interface Setting {
+  readonly subject: string;
+  readonly to: string;
+  /** The value that goes, in the same form. Absent if a revert would not set it. */
+  readonly from?: string | undefined;
+}
+
+/** What one node gets of a change that goes from node to node. */
+export interface NodeChange {
+  readonly node: string;
+  readonly topic: Topic;
+  /** Empty for work that nothing may stop, such as a rollback. */
+  readonly settings: readonly Setting[];
+}
+
 /** A step as its planner drafts it, before its goals are checked. */
 export interface Draft {
   readonly id: string;
@@ -129,6 +161,16 @@ export interface Draft {
   /** The step waits until etcd could spare the member of its control plane, although that keeps running. */
   readonly needsQuorum?: true;
   readonly turn?: TurnOnControlPlane;
+  /** The rolling change that the step belongs to. Only a step `before` it may have several nodes. */
+  readonly changes?: readonly NodeChange[];
+  /** `before`: it only prepares the change, as a drain does. Default: it makes the whole change, and checks it. */
+  readonly part?: 'before' | 'first' | 'last';
+  /** Workers that go out of service with a later step, which this one prepares. */
+  readonly takesOut?: readonly string[];
+  /** A node on hold gets it too. */
+  readonly keepsConnected?: true;
+  /** It waits for broken workers too. Other steps do not need its success then. */
+  readonly awaitsAll?: true;
   /** Goals and means, in order. A later action may rely on those before it. */
   readonly actions: readonly Planned<Action>[];
 }

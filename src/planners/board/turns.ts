@@ -34,7 +34,7 @@ export class Turns {
   /** Adds a step if it has something to do. Later steps go on without it if it is refused. */
   add(draft: Draft): StepHandle {
     const step = this.#board.add(this.#inTurn(draft));
-    return isPlanned(step) ? this.#follow(step) : step;
+    return isPlanned(step) || step.state === 'stopped' ? this.#follow(step) : step;
   }
 
   /** Like `add`, but if the step is refused, the later ones are refused too. */

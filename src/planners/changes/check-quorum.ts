@@ -45,10 +45,10 @@ export function expectedMembers(planning: Planning, contexts: readonly NodeConte
 }
 
 /** An unreachable machine without a Node object has its own error. */
-function isOutOfReach({ board, leftOut }: Planning, context: NodeContext): boolean {
+function isOutOfReach({ board }: Planning, context: NodeContext): boolean {
   const { name } = context.node;
   return (
-    (hostTraces(board.reading(hostIdOfNode(context))) === 'unknown' || leftOut.has(name)) &&
+    (hostTraces(board.reading(hostIdOfNode(context))) === 'unknown' || board.account.isLeftOut(name)) &&
     board.read(undefined, registeredKey(name)) === true
   );
 }

@@ -3,6 +3,7 @@ import type { Reached } from './milestones.ts';
 import { clearEtcd, disarmEtcd } from './phases/clear-etcd.ts';
 import { create, prepare } from './phases/create.ts';
 import { finishNodes } from './phases/finish-nodes.ts';
+import { finishRollouts } from './phases/finish-rollouts.ts';
 import { closeFirewalls, openFirewalls } from './phases/firewalls.ts';
 import { holdAddress } from './phases/hold-address.ts';
 import { installAddons, installBuiltIns, installNetworkAddons } from './phases/install-addons.ts';
@@ -73,6 +74,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(remove)
     .next(encryptSecrets)
     .next(settle)
+    .next(finishRollouts)
     .next(installAddons)
     .next(recordAuthors)
     .next(narrowKubeletFilters)

@@ -6,7 +6,7 @@ import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
-import { contextOf, type Cluster, type ClusterWide, type ClusterNode } from '../../model/cluster.ts';
+import { contextOf, type Cluster, type ClusterWide, type ClusterNode, type NodeContext } from '../../model/cluster.ts';
 import { ALL_FEATURES, NO_FEATURES, type Features } from '../../model/features.ts';
 import { partsOf, type Parts } from '../../parts/parts-of.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -14,7 +14,7 @@ import type { AddonWork } from '../planning/addon-work.ts';
 import type { ArtifactRefs } from '../planning/artifact-refs.ts';
 import { rollbackIn, type Change, type Unsupported } from '../changes/change.ts';
 import { sortChanges } from '../changes/sort-changes.ts';
-import { type LeftOut, type Removal, addressOf } from '../changes/departures.ts';
+import { type Removal, addressOf } from '../changes/departures.ts';
 import { wantedDefaults } from '../changes/cluster-record.ts';
 import { listChanges } from '../changes/list-changes.ts';
 import { checkQuorum, expectedMembers, type QuorumNotes } from '../changes/check-quorum.ts';
@@ -29,7 +29,7 @@ import { beginBoard } from '../restore/plan-set-aside.ts';
 import { restoreProbe } from '../restore/unfinished-restore.ts';
 import type { UnstartedMember } from '../nodes/unstarted-members.ts';
 import { needsEtcdBridge } from '../planning/needs-etcd-bridge.ts';
-import { traitProbes, type IsContent, type Planning } from '../planning/planning.ts';
+import { takesTurns, traitProbes, type IsContent, type Planning } from '../planning/planning.ts';
 import type { DeployPlan, Reach } from '../board/step-types.ts';
 import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
 import { decideStart, type Start } from './decide-start.ts';
@@ -39,11 +39,15 @@ import { foundNetworkOf } from '../../facts/found-network.ts';
 import { changedKeys, type ChangedKey } from '../settings/changed-keys.ts';
 import { stepKeys } from '../settings/step-keys.ts';
 import { lostAddresses, machineKeys } from '../settings/key-effects.ts';
-import { heldAndDown, heldNodes } from '../../facts/decisions/held-nodes.ts';
+import { heldNodes } from '../../facts/decisions/held-nodes.ts';
 import { blockedByHolds } from '../changes/held-changes.ts';
-import { blockedByUntil, deferredWorkers } from './until.ts';
+import type { NodeAccount, Standing } from '../board/node-account.ts';
+import { waitingCommands, type WaitingCommands } from '../drains/user-commands.ts';
+import { deletedObjects, hopelessNodes, NO_DAMAGE_LEFT, ofNodeItself, skippedRepairs } from '../repair/left-damage.ts';
+import { takeAccount, type NodeChoices } from './take-account.ts';
+import { blockedByUntil } from './until.ts';
 
-export interface DeployInput {
+export interface DeployInput extends NodeChoices {
   readonly cluster: Cluster;
   /** Digest of the desired cluster. */
   readonly desired: string;
@@ -60,14 +64,8 @@ export interface DeployInput {
    * Undefined if the plan is only shown.
    */
   readonly reinstalled?: ReadonlySet<string> | undefined;
-  /** Members of the cluster that were not observed. They get no steps. */
-  readonly aside?: ReadonlySet<string>;
-  /** Members with a damage that this plan cannot repair, each with that damage. They get no steps. */
-  readonly damaged?: ReadonlyMap<string, string>;
   /** Checks of kubeadm that preflight has reported. A run needs `--allow` for them, so kubeadm ignores them. */
   readonly ignoredChecks?: Planning['ignoredChecks'];
-  /** The only worker that gets rolling changes. Default: all of them. */
-  readonly until?: string | undefined;
   /**
    * A backup that becomes the contents of the cluster.
    * If the machines have a cluster already, the plan is that of any other run.
@@ -79,6 +77,9 @@ export interface DeployInput {
 
 export interface DeployAnswer {
   readonly plan: DeployPlan;
+  readonly account: NodeAccount;
+  /** The user's commands that still wait after the plan. */
+  readonly commands: readonly WaitingCommands[];
   /** Steps that are left out, because something that they rely on could not be observed. */
   readonly refused: readonly RefusedStep[];
   /** What the steps are about, besides their own machines. */
@@ -103,8 +104,21 @@ export interface DeployAnswer {
 
 /** Plans everything that is missing between the machines and the cluster of the file. Pure. */
 export function planDeploy(input: DeployInput): DeployAnswer {
-  const { board, ...drafted } = draftDeploy(input);
-  return { plan: board.plan(input.desired), refused: board.refused(), reaches: board.reaches(), ...drafted };
+  const { left = NO_DAMAGE_LEFT } = input;
+  // Only a plan shows whether it can cure a damaged node. If not, it must neither change that node nor wait for it.
+  const trial = ofNodeItself(left).length === 0 ? undefined : draftDeploy(input);
+  const hopeless = hopelessNodes(left, trial?.board.steps() ?? []);
+  const { board, ...drafted } = hopeless.size === 0 && trial !== undefined ? trial : draftDeploy(input, hopeless);
+  const { account } = board;
+  return {
+    ...drafted,
+    account,
+    // After a damage that stays, it would wait in vain.
+    plan: board.plan(input.desired, { withoutWaits: left.damages.length > 0 }),
+    refused: [...skippedRepairs(left, (node) => account.isLeftOut(node), board.onlyWaits()), ...board.refused()],
+    reaches: board.reaches(),
+    commands: waitingCommands({ board, wide: input.cluster.wide }),
+  };
 }
 
 /** Facts that decide whether there is a cluster. */
@@ -150,12 +164,12 @@ function twoOfEachSort(nodes: Cluster['nodes']): Cluster['nodes'] {
   });
 }
 
-interface Drafted extends Omit<DeployAnswer, 'plan' | 'refused' | 'reaches'> {
+interface Drafted extends Omit<DeployAnswer, 'plan' | 'account' | 'commands' | 'refused' | 'reaches'> {
   readonly board: DraftBoard;
 }
 
-function draftDeploy(input: DeployInput): Drafted {
-  const { cluster, dead = new Set(), reinstalled, aside = new Set(), until } = input;
+function draftDeploy(input: DeployInput, hopeless: ReadonlyMap<string, string> = new Map()): Drafted {
+  const { cluster, dead = new Set(), reinstalled, until } = input;
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board, snapshot } = beginBoard(input, contexts);
   const start = decideStart(board, contexts, { ...input, snapshot });
@@ -165,32 +179,38 @@ function draftDeploy(input: DeployInput): Drafted {
   const changes = 'unobserved' in start ? [] : listChanges(cluster, board, { isRunning, held, release: input.release });
   const trusted = isRunning ? snapshot.cluster : undefined;
   const { removals, unsupported, leftOut } = sortChanges(changes, board, { cluster, trusted, dead, reinstalled });
-  const planning = planningOf(input, board, start, {
-    ca: isRunning ? readAuthority(board, contexts, snapshot) : undefined,
-    leftOut: new Map([...(input.damaged ?? []), ...leftOutNodes(leftOut, changes)]),
+  const account = takeAccount(board, cluster, input, {
+    snapshot,
+    held,
+    changes,
+    removals,
+    undecided: leftOut,
+    hopeless,
   });
+  board.enforce(account);
+  const planning = planningOf(input, board, start, isRunning ? readAuthority(board, contexts, snapshot) : undefined);
+  const standingOf = ({ node }: NodeContext): Standing['is'] => account.standingOf(node.name).is;
   const notes: QuorumNotes = {
     refused: [...blockedByHolds(cluster, board, held)],
     risks: [...departureWarnings(board, removals, cluster.nodes)],
   };
   const members = isRunning ? expectedMembers(planning, contexts) : [];
   const leaving = departuresOf(board, removals, contexts);
-  const concerned = contexts.filter(({ node }) => !aside.has(node.name) && !held.has(node.name));
+  const concerned = contexts.filter((context) => !['aside', 'held'].includes(standingOf(context)));
   const staying = concerned.filter((context) => !leaving.rejoins.some((rejoin) => rejoin.context === context));
-  const deferred = deferredWorkers(planning, staying, until);
-  const changing = concerned.filter(({ node }) => !deferred.has(node.name));
+  const changing = concerned.filter((context) => takesTurns(planning, context));
   const isUpgrade = changes.some((change) => change.change === 'version' && change.why === undefined);
-  notes.refused.push(...blockedByUntil({ ...planning, deferred }, isUpgrade));
+  notes.refused.push(...blockedByUntil(planning, isUpgrade));
   const keys = isRunning ? changedKeys(planning, changing, changes) : [];
   notes.risks.push(...lostAddresses(keys, cluster.wide));
   planKeepSettings(planning, removals);
   const { unstarted } = planPhases({
-    planning: { ...planning, deferred, machineKeys: machineKeys(keys) },
+    planning: { ...planning, machineKeys: machineKeys(keys) },
     keys,
     cluster,
     contexts,
     concerned,
-    held: contexts.filter(({ node }) => held.has(node.name)),
+    held: contexts.filter((context) => standingOf(context) === 'held'),
     staying,
     isRunning,
     isTrial: until !== undefined,
@@ -214,19 +234,7 @@ function draftDeploy(input: DeployInput): Drafted {
   };
 }
 
-function leftOutNodes(waiting: readonly LeftOut[], changes: readonly Change[]): Planning['leftOut'] {
-  const damaged = changes.flatMap((change) =>
-    change.change === 'strange' && change.isMember ? [[change.node, change.why] as const] : [],
-  );
-  return new Map([...waiting.map(({ node, leftOut }) => [node, leftOut] as const), ...damaged]);
-}
-
-function planningOf(
-  input: DeployInput,
-  board: DraftBoard,
-  start: Start,
-  found: Pick<Planning, 'ca' | 'leftOut'>,
-): Planning {
+function planningOf(input: DeployInput, board: DraftBoard, start: Start, ca: Planning['ca']): Planning {
   const { cluster, artifacts, release, isContent = () => false } = input;
   const { wide } = cluster;
   const restoration = 'init' in start ? input.restoration : undefined;
@@ -243,8 +251,8 @@ function planningOf(
     addonWork: input.addonWork,
     restored: input.restoration,
     ignoredChecks: input.ignoredChecks,
-    heldDown: heldAndDown(cluster.nodes, input.snapshot, input.damaged).length,
-    ...found,
+    deletedObjects: deletedObjects(input.left ?? NO_DAMAGE_LEFT),
+    ca,
   };
 }
 

@@ -15,11 +15,13 @@ export type WorkerStates = ReadonlyMap<string, WorkerState>;
  * Splits the workers of a rollout into batches. Groups follow one another. A worker that is not Ready counts as
  * unavailable until its own turn is over, so it makes the batches of its group smaller.
  * Workers that an interrupted run drained come first, because no others may be drained before they are back.
+ * `outOf`: the workers that count against a limit that the user has set.
  */
 export function batchesOf(
   todo: ReadonlySet<string>,
   groups: readonly RolloutGroup[],
   states: WorkerStates,
+  outOf: (group: RolloutGroup) => readonly string[] = () => [],
 ): readonly (readonly string[])[] {
   return groups.flatMap((group) => {
     const own = group.workers.filter((name) => todo.has(name));
@@ -31,6 +33,8 @@ export function batchesOf(
         states,
       ),
     ];
+    if (group.isSet === true && own.length > 0)
+      return splitWithin(sorted, new Set(outOf(group)), mostUnavailable(group));
     const down = new Set(group.workers.filter((name) => states.get(name)?.isReady === false));
     return split(sorted, down, mostUnavailable(group));
   });
@@ -46,6 +50,12 @@ function split(names: readonly string[], down: ReadonlySet<string>, most: number
     else batches.push([name]);
   }
   return batches;
+}
+
+/** Workers that are out come first, because their turn may bring them back. The later batches do not rely on that. */
+function splitWithin(names: readonly string[], out: ReadonlySet<string>, most: number): readonly (readonly string[])[] {
+  const [first, serving] = [names.filter((name) => out.has(name)), names.filter((name) => !out.has(name))];
+  return [...split(first, new Set(), most), ...split(serving, new Set(), most - out.size)];
 }
 
 /** Takes one worker of each zone in turn. So a batch takes as little as possible from each zone. */

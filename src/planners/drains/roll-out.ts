@@ -4,7 +4,8 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import { CONTROL_PLANES, type Pool } from '../board/step-types.ts';
+import { toHostId } from '../../plan/plan.ts';
+import { CONTROL_PLANES, type Draft, type NodeChange, type Pool } from '../board/step-types.ts';
 import type { Turns } from '../board/turns.ts';
 import { returnDraft } from '../nodes/plan-node-settings.ts';
 import { batchesOf, type WorkerState, type WorkerStates } from './batches.ts';
@@ -39,6 +40,8 @@ export interface Rollout {
   readonly isDue: (context: NodeContext) => boolean;
   /** Whether its pods must move first. Default: yes. */
   readonly drains?: (context: NodeContext) => boolean;
+  /** What the work changes. Its own drafts name that too. Undefined: the rollout rule has nothing to stop. */
+  readonly changeOf: (context: NodeContext) => NodeChange | undefined;
   /** Whether its kubelet will never confirm that a pod has ended. Default: no. */
   readonly isCutOff?: (context: NodeContext) => boolean;
   /** Drafts the work. Its last step must end when the node can run pods. */
@@ -55,16 +58,19 @@ interface Scope {
 /**
  * Drafts work on one control plane after another, and then on the workers in batches. A batch waits for the user's
  * conditions. One step drains it. Each node then gets the work, and is uncordoned unless a person had cordoned it.
- * Nodes that an interrupted run drained come first, even if their work is done.
+ * Nodes on which the change has failed come first, and those that an interrupted run drained, even if their work is done.
  */
 export function rollOut(scope: Scope, rollout: Rollout): void {
-  const { contexts, groups, canaries = [] } = rollout;
+  const { groups, canaries = [] } = rollout;
+  const { account, rule } = scope.board;
+  const contexts = rollout.contexts.filter(({ node }) => account.takesTurns(node.name));
   const states = new Map(scope.board.read(undefined, statesKey));
   const isDrained = ({ node }: NodeContext): boolean =>
-    states.get(node.name)?.isDrained === true || owesCommands(scope, node.name);
+    account.of(node.name)?.owed.includes('uncordon') === true || owesCommands(scope, node.name);
   const due = new Set(contexts.filter((context) => rollout.isDue(context)));
   const takers = due.size === 0 ? [] : systemNodes(scope.board);
   const endBatch = batchEnder(scope, rollout);
+  const outOf = (group: RolloutGroup): readonly string[] => rule.outOf(group, scope.board.peek());
   const inTurns = (
     todo: readonly NodeContext[],
     known: WorkerStates,
@@ -74,24 +80,54 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
     const workers = new Map(
       todo.filter(({ node }) => node.role === 'worker').map((context) => [context.node.name as string, context]),
     );
-    const batches = batchesOf(new Set(workers.keys()), groups, known).map((names) =>
+    const batches = batchesOf(new Set(workers.keys()), groups, known, outOf).map((names) =>
       names.flatMap((name) => workers.get(name) ?? []),
     );
     for (const batch of [...controlPlanes, ...batches]) {
-      begin?.(batch);
-      takeTurn(scope, rollout, { batch, due, takers });
-      endBatch(batch);
+      const toDrain = batch.filter((context) => due.has(context) && needsDrain(scope, rollout, context));
+      const skipped = refuseOverLimit(scope, rollout, toDrain);
+      const rest = batch.filter((context) => !skipped.includes(context));
+      if (rest.length === 0) continue;
+      begin?.(rest);
+      takeTurn(scope, rollout, { batch: rest, toDrain: skipped.length === 0 ? toDrain : [], due, takers });
+      endBatch(rest);
     }
   };
-  const [drained, others] = [contexts.filter(isDrained), [...due].filter((context) => !isDrained(context))];
+  const retries = new Set([...due].filter((context) => rule.isRetry(rollout.changeOf(context))));
+  const drained = contexts.filter(isDrained);
+  const conditions = (batch: readonly NodeContext[]): void => awaitConditions(scope, rollout, batch);
   // The conditions may not hold while a node is drained, and only its turn changes that.
   // So these nodes share no batch with others.
-  inTurns(drained, states);
+  inTurns([...retries], states, drained.length === 0 ? conditions : undefined);
+  inTurns(
+    drained.filter((context) => !retries.has(context)),
+    states,
+  );
   const back = new Set<string>(drained.map(({ node }) => node.name));
   const known = new Map([...states].filter(([name]) => !back.has(name)));
+  const others = [...due].filter((context) => !retries.has(context) && !back.has(context.node.name));
   const first = others.filter((context) => canaries.includes(context)).map((context) => [context]);
   for (const part of [...first, others.filter((context) => !canaries.includes(context))])
-    inTurns(part, known, (batch) => awaitConditions(scope, rollout, batch));
+    inTurns(part, known, conditions);
+}
+
+function needsDrain({ board }: Scope, { drains = () => true }: Rollout, context: NodeContext): boolean {
+  return (
+    drains(context) && kindOf({ kind: 'node-drained', node: context.node.name }).progress(board.reading()) !== 'done'
+  );
+}
+
+/** Skips the turns of these nodes if their drain would exceed a limit, and returns them then. Later steps go on. */
+function refuseOverLimit(
+  { board }: Scope,
+  { purpose }: Rollout,
+  nodes: readonly NodeContext[],
+): readonly NodeContext[] {
+  const names = nodes.map(({ node }) => node.name);
+  const verdict = board.rule.judgeLimit(names, board.peek());
+  if (!('why' in verdict)) return [];
+  for (const name of names) board.refuse(`${name}/${idsOf(purpose).drain}`, toHostId(name), verdict.why);
+  return nodes;
 }
 
 /**
@@ -116,31 +152,42 @@ function awaitConditions({ wide }: Scope, { purpose, turns }: Rollout, batch: re
 interface Turn {
   /** One control plane, or workers. */
   readonly batch: readonly NodeContext[];
+  /** Those of them whose pods must move. */
+  readonly toDrain: readonly NodeContext[];
   readonly due: ReadonlySet<NodeContext>;
   /** See `keptPods`. */
   readonly takers: readonly string[];
 }
 
-function takeTurn(scope: Scope, rollout: Rollout, { batch, due, takers }: Turn): void {
-  const { purpose, turns, drains = () => true, work, pool = CONTROL_PLANES } = rollout;
+function takeTurn(scope: Scope, rollout: Rollout, { batch, toDrain, due, takers }: Turn): void {
+  const { purpose, turns, work, pool = CONTROL_PLANES } = rollout;
   const finish = (context: NodeContext, own: Turns): void => {
     const node = context.node.name;
     if (due.has(context)) work(context, own);
     own.add({ ...returnDraft(node, `uncordon ${node}`, pool), id: `${node}/${idsOf(purpose).back}` });
   };
-  const hasPods = ({ node }: NodeContext): boolean =>
-    kindOf({ kind: 'node-drained', node: node.name }).progress(scope.board.reading()) !== 'done';
-  const toDrain = batch.filter((context) => due.has(context) && drains(context) && hasPods(context));
   const others = batch.filter((context) => !toDrain.includes(context));
 
   // The evicted pods may need the nodes that an earlier run has drained.
   together(turns, others, finish);
   if (scope.wide.commands !== undefined)
     together(turns, toDrain, ({ node }, own) =>
-      commandsBeforeDrain(scope, { node: node.name, purpose, turns: own, pool }),
+      commandsBeforeDrain(scope, { node: node.name, purpose, turns: own, pool, before: beforeWork(rollout, toDrain) }),
     );
   drainTogether(scope, rollout, toDrain, takers);
   together(turns, toDrain, finish);
+}
+
+/** For the steps that prepare the work on these nodes. The rollout rule stops them with the work. */
+function beforeWork(
+  { changeOf }: Rollout,
+  nodes: readonly NodeContext[],
+): Pick<Draft, 'changes' | 'part' | 'takesOut'> {
+  return {
+    changes: nodes.flatMap((context) => changeOf(context) ?? []),
+    part: 'before',
+    takesOut: nodes.map(({ node }) => node.name),
+  };
 }
 
 /** Reviewed plans of upgrades have the short ids. */
@@ -158,10 +205,11 @@ function together(turns: Turns, batch: readonly NodeContext[], plan: Rollout['wo
 
 function drainTogether(
   { wide }: Scope,
-  { purpose, turns, isCutOff, pool = CONTROL_PLANES }: Rollout,
+  rollout: Rollout,
   batch: readonly NodeContext[],
   takers: readonly string[],
 ): void {
+  const { purpose, turns, isCutOff, pool = CONTROL_PLANES } = rollout;
   const names = batch.map(({ node }) => node.name);
   const kept = keptPods(takers, names);
   const drafts = batch.map((context) => {
@@ -171,5 +219,10 @@ function drainTogether(
   });
   const [first] = drafts;
   if (first !== undefined)
-    turns.add({ ...first, title: `drain ${nameRanges(names)}`, actions: drafts.flatMap(({ actions }) => actions) });
+    turns.add({
+      ...first,
+      ...beforeWork(rollout, batch),
+      title: `drain ${nameRanges(names)}`,
+      actions: drafts.flatMap(({ actions }) => actions),
+    });
 }

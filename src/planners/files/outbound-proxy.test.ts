@@ -74,8 +74,8 @@ describe('the way out of the network', () => {
 
   it('restarts runtimes and kubelets when it comes and when it goes', () => {
     const steps = cluster.nodes.map(({ name }) => `${name}/prepare: containerd.service, kubelet.service`).sort();
-    expect([...stepsOf(cluster, plain)].sort()).toEqual(['cluster/authors: ', ...steps]);
-    expect([...stepsOf(plain, cluster)].sort()).toEqual(steps);
+    expect([...stepsOf(cluster, plain)].sort()).toEqual(['cluster/authors: ', 'cluster/end-rollout: ', ...steps]);
+    expect([...stepsOf(plain, cluster)].sort()).toEqual(['cluster/end-rollout: ', ...steps]);
     expect(stepsOf(cluster, cluster)).toEqual([]);
   });
 

@@ -4,12 +4,13 @@ import { fileKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
-import { goal, means } from '../board/step-types.ts';
+import { goal, means, type Setting } from '../board/step-types.ts';
 import type { NodeFile } from '../documents/patches.ts';
-import { hasOtherFlags, kubeletFiles } from '../files/kubelet.ts';
+import { flagsOfDropIn, hasOtherFlags, kubeletFiles } from '../files/kubelet.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
 import { hostIdOfNode, joinStateOf, traitsOf, type Planning } from '../planning/planning.ts';
 import { fileOfNode } from './file-of-node.ts';
+import { flagSettings } from './settings-of.ts';
 
 interface NewFlags {
   readonly wanted: NodeFile;
@@ -42,6 +43,12 @@ export function kubeletFlagsChange(planning: Planning, context: NodeContext): Pl
     content: planning.board.texts.add(flags.wanted.text),
     was: flags.was,
   });
+}
+
+export function flagsChanged(planning: Planning, context: NodeContext): readonly Setting[] {
+  const wordsIn = (text = ''): readonly string[] => (flagsOfDropIn(text) ?? '').split(/ (?=--)/).filter(Boolean);
+  const flags = newFlags(planning, context);
+  return flagSettings(wordsIn(flags?.was.text), wordsIn(flags?.wanted.text));
 }
 
 /** Writes the flags for the first start of an upgraded kubelet, which may not know the old ones. */

@@ -11,7 +11,7 @@ import type { Planned } from '../../plan/plan.ts';
 import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
 import { sharedByKey } from '../../util/shared-by-key.ts';
 import { after, unrefused, type DraftNeed, type StepHandle } from '../board/step-handle.ts';
-import { goal } from '../board/step-types.ts';
+import { goal, type NodeChange } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
 import { KUBELET_UNIT } from '../files/kubelet.ts';
 import { CONTAINERD_UNIT } from '../files/runtime.ts';
@@ -20,7 +20,7 @@ import { needsEtcdBridge } from '../planning/needs-etcd-bridge.ts';
 import {
   artifactsOf,
   hostIdOfNode,
-  isDeferred,
+  isLeftOut,
   joinedControlPlanes,
   joinStateOf,
   servingNodes,
@@ -33,6 +33,7 @@ import { keepingPods } from './keeping-pods.ts';
 import { actionsOrObstacle, type ActionsOrObstacle } from './prepare-actions.ts';
 import { CNI_PLUGINS, KUBERNETES_PROGRAMS } from './program-actions.ts';
 import { canariesOf, hasTrace, oneOfEachPool, provingPods } from './proving-pods.ts';
+import { settingsOf } from './settings-of.ts';
 import { isOpenOn, type Actions } from './step-rollback.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
 
@@ -65,22 +66,22 @@ export function planPrepares(
   const work = new Map(contexts.map((context) => [context, workOn(planning, context)]));
   const prepared = new Map<string, Preparation>();
   const plan = (context: NodeContext, turns: Turns, needs: readonly DraftNeed[] = []): void => {
-    const actions = work.get(context)?.actions ?? [];
+    const { actions = [], change } = work.get(context) ?? {};
     const awaitsInit = creator !== undefined && context !== creator && context.node.role === 'control-plane';
     const unpacked = awaitsInit ? firstImages(planning) : [];
-    prepared.set(context.node.name, draftPrepare(planning, context, turns, { actions, needs, unpacked }));
+    prepared.set(context.node.name, draftPrepare(planning, context, turns, { actions, change, needs, unpacked }));
   };
   const isMember = (context: NodeContext): boolean => joinStateOf(planning, context) === 'joined';
   const tried = contexts.filter((context) => work.get(context)?.isRisky);
   const risky = new Set(tried.filter(isMember));
-  const canaries = canariesOf(planning, [...risky]);
-  const first = new Turns(planning.board);
+  const canaries = canariesOf(planning, [...risky], (context) => work.get(context)?.change);
+  const controlPlanes = joinedControlPlanes(planning, contexts);
+  const first = new Turns(planning.board, { controlPlanes: servingNodes(controlPlanes) });
   for (const context of canaries) plan(context, first);
 
   const firstNew = new Turns(planning.board, { needs: first.needs() });
   for (const context of oneOfEachPool(tried.filter((each) => !isMember(each)))) plan(context, firstNew);
 
-  const controlPlanes = joinedControlPlanes(planning, contexts);
   const turns = new Turns(planning.board, { controlPlanes: servingNodes(controlPlanes) });
   for (const context of contexts.filter(({ node }) => !prepared.has(node.name))) {
     // Repairs of members do not wait for the pod test.
@@ -105,18 +106,24 @@ interface MachineWork {
   readonly actions: ActionsOrObstacle;
   /** The runtime or the kernel of a node with running containers changes, or kubewright can lose its login. */
   readonly isRisky: boolean;
+  /** Only for a risky change of a member. */
+  readonly change?: NodeChange;
 }
 
 /** A worker that `--until` leaves out still gets the images of an upgrade, and may need new registries for them. */
 function workOn(planning: Planning, context: NodeContext): MachineWork {
   const work = allWorkOn(planning, context);
-  const waits = isDeferred(planning, context) && (work.isRisky || !runsOtherKubelet(planning, context));
-  return waits ? { actions: [], isRisky: false } : work;
+  const { actions, isRisky } = work;
+  const node = context.node.name;
+  const isDeferred = planning.board.account.standingOf(node).is === 'deferred';
+  if (isDeferred && (isRisky || !runsOtherKubelet(planning, context))) return { actions: [], isRisky: false };
+  if (!isRisky || typeof actions === 'string' || joinStateOf(planning, context) !== 'joined') return work;
+  return { ...work, change: { node, topic: 'machine', settings: settingsOf(planning, context, actions) } };
 }
 
 function allWorkOn(planning: Planning, context: NodeContext): MachineWork {
   const actions = actionsOrObstacle(planning, context);
-  if (typeof actions === 'string' || planning.leftOut.has(context.node.name)) return { actions, isRisky: false };
+  if (typeof actions === 'string' || isLeftOut(planning, context)) return { actions, isRisky: false };
   const tried = withPodTests(planning, context, withLoginCheck(planning, context, actions));
   if (tried !== undefined) return { actions: tried, isRisky: true };
   const guarded = keepingLogin(planning, context, actions);
@@ -159,6 +166,7 @@ export function planPrepare(planning: Planning, context: NodeContext, turns: Tur
 
 interface Preparing {
   readonly actions: ActionsOrObstacle;
+  readonly change?: NodeChange | undefined;
   readonly needs: readonly DraftNeed[];
   /** Images that the node unpacks right after their import. */
   readonly unpacked?: readonly string[];
@@ -168,7 +176,7 @@ function draftPrepare(
   planning: Planning,
   context: NodeContext,
   turns: Turns,
-  { actions, needs, unpacked }: Preparing,
+  { actions, change, needs, unpacked }: Preparing,
 ): Preparation {
   const { board } = planning;
   const { name } = context.node;
@@ -177,11 +185,13 @@ function draftPrepare(
   if (typeof actions === 'string')
     return { machine: turns.refuse(prepareId, hostId, actions), images: board.refuse(imagesId, hostId, actions) };
   const later = sendsProgramsLast(planning, context) ? actions.filter(isOnlyForJoin) : [];
-  const leftOut = planning.leftOut.get(name);
+  const standing = board.account.standingOf(name);
   const first = actions.filter((action) => !later.includes(action));
   const ofMember = joinStateOf(planning, context) === 'joined' && { titleFor: updateTitle };
   const draft = { id: prepareId, title: 'prepare the machine', on: { hostId }, ...ofMember, needs, actions: first };
-  const machine = leftOut === undefined ? turns.require(draft) : turns.refuse(prepareId, hostId, leftOut);
+  const changes = change === undefined ? [] : [change];
+  const machine =
+    standing.is === 'left-out' ? turns.refuse(prepareId, hostId, standing.why) : turns.require({ ...draft, changes });
   const title = planning.wide.pull === undefined ? 'import images' : 'pull images';
   const images = board.add({
     id: imagesId,

@@ -1,7 +1,7 @@
 import type { Action } from '../../actions/action.ts';
 import { clusterKey, fileKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { goal, means } from '../board/step-types.ts';
+import { goal, means, type NodeChange } from '../board/step-types.ts';
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { isOpenOn, withStepRollback, type Actions } from './step-rollback.ts';
 
@@ -40,9 +40,23 @@ export function isReady({ board }: Planning, { node: { name } }: NodeContext): b
   return board.read(undefined, key) === true;
 }
 
-/** The nodes that get a change first: one worker of each pool. A node that is not Ready would prove nothing. */
-export function canariesOf(planning: Planning, changing: readonly NodeContext[]): readonly NodeContext[] {
-  return oneOfEachPool(changing.filter((context) => context.node.role === 'worker' && isReady(planning, context)));
+/**
+ * The nodes that get a change first: those on which it has failed before, and one worker of each pool.
+ * A worker that is broken would prove nothing.
+ */
+export function canariesOf(
+  { board }: Planning,
+  changing: readonly NodeContext[],
+  changeOf: (context: NodeContext) => NodeChange | undefined,
+): readonly NodeContext[] {
+  const retries = changing.filter((context) => board.rule.isRetry(changeOf(context)));
+  const fit = changing.filter(
+    ({ node }) =>
+      node.role === 'worker' &&
+      board.account.of(node.name)?.isUp === true &&
+      board.account.standingOf(node.name).is === 'free',
+  );
+  return [...new Set([...retries, ...oneOfEachPool([...retries.filter((each) => fit.includes(each)), ...fit])])];
 }
 
 export function oneOfEachPool(contexts: readonly NodeContext[]): readonly NodeContext[] {

@@ -81,7 +81,8 @@ describe('changed runtimes of a running cluster', () => {
           );
           const others = cluster.nodes.filter(({ role }) => role === 'control-plane').length - 1;
           const gated = others === 0 ? [] : [`etcd-spared ${step.id.replace('/prepare', '')}`];
-          expect(step.gates.map((gate) => ('node' in gate ? `${gate.gate} ${gate.node}` : gate.gate))).toEqual(gated);
+          const ofQuorum = step.gates.filter(({ gate }) => gate !== 'change-works');
+          expect(ofQuorum.map((gate) => ('node' in gate ? `${gate.gate} ${gate.node}` : gate.gate))).toEqual(gated);
         }
       }),
       { numRuns: 25 },
@@ -92,11 +93,11 @@ describe('changed runtimes of a running cluster', () => {
     const cluster = clusters.get(3)!;
     const running = neverJoined(runningSnapshot(cluster), cluster, 'cp-3');
     const steps = prepareSteps(cluster, ['cp-1', 'w-1', 'w-2'], running);
-    expect(steps.map((step) => [step.id, needsOf(step), step.gates.length])).toEqual([
-      ['w-1/prepare', [], 0],
-      ['cp-1/prepare', ['w-1/prepare'], 1],
-      ['cp-3/prepare', ['w-1/prepare'], 0],
-      ['w-2/prepare', ['w-1/prepare', 'cp-1/prepare'], 0],
+    expect(steps.map((step) => [step.id, needsOf(step), step.gates.map(({ gate }) => gate)])).toEqual([
+      ['w-1/prepare', [], []],
+      ['cp-1/prepare', ['w-1/prepare'], ['etcd-spared', 'change-works']],
+      ['cp-3/prepare', ['w-1/prepare'], []],
+      ['w-2/prepare', ['w-1/prepare', 'cp-1/prepare'], ['change-works']],
     ]);
   });
 

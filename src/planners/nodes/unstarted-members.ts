@@ -38,7 +38,7 @@ export function planUnstartedMembers(
   removals: readonly Removal[],
 ): readonly UnstartedMember[] {
   const { board } = planning;
-  const isLeftOut = ({ node }: NodeContext): boolean => planning.leftOut.has(node.name);
+  const isLeftOut = ({ node }: NodeContext): boolean => planning.board.account.isLeftOut(node.name);
   const joinsAgain = ({ node }: NodeContext): boolean => removals.some(({ successor }) => successor === node.name);
   const joinsEtcd = (context: NodeContext): boolean =>
     context.node.role === 'control-plane' &&

@@ -36,14 +36,8 @@ export interface Planning {
   readonly isContent: IsContent;
   /** What charts and manifests need, in the order of their steps. */
   readonly addonWork?: readonly AddonWork[] | undefined;
-  /**
-   * Nodes that get no steps, with the reason: kubewright cannot repair them, or they wait for a decision of the user.
-   */
-  readonly leftOut: ReadonlyMap<string, string>;
-  /** Workers that `--until` leaves for a later run. */
-  readonly deferred?: ReadonlySet<string>;
-  /** How many nodes that are on hold or beyond repair are down. No step waits for their pods. */
-  readonly heldDown?: number;
+  /** Objects of kubeadm that somebody has deleted, and that an upgrade must not bring back. */
+  readonly deletedObjects?: readonly string[];
   /** The keys of the cluster file that change the runtime or the kernel of each member. */
   readonly machineKeys?: ReadonlyMap<string, readonly string[]>;
   /** Set while the cluster is being adopted. Its nodes keep their runtime. */
@@ -63,7 +57,10 @@ export const hostIdOfNode = ({ node }: NodeContext): HostId => toHostId(node.nam
 
 export const isControlPlane = ({ node }: NodeContext): boolean => node.role === 'control-plane';
 
-export const isDeferred = ({ deferred }: Planning, { node }: NodeContext): boolean => deferred?.has(node.name) === true;
+export const isLeftOut = ({ board }: Planning, { node }: NodeContext): boolean => board.account.isLeftOut(node.name);
+
+/** Whether the node gets rolling changes in this plan. */
+export const takesTurns = ({ board }: Planning, { node }: NodeContext): boolean => board.account.takesTurns(node.name);
 
 const ASKED_SYSCTLS = [...sysctlNames, CONNTRACK_SYSCTL];
 

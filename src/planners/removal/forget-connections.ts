@@ -56,6 +56,7 @@ export function planForgottenConnections(
         title: `forget connections to ${node}`,
         on: { hostId: hostIdOfNode(context) },
         needs,
+        keepsConnected: true,
         actions: [means({ kind: 'connections-forgotten', node, address })],
       });
   }

@@ -11,7 +11,7 @@ import { planningOf, type ContentInput } from './repair-content.ts';
 import { json, planObjects, planPodRestarts } from './plan-object-repairs.ts';
 import type { Attempt } from '../../rules/damage/choose-remedy.ts';
 import { withContentFromFile } from '../../rules/damage/costs.ts';
-import { objectsOf } from './leave-alone.ts';
+import { objectsOf } from './left-damage.ts';
 
 export interface RepairInput extends ContentInput, Pick<Damaged, 'seen' | 'endsPods'> {
   readonly desired: string;

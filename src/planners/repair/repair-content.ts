@@ -72,7 +72,7 @@ export function planningOf({ cluster, snapshot, artifacts, release, isContent }:
   const board = new DraftBoard(snapshot);
   const defaults = snapshot.cluster.state === 'known' ? keptDefaults(board, wide) : defaultsOnNodes(cluster, snapshot);
   const parts = partsOf({ wide, defaults, found: foundNetworkOf(snapshot.cluster) });
-  return { wide, board, artifacts, release, defaults, parts, isContent, ca: undefined, leftOut: new Map() };
+  return { wide, board, artifacts, release, defaults, parts, isContent, ca: undefined };
 }
 
 /** Without a copy, finds only the defaults without which a component would do harm or fail. */

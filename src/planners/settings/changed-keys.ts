@@ -40,9 +40,7 @@ export function changedKeys(
   contexts: readonly NodeContext[],
   changes: readonly Change[],
 ): readonly ChangedKey[] {
-  const members = contexts.filter(
-    (context) => !planning.leftOut.has(context.node.name) && joinStateOf(planning, context) === 'joined',
-  );
+  const members = contexts.filter((context) => joinStateOf(planning, context) === 'joined');
   const shared = changes.flatMap((change) =>
     change.change === 'setting' && change.field !== NAME_KEYS.others
       ? [{ key: change.field, from: change.found, to: change.wanted }]

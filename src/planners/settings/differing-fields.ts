@@ -12,12 +12,15 @@ export type CountsAsNothing = (path: string, zeroOf: 'duration' | 'number or swi
  * Only the meaning counts: `5m` and `5m0s` are the same.
  */
 export function differingFields(found: Fields, wanted: Fields, countsAsNothing: CountsAsNothing): readonly string[] {
-  const meaning = (fields: Fields, field: string): string =>
-    canonicalJson(meaningOf(fields[field], field, countsAsNothing) ?? null);
+  const meaning = (fields: Fields, field: string): string => meaningText(fields, field, countsAsNothing);
   return [...new Set([...Object.keys(found), ...Object.keys(wanted)])]
     .sort(compareStrings)
     .filter((field) => meaning(found, field) !== meaning(wanted, field));
 }
+
+/** The same text for all values of a top-level field that mean the same. */
+export const meaningText = (fields: Fields, field: string, countsAsNothing: CountsAsNothing): string =>
+  canonicalJson(meaningOf(fields[field], field, countsAsNothing) ?? null);
 
 function meaningOf(value: unknown, path: string, countsAsNothing: CountsAsNothing): unknown {
   if (value === null || value === '') return undefined;

@@ -19,7 +19,14 @@ import { volumesOf } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { probeHost } from '../documents/patches.ts';
 import { identityProof } from '../nodes/join.ts';
-import { joinStateOf, hostIdOfNode, isControlPlane, apiServerOf, type Planning } from '../planning/planning.ts';
+import {
+  isLeftOut,
+  joinStateOf,
+  hostIdOfNode,
+  isControlPlane,
+  apiServerOf,
+  type Planning,
+} from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import { planServingCertificate } from './plan-serving-certificate.ts';
 import { wantedCommand, withExistingCluster } from './static-pod-command.ts';
@@ -30,6 +37,7 @@ import { hostOfNode } from '../../facts/observed.ts';
 import { networkAgentsOf } from '../../facts/network-agents.ts';
 import { changingManifest } from '../machine/step-rollback.ts';
 import { copyDraft, versionsOn } from '../machine/applied-copy.ts';
+import { flagSettings, settingsOf } from '../machine/settings-of.ts';
 
 /**
  * Drafts the flags and the certificate names of running control planes, one after another.
@@ -52,7 +60,7 @@ export function planComponents(planning: Planning, contexts: readonly NodeContex
     const restarted = controlPlaneComponents.filter((_component, index) => isPlanned(steps[index]));
     if (!restarted.includes('apiServer')) earlier.push(context);
     const proof = restarted.length === 0 ? undefined : turns.addMeans(identityProof(context));
-    if (!steps.some(isRefused) && !planning.leftOut.has(context.node.name))
+    if (!steps.some(isRefused) && !isLeftOut(planning, context))
       turns.add(copyDraft(planning, context, versionsOn(planning, context)));
     return proof;
   });
@@ -111,8 +119,11 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
     command: commandIn(text, program) ?? command,
     health: healthOf(component, context, command),
   });
-  const change = [...fileActions(planning, context, component), ...settings];
-  const step = { id, title: `change the settings of ${program}`, on: { hostId } };
+  const files = fileActions(planning, context, component);
+  const change = [...files, ...settings];
+  const values = [...flagSettings(found, command), ...settingsOf(planning, context, files)];
+  const changes = [{ node: context.node.name, topic: program, settings: values }];
+  const step = { id, title: `change the settings of ${program}`, on: { hostId }, changes };
   if (component !== 'apiServer') return turns.add({ ...step, actions: [...change, ...reconnected] });
   const proofsOfEarlier = earlier.flatMap((other) => podsProof(board, other));
   const ownProofs = [servingProof(context), ...podsProof(board, context)];

@@ -6,9 +6,9 @@ import type { RolloutGroup } from '../../model/rollout.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { KUBE_PROXY_WORKLOAD } from '../../facts/shared-names.ts';
 import type { DraftNeed, SomeStep, StepHandle } from '../board/step-handle.ts';
-import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
+import { CONTROL_PLANES, goal, means, type NodeChange } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
-import { hostIdOfNode, isDeferred, type Planning } from '../planning/planning.ts';
+import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { rollOut } from '../drains/roll-out.ts';
 import { kubeProxyChange } from './plan-kube-proxy.ts';
 import { awaitPlugin } from '../planning/plugin-waits.ts';
@@ -62,11 +62,12 @@ export function planKubeProxyMode(planning: Planning, { members, groups, needs }
   const drains = mode !== 'none' && !hasOneNode(board);
   rollOut(planning, {
     purpose: 'kube-proxy',
-    contexts: members.filter((context) => !isDeferred(planning, context)),
+    contexts: members,
     groups,
     turns,
     isDue: ({ node }) => due.has(node.name),
     drains: () => drains,
+    changeOf: (context) => modeChange(planning, context),
     work: (context, own) => switchNode(planning, context, own),
   });
   return { shared, last: turns.last() };
@@ -82,7 +83,13 @@ function sharedChange(planning: Planning): Planned<Action> | undefined {
   return change && goal(change);
 }
 
-function switchNode({ board, wide, release }: Planning, context: NodeContext, turns: Turns): void {
+function modeChange({ wide }: Planning, { node }: NodeContext): NodeChange {
+  return { node: node.name, topic: 'kube-proxy', settings: [{ subject: 'mode', to: kubeProxyModeOf(wide) }] };
+}
+
+function switchNode(planning: Planning, context: NodeContext, turns: Turns): void {
+  const { board, wide, release } = planning;
+  const changes = [modeChange(planning, context)];
   const node = context.node.name;
   const on = { anyOf: CONTROL_PLANES } as const;
   // A user who owns kube-proxy may have deleted it in the middle of a change.
@@ -92,18 +99,23 @@ function switchNode({ board, wide, release }: Planning, context: NodeContext, tu
       id: `${node}/kube-proxy-pod`,
       title: `replace kube-proxy on ${node}`,
       on,
+      changes,
+      part: 'first',
       actions: [means({ kind: 'kube-proxy-replaced', node })],
     });
   turns.addMeans({
     id: `${node}/kube-proxy-rules`,
     title: mode === 'none' ? 'remove the rules of kube-proxy' : `change the rules for services to ${mode}`,
     on: { hostId: hostIdOfNode(context) },
+    ...(mode === 'none' && { changes, part: 'first' }),
     actions: [means({ kind: 'kube-proxy-rules', mode, image: release.images['kube-proxy'] })],
   });
   turns.require({
     id: `${node}/kube-proxy-done`,
     title: `record the mode of kube-proxy on ${node}`,
     on,
+    changes,
+    part: 'last',
     actions: [goal({ kind: 'kube-proxy-switched', node })],
   });
 }

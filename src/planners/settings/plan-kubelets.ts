@@ -12,13 +12,13 @@ import { isFields, type Fields } from '../../util/fields.ts';
 import { kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
 import { ownKubeletSettings } from '../documents/patches.ts';
-import { kubeletFlagsChange } from '../machine/kubelet-flags.ts';
+import { flagsChanged, kubeletFlagsChange } from '../machine/kubelet-flags.ts';
 import type { Preparation } from '../machine/prepare.ts';
 import { withFields } from '../documents/yaml-edit.ts';
 import { joinStateOf, hostIdOfNode, traitsOf, isControlPlane, type Planning } from '../planning/planning.ts';
-import { goal, means, type Draft } from '../board/step-types.ts';
+import { goal, means, type Draft, type NodeChange, type Setting } from '../board/step-types.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
-import { differingFields } from './differing-fields.ts';
+import { differingFields, meaningText } from './differing-fields.ts';
 import { kubeletZeros } from './kubelet-zeros.ts';
 import { mergePatch } from './merge-patch.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
@@ -60,6 +60,7 @@ export function planKubelets(
   const isDue = (context: NodeContext): boolean =>
     drafts.get(context)?.actions.some(({ role, action }) => role === 'goal' && isOpenOn(planning, context, action)) ===
     true;
+  const rolling = (context: NodeContext): NodeChange | undefined => drafts.get(context)?.changes?.[0];
   const plan = (context: NodeContext, turns: Turns): void => {
     const draft = steps.has(context.node.name) ? undefined : drafts.get(context);
     if (draft !== undefined)
@@ -74,7 +75,7 @@ export function planKubelets(
   const turns = new Turns(planning.board);
   const controlPlanes = inPlace.filter(isControlPlane);
   const stopped = controlPlanes.filter((context) => !runsKubelet(planning, context));
-  const canaries = canariesOf(planning, inPlace.filter(isDue));
+  const canaries = canariesOf(planning, inPlace.filter(isDue), rolling);
   turns.inBatches([...stopped, ...canaries, ...controlPlanes], 1, plan);
   // The pods of a node that is not Ready never end, and the new settings may be what repairs it.
   const drains = (context: NodeContext): boolean => isReady(planning, context);
@@ -83,10 +84,11 @@ export function planKubelets(
       purpose: 'kubelet',
       contexts: [...drained],
       groups: rollout,
-      canaries: canariesOf(planning, [...drained]),
+      canaries: canariesOf(planning, [...drained], rolling),
       turns,
       isDue: () => true,
       drains,
+      changeOf: rolling,
       work: plan,
     });
   const workers = inPlace.filter((context) => !isControlPlane(context));
@@ -129,7 +131,7 @@ function restartWith(
   context: NodeContext,
   change: KubeletChange | undefined,
   unit: Action,
-): Pick<Draft, 'title' | 'actions'> {
+): Pick<Draft, 'title' | 'changes' | 'actions'> {
   const why = change?.drain === undefined ? '' : `, with a drain for ${change.drain.fields.join(', ')}`;
   const flags = kubeletFlagsChange(planning, context);
   const changes = [change?.action, flags].filter((action) => action !== undefined);
@@ -140,11 +142,14 @@ function restartWith(
   const proven = runsKubelet(planning, context)
     ? provingPods(planning, context, { actions, keys })
     : withStepRollback(planning, context, actions);
-  return { title, actions: keepingPods(context.node.name, proven) };
+  const settings = [...(change?.settings ?? []), ...(flags === undefined ? [] : flagsChanged(planning, context))];
+  const node = context.node.name;
+  return { title, changes: [{ node, topic: 'kubelet', settings }], actions: keepingPods(node, proven) };
 }
 
 interface KubeletChange {
   readonly fields: readonly string[];
+  readonly settings: readonly Setting[];
   readonly action: Planned<Action>;
   readonly drain: DrainNeed | undefined;
 }
@@ -186,9 +191,13 @@ function changeReader(
     const { text, drain, fields } = changed;
     const states = drain !== undefined && drain.states.length > 0 && { states: drain.states };
     const was = { sha256: file.sha256, text: file.text };
+    // Values that kubewright derives from the machine, such as reservations, differ within one change.
+    const isDerived = (field: string): boolean => field in own && !(field in node.kubeletConfig.openFor(node.name));
+    const settings = changed.settings.map((each) => (isDerived(each.subject) ? { ...each, to: 'derived' } : each));
     return {
       drain,
       fields,
+      settings,
       action: goal({
         kind: 'kubelet-settings',
         node: node.name,
@@ -203,6 +212,7 @@ function changeReader(
 
 interface ChangedText {
   readonly fields: readonly string[];
+  readonly settings: readonly Setting[];
   readonly text: string;
   readonly drain: DrainNeed | undefined;
 }
@@ -229,5 +239,11 @@ function changedText(text: string, wanted: Fields, isOld: boolean): ChangedText 
     differing.length === 0
       ? undefined
       : withFields(text, Object.fromEntries(differing.map((field) => [field, whole[field]])));
-  return changed === undefined ? undefined : { text: changed, fields: differing, drain: drainNeedOf(found, whole) };
+  if (changed === undefined) return undefined;
+  const settings = differing.map((subject) => ({
+    subject,
+    to: meaningText(whole, subject, kubeletZeros),
+    from: meaningText(found, subject, kubeletZeros),
+  }));
+  return { text: changed, fields: differing, settings, drain: drainNeedOf(found, whole) };
 }

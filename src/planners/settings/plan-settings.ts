@@ -15,7 +15,7 @@ import { Turns } from '../board/turns.ts';
 import { clusterConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { planCertificate } from '../nodes/kubelet-certificates.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import { isControlPlane, isDeferred, servingNodes, joinedControlPlanes, type Planning } from '../planning/planning.ts';
+import { takesTurns, isControlPlane, servingNodes, joinedControlPlanes, type Planning } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal, type Draft } from '../board/step-types.ts';
 import { hasOtherVersion } from '../planning/other-versions.ts';
 import { kubeletZeros } from './kubelet-zeros.ts';
@@ -58,7 +58,7 @@ export function planSettings(
   { api, prepared, addresses, kubeProxy, rollout }: SettingsNeeds,
 ): SettingsSteps {
   const { wide, defaults, board } = planning;
-  const changing = contexts.filter((context) => !isDeferred(planning, context));
+  const changing = contexts.filter((context) => takesTurns(planning, context));
   const kubelets = planKubelets(planning, changing, { prepared, rollout });
   const restarted = contexts.filter(({ node }) => isPlanned(kubelets.byNode.get(node.name)));
   // Afterwards, API servers may trust only kubelet certificates from the cluster's CA.

@@ -14,14 +14,7 @@ import { identityProof } from '../nodes/join.ts';
 import { offerSnapshot } from '../nodes/save-etcd.ts';
 import { etcdOfRollback, hasNewerEtcd, manifestOn } from '../planning/needs-etcd-bridge.ts';
 import { hasOtherVersion } from '../planning/other-versions.ts';
-import {
-  hostIdOfNode,
-  isControlPlane,
-  isDeferred,
-  joinStateOf,
-  servingNodes,
-  type Planning,
-} from '../planning/planning.ts';
+import { hostIdOfNode, isControlPlane, joinStateOf, servingNodes, type Planning } from '../planning/planning.ts';
 import { changeImage } from './change-image.ts';
 import { agreementGate, changeKubelet, changeStaticPods, upgradeBuiltIns, type Upgrading } from './plan-upgrade.ts';
 import { recordVersion } from './record-rollback.ts';
@@ -78,7 +71,7 @@ export function planRollback(
 
   // 2. Kubelets and kube-proxy. Drains need what the upgrade has left out of service, and a working network.
   const changeKubelets = (nodes: readonly NodeContext[]): void => {
-    const workers = nodes.filter((context) => !isControlPlane(context) && !isDeferred(planning, context));
+    const workers = nodes.filter((context) => !isControlPlane(context));
     rollOut(planning, { ...kubeletUpgrade(planning), contexts: workers, groups: rollout, turns });
     for (const context of nodes.filter(isControlPlane)) changeKubelet(planning, context, controlPlanes, turns);
   };
@@ -110,7 +103,10 @@ function whyNotHalfway(
   contexts: readonly NodeContext[],
   newer: readonly string[],
 ): string | undefined {
-  const stuck = newer.filter((name) => planning.deferred?.has(name) !== true);
+  const { board } = planning;
+  const stuck = newer.filter((name) => board.account.standingOf(name).is !== 'deferred');
+  const [limited] = stuck.flatMap((name) => board.refused().find(({ id }) => id === `${name}/drain`) ?? []);
+  if (limited !== undefined) return `the rollback must drain ${nameRanges(stuck)}, but ${limited.why}`;
   if (stuck.length > 0)
     return `a kubelet must not be newer than the API servers, and this run cannot roll back ${nameRanges(stuck)}. Each must be in the file, reachable and not on hold`;
   const joining = contexts.find((context) => !['joined', 'unknown'].includes(joinStateOf(planning, context)));

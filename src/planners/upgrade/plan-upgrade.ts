@@ -25,7 +25,7 @@ import type { Preparation } from '../machine/prepare.ts';
 import { identityProof } from '../nodes/join.ts';
 import { offerSnapshot } from '../nodes/save-etcd.ts';
 import { hasOtherVersion, runsOtherKubelet, verbOf } from '../planning/other-versions.ts';
-import { isControlPlane, isDeferred, joinStateOf, servingNodes, type Planning } from '../planning/planning.ts';
+import { isControlPlane, joinStateOf, servingNodes, type Planning } from '../planning/planning.ts';
 import { bridgeEtcd } from './bridge-etcd.ts';
 import { hasNewPods, proveAgain, refuseUpgrade, upgradeControlPlane } from './upgrade-control-plane.ts';
 import { kubeletUpgrade, planEarlierPodTests } from './upgrade-kubelet.ts';
@@ -64,7 +64,7 @@ export function planUpgrade(
   const controlPlanes = members.filter(isControlPlane);
   const refused = refuseUnseen(planning, contexts, controlPlanes);
   if (refused !== undefined) return refused;
-  const workers = members.filter((context) => !isControlPlane(context) && !isDeferred(planning, context));
+  const workers = members.filter((context) => !isControlPlane(context));
   const gates = (): readonly Gate[] => (controlPlanes.length === 0 ? [] : [agreementGate(planning, controlPlanes)]);
 
   const start = new Turns(planning.board, { needs: before });

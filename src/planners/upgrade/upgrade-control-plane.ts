@@ -40,7 +40,7 @@ export function upgradeControlPlane(
   context: NodeContext,
   { turns, gates, isFirst }: ControlPlaneTurn,
 ): void {
-  const { board, wide } = planning;
+  const { board, wide, deletedObjects: deletes = [] } = planning;
   const version = `v${wide.kubernetesVersion}`;
   const keepsEtcd =
     planning.isRollback === true ||
@@ -59,6 +59,7 @@ export function upgradeControlPlane(
         pods: upgradedPods(planning, context),
         terms: termsOf(context),
         ...(hasPrivateClusterInfo(planning) && { hidesClusterInfo: true }),
+        ...(deletes.length > 0 && { deletes }),
         ...(keepsEtcd && { keepsEtcd }),
         ...(planning.isRollback && { isRollback: true }),
         config: upgradeContent(planning, context, { keepsEtcd }),

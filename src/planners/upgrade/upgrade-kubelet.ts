@@ -7,8 +7,8 @@ import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
 import type { Rollout } from '../drains/roll-out.ts';
 import { kubeletPrograms } from '../machine/program-actions.ts';
 import { runtimeActions } from '../machine/prepare-actions.ts';
-import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.ts';
-import { goal, means, type Draft } from '../board/step-types.ts';
+import { hostIdOfNode, joinStateOf, isLeftOut, type Planning } from '../planning/planning.ts';
+import { goal, means, type Draft, type NodeChange } from '../board/step-types.ts';
 import type { SomeStep } from '../board/step-handle.ts';
 import { settingsReader } from '../settings/plan-kubelets.ts';
 import { runsOtherKubelet, hasOtherVersion, verbOf } from '../planning/other-versions.ts';
@@ -26,7 +26,9 @@ import { hasOneNode } from '../drains/drain-drafts.ts';
  * The upgrade of kubelets as a rollout. A kubelet with another minor version may start the containers of all pods
  * again, so the pods move first (Kubernetes, "Version Skew Policy").
  */
-export function kubeletUpgrade(planning: Planning): Pick<Rollout, 'purpose' | 'isDue' | 'drains' | 'work'> {
+export function kubeletUpgrade(
+  planning: Planning,
+): Pick<Rollout, 'purpose' | 'isDue' | 'drains' | 'changeOf' | 'work'> {
   const canMove = !hasOneNode(planning.board);
   // A broken kubelet ends no pods, and the rollback is its repair.
   const isBroken = (context: NodeContext): boolean => planning.isRollback === true && !isReady(planning, context);
@@ -35,8 +37,16 @@ export function kubeletUpgrade(planning: Planning): Pick<Rollout, 'purpose' | 'i
     isDue: (context) => runsOtherKubelet(planning, context) || hasTrace(planning, context, UPGRADE_UNPROVEN),
     drains: (context) =>
       hasForeignRuntime(planning, context) || (canMove && changesMinor(planning, context) && !isBroken(context)),
+    changeOf: (context) => versionChange(planning, context),
     work: (context, turns) => upgradeKubelet(planning, context, turns),
   };
+}
+
+export const VERSION_SUBJECT = 'kubelet';
+
+function versionChange({ wide, isRollback }: Planning, { node }: NodeContext): NodeChange {
+  const settings = isRollback ? [] : [{ subject: VERSION_SUBJECT, to: `v${wide.kubernetesVersion}` }];
+  return { node: node.name, topic: 'upgrade', settings };
 }
 
 function changesMinor({ board, wide }: Planning, { node }: NodeContext): boolean {
@@ -58,7 +68,7 @@ export function planEarlierPodTests(
 /** Repeats the failed pod test of an upgrade's last node. All versions are new by then, so the plan has no upgrade. */
 export function planOpenPodTest(planning: Planning, context: NodeContext, needs: Draft['needs'] = []): SomeStep {
   const { name } = context.node;
-  if (!hasTrace(planning, context, UPGRADE_UNPROVEN) || planning.leftOut.has(name)) return undefined;
+  if (!hasTrace(planning, context, UPGRADE_UNPROVEN) || isLeftOut(planning, context)) return undefined;
   if (joinStateOf(planning, context) !== 'joined') return undefined;
   return planning.board.add({
     id: `${name}/prove-pods`,
@@ -84,12 +94,15 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
     return provingPods(planning, context, { actions, keys: [], ofUpgrade });
   };
   const runtime = runtimeActions(planning, context);
+  const changes = [versionChange(planning, context)];
   // This comes first, because only an old kubelet shows the next run that the node's turn is not over.
   turns.add({
     id: `${name}/upgrade-runtime`,
     title: 'upgrade the container runtime',
     on: { hostId: hostIdOfNode(context) },
     disrupts,
+    changes,
+    part: 'first',
     actions: runtime.some(({ action }) => isOpenOn(planning, context, action)) ? proving(runtime) : runtime,
   });
   // After a failed pod test, only the pod test is left.
@@ -99,6 +112,7 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
     title: `${verbOf(planning)} the kubelet to ${version}`,
     on: { hostId: hostIdOfNode(context) },
     disrupts,
+    changes,
     actions: kubelet ?? proving([]),
   });
 }

@@ -147,7 +147,6 @@ function adoptionOf({
     parts: partsOf({ wide, defaults }),
     isContent,
     ca,
-    leftOut: new Map(),
     isAdopting: true,
   };
   const members = membersOf(found);

@@ -2,7 +2,7 @@ import type { Disruption } from '../../../actions/disruption.ts';
 import { CONTROL_PLANE_COMPONENTS } from '../../../facts/kubernetes-paths.ts';
 import type { OsUpdates } from '../../../facts/machine/os-updates.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
-import { CONTROL_PLANES, means, type Gate } from '../../../planners/board/step-types.ts';
+import { CONTROL_PLANES, means, type Gate, type NodeChange } from '../../../planners/board/step-types.ts';
 import type { Turns } from '../../../planners/board/turns.ts';
 import { hostIdOfNode, isControlPlane } from '../../../planners/planning/planning.ts';
 import { awaitNetworkPods } from '../../../planners/nodes/await-joined.ts';
@@ -24,13 +24,19 @@ interface Turn {
   readonly deadlineMs: number;
   /** DaemonSets of the network. Their CNI file survives a reboot, so the node is Ready before they run. */
   readonly agents: readonly string[];
+  readonly change: NodeChange;
 }
 
 /**
  * Drafts the updates, the reboot and the proofs of one node.
  * The reboot has its own step, because its script ends before the machine goes down.
  */
-export function draftTurn(context: NodeContext, work: NodeWork | undefined, { turns, deadlineMs, agents }: Turn): void {
+export function draftTurn(
+  context: NodeContext,
+  work: NodeWork | undefined,
+  { turns, deadlineMs, agents, change }: Turn,
+): void {
+  const changes = [change];
   if (work === undefined) return;
   const { bootId, machineId, updates, reboot } = work;
   const node = context.node.name;
@@ -41,6 +47,8 @@ export function draftTurn(context: NodeContext, work: NodeWork | undefined, { tu
       id: `${node}/update-os`,
       title: 'install the updates',
       on,
+      changes,
+      part: 'first',
       actions: [means({ kind: 'updates-installed', manager, packages })],
     });
   }
@@ -52,6 +60,7 @@ export function draftTurn(context: NodeContext, work: NodeWork | undefined, { tu
       title: titleOf(reboot),
       on,
       disrupts,
+      ...(updates === undefined && { changes, part: 'first' }),
       actions: [means({ kind: 'reboot', bootId, ...optional })],
     });
   const gates: readonly Gate[] =
@@ -63,6 +72,8 @@ export function draftTurn(context: NodeContext, work: NodeWork | undefined, { tu
     title: `verify ${node}`,
     on: { anyOf: CONTROL_PLANES },
     gates: [identityOf(node)],
+    changes,
+    part: 'last',
     actions: [awaitNetworkPods(node, agents)],
   });
 }

@@ -1,7 +1,8 @@
 import { DRAINED_ANNOTATION } from '../../../facts/cluster-facts.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { Cluster } from '../../../model/cluster.ts';
-import { DraftBoard } from '../../../planners/board/draft-board.ts';
+import { DraftBoard, type RefusedStep } from '../../../planners/board/draft-board.ts';
+import { FREE, NodeAccount, type AccountInput } from '../../../planners/board/node-account.ts';
 import { after } from '../../../planners/board/step-handle.ts';
 import { CONTROL_PLANES, goal, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
@@ -13,12 +14,18 @@ import {
   dueNodes,
 } from '../../../planners/drains/user-commands.ts';
 
-export interface CordonsInput {
+export interface CordonsInput extends Pick<AccountInput, 'allowed'> {
   readonly cluster: Cluster;
   readonly desired: string;
   readonly snapshot: Snapshot;
   /** Names of nodes of the cluster. */
   readonly nodes: readonly string[];
+}
+
+interface Cordons {
+  readonly plan: DeployPlan;
+  /** The plan must not run if the rollout rule has stopped a step. */
+  readonly stopped: readonly RefusedStep[];
 }
 
 const ANY = { anyOf: CONTROL_PLANES } as const;
@@ -27,8 +34,21 @@ const ANY = { anyOf: CONTROL_PLANES } as const;
  * Plans the drains of nodes that stay cordoned, one after another. All are cordoned first, so that no pod moves twice.
  * Pure.
  */
-export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: CordonsInput): DeployPlan {
+export function planDrains(input: CordonsInput): Cordons {
+  const { cluster, desired, snapshot, nodes } = input;
+  const { wide } = cluster;
   const board = new DraftBoard(snapshot);
+  board.enforce(
+    new NodeAccount({ ...input, standingOf: ({ name }) => (nodes.includes(name) ? FREE : { is: 'aside' }) }),
+  );
+  for (const { workers } of cluster.rollout) {
+    const verdict = board.rule.judgeLimit(
+      nodes.filter((node) => workers.includes(node)),
+      board.peek(),
+    );
+    if ('why' in verdict)
+      board.refuse(`${nodes.find((node) => workers.includes(node))}/cordon`, undefined, verdict.why);
+  }
   const turns = new Turns(board);
   const registered = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   const kept = keptPods(systemNodes(board), nodes);
@@ -49,11 +69,11 @@ export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: Cord
     commandsBeforeDrain({ board, wide }, { node, purpose: 'drain', turns });
     turns.add(drainDraft(wide, { id: `${node}/drain`, node, stays: true, ...kept }));
   }
-  return board.plan(desired);
+  return { plan: board.plan(desired), stopped: board.refused() };
 }
 
 /** Plans that nodes accept pods again, whoever has cordoned them, and the commands that waited for that. Pure. */
-export function planUncordons({ cluster, desired, snapshot, nodes }: CordonsInput): DeployPlan {
+export function planUncordons({ cluster, desired, snapshot, nodes }: CordonsInput): Cordons {
   const { wide } = cluster;
   const board = new DraftBoard(snapshot);
   const uncordons = nodes.map((node) => {
@@ -68,5 +88,5 @@ export function planUncordons({ cluster, desired, snapshot, nodes }: CordonsInpu
     cluster.nodes.some(({ name, isHeld }) => name === node && (isHeld !== true || nodes.includes(node))),
   );
   commandsAfterReturn({ board, wide }, { nodes: known, purpose: 'drain', turns });
-  return board.plan(desired);
+  return { plan: board.plan(desired), stopped: [] };
 }

@@ -5,21 +5,31 @@ import type { OsUpdates } from '../../../facts/machine/os-updates.ts';
 import { REBOOT_ANNOTATION, needsReboot } from '../../../facts/machine/reboot-state.ts';
 import { hostOfNode } from '../../../facts/observed.ts';
 import type { Snapshot, View } from '../../../facts/snapshot.ts';
-import { contextOf, type Cluster, type NodeContext } from '../../../model/cluster.ts';
+import { contextOf, type Cluster, type ClusterNode, type NodeContext } from '../../../model/cluster.ts';
 import { spreadWorkloads } from '../../../parts/lists-of.ts';
 import type { FactKey } from '../../../plan/fact.ts';
 import { checkQuorum, type ExpectedMember, type QuorumNotes } from '../../../planners/changes/check-quorum.ts';
 import { DraftBoard, type RefusedStep } from '../../../planners/board/draft-board.ts';
 import type { StepHandle } from '../../../planners/board/step-handle.ts';
-import { CONTROL_PLANES, goal, means, type DeployPlan, type Draft } from '../../../planners/board/step-types.ts';
+import {
+  CONTROL_PLANES,
+  goal,
+  means,
+  type DeployPlan,
+  type Draft,
+  type NodeChange,
+} from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import { hostIdOfNode, isControlPlane, servingNodes } from '../../../planners/planning/planning.ts';
 import { draftTurn, type NodeWork } from './node-turn.ts';
 import { rollOut } from '../../../planners/drains/roll-out.ts';
 import type { Action } from '../../../actions/action.ts';
 import { agentNames } from '../../../planners/nodes/await-joined.ts';
+import { FREE, NodeAccount, type AccountInput, type Standing } from '../../../planners/board/node-account.ts';
+import { endRollouts } from '../../../planners/drains/end-rollouts.ts';
+import { markOf, type ChangeAttempt, type Topic } from '../../../facts/attempts.ts';
 
-export interface RebootsInput {
+export interface RebootsInput extends Pick<AccountInput, 'allowed'> {
   readonly cluster: Cluster;
   readonly desired: string;
   readonly snapshot: Snapshot;
@@ -38,6 +48,8 @@ export interface RebootsAnswer extends QuorumNotes {
   readonly plan: DeployPlan;
   /** Chosen nodes that are left out. */
   readonly skipped: readonly RefusedStep[];
+  /** Those of them that the rollout rule has stopped. */
+  readonly stopped: readonly RefusedStep[];
   /** What happens on each node that has a turn. */
   readonly work: ReadonlyMap<string, NodeWork>;
   /** Nodes that an unfinished run has rebooted. */
@@ -54,9 +66,15 @@ const REMEMBERED_MS = 24 * 3_600_000;
 export function planReboots(input: RebootsInput): RebootsAnswer {
   const { cluster, snapshot, reboots } = input;
   const board = new DraftBoard(snapshot);
+  const topic = input.updates === undefined ? 'reboot' : 'os-update';
+  // The reboot of a single node is no rollout, and may be a repair.
+  const settings = topic === 'reboot' && input.chosen.size === 1 ? [] : [{ subject: topic, to: ALL }];
+  const changeOf = ({ node }: NodeContext): NodeChange => ({ node: node.name, topic, settings });
   const registered = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   const members = cluster.nodes.filter(({ name }) => name in registered).map((node) => contextOf(cluster, node));
   const nodes = seenNodes(board, input, registered);
+  const unseen = board.refused();
+  board.enforce(accountOf(input, topic, unseen));
   const work = new Map(
     nodes.flatMap((seen) => workOf(seen, input).map((own) => [seen.context.node.name as string, own] as const)),
   );
@@ -75,7 +93,8 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
   rollOut(
     { board, wide: cluster.wide },
     {
-      purpose: input.updates === undefined ? 'reboot' : 'os-update',
+      purpose: topic,
+      changeOf,
       contexts: nodes.map(({ context }) => context),
       groups: cluster.rollout,
       turns,
@@ -90,12 +109,14 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
           turns: own,
           deadlineMs: input.deadlineMs,
           agents: agentNames(board),
+          change: changeOf(context),
         }),
     },
   );
   const ended = noted.map(({ node }) => ({ node }));
   if (isNoted) turns.addMeans(noteDraft('cluster/end-reboots', 'close the request', ended));
   awaitBuiltIns(turns, builtIns);
+  if (settings.length > 0) endRollouts(board, (each) => each === topic, turns.needs());
   const notes: QuorumNotes = { refused: [], risks: [] };
   checkQuorum(board.steps(), expectedMembers(snapshot, work), notes);
   const rebooted = nodes.filter(hasRebooted).map(({ context }) => context.node.name);
@@ -103,9 +124,30 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
     ...notes,
     plan: board.plan(input.desired),
     skipped: board.refused(),
+    stopped: board.refused().slice(unseen.length),
     work,
     rebooted: reboots === 'always' ? rebooted : [],
   };
+}
+
+/** Nodes get different packages, so all updates count as one change. */
+const ALL = 'all';
+
+function accountOf(input: RebootsInput, topic: Topic, unseen: readonly RefusedStep[]): NodeAccount {
+  const { chosen, snapshot } = input;
+  const whyUnseen = (name: string): string | undefined => unseen.find(({ hostId }) => hostId === name)?.why;
+  const standingOf = ({ name }: ClusterNode): Standing => {
+    const why = whyUnseen(name);
+    if (why !== undefined) return { is: 'left-out', why };
+    return chosen.has(name) ? FREE : { is: 'aside' };
+  };
+  // kubewright 0.5.0 and earlier recorded no attempts. An update may have broken the package manager of a drained node.
+  const moreAttempts = (name: string): readonly ChangeAttempt[] => {
+    const annotations = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes[name]?.annotations : {};
+    if (whyUnseen(name) === undefined || annotations?.[DRAINED_ANNOTATION] === undefined) return [];
+    return [{ topic, hasPassed: false, to: [markOf(topic, ALL)], from: [] }];
+  };
+  return new NodeAccount({ ...input, standingOf, moreAttempts });
 }
 
 const ANY = { anyOf: CONTROL_PLANES } as const;

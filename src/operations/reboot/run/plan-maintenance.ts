@@ -31,6 +31,8 @@ import { chooseNodes, type NodeChoice } from './choose-nodes.ts';
 import { dnsRisks, RESOLVER_PROBES } from './dns-risks.ts';
 import { listOsUpdates } from './list-os-updates.ts';
 import { refuseHeld } from '../../../app/refusals/refuse-held.ts';
+import { allowedIn } from '../../../app/consents/consents.ts';
+import { FAILED_CHANGE } from '../../../facts/decisions/rollout-stops.ts';
 
 export interface PlannedMaintenance extends RunnablePlan {
   /** Lines for people, before the question. */
@@ -55,17 +57,18 @@ export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequ
   const context = withOnly(cluster, chosen, request);
   const snapshot = await lookAfterReboots(cluster, chosen, context);
   const updates = request.updates ? { updates: await listOsUpdates(chosen, snapshot, context) } : {};
-  const { plan, skipped, work, rebooted, refused, risks } = planReboots({
+  const { plan, skipped, stopped, work, rebooted, refused, risks } = planReboots({
     cluster,
     desired,
     snapshot,
     chosen: new Set(chosen),
+    allowed: allowedIn(request.purpose),
     reboots,
     ...updates,
     deadlineMs,
     nowMs: Date.now(),
   });
-  if (request.purpose.kind !== 'preview') refuseUnfinished(skipped, snapshot);
+  refuseStopped(stopped);
   if (refused.length > 0)
     throw new AppError('refused', 'etcd cannot spare a control plane now; nothing was changed', {
       details: refused.map(({ where, why }) => `${where}: ${why}`),
@@ -110,17 +113,11 @@ function memoryRisks({ cluster }: LoadedCluster, rebooting: readonly string[]): 
       ];
 }
 
-/** An update may have broken the package manager of a node. The next nodes must not get it. */
-function refuseUnfinished(skipped: readonly RefusedStep[], { cluster }: Snapshot): void {
-  const nodes = cluster.state === 'known' ? cluster.value.nodes : {};
-  const stuck = skipped.find(({ hostId = '' }) => DRAINED_ANNOTATION in (nodes[hostId]?.annotations ?? {}));
-  if (stuck === undefined) return;
-  const hint = 'repair the node, and run the command again. To continue without it, name the other nodes';
-  throw new AppError(
-    'refused',
-    `an earlier run has drained ${stuck.hostId ?? ''}, and ${stuck.why}; nothing was changed`,
-    { hint },
-  );
+/** These commands have one task, so a part of it would only surprise. */
+function refuseStopped(stopped: readonly RefusedStep[]): void {
+  const [first, ...others] = new Set(stopped.flatMap(({ why, isImplied }) => (isImplied ? [] : why)));
+  if (first === undefined) return;
+  throw new AppError('refused', 'the rollout cannot go on; nothing was changed', { details: others, hint: first });
 }
 
 const dueIn = ({ cluster }: Snapshot): readonly NodeFact[] =>
@@ -133,7 +130,9 @@ function waitingNotes(snapshot: Snapshot, uncordoned: readonly string[]): readon
   const out = dueIn(snapshot)
     .filter(({ name, isCordoned }) => isCordoned === true && !uncordoned.includes(name))
     .map(({ name }) => name);
-  return out.length === 0 ? [] : [`the commands of afterReturn wait for the uncordon of ${nameRanges(out)}`];
+  return out.length === 0
+    ? []
+    : [`the commands of afterReturn on a control plane wait for the uncordon of ${nameRanges(out)}`];
 }
 
 /** One line for nodes with the same work. */
@@ -176,7 +175,9 @@ export async function planNodeCordons(loaded: LoadedCluster, request: CordonRequ
       hint: 'name only nodes that have joined',
     });
   if (absent.length > 0) context.onProgress(`skipping ${nameRanges(absent)}, which the cluster does not have`);
-  const plan = (request.want === 'drained' ? planDrains : planUncordons)({ cluster, desired, snapshot, nodes });
+  const input = { cluster, desired, snapshot, nodes, allowed: allowedIn(request.purpose) };
+  const { plan, stopped } = (request.want === 'drained' ? planDrains : planUncordons)(input);
+  refuseStopped(stopped);
   const notes = request.want === 'drained' ? [] : waitingNotes(snapshot, nodes);
   return { ...(await runnable(loaded, snapshot, plan, context)), notes };
 }
@@ -243,7 +244,9 @@ async function lookAfterReboots(
   const nodes = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   // The etcd member of a control plane that shuts down still answers for a while, so no gate would miss it.
   const controlPlanes = cluster.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
-  const away = [...new Set([...chosen, ...controlPlanes])].filter((name) => {
+  const isExcused = (name: string): boolean =>
+    allowedIn(context.purpose).some(({ code, node }) => code === FAILED_CHANGE && node === name);
+  const away = [...new Set([...chosen.filter((name) => !isExcused(name)), ...controlPlanes])].filter((name) => {
     const host = hostOfNode(snapshot, name);
     return host.state === 'known'
       ? host.value.reboot?.isRebooting === true
@@ -274,7 +277,7 @@ async function awaitMachine(name: string, { fleet, signal, deadlineMs, clock }: 
     ...(clock !== undefined && { clock }),
   }).catch((cause: unknown) => {
     if (!(cause instanceof AppError) || cause.code !== 'gate-closed') throw cause;
-    const hint = `look at its console. To continue without it, name the other nodes, or run kubewright node remove --dead ${name}`;
+    const hint = `look at its console. To continue without it, add --allow ${FAILED_CHANGE}=${name}, or run kubewright node remove --dead ${name}`;
     throw new AppError('host-unreachable', `${name} has not come back from its reboot; nothing was changed`, {
       details: [why],
       hint,

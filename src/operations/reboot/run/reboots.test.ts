@@ -244,7 +244,7 @@ it('goes no further while the package manager of a drained node is broken', asyn
   world.machine('cp-1').write(MIRROR, '--broken 2');
   await expect(osUpdate(world, loaded)).rejects.toMatchObject({
     code: 'refused',
-    message: expect.stringContaining('has drained cp-1'),
+    hint: expect.stringContaining('cp-1 got this change'),
   });
 });
 

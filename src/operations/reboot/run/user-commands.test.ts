@@ -68,18 +68,18 @@ it('leaves the commands after node drain to node uncordon', async () => {
 });
 
 it.each([
-  ['w-1', ['w-1']],
-  ['w-2', ['w-1', 'w-2']],
-])('runs no afterReturn while w-1 is drained, and makes up for it at the uncordon: reboot of %s', async (name, due) => {
+  ['w-1', []],
+  ['w-2', ['w-2/command-1-after-reboot']],
+])("runs a node's own afterReturn only when that node is back: reboot of %s", async (name, ofReboot) => {
   const world = copyWorld(deployed, loaded.cluster);
   const one = { ...choice, names: ['w-1'] };
   const after = (end: AttemptEnd): readonly string[] => commandsIn(end).filter((id) => id.includes('-after-'));
   await cordonsOn({ choice: one, want: 'drained' })(world, loaded);
   const rebootOne = rebootsOn({ choice: { ...choice, names: [name] }, reboots: 'always', updates: false });
-  expect([after(await rebootOne(world, loaded)), after(await applyOn(world, loaded))]).toEqual([[], []]);
-  expect(after(await cordonsOn({ choice: one, want: 'uncordoned' })(world, loaded))).toEqual(
-    due.map((node) => `${node}/command-1-after-drain`),
-  );
+  expect([after(await rebootOne(world, loaded)), after(await applyOn(world, loaded))]).toEqual([ofReboot, []]);
+  expect(after(await cordonsOn({ choice: one, want: 'uncordoned' })(world, loaded))).toEqual([
+    'w-1/command-1-after-drain',
+  ]);
   expect((await planOn(world, loaded)).plan.steps).toEqual([]);
 });
 

@@ -5,7 +5,7 @@ import { planNodeCordons, planNodeReboots, type CordonRequest, type RebootReques
 
 /** `kubewright node reboot --yes` or `kubewright os update --yes`. */
 export const rebootsOn =
-  (request: Pick<RebootRequest, 'choice' | 'reboots' | 'updates'>): Command =>
+  (request: Pick<RebootRequest, 'choice' | 'reboots' | 'updates'> & Partial<Pick<RebootRequest, 'purpose'>>): Command =>
   (world, loaded, hooks) => {
     const context = {
       signal: never(),
@@ -16,19 +16,19 @@ export const rebootsOn =
     };
     return carryOut(
       world,
-      ({ fleet }) => world.clock.drive(planNodeReboots(loaded, { ...request, ...context, fleet })),
+      ({ fleet }) => world.clock.drive(planNodeReboots(loaded, { ...context, ...request, fleet })),
       hooks,
     );
   };
 
 /** `kubewright node drain --yes` or `kubewright node uncordon --yes`. */
 export const cordonsOn =
-  (request: Pick<CordonRequest, 'choice' | 'want'>): Command =>
+  (request: Pick<CordonRequest, 'choice' | 'want'> & Partial<Pick<CordonRequest, 'purpose'>>): Command =>
   (world, loaded, hooks) => {
     const context = { signal: never(), onProgress: (line: string) => world.said.push(line), purpose: SILENT };
     return carryOut(
       world,
-      ({ fleet }) => world.clock.drive(planNodeCordons(loaded, { ...request, ...context, fleet })),
+      ({ fleet }) => world.clock.drive(planNodeCordons(loaded, { ...context, ...request, fleet })),
       hooks,
     );
   };

@@ -44,7 +44,7 @@ export function connectHeld(deployment: Deployment): object {
         ({ role, action }) => role === 'goal' && kindOf(action).progress(board.reading(hostId)) === 'unknown',
       )
         ? undefined
-        : board.add({ id: `${context.node.name}/${id}`, title, on: { hostId }, actions });
+        : board.add({ id: `${context.node.name}/${id}`, title, on: { hostId }, keepsConnected: true, actions });
     return [
       add('firewall', 'admit the nodes in the firewall', firewall(planning, context)),
       add('kubelet-filter', 'admit more addresses to the kubelet', kubeletFilter(planning, context)),

@@ -3,6 +3,7 @@ import {
   after,
   byNode,
   isPlanned,
+  isRefused,
   unrefused,
   type SomeStep,
   type StepHandle,
@@ -63,8 +64,12 @@ export function finishNodes(
     (context) => reached.labels.get(context.node.name) ?? planLabels(planning, context, reached),
   );
   const returns = concerned.flatMap((context) => {
+    const { name } = context.node;
+    const hasFailed = planning.board.account.of(name)?.attempts.some(({ hasPassed }) => !hasPassed) === true;
+    // Nothing shows that it can run pods again.
+    if (hasFailed && isRefused(reached.prepared.get(name)?.machine)) return [];
     // These steps may be what lets the node start pods again.
-    const repairs = [reached.prepared.get(context.node.name)?.machine, ...builtIns.all, ...reached.settings.restarts];
+    const repairs = [reached.prepared.get(name)?.machine, ...builtIns.all, ...reached.settings.restarts];
     const podTest =
       upgrade === undefined ? planOpenPodTest(planning, context, [...api, ...after(...unrefused(repairs))]) : undefined;
     return [podTest, planReturn(planning, context, [...api, ...after(podTest)])];

@@ -6,7 +6,7 @@ import type { Draft } from '../../board/step-types.ts';
 import { keepingLogin } from '../../machine/keeping-login.ts';
 import type { Actions } from '../../machine/step-rollback.ts';
 import { wantedRules, ruleActions } from '../../machine/firewall-actions.ts';
-import { joinStateOf, hostIdOfNode, type Planning } from '../../planning/planning.ts';
+import { isLeftOut, joinStateOf, hostIdOfNode, type Planning } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 
@@ -29,7 +29,7 @@ export function openFirewalls({ planning, staying, leaving }: Deployment): Reach
   if (rules === undefined) return { firewalls: new Map() };
   const working = leaving.all.filter(({ health }) => health !== 'dead');
   const members = staying.filter(
-    (context) => joinStateOf(planning, context) === 'joined' && !planning.leftOut.has(context.node.name),
+    (context) => joinStateOf(planning, context) === 'joined' && !isLeftOut(planning, context),
   );
   const draftOf = (node: string, hostId: HostId, actions: Actions): Draft => ({
     id: `${node}/firewall`,

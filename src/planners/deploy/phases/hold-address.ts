@@ -22,7 +22,7 @@ import {
 } from '../../files/virtual-address.ts';
 import { fileOfNode } from '../../machine/file-of-node.ts';
 import { isOpenOn } from '../../machine/step-rollback.ts';
-import { hostIdOfNode, isControlPlane, type Planning } from '../../planning/planning.ts';
+import { isLeftOut, hostIdOfNode, isControlPlane, type Planning } from '../../planning/planning.ts';
 import { formerAddresses, planFormerNames } from '../../settings/plan-serving-certificate.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
@@ -56,8 +56,7 @@ const REMOVAL = { kind: 'unit-absent', unit: VIRTUAL_ADDRESS_UNIT, files: VIRTUA
 /** By then, the certificates have the name that may replace the address. */
 function planRemoval({ planning, concerned }: Deployment, { settings, upgraded }: Before): readonly StepHandle[] {
   const holders = concerned.filter(
-    (context) =>
-      isControlPlane(context) && !planning.leftOut.has(context.node.name) && isOpenOn(planning, context, REMOVAL),
+    (context) => isControlPlane(context) && !isLeftOut(planning, context) && isOpenOn(planning, context, REMOVAL),
   );
   return holders.map((context) =>
     planning.board.add({

@@ -52,8 +52,8 @@ export function settleDefaults(deployment: Deployment, { api }: Reached<'api'>):
   return {};
 }
 
-function reachesAllNodes({ planning: { board, leftOut }, isTrial, concerned, contexts }: Deployment): boolean {
-  return !isTrial && concerned.length === contexts.length && leftOut.size === 0 && board.refused().length === 0;
+function reachesAllNodes({ planning: { board }, isTrial, contexts }: Deployment): boolean {
+  return !isTrial && contexts.every(({ node }) => board.account.takesTurns(node.name)) && board.refused().length === 0;
 }
 
 function namesIn(board: DraftBoard): readonly string[] {

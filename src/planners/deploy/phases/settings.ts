@@ -11,7 +11,7 @@ import { planEncryption } from '../../encryption/enable-encryption.ts';
 import { KUBELET_UNIT } from '../../files/kubelet.ts';
 import { exactFilter, widerFilter } from '../../machine/kubelet-filter.ts';
 import { agentsOn } from '../../nodes/await-joined.ts';
-import { hostIdOfNode, isControlPlane, joinStateOf, type Planning } from '../../planning/planning.ts';
+import { isLeftOut, hostIdOfNode, isControlPlane, joinStateOf, type Planning } from '../../planning/planning.ts';
 import { modeRisks, NO_IPSET } from '../../settings/kube-proxy-risks.ts';
 import { planKubeProxyMode } from '../../settings/plan-kube-proxy-mode.ts';
 import { isSwitching } from '../../settings/plan-kube-proxy.ts';
@@ -99,7 +99,7 @@ export function narrowKubeletFilters(
 }
 
 function isReachedMember(planning: Planning, context: NodeContext): boolean {
-  return joinStateOf(planning, context) === 'joined' && !planning.leftOut.has(context.node.name);
+  return joinStateOf(planning, context) === 'joined' && !isLeftOut(planning, context);
 }
 
 /**

@@ -81,6 +81,7 @@ function planReady(
     id: 'cluster/ready',
     reach: 'joining',
     title: 'wait for the nodes and the add-ons',
+    awaitsAll: true,
     on: { anyOf: CONTROL_PLANES },
     // If a machine could not be observed, its preparation is refused, and then this step is refused too.
     needs: [
@@ -101,7 +102,7 @@ function planReady(
 }
 
 /** A rollout never ends while one of its pods is on a node that is down. */
-const canRollOut = ({ heldDown = 0 }: Planning): boolean => heldDown === 0;
+const canRollOut = ({ board }: Planning): boolean => board.account.stayingDown().length === 0;
 
 const foundNames = ({ parts: { found = [] } }: Planning): readonly string[] => found.map(({ name }) => name);
 

@@ -1,0 +1,24 @@
+import type { Topic } from '../../facts/attempts.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import { after, unrefused, type DraftNeed } from '../board/step-handle.ts';
+import { CONTROL_PLANES, means } from '../board/step-types.ts';
+
+/**
+ * Drafts the end of the rollouts whose topics belong to the command. A node that fails afterwards blocks only itself.
+ * Call it only if no node is left for a later run of the same rollout.
+ */
+export function endRollouts(board: DraftBoard, isOwn: (topic: Topic) => boolean, needs: readonly DraftNeed[]): void {
+  const cluster = board.peek();
+  const actions = [...board.rule.closable()].flatMap(([topic, all]) => {
+    const nodes = all.filter((name) => cluster.state === 'known' && name in cluster.value.nodes);
+    return isOwn(topic) && nodes.length > 0 ? means({ kind: 'attempts-closed', topic, nodes }) : [];
+  });
+  if (actions.length === 0) return;
+  board.addMeans({
+    id: 'cluster/end-rollout',
+    title: 'record the end of the rollout',
+    on: { anyOf: CONTROL_PLANES },
+    needs: [...needs, ...after(...unrefused(board.rule.turns()))],
+    actions,
+  });
+}
