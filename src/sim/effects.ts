@@ -209,16 +209,22 @@ function takeQuota({ world, machine }: Work): void {
     world.cluster?.change(member, { database: { ...member.database, quotaBytes: Number(quota) } });
 }
 
-type Rewriting = Pick<ActionByKind['kubelet-settings'], 'path' | 'content' | 'was'>;
+type Rewriting = Pick<ActionByKind['kubelet-settings'], 'path' | 'content' | 'was'> & {
+  readonly raisesEtcdTo?: string;
+};
 
 /** Writes a file of kubeadm and starts the program that reads it. */
-async function rewrite({ path, content, was }: Rewriting, work: Work, start: () => void): Promise<void> {
+async function rewrite({ path, content, was, raisesEtcdTo }: Rewriting, work: Work, start: () => void): Promise<void> {
   const { machine, world, pause } = work;
   const [before, now] = [machine.text(path), machine.file(path)];
   if (now.type !== 'file' || sha256(before) !== was.sha256)
     throw new ScriptFailed(`${path}: found ${sha256(before)}`, DRIFTED_EXIT);
   const text = textOf([content], work);
-  if (machine.rollback === undefined) throw new TypeError(`${path} changes without a rollback`);
+  // A member that does not start raises no cluster version, and the action itself restores it.
+  if (raisesEtcdTo !== undefined && world.obstacleTo(text) !== undefined)
+    throw new ScriptFailed(`${world.obstacleTo(text)}`);
+  if (machine.rollback === undefined && raisesEtcdTo === undefined)
+    throw new TypeError(`${path} changes without a rollback`);
   machine.write(path, text, now);
   await pause();
   start();

@@ -1,5 +1,5 @@
 import type { ActionByKind } from '../actions/action.ts';
-import { manifestPath } from '../facts/kubernetes-paths.ts';
+import { ETCD_DATA, manifestPath } from '../facts/kubernetes-paths.ts';
 import { imageIn, imageVersion, configuredVersion, withConfiguredVersion } from '../facts/node-versions.ts';
 import { parseYamlOnce, type ClusterDocument, type KubeadmDocuments } from './kubeadm-documents.ts';
 import { writeEtcdManifest, writeKubeletConfig, writeManifests } from './kubeadm-files.ts';
@@ -27,16 +27,24 @@ function writeSharedConfig(world: SimWorld, machine: SimMachine): void {
 }
 
 /** The phases of `kubeadm upgrade` without the add-ons (kubeadm 1.37, cmd/upgrade and phases/upgrade/staticpods.go). */
-export function upgradePhases(world: SimWorld, machine: SimMachine, upgrade: Upgrade): readonly Phase[] {
+export function upgradePhases(
+  world: SimWorld,
+  machine: SimMachine,
+  upgrade: Upgrade,
+  config: string,
+): readonly Phase[] {
   const { isFirst, pods, version } = upgrade;
   const before = new Map(pods.map(({ name }) => [name, machine.text(manifestPath(name))] as const));
+  const documents = parseYamlOnce<Record<'apply' | 'node', { readonly etcdUpgrade?: boolean }>>(config);
+  const changesEtcd = documents[isFirst ? 'apply' : 'node'].etcdUpgrade !== false;
   const skipsEtcd = (image: string): boolean =>
-    upgrade.keepsEtcd === true || compareVersions(imageVersion(image), podVersion(machine, 'etcd')) < 0;
+    !changesEtcd || compareVersions(imageVersion(image), podVersion(machine, 'etcd')) < 0;
   const old = pods.filter(
     ({ name, image }) => imageIn(before.get(name) ?? '') !== image && !(name === 'etcd' && skipsEtcd(image)),
   );
   return [
     { name: 'preflight', run: () => check(world, machine, upgrade) },
+    ...(changesEtcd ? [{ name: 'etcd: back up its data', run: () => copyEtcdData(machine) }] : []),
     ...old.flatMap(({ name }): readonly Phase[] => [
       { name: `${name}: move the old manifest`, run: () => machine.remove(manifestPath(name)) },
       { name: `${name}: move the new manifest`, run: () => writeNew(world, machine, { ...upgrade, name, before }) },
@@ -51,6 +59,12 @@ export function upgradePhases(world: SimWorld, machine: SimMachine, upgrade: Upg
       : []),
     ...(upgrade.isRollback ? [] : [{ name: 'kubelet-config', run: () => writeSharedConfig(world, machine) }]),
   ];
+}
+
+/** Since 1.37.3, kubeadm does not follow a link there (kubernetes 143087). */
+function copyEtcdData(machine: SimMachine): void {
+  if (machine.file(ETCD_DATA).type === 'link')
+    throw new Error(`failed to back up etcd data: ${ETCD_DATA} is a directory`);
 }
 
 /** The cluster through the endpoint, which any API server serves. */

@@ -36,7 +36,7 @@ export const upgradeEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[
       !/^ {2}allowRCUpgrades: true$/m.test(textOf(action.config, work))
     )
       throw new ScriptFailed(`kubeadm does not upgrade to the unstable version ${action.version}`);
-    const phases = upgradePhases(work.world, work.machine, action);
+    const phases = upgradePhases(work.world, work.machine, action, textOf(action.config, work));
     const isOfPod = ({ name }: Phase): boolean => action.pods.some((pod) => name.startsWith(`${pod.name}:`));
     const [preflight, later] = [phases.slice(0, 1), phases.slice(1)];
     await runPhases(work, preflight);

@@ -1,12 +1,13 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import type { SimMember } from './sim-cluster.ts';
 import { SimWorld } from './sim-world.ts';
-import { apiServerVersion } from './versions.ts';
+import { podVersion } from './versions.ts';
 
+vi.setConfig({ testTimeout: 120_000 });
 const old = clusterOf(plainEntry);
 const wanted = clusterOf({ ...plainEntry, version: '1.37.2' });
 const deployed = new SimWorld(old, new VirtualClock());
@@ -47,12 +48,12 @@ it.each<readonly [string, SimWorld['listedBy'], string]>([
 });
 
 it.each([
-  ['cp-1', 'cp-2/upgrade'],
-  ['cp-3', 'cluster/upgrade-addons'],
+  ['cp-2', 'cp-2/upgrade'],
+  ['cp-3', 'cp-3/upgrade'],
 ])('if the new etcd of %s brings back a removed member, this run and the next stop before %s', async (name, next) => {
   const world = copyWorld(deployed, wanted);
   world.listedBy = (node, all) =>
-    node === name && apiServerVersion(world.machine(node)) === 'v1.37.2' ? [...all, removed] : all;
+    node === name && podVersion(world.machine(node), 'etcd') === '3.7.0' ? [...all, removed] : all;
   const failures = async () =>
     (await applyOn(world, loadedOf(wanted))).outcome?.failed.map(({ step, error }) => [step, error.message]);
   const stopped = [[next, expect.stringContaining('cp-0')]];

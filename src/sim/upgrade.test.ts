@@ -40,7 +40,10 @@ describe('three control planes and two workers get the next minor version', () =
     expect(started.filter((step) => !/\/(prepare|images)$/.test(step))).toEqual([
       'cp-3/save-etcd',
       ...['cp-1', 'cp-2', 'cp-3'].map((node) => `${node}/bridge-etcd`),
-      ...['cp-1', 'cp-2', 'cp-3'].flatMap((node) => [...turn(node, 'upgrade'), `${node}/prove-upgrade`]),
+      ...['cp-1', 'cp-2', 'cp-3'].flatMap((node) => [
+        ...turn(node, 'upgrade-etcd', 'upgrade'),
+        `${node}/prove-upgrade`,
+      ]),
       'cluster/upgrade-addons',
       ...['w-1', 'w-2'].flatMap((node) => turn(node)),
       'cluster/ready',

@@ -7,7 +7,7 @@ import type { UpgradedCluster } from './upgraded-cluster.ts';
 
 /** The client gives up on a request after 5 s, so it has reported all earlier ones after this many more. */
 const AFTERWARDS = 60;
-const RESTARTS = /^cp-\d+\/(upgrade|upgrade-kubelet|bridge-etcd)$/;
+const RESTARTS = /^cp-\d+\/(upgrade|upgrade-kubelet|upgrade-etcd|bridge-etcd)$/;
 
 /** Waits until the client has sent this many more requests of each kind. */
 async function goOn({ operator }: UpgradedCluster, requests: number): Promise<void> {

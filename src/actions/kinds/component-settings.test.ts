@@ -1,10 +1,20 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { sha256 } from '../../util/sha256.ts';
 import type { Action } from '../action.ts';
 import { goingBack } from '../testing/ledger-steps.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
+import { UNDONE } from './component-settings.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -90,4 +100,52 @@ it.each([
   const { output } = run(component);
   expect(root.calls().flatMap((call) => /annotate .*(?==\d+$)/.exec(call) ?? [])).toEqual(expected);
   expect(output.join()).toContain('has undone the change');
+});
+
+describe('the last etcd member to get the next minor version does not work', () => {
+  const RISEN = '{"msg":"updated cluster version","from":"3.6","to":"3.7"}';
+
+  /** Containers end at once, except that the old image starts if `oldStarts`. `logged`: by the new container. */
+  function fail({ logged, oldStarts }: { readonly logged: string; readonly oldStarts: boolean }) {
+    const [path, logs] = [root.at('pod.yaml'), root.at('/var/log/pods/kube-system_etcd-cp-1_0/etcd')];
+    mkdirSync(logs, { recursive: true });
+    // An earlier upgrade, which was rolled back.
+    writeFileSync(`${logs}/0.log`, RISEN);
+    utimesSync(`${logs}/0.log`, 0, 0);
+    root.moves('/var/log/pods', '/etc/kubernetes');
+    root.hidesProcesses();
+    const process = root.at('proc/7');
+    mkdirSync(root.at('proc/self/ns'), { recursive: true });
+    symlinkSync('net:[1]', root.at('proc/self/ns/net'));
+    const start = `mkdir -p ${process}/ns; echo etcd > ${process}/comm; ln -sf 'net:[1]' ${process}/ns/net; ln -sf /etcd ${process}/exe`;
+    root.standIn(
+      'crictl',
+      `case "$*" in *Exited*) ;; *) exit ;; esac; cat ${path} >> ${root.at('tried')}
+if grep -q new ${path}; then /bin/sleep 0.05; echo '${logged}' > ${logs}/1.log; elif ${oldStarts}; then ${start}; exit; fi
+echo a$$ b$$`,
+    );
+    const change = { path, content: { text: sha256(NEW) }, was: { sha256: sha256(OLD), text: OLD } };
+    const health = { server: 'http://127.0.0.1:1', path: '/readyz' };
+    const action: Action = { kind: 'component-settings', component: 'etcd', ...change, command: ['etcd'], health };
+    const { exitCode, output } = root.run([{ role: 'goal', action: { ...action, raisesEtcdTo: '3.7' } }], {
+      [sha256(NEW)]: NEW,
+    });
+    expect(exitCode).toBe(1);
+    return [readFileSync(root.at('tried'), 'utf8'), readFileSync(path, 'utf8'), output.at(-1)];
+  }
+  const kept: unknown = expect.stringContaining('keeps etcd 3.7');
+
+  it("and the kubelet's hanging connections are closed meanwhile", () => {
+    mkdirSync(root.at('/etc/kubernetes'), { recursive: true });
+    writeFileSync(root.at('/etc/kubernetes/kubelet.conf'), '    server: https://10.0.0.11:6443\n');
+    root.standIn('ss');
+    fail({ logged: RISEN, oldStarts: false });
+    expect(root.calls()).toContain('ss --kill --tcp state established dst 10.0.0.11:6443');
+  });
+  it('and gets the old image back', () =>
+    expect(fail({ logged: 'exec format error', oldStarts: true })).toEqual([NEW + OLD, OLD, UNDONE]));
+  it('and never gets the old image after the cluster version has risen', () =>
+    expect(fail({ logged: RISEN, oldStarts: true })).toEqual([NEW, NEW, kept]));
+  it('and keeps the new image if the old one refuses to start', () =>
+    expect(fail({ logged: '', oldStarts: false })).toEqual([NEW + OLD, NEW, kept]));
 });

@@ -26,6 +26,11 @@ export interface ComponentSettingsAction {
   readonly command: readonly string[];
   /** Server and path of its health check. */
   readonly health: ComponentHealth;
+  /**
+   * The next minor version, such as `3.7`, if this is the last etcd member to get it. The cluster version rises as soon
+   * as the member answers, so the action itself decides whether to restore the old manifest.
+   */
+  readonly raisesEtcdTo?: string;
 }
 
 /**
@@ -34,16 +39,44 @@ export interface ComponentSettingsAction {
  */
 export const HEALTHY_SECONDS = 180;
 
-function changeShell({ component, path, content, was, command: words, health }: ComponentSettingsAction): string {
+export const UNDONE = 'kubewright has undone the change';
+
+/**
+ * An etcd below the cluster version does not start. The member's log shows whether that has risen.
+ * If the member ended before it learned of it, only the old etcd shows it, by refusing to start.
+ */
+function undoUnlessRisen({ path, content }: ComponentSettingsAction, minor: string): string {
+  const risen = `"msg":"updated cluster version".*"to":"${minor}"`;
+  const stays =
+    `kubewright keeps etcd ${minor}, because the cluster version may have risen. ` +
+    "From then on, the previous minor version needs etcd's own downgrade, which needs all members";
+  return `if ! find /var/log/pods/kube-system_etcd-* -name '*.log' -newer "$KW_IN/old" -exec cat {} + 2> /dev/null |
+  grep -a ${quote(risen)} > /dev/null; then
+  kw_note_pod etcd; kw_count_ends etcd
+  cp "$KW_IN/old" "$KW_IN/new"; kw_rewrite ${quote(path)}
+  if kw_await_pod ${HEALTHY_SECONDS} etcd 'to work with the old image' is_healthy; then
+    echo ${quote(UNDONE)}; exit 1
+  fi
+  ${rewriteShell(path, content)}
+fi
+echo ${quote(stays)}; exit 1`;
+}
+
+function changeShell(action: ComponentSettingsAction): string {
+  const { component, path, content, was, command: words, health, raisesEtcdTo } = action;
+  const [keep, undo] =
+    raisesEtcdTo === undefined
+      ? ['', '']
+      : [`\n(umask 077; cat ${quote(path)} > "$KW_IN/old")`, ` || {\n${undoUnlessRisen(action, raisesEtcdTo)}\n}`];
   const works = `${printsWords(COMMAND_LINES, words)} && is_healthy`;
   return `${command('kw_expect', path, was.sha256)}
 ${[STATIC_POD_SHELL, FREE_ETCD_SHELL].join('\n')}
 is_healthy() { ${healthShell(health)}; }
 mirror_pod=$(${podLabelShell('name', component)}) kw_pause=1
 kw_meanwhile() { ${component === 'etcd' ? 'kw_free_etcd' : wakePodShell(component, { shell: '"$mirror_pod"' })}; }
-kw_note_pod ${quote(component)}; kw_count_ends ${quote(component)}
+kw_note_pod ${quote(component)}; kw_count_ends ${quote(component)}${keep}
 ${rewriteShell(path, content)}
-${awaitPod(component, 'to work with the new settings', works, HEALTHY_SECONDS)}`;
+${awaitPod(component, 'to work with the new settings', works, HEALTHY_SECONDS)}${undo}`;
 }
 
 export const componentSettingsKind: Kind<ComponentSettingsAction> = {

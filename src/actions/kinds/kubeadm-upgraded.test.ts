@@ -158,21 +158,10 @@ it.each([
   root.standIn('kubectl', kubectl);
   root.standIn('crictl', 'case $* in *kube-scheduler*) echo scheduler ;; *) echo c$$ ;; esac');
   root.moves('/etc/kubernetes', '/etc/kubewright', '/run/kubewright');
-  expect(root.run([{ role: 'means', action: { ...upgrade, keepsEtcd: true } }])).toMatchObject({ exitCode });
+  expect(root.run([{ role: 'means', action: upgrade }])).toMatchObject({ exitCode });
   expect([readFileSync(`${pki}/etcd/peer.crt`, 'utf8'), readFileSync(admin, 'utf8')]).toEqual([next, loginWith(next)]);
   expect(root.calls()).toContain('crictl stop --timeout 30 scheduler');
   expect(existsSync(root.at('state/renewal-begun'))).toBe(false);
-});
-
-it("closes the kubelet's hanging connections while etcd is gone", () => {
-  writeFileSync(root.at('/etc/kubernetes/kubelet.conf'), '    server: https://10.0.0.11:6443\n');
-  root.standIn('kubectl', `echo '"gitVersion": "v1.37.2"'`);
-  root.standIn('ss', `touch ${root.at('closed')}`);
-  // An etcd of another test must not count.
-  root.standIn('readlink', 'echo $$');
-  root.standIn('kubeadm', `timeout 20 sh -c 'until [ -e ${root.at('closed')} ]; do /bin/sleep 0.05; done'`);
-  expect(run()).toMatchObject({ exitCode: 0 });
-  expect(root.calls()).toContain('ss --kill --tcp state established dst 10.0.0.11:6443');
 });
 
 it('restores the manifest from before a run that died', () => {

@@ -12,7 +12,6 @@ import { inputsOf, type Kind } from '../kind.ts';
 import { withCluster, withHost } from '../predict.ts';
 import { HIDE_CLUSTER_INFO } from './cluster-info-access.ts';
 import { healthShell } from './component-running.ts';
-import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
 import type { CertificateTerms } from './issue-shell.ts';
 import { RESTART_KUBE_VIP } from './kube-vip.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
@@ -39,10 +38,9 @@ export interface KubeadmUpgradedAction {
   readonly version: string;
   /** This control plane comes first. kubeadm then also changes the version that it keeps for the cluster. */
   readonly isFirst: boolean;
+  /** etcd is only proven. It has its version already, and the configuration tells kubeadm to leave it alone. */
   readonly pods: readonly UpgradedPod[];
   readonly terms: CertificateTerms;
-  /** etcd has its version already, and keeps running. The configuration must say so too. */
-  readonly keepsEtcd?: true;
   /** The kubelet has its version already, and nothing would restart it with a rewritten configuration. */
   readonly isRollback?: true;
   /** An UpgradeConfiguration. */
@@ -54,7 +52,7 @@ const MOST_SECONDS = 3000;
 
 /**
  * Removes the copies that `kubeadm upgrade` leaves.
- * Those of a control plane contain etcd's data, and with it all Secrets.
+ * After a failed upgrade of an earlier kubewright, they contain etcd's data, and with it all Secrets.
  */
 const REMOVE_COPIES = `rm -rf ${KUBERNETES_DIR}/tmp/kubeadm-*`;
 
@@ -82,11 +80,7 @@ export function upgradeShell(config: Content): string {
   return `${kubeadmConfigShell(config)}\n${kubeadmShell({ isFirst: false })}\n${REMOVE_COPIES}`;
 }
 
-/** The data of etcd has the new format, so its old version could not read it. */
-const restored = (pods: readonly UpgradedPod[]): readonly UpgradedPod[] => pods.filter(({ name }) => name !== 'etcd');
-
-const changed = ({ pods, keepsEtcd }: KubeadmUpgradedAction): readonly UpgradedPod[] =>
-  keepsEtcd === true ? restored(pods) : pods;
+const changed = (pods: readonly UpgradedPod[]): readonly UpgradedPod[] => pods.filter(({ name }) => name !== 'etcd');
 
 export const upgradeProbe = { probe: 'file', path: UPGRADE_DIR, text: false } as const;
 
@@ -100,7 +94,7 @@ function keepShell(pods: readonly UpgradedPod[]): string {
     // The image of a release candidate starts with the name of the release's image.
     `{ grep -qwF ${quote(image)} "$f" && ! grep -qF ${quote(`${image}-rc.`)} "$f"; } || ` +
     `{ cp -p "$f" ${UPGRADE_DIR}/; sync "${UPGRADE_DIR}/\${f##*/}"; }`;
-  return [`(umask 077; mkdir -p ${UPGRADE_DIR})`, ...restored(pods).map(keep), `sync ${UPGRADE_DIR} ${STATE_DIR}`].join(
+  return [`(umask 077; mkdir -p ${UPGRADE_DIR})`, ...changed(pods).map(keep), `sync ${UPGRADE_DIR} ${STATE_DIR}`].join(
     '\n',
   );
 }
@@ -110,7 +104,7 @@ function keepShell(pods: readonly UpgradedPod[]): string {
  * It does not notice one that ends again and again.
  */
 function restoreShell({ node, version, pods }: KubeadmUpgradedAction): string {
-  const server = restored(pods).find(({ name }) => name === 'kube-apiserver')?.health;
+  const server = changed(pods).find(({ name }) => name === 'kube-apiserver')?.health;
   return [
     "printf '%s does not work on %s with %s. kubewright restores the old static pods, except etcd. " +
       `Its messages:\\n' "$failed" ${quote(node)} ${version}`,
@@ -161,12 +155,10 @@ rm -f ${RENEWAL_MARK}
 function podsShell(action: KubeadmUpgradedAction): string {
   const servers = action.pods.filter(({ name }) => name === 'kube-apiserver');
   return [
-    FREE_ETCD_SHELL,
     ...servers.map((pod) => mirrorPodsShell(action.node, action.version, pod)),
     `${kubeadmShell(action, [...OF_NODE, ...(action.isFirst ? OF_CLUSTER : [])])} &`,
     'upgrader=$!',
     'while kill -0 "$upgrader" 2> /dev/null; do',
-    ...(action.keepsEtcd === true ? [] : ['  kw_free_etcd']),
     ...servers.map(
       (pod) =>
         `  ${watchShell(pod)}; if kw_crashes; then kill "$upgrader" || :; ` +
@@ -185,7 +177,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
   details: (action) => ({
     command: `kubeadm ${verb(action)} --config kubeadm.yaml`,
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: action.config },
-    restarts: changed(action)
+    restarts: changed(action.pods)
       .map(({ name }) => name)
       .join(', '),
   }),
@@ -195,7 +187,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
     ...pods.map(({ name }) => ({ probe: 'file', path: manifestPath(name), text: true }) as const),
   ],
   progress: ({ version, isFirst, pods }, reading) => {
-    const images = pods.map(({ name, image }) => ({ image, fact: reading.read(podImageKey(name)) }));
+    const images = changed(pods).map(({ name, image }) => ({ image, fact: reading.read(podImageKey(name)) }));
     const configured = reading.read(configuredVersionKey);
     if (configured.state !== 'known' || images.some(({ fact }) => fact.state !== 'known')) return 'unknown';
     const kept = reading.read(fileKey(UPGRADE_DIR));
@@ -233,7 +225,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
     const { version, isFirst } = action;
     const paths = [
       ...(action.isRollback ? [] : [KUBELET_CONFIG]),
-      ...changed(action).map(({ name }) => manifestPath(name)),
+      ...changed(action.pods).map(({ name }) => manifestPath(name)),
     ];
     const after = withHost(view, ({ files }) => ({
       files: { ...writtenAgain(paths, files), [UPGRADE_DIR]: { type: 'absent' }, [RENEWAL_MARK]: { type: 'absent' } },

@@ -2,7 +2,7 @@ import { LOGIN_MARK, LOGIN_SECONDS } from '../../shell/login-mark.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { MeansKind } from '../kind.ts';
 import { healthShell, type ComponentHealth } from './component-running.ts';
-import { HEALTHY_SECONDS } from './component-settings.ts';
+import { HEALTHY_SECONDS, UNDONE } from './component-settings.ts';
 import { triedAgainShell, type TestPod } from './pod-starts.ts';
 import { TEST_POD_MANIFEST } from './test-pod-shell.ts';
 import { ARMED, armShell, SETTLE, type StepRollback } from './step-rollback-shell.ts';
@@ -30,8 +30,6 @@ export interface ChangeKeptAction {
 export interface LoginCheckedAction {
   readonly kind: 'login-checked';
 }
-
-export const UNDONE = 'kubewright has undone the change';
 
 function proofShell({ node, proof }: RollbackArmedAction): string {
   const words = `${UNDONE} on ${node}`;

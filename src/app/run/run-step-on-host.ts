@@ -3,7 +3,7 @@ import { compileActions } from '../../actions/compile.ts';
 import { DRIFTED_EXIT, inputName, type BlobRef, type ProvidedSlot } from '../../actions/kind.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import type { PodStartsAction } from '../../actions/kinds/pod-starts.ts';
-import { UNDONE } from '../../actions/kinds/step-rollback.ts';
+import { UNDONE } from '../../actions/kinds/component-settings.ts';
 import type { Artifact } from '../../artifacts/artifact.ts';
 import type { ActionEvent, Outputs, RunFence } from '../../engine/ports.ts';
 import { AppError } from '../../errors/app-error.ts';

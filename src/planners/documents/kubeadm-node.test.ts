@@ -17,5 +17,5 @@ it.each([
     nodeRegistration: { ignorePreflightErrors: [...ignorePreflightErrors, 'DirAvailable--var-lib-etcd'] },
   });
   expect(joinConfiguration(context, traits)).toMatchObject({ nodeRegistration: ignored });
-  expect(upgradeConfiguration(context, traits, { keepsEtcd: false })).toMatchObject({ apply: ignored, node: ignored });
+  expect(upgradeConfiguration(context, traits)).toMatchObject({ apply: ignored, node: ignored });
 });

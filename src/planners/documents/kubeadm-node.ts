@@ -98,7 +98,7 @@ export function joinConfiguration(context: NodeContext, facts: HostTraits, way: 
 export function upgradeConfiguration(
   { wide, node }: NodeContext,
   facts: HostTraits,
-  { keepsEtcd, ignored = [] }: { readonly keepsEtcd: boolean; readonly ignored?: readonly string[] },
+  ignored: readonly string[] = [],
 ): object {
   const directory = node.role === 'control-plane' ? MEMBER_PATCHES : PATCHES_DIR;
   const shared = {
@@ -106,9 +106,8 @@ export function upgradeConfiguration(
     imagePullPolicy: 'Never',
     patches: { directory },
     skipPhases: ['addon'],
-    // kubeadm would overwrite the files in place. The step renews them itself.
-    ...(node.role === 'control-plane' && { certificateRenewal: false }),
-    ...(keepsEtcd && { etcdUpgrade: false }),
+    // kubeadm would overwrite the certificates in place, and copy the data of a running etcd. kubewright changes both.
+    ...(node.role === 'control-plane' && { certificateRenewal: false, etcdUpgrade: false }),
   };
   return {
     apiVersion: KUBEADM_API,

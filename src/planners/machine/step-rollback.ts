@@ -31,6 +31,8 @@ export function withStepRollback(
 /** Gives a component of a control plane a new manifest. If it does not work with that one, it gets the old one back. */
 export function changingManifest({ node }: NodeContext, action: ComponentSettingsAction): Actions {
   const [actions, { component, health }] = [[goal(action)], action];
+  // After a power cut, the node could not know whether the old etcd may still start.
+  if (action.raisesEtcdTo !== undefined) return actions;
   return armed({ node: node.name, back: rollbackOf(actions), proof: { component, health } }, actions);
 }
 

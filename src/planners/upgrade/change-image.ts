@@ -1,3 +1,4 @@
+import type { ComponentSettingsAction } from '../../actions/kinds/component-settings.ts';
 import { etcdTagOf } from '../../facts/applied-copy.ts';
 import { fileKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
@@ -15,7 +16,7 @@ import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { healthOf, servingProof } from '../settings/plan-components.ts';
 import { commandIn } from '../settings/static-pod-manifest.ts';
 
-interface ImageChange extends Pick<Draft, 'id' | 'title' | 'gates'> {
+interface ImageChange extends Pick<Draft, 'id' | 'title' | 'gates'>, Pick<ComponentSettingsAction, 'raisesEtcdTo'> {
   readonly component: ControlPlaneComponent;
   /** The new manifest. Undefined if the old one cannot be edited. */
   readonly text: string | undefined;
@@ -24,7 +25,7 @@ interface ImageChange extends Pick<Draft, 'id' | 'title' | 'gates'> {
 /** Drafts another image for one static pod, without kubeadm. If it does not work, the pod gets its old manifest back. */
 export function changeImage(planning: Planning, context: NodeContext, turns: Turns, change: ImageChange): SomeStep {
   const { board } = planning;
-  const { component, text, ...step } = change;
+  const { component, text, raisesEtcdTo, ...step } = change;
   const program = CONTROL_PLANE_PROGRAMS[component];
   const [path, hostId] = [manifestPath(program), hostIdOfNode(context)];
   const [file, before] = [board.read(hostId, fileKey(path)), manifestOn(board, context.node.name, program)];
@@ -46,6 +47,7 @@ export function changeImage(planning: Planning, context: NodeContext, turns: Tur
     was: { sha256: file.sha256, text: before },
     command,
     health: healthOf(component, context, command),
+    ...(raisesEtcdTo !== undefined && { raisesEtcdTo }),
   });
   if (component !== 'etcd') return turns.require({ ...step, on: { hostId }, actions });
   const copy = copyActions(planning, context, { ...versionsOn(planning, context), etcdTag: etcdTagOf(imageIn(text)) });

@@ -6,17 +6,17 @@ import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts'
 import { compareVersions } from '../../model/kubernetes-version.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { after, isPlanned, ofNodes, unrefused, type StepHandle } from '../board/step-handle.ts';
-import { CONTROL_PLANES, means } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
 import { withValue } from '../documents/yaml-edit.ts';
 import { rollOut } from '../drains/roll-out.ts';
 import { identityProof } from '../nodes/join.ts';
 import { offerSnapshot } from '../nodes/save-etcd.ts';
-import { etcdOfRollback, hasNewerEtcd, manifestOn } from '../planning/needs-etcd-bridge.ts';
+import { manifestOn } from '../planning/needs-etcd-bridge.ts';
 import { hasOtherVersion } from '../planning/other-versions.ts';
 import { hostIdOfNode, isControlPlane, joinStateOf, servingNodes, type Planning } from '../planning/planning.ts';
+import { rollBackEtcd } from './change-etcd.ts';
 import { changeImage } from './change-image.ts';
-import { agreementGate, changeKubelet, changeStaticPods, upgradeBuiltIns, type Upgrading } from './plan-upgrade.ts';
+import { changeKubelet, changeStaticPods, upgradeBuiltIns, type Upgrading } from './plan-upgrade.ts';
 import { recordVersion } from './record-rollback.ts';
 import { kubeletUpgrade } from './upgrade-kubelet.ts';
 
@@ -139,28 +139,4 @@ function rollBackControllers(
       text: withValue(manifest, IMAGE, release.images[program]),
     });
   }
-}
-
-function rollBackEtcd(planning: Planning, controlPlanes: readonly NodeContext[], turns: Turns): void {
-  const { board, release } = planning;
-  const newer = controlPlanes.filter(({ node }) => hasNewerEtcd(board, node.name, release));
-  const [etcd, gates] = [etcdOfRollback(release), [agreementGate(planning, controlPlanes)]];
-  const to = release.versions[etcd].split('.').slice(0, 2).join('.');
-  // The cluster version rises only when the last member has the newer one.
-  if (newer.length === controlPlanes.length)
-    turns.addMeans({
-      id: 'cluster/etcd-downgrade',
-      title: `prepare etcd for ${to}`,
-      on: { anyOf: CONTROL_PLANES },
-      gates,
-      actions: [means({ kind: 'etcd-downgrade', to })],
-    });
-  for (const context of newer)
-    changeImage(planning, context, turns, {
-      id: `${context.node.name}/roll-back-etcd`,
-      title: `roll back etcd to ${release.versions[etcd]}`,
-      gates,
-      component: 'etcd',
-      text: withValue(manifestOn(board, context.node.name, 'etcd'), IMAGE, release.images[etcd]),
-    });
 }

@@ -26,7 +26,9 @@ import { identityProof } from '../nodes/join.ts';
 import { offerSnapshot } from '../nodes/save-etcd.ts';
 import { hasOtherVersion, runsOtherKubelet, verbOf } from '../planning/other-versions.ts';
 import { isControlPlane, joinStateOf, servingNodes, type Planning } from '../planning/planning.ts';
+import { agreementGate } from './agreement-gate.ts';
 import { bridgeEtcd } from './bridge-etcd.ts';
+import { lacksNewEtcd, upgradeEtcd } from './change-etcd.ts';
 import { hasNewPods, proveAgain, refuseUpgrade, upgradeControlPlane } from './upgrade-control-plane.ts';
 import { kubeletUpgrade, planEarlierPodTests } from './upgrade-kubelet.ts';
 
@@ -100,7 +102,7 @@ function refuseUnseen(
 type Progress = 'pending' | 'needs-kubelet' | 'done';
 
 function progressOf(planning: Planning, context: NodeContext): Progress {
-  if (!hasNewPods(planning, context)) return 'pending';
+  if (lacksNewEtcd(planning, context) || !hasNewPods(planning, context)) return 'pending';
   return runsOtherKubelet(planning, context) ? 'needs-kubelet' : 'done';
 }
 
@@ -130,6 +132,7 @@ function upgradeControlPlanes(
   // 4. Change and prove one after another. Even one that is done may still be cordoned.
   for (const { context, progress } of nodes) {
     const steps = planning.board.addedBy(() => {
+      upgradeEtcd(planning, context, controlPlanes, turns);
       changeStaticPods(planning, context, controlPlanes, turns);
       changeKubelet(planning, context, controlPlanes, turns);
     });
@@ -174,25 +177,6 @@ export function changeKubelet(
 ): void {
   const pool = all.length === 1 ? CONTROL_PLANES : controlPlanesBut(context.node.name);
   rollOut(planning, { ...kubeletUpgrade(planning), contexts: [context], groups: [], turns, pool });
-}
-
-/** A member that has just started may need a moment to answer. */
-const DEADLINE_MS = 60_000;
-
-const registeredKey = clusterKey(
-  'control planes with a Node object',
-  ({ nodes }) => Object.values(nodes).flatMap(({ name, isControlPlane }) => (isControlPlane ? [name] : [])),
-  (names) => names.join(' '),
-);
-
-/** Stops an upgrade if the new etcd of the control plane before has other members than the rest. */
-export function agreementGate({ board }: Planning, controlPlanes: readonly NodeContext[]): Gate {
-  return {
-    gate: 'etcd-agreed',
-    nodes: controlPlanes.map(({ node }) => node.name),
-    registered: board.read(undefined, registeredKey) ?? [],
-    deadlineMs: DEADLINE_MS,
-  };
 }
 
 const KUBE_PROXY_WORKLOAD = 'kube-system/DaemonSet/kube-proxy';

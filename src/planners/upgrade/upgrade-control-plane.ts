@@ -1,6 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import type { UpgradedPod } from '../../actions/kinds/upgrade-proof-shell.ts';
-import { configuredVersionKey, imageIn, imageVersion, podImageKey } from '../../facts/node-versions.ts';
+import { configuredVersionKey, imageIn, podImageKey } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { Content, Planned } from '../../plan/plan.ts';
@@ -13,12 +13,12 @@ import { hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
 import { healthOf, podsProof, servingProof } from '../settings/plan-components.ts';
 import { wantedCommand } from '../settings/static-pod-command.ts';
 import { goal, means, type Gate } from '../board/step-types.ts';
-import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
 import { hasPrivateClusterInfo } from '../nodes/cluster-info.ts';
 import { termsOf } from '../../actions/kinds/issue-shell.ts';
 import { copyActions, newVersions, versionsOn } from '../machine/applied-copy.ts';
 import { manifestOn } from '../planning/needs-etcd-bridge.ts';
 import { verbOf } from '../planning/other-versions.ts';
+import { etcdImageOn } from './change-etcd.ts';
 
 const upgradeId = ({ node }: NodeContext): string => `${node.name}/upgrade`;
 
@@ -42,9 +42,6 @@ export function upgradeControlPlane(
 ): void {
   const { board, wide, deletedObjects: deletes = [] } = planning;
   const version = `v${wide.kubernetesVersion}`;
-  const keepsEtcd =
-    planning.isRollback === true ||
-    board.read(hostIdOfNode(context), podImageKey('etcd')) === etcdImageOf(planning, context);
   turns.require({
     id: upgradeId(context),
     title: `${verbOf(planning)} the control plane to ${version}`,
@@ -60,9 +57,8 @@ export function upgradeControlPlane(
         terms: termsOf(context),
         ...(hasPrivateClusterInfo(planning) && { hidesClusterInfo: true }),
         ...(deletes.length > 0 && { deletes }),
-        ...(keepsEtcd && { keepsEtcd }),
         ...(planning.isRollback && { isRollback: true }),
-        config: upgradeContent(planning, context, { keepsEtcd }),
+        config: upgradeContent(planning, context),
       }),
       ...copyActions(planning, context, newVersions(planning, etcdImageOf(planning, context))),
       servingProof(context, planning),
@@ -75,15 +71,9 @@ export function refuseUpgrade({ board }: Planning, context: NodeContext, why: st
   return board.refuse(upgradeId(context), hostIdOfNode(context), why);
 }
 
-/** kubeadm never lowers etcd. An adopted cluster may have a later patch than the one that kubeadm names. */
-function etcdImageOf({ board, release, isRollback }: Planning, context: NodeContext): string {
-  if (isRollback) return imageIn(manifestOn(board, context.node.name, 'etcd')) || release.images.etcd;
-  const running = board.read(hostIdOfNode(context), podImageKey('etcd')) ?? '';
-  const [now, wanted] = [imageVersion(running), release.versions.etcd];
-  return isRelease(now) && minorsBetween(now, wanted) === 0 && compareVersions(now, wanted) > 0
-    ? running
-    : release.images.etcd;
-}
+/** kubeadm leaves etcd alone. */
+const etcdImageOf = (planning: Planning, context: NodeContext): string =>
+  etcdImageOn(planning, context) || planning.release.images.etcd;
 
 function upgradedPods(planning: Planning, context: NodeContext): readonly UpgradedPod[] {
   const { release, defaults } = planning;
@@ -97,10 +87,10 @@ function upgradedPods(planning: Planning, context: NodeContext): readonly Upgrad
   });
 }
 
-/** Whether the static pods of this control plane have the images of the release. It does not show whether they work. */
+/** Whether Kubernetes' static pods on this control plane have the images of the release. They may still not work. */
 export function hasNewPods(planning: Planning, context: NodeContext): boolean {
   return upgradedPods(planning, context).every(
-    ({ name, image }) => planning.board.read(hostIdOfNode(context), podImageKey(name)) === image,
+    ({ name, image }) => name === 'etcd' || planning.board.read(hostIdOfNode(context), podImageKey(name)) === image,
   );
 }
 
@@ -132,12 +122,10 @@ export function upgradeProof(planning: Planning, context: NodeContext): Planned<
   });
 }
 
-export function upgradeContent(planning: Planning, context: NodeContext, how = { keepsEtcd: false }): Content {
+export function upgradeContent(planning: Planning, context: NodeContext): Content {
   const traits = traitsOf(planning, context);
   return planning.board.texts.contentOf(
-    traits === undefined
-      ? ''
-      : nodeText(upgradeConfiguration(context, traits, { ...how, ignored: ignoredChecksOf(planning, context) })),
+    traits === undefined ? '' : nodeText(upgradeConfiguration(context, traits, ignoredChecksOf(planning, context))),
   );
 }
 

@@ -188,7 +188,7 @@ describe.each(everyRelease.filter(({ kubernetes }) => !isForNewClusters(kubernet
         ['config', 'validate'],
         init,
         shared,
-        nodeText(upgradeConfiguration(context, traits, { keepsEtcd: true })),
+        nodeText(upgradeConfiguration(context, traits)),
       );
       expect(stdout.trim()).toBe('ok');
     });

@@ -91,9 +91,9 @@ describe(`an upgrade from ${FROM} to ${TO} in which much goes wrong`, () => {
       Promise.all(cluster.controlPlanes.slice(1).map((machine) => read(machine, 'pidof etcd kube-apiserver kubelet')));
     const [before, members] = [await manifests(), await memberLists()];
     await cluster.write(TO);
-    const { ended } = await applyUntil(['cp-1/upgrade'], 0);
+    const { ended } = await applyUntil(['cp-1/upgrade-etcd'], 0);
     const pids = await others();
-    // This image has no API server. kubeadm first replaces etcd, which takes longer than this.
+    // This image has no API server. The change of etcd takes longer than this.
     await read(
       cluster.machine('cp-1'),
       `ctr -n k8s.io images tag --local --force ${release(FROM).images.agnhost} registry.k8s.io/kube-apiserver:v${TO}`,
