@@ -12,7 +12,8 @@ import {
 import { dirname } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { NO_LEDGER, hasPreflight, isAsBefore, wasFilled } from '../facts/ledger/ledger-facts.ts';
-import { CLUSTER_CA } from '../facts/kubernetes-paths.ts';
+import { FORMER_MEMBER } from '../facts/ledger/ledger-script.ts';
+import { CLUSTER_CA, KUBELET_CONF } from '../facts/kubernetes-paths.ts';
 import { decideWhatGoes } from '../planners/reset/what-goes.ts';
 import { goal } from '../planners/board/step-types.ts';
 import { sha256 } from '../util/sha256.ts';
@@ -185,6 +186,19 @@ describe('the ledger', () => {
     );
     const facts = root.ledgerFacts();
     expect([facts.items.map((item) => item.path), hasPreflight(facts)]).toEqual([[path], false]);
+  });
+
+  it('tells a former node from a machine that is only prepared, and from a node', () => {
+    const look = (): string => root.look(FORMER_MEMBER.replace(KUBELET_CONF, root.at(KUBELET_CONF)));
+    root.cluster = 'demo';
+    root.run([write(root.at('a'))], values);
+    const prepared = look();
+    for (const path of [CLUSTER_CA, KUBELET_CONF]) put(root.at(path), 'x');
+    root.run([write(root.at('b'))], values);
+    const joined = look();
+    for (const path of [CLUSTER_CA, KUBELET_CONF]) rmSync(root.at(path));
+    root.run([write(root.at('c'))], values);
+    expect([prepared, joined, look()]).toEqual(['', '', 'yes\n']);
   });
 
   it('says of which cluster the machine is, and by which CA once that is there, each once; the last counts', () => {

@@ -103,6 +103,8 @@ export interface HostFacts extends MachineFacts {
   readonly podHosts: Readonly<Record<string, string>>;
   /** Whether `/var/lib/etcd/member` exists. */
   readonly hasEtcdData: boolean;
+  /** It was a node, and other tools have reset it. kubewright's own reset leaves no such trace. */
+  readonly isFormerMember?: true;
   /** Absent if there are none. */
   readonly manifestCopies?: readonly ManifestCopy[];
   readonly runs: readonly RunFact[];

@@ -97,6 +97,7 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
     reboot: rebootState(facts),
     resources: 'load 0.4\nMemAvailable: 1500000 kB\npods 6\n40000000 31000000 0 0 / /\n',
     etcddata: facts.hasEtcdData ? 'yes\n' : '',
+    formermember: facts.isFormerMember ? 'yes\n' : '',
     ledger,
     encryption: facts.encryption === undefined ? '' : printEncryption(facts.encryption),
     ownetcd: facts.ownEtcd === undefined ? '' : printOwnEtcd(facts.ownEtcd),

@@ -7,6 +7,8 @@ import { planSchema } from '../contract/plan.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { KUBELET_CONFIG } from '../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../facts/node-services.ts';
+import { backupOf } from '../operations/backup/testing/backup-of.ts';
+import { restoreOn } from '../operations/backup/testing/simulated-commands.ts';
 import { API_PROXY_CONFIG, API_PROXY_UNIT } from '../planners/files/api-proxy.ts';
 import { paintFor } from '../render/paint.ts';
 import { renderPlan } from '../render/plan.ts';
@@ -15,6 +17,8 @@ import { expectedOf } from '../rules/verify/expected-cluster.ts';
 import { clusterText, controlPlane } from '../spec/testing/cluster-texts.ts';
 import { applyOn, never, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
+import { resetPhases } from './kubeadm-reset.ts';
+import { cutWithin } from './mishaps.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
 import { leftBehind } from './testing/left-behind.ts';
@@ -54,7 +58,48 @@ function deleteNode({ cluster }: SimWorld): void {
   cluster!.nodes = nodes;
 }
 
+/** What `kubectl delete node` and `kubeadm reset` leave. */
+function quarantine(world: SimWorld): void {
+  deleteNode(world);
+  const action = { kind: 'kubeadm-reset', node: 'w-1', endsCluster: false } as const;
+  for (const { run } of resetPhases(world, world.machine('w-1'), action)) void run();
+}
+
 it('a new machine joins although it has a hold', () => expect(deployed.isReady('w-1')).toBe(true));
+
+it('a new machine with a hold joins after a power cut at any moment of its first run', async () => {
+  const loaded = file({ own: 'hold: false', more: [workerLine(3, 'hold: true')] });
+  const outside: number[] = [];
+  for (let at = 1; ; at += 1) {
+    const world = copyWorld(deployed, loaded.cluster);
+    if ((await cutWithin(world, loaded, at)).outcome !== undefined) break;
+    if (world.cluster?.nodes['w-3'] === undefined) outside.push(at);
+    await applyOn(world, loaded);
+    expect(world.isReady('w-3'), `moment ${at}`).toBe(true);
+  }
+  expect(outside.length).toBeGreaterThan(3);
+});
+
+it('a quarantined worker joins again when its hold ends', async () => {
+  const world = running();
+  quarantine(world);
+  expect((await planOn(world, file())).json.held?.[0]?.waiting).toContainEqual(expect.stringContaining('join'));
+  await applied(world, file({ own: 'hold: false' }));
+  expect(world.isReady('w-1')).toBe(true);
+});
+
+it('a quarantined worker stays out of a cluster that is restored on bare machines', async () => {
+  const world = running();
+  const backup = backupOf(world, file());
+  world.backup = world.cluster?.copy();
+  quarantine(world);
+  for (const name of ['cp-1', 'w-2']) world.machine(name).reinstall();
+  world.cluster = undefined;
+  const before = structuredClone(world.machine('w-1').facts);
+  expect((await restoreOn(backup)(world, file())).outcome).toMatchObject({ exitCode: 0, failed: [] });
+  expect(world.isReady('w-2')).toBe(true);
+  expect(world.machine('w-1').facts).toEqual(before);
+});
 
 it('a pool holds its workers, except those that say otherwise', () => {
   const spec = 'pools: { gpu: { hold: true } }';
@@ -73,6 +118,8 @@ describe.each<[string, (world: SimWorld) => unknown]>([
   ['reinstalled', (world) => world.machine('w-1').reinstall()],
   ['without its Node object', deleteNode],
   ['off and without its Node object', (world) => (deleteNode(world), world.machine('w-1').cut())],
+  ['quarantined', quarantine],
+  ['quarantined with its services disabled', (world) => (quarantine(world), stopAll(world))],
 ])('a worker on hold that is %s', (_, happen) => {
   it('stays as it is, while the others get a setting', async () => {
     const world = running();

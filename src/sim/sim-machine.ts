@@ -6,6 +6,7 @@ import {
   KUBELET_CONFIG,
   manifestPath,
   ETCD_DATA,
+  KUBELET_CONF,
 } from '../facts/kubernetes-paths.ts';
 import type { EncryptionFacts } from '../facts/encryption/encryption-facts.ts';
 import type { CertificateFact, KubeconfigFact } from '../facts/machine/machine-facts.ts';
@@ -129,6 +130,7 @@ export class SimMachine {
       images: this.isRunning(CONTAINERD_UNIT) ? this.facts.images : unknown('the container runtime did not answer'),
       hasEtcdData:
         this.etcdMemberId !== undefined && (!this.hasOtherEtcdFolder || this.file(ETCD_DATA).type === 'link'),
+      ...(Boolean(this.ledger.claim?.authority) && !this.has(KUBELET_CONF) && { isFormerMember: true }),
       processes: processesOf(this, this.#boots),
       runs: this.jobs.map((job) => job.fact()),
       lock: lock && { ...lock, isHeld: lock.untilMs > nowMs },

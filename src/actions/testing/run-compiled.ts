@@ -122,11 +122,12 @@ export class FakeRoot {
 
   /** The ledger, compared with the files below this directory. */
   ledgerFacts(): LedgerFacts {
-    const { stdout } = spawnSync('sh', ['-c', this.#below(LEDGER_STATE, true)], {
-      encoding: 'utf8',
-      env: { PATH: this.#path() },
-    });
-    return parseLedger(stdout);
+    return parseLedger(this.look(LEDGER_STATE));
+  }
+
+  /** The output of shell that only looks. */
+  look(shell: string): string {
+    return spawnSync('sh', ['-c', this.#below(shell, true)], { encoding: 'utf8', env: { PATH: this.#path() } }).stdout;
   }
 
   #path(): string {

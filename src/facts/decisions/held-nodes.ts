@@ -7,15 +7,19 @@ import { NODE_SERVICES } from '../node-services.ts';
 
 type Nodes = readonly { readonly name: string; readonly role: Role; readonly isHeld?: true }[];
 
-/** The nodes that `apply` leaves alone. A new machine joins first, so its hold starts afterwards. */
+/**
+ * The nodes that `apply` leaves alone. A new machine joins first, so its hold starts afterwards.
+ * A machine that somebody has taken out of its cluster is not new, and stays out of a restored cluster too.
+ */
 export function heldNodes(nodes: Nodes, snapshot: Snapshot): ReadonlySet<string> {
   const { cluster } = snapshot;
-  if (cluster.state !== 'known') return new Set();
-  const isNew = ({ name, role }: Nodes[number]): boolean => {
+  const isInForce = ({ name, role }: Nodes[number]): boolean => {
     const view = { host: hostOf(snapshot, toHostId(name)), cluster };
-    return ['absent', 'partial'].includes(joinState(name, role, { read: (key) => key.pick(view) }));
+    const state = joinState(name, role, { read: (key) => key.pick(view) });
+    if (state === 'absent') return view.host.state === 'known' && view.host.value.isFormerMember === true;
+    return cluster.state === 'known' && state !== 'partial';
   };
-  return new Set(nodes.filter((node) => node.isHeld === true && !isNew(node)).map(({ name }) => name));
+  return new Set(nodes.filter((node) => node.isHeld === true && isInForce(node)).map(({ name }) => name));
 }
 
 /**

@@ -1,3 +1,4 @@
+import { KUBELET_CONF } from '../kubernetes-paths.ts';
 import { CLUSTER_LINKS, CONTAINERS_SHELL, STATE_SHELL } from '../../shell/ledger-shell.ts';
 import { BLOB_DIR, LEDGER, SALT } from '../../shell/remote-paths.ts';
 import { shellFile } from '../../shell/shell-file.ts';
@@ -35,3 +36,10 @@ kw_states() { while IFS='|' read -r what path; do printf '%s\\t' "$path"; kw_now
 } | { states=$(kw_places -avE | kw_states); cat; printf '%s\\n' "$states"; }
 printf '##uploads %s\\n' "$uploads"
 }`;
+
+/**
+ * Prints `yes` if the machine has no kubelet login, but its ledger has the CA of a cluster. Every version of kubewright
+ * records that when a join has succeeded, and in an adoption. `kubeadm reset` keeps the ledger.
+ */
+export const FORMER_MEMBER = `[ ! -e ${KUBELET_CONF} ] && \
+grep -qsa '"what":"cluster","sha256":"[0-9a-f]' ${LEDGER} && echo yes`;

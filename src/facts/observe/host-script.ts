@@ -5,7 +5,7 @@ import { command, quote } from '../../shell/quote.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { FILE_HEALTH } from '../damage/file-health.ts';
 import { ENCRYPTION_KEYS, ENCRYPTION_STATE } from '../encryption/encryption-facts.ts';
-import { LEDGER_STATE } from '../ledger/ledger-script.ts';
+import { FORMER_MEMBER, LEDGER_STATE } from '../ledger/ledger-script.ts';
 import { MACHINE_STATE } from '../machine/machine-state.ts';
 import { DEPLOYED_PROGRAMS } from '../machine/programs.ts';
 import { REBOOT_STATE } from '../machine/reboot-state.ts';
@@ -76,6 +76,7 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['filehealth', ifAsked(probes.fileHealth, FILE_HEALTH)],
     ['surroundings', ifAsked(probes.fileHealth, SURROUNDINGS)],
     ['etcddata', '[ -d /var/lib/etcd/member ] && echo yes'],
+    ['formermember', FORMER_MEMBER],
     ['reboot', ifAsked(probes.reboot, apart(REBOOT_STATE))],
     ['resources', ifAsked(probes.resources, RESOURCES)],
     ['runtime', ifAsked(probes.runtime, RUNTIME_CONFIG)],

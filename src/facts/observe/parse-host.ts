@@ -79,6 +79,7 @@ export function parseHost(answer: string, probes: MergedProbes, ownMs = Infinity
       [...parseTexts(of('podhosts'))].map(([path, text]) => [path.split('/').at(-2) ?? path, text]),
     ),
     hasEtcdData: of('etcddata').trim() === 'yes',
+    ...(sections.get('formermember')?.trim() === 'yes' && { isFormerMember: true }),
     ...parseSurroundings(sections.get('surroundings')),
     ...parseFileHealth(sections.get('filehealth')),
     runs: parseRuns(of('runs')),
