@@ -2,12 +2,14 @@ import { verifyRules } from '../../src/rules/verify/verify-rules.ts';
 import { compareStrings } from '../../src/util/canonical-json.ts';
 import { sentence } from './rule-pages.ts';
 import { damageCodes } from '../../src/rules/damage/damage-findings.ts';
-import { nodeHeld } from '../../src/rules/verify/after-holds.ts';
+import { nodeHeld, nodeLeftOut } from '../../src/rules/verify/after-holds.ts';
 import { preflightRules } from '../../src/rules/preflight/preflight-rules.ts';
 
 /** `docs/verify-codes.md`: a section for each rule of `verify`. */
 export function verifyCodesPage(): string {
-  const rules = [...verifyRules, ...damageCodes, nodeHeld].toSorted((a, b) => compareStrings(a.code, b.code));
+  const rules = [...verifyRules, ...damageCodes, nodeHeld, nodeLeftOut].toSorted((a, b) =>
+    compareStrings(a.code, b.code),
+  );
   const sections = rules.flatMap(({ code, severity, grades, title, why, fix }) => {
     const exceptions = grades === undefined ? '' : ` ${sentence(grades)}`;
     return [

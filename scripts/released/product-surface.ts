@@ -15,7 +15,7 @@ import { librarySurface } from './library-surface.ts';
 import { schemaSurface, tagOf } from './schema-surface.ts';
 import type { Place, Surface } from './surface.ts';
 import { damageCodes } from '../../src/rules/damage/damage-findings.ts';
-import { nodeHeld } from '../../src/rules/verify/after-holds.ts';
+import { nodeHeld, nodeLeftOut } from '../../src/rules/verify/after-holds.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const CONTRACT = join(ROOT, 'src/contract');
@@ -43,7 +43,7 @@ export function ruleSurface(): Surface {
     ...auditRules.map(({ code }): Place => [`audit ${code}`]),
     ...causeRules.map(({ code }): Place => [`cause ${code}`]),
     ...preflightRules.map(({ code }): Place => [`preflight ${code}`]),
-    ...[...verifyRules, ...damageCodes, nodeHeld].map(({ code }): Place => [`verify ${code}`]),
+    ...[...verifyRules, ...damageCodes, nodeHeld, nodeLeftOut].map(({ code }): Place => [`verify ${code}`]),
   ];
 }
 

@@ -10,6 +10,7 @@ import { concernedFleet } from '../look/concerned-fleet.ts';
 import { partListsOf } from '../look/part-lists-of.ts';
 import { refuseUnreviewed } from '../refusals/refuse-unreviewed.ts';
 import { HostKeyPins } from './host-key-pins.ts';
+import { knownDown } from './known-down.ts';
 import type { PlanContext, PlannedCluster, PlanRequest } from './plan-context.ts';
 import { firstMode, type Changed } from './plan-mode.ts';
 import type { verifyApplied } from './verify-applied.ts';
@@ -123,15 +124,16 @@ function attemptsAfter(
 
 function checksAfter(planned: PlannedCluster, { fleet, signal }: PlanContext, verbs: DeployVerbs): Verify {
   const looked = new Map([...fleet].filter(([hostId]) => planned.fleet?.has(hostId) !== false));
-  return async (onProgress) =>
-    (await verbs.verifyApplied()).verifyApplied({ cluster: planned.loaded.cluster, fleet: looked, signal, onProgress });
+  const request = { cluster: planned.loaded.cluster, fleet: looked, planned, signal };
+  return async (onProgress) => (await verbs.verifyApplied()).verifyApplied({ ...request, onProgress });
 }
 
 function isWorthVerifying(planned: PlannedCluster): boolean {
   const { json, repaired = [], refused } = planned;
   const changes = json.steps.length > 0 || repaired.length > 0;
-  // The faults of a plan with skipped steps are known, and the checks would only wait for them.
-  const staysBroken = json.faults !== undefined && refused.length > 0;
+  // The faults of a plan with skipped steps are known, and the checks would wait for those that they cannot leave out.
+  const down = knownDown(planned.loaded.cluster, planned);
+  const staysBroken = refused.length > 0 && json.faults?.some(({ node = '' }) => !down.has(node)) === true;
   return changes && json.isRepair === undefined && !staysBroken && !awaitsNetworkPlugin(planned);
 }
 

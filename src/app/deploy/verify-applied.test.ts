@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
 import { reportJson, type FindingJson, type ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
+import { bareSnapshot } from '../../facts/bare-host.ts';
 import type { PollClock } from '../../util/poll.ts';
 import type { VerifyRequest } from '../inspect/verify.ts';
-import { verifyApplied } from './verify-applied.ts';
+import { demoCluster } from '../testing/demo-cluster.ts';
+import { verifyApplied, type AppliedRequest } from './verify-applied.ts';
 
 const finding: FindingJson = {
   code: 'node-ready',
@@ -39,7 +41,12 @@ function verifying(...answers: readonly (ReportJson | AppError)[]): {
   return { looks: () => looks, after: { verify, clock } };
 }
 
-const request = { signal: new AbortController().signal } as VerifyRequest;
+const request: AppliedRequest = {
+  cluster: demoCluster,
+  fleet: new Map(),
+  signal: new AbortController().signal,
+  planned: { snapshot: bareSnapshot([]), plan: { steps: [] }, refused: [] },
+};
 
 it.each([
   ['is well', [well], 0, 1],

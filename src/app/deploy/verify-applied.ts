@@ -6,10 +6,15 @@ import { pollUntil, type PollClock } from '../../util/poll.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
 import { verifyCluster, type VerifyRequest } from '../inspect/verify.ts';
 import type { Verification } from '../flow/operation.ts';
+import { knownDown, type BeforeRun } from './known-down.ts';
 
 /** Time for changes to take effect. A `verify` that runs at the same time also ends within it. */
 const SETTLES_WITHIN_MS = 30_000;
 const LOOK_EVERY_MS = 5000;
+
+export interface AppliedRequest extends Omit<VerifyRequest, 'leftOut'> {
+  readonly planned: BeforeRun;
+}
 
 export interface AfterRun {
   readonly verify?: typeof verifyCluster;
@@ -19,10 +24,20 @@ export interface AfterRun {
 /**
  * Checks the cluster after a run. Repeats the checks for a limited time while they find something, and at least once.
  * If the checks cannot run, the report lists the reason as something that could not be seen.
+ * Workers that were already down get only a notice.
  */
 export async function verifyApplied(
+  { planned, ...request }: AppliedRequest,
+  after: AfterRun = {},
+): Promise<Verification> {
+  const leftOut = knownDown(request.cluster, planned);
+  const verification = await verifySettled({ ...request, leftOut }, after);
+  return leftOut.size === 0 ? verification : { ...verification, isPartial: true };
+}
+
+async function verifySettled(
   request: VerifyRequest,
-  { verify = verifyCluster, clock }: AfterRun = {},
+  { verify = verifyCluster, clock }: AfterRun,
 ): Promise<Verification> {
   const looks: Verification[] = [];
   const check = async (): Promise<Verification | undefined> => {

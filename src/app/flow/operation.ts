@@ -30,4 +30,6 @@ export interface Verification {
   readonly report: ReportJson;
   /** Same as the exit code of `verify`. */
   readonly exitCode: number;
+  /** The checks have left out workers that were down, and the report lists them. */
+  readonly isPartial?: true;
 }

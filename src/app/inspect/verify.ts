@@ -71,6 +71,8 @@ export interface VerifyRequest {
   /** Receives what the machines and the API show, if the probe pods have not answered by then. */
   readonly onEarlyFindings?: (findings: ReportJson['findings']) => void;
   readonly advise?: Advise;
+  /** Workers that were down before a run, each with the evidence. No check contacts them or waits for them. */
+  readonly leftOut?: ReadonlyMap<string, string>;
 }
 
 /**
@@ -79,7 +81,8 @@ export interface VerifyRequest {
  * cluster. Throws `locked` while another run holds the control plane that is asked. Throws `interrupted` on abort.
  */
 export async function verifyCluster(request: VerifyRequest): Promise<ReportJson> {
-  return finalReport(await checkCluster(request), request);
+  const fleet = new Map([...request.fleet].filter(([hostId]) => request.leftOut?.has(hostId) !== true));
+  return finalReport(await checkCluster({ ...request, fleet }), { ...request, fleet });
 }
 
 async function checkCluster({
@@ -89,6 +92,7 @@ async function checkCluster({
   onProgress = () => undefined,
   withPods = true,
   onEarlyFindings,
+  leftOut = new Map(),
 }: VerifyRequest): Promise<Checked> {
   const expected = expectedOf(cluster);
   onProgress(`inspecting ${count(fleet.size, 'machine')} and the cluster`);
@@ -103,7 +107,7 @@ async function checkCluster({
     versions.set(hostId, versionIn(fact.value));
     apiServers.push(hostId);
   };
-  const request = { cluster, fleet, signal, onProgress, unable, versions };
+  const request = { cluster, fleet, signal, onProgress, unable, versions, leftOut };
   const fromOutside = observeFromOutside(request, expected, { onHost, onHostsSeen: () => apiServers.end() });
   const needless = new AbortController();
   const fromPods = withPods ? observeUnlessNeedless(request, apiServers, needless.signal) : Promise.resolve(undefined);
@@ -158,7 +162,7 @@ async function withSecondLook(
   };
 }
 
-type Outside = Pick<VerifyInput, 'expected' | 'reach' | 'parts' | 'snapshot'>;
+type Outside = Pick<VerifyInput, 'expected' | 'reach' | 'parts' | 'snapshot' | 'leftOut'>;
 
 function diagnose(
   first: Outside,
@@ -218,7 +222,7 @@ interface HostListener {
 
 /** Looks at the machines and the cluster, and asks each machine what it reaches of the API. */
 async function observeFromOutside(
-  { cluster, fleet, signal, onProgress }: PodsRequest,
+  { cluster, fleet, signal, onProgress, leftOut }: PodsRequest,
   expected: ExpectedCluster,
   { onHost = () => undefined, onHostsSeen }: HostListener = {},
 ): Promise<Outside> {
@@ -229,18 +233,20 @@ async function observeFromOutside(
     apiPort: API_SERVER_PORT,
     virtualAddress: expected.virtualAddress,
     controlPlanes: controlPlanesOf(expected),
-    kubelets: expected.nodes.flatMap(({ name, isHeld }) => (isHeld === true ? [] : name)),
+    kubelets: expected.nodes.flatMap(({ name, isHeld }) => (isHeld === true || leftOut.has(name) ? [] : name)),
   };
   const look = { signal, controlPlanes, headStartMs: HEAD_START_MS, onHost, onProgress };
-  const [snapshot, reach] = await Promise.all([
+  const [seen, reach] = await Promise.all([
     observeFleet(fleet, probes, look).finally(onHostsSeen),
     observeReach(fleet, targets, signal),
   ]);
-  return { expected, snapshot, reach, parts: partListsOf(cluster, snapshot) };
+  const away = [...leftOut].map(([name, why]) => [name, { state: 'unreachable', why }] as const);
+  const snapshot = { ...seen, hosts: { ...seen.hosts, ...Object.fromEntries(away) } };
+  return { expected, snapshot, reach, leftOut, parts: partListsOf(cluster, snapshot) };
 }
 
 async function addonFacts(
-  { cluster, fleet, signal, onProgress }: PodsRequest,
+  { cluster, fleet, signal, onProgress, leftOut }: PodsRequest,
   snapshot: Snapshot,
   withPods: boolean,
 ): ReturnType<typeof observeAddons> {
@@ -251,7 +257,7 @@ async function addonFacts(
   if (host === undefined || release === undefined)
     return { addons: unknown(`the catalogue has no images for Kubernetes ${seen.version}`) };
   onProgress('checking the add-ons');
-  const heldDown = heldAndDown(cluster.nodes, snapshot).length;
+  const heldDown = heldAndDown(cluster.nodes, snapshot, leftOut).length;
   return observeAddons({ cluster, host, heldDown, records: seen.addonRecords ?? {}, signal }, release, withPods);
 }
 
@@ -311,7 +317,7 @@ interface PodsSeen {
  * Uses the first of these control planes whose API server is ready. It does not wait until all machines have answered.
  */
 async function observeFromPods(
-  { cluster, fleet, signal, onProgress, unable, versions, needless }: PodsRequest,
+  { cluster, fleet, signal, onProgress, unable, versions, needless, leftOut }: PodsRequest,
   { nodes }: ExpectedCluster,
   apiServers: AsyncIterable<HostId> | Iterable<HostId>,
 ): Promise<PodsSeen> {
@@ -322,6 +328,7 @@ async function observeFromPods(
     isDualStack: ipv6 !== undefined,
     nodesWithMetrics: partListsOf(cluster).hasMetrics ? nodes.length : 0,
     patience: PATIENCE,
+    leftOut: [...leftOut.keys()],
     ...(needless !== undefined && { needless }),
   };
   for await (const hostId of apiServers) {

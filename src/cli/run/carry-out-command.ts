@@ -64,12 +64,13 @@ export async function carryOutCommand<P extends RunnablePlan>(
         command,
         runsDuringAdoption,
         plan: () => plan(loaded, settle),
-        verify: () =>
+        verify: (planned) =>
           flags.verify
             ? async (onProgress) =>
                 (await context.verbs.verifyApplied()).verifyApplied({
                   cluster,
                   fleet,
+                  planned,
                   signal: settle.signal,
                   onProgress,
                 })
@@ -99,6 +100,7 @@ function wordingOf<P extends RunnablePlan>(
     closing: (planned, { verification }) => ({
       goal,
       next: typeof next === 'function' ? next(planned) : planned.json.steps.length > 0 ? next : [],
+      ...(verification?.isPartial && { report: verification.report }),
       ...(verification !== undefined &&
         verification.exitCode !== 0 && {
           report: verification.report,

@@ -129,24 +129,32 @@ ${wait}`.replaceAll('/proc/uptime', '"$d/up"');
 });
 
 it('waits less where a node is not Ready', () => {
-  const seconds = (lines: string): string =>
+  const seconds = (lines: string, leftOut: readonly string[] = []): string =>
     execFileSync('sh', {
       input:
         `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; printf '%s\\n' ${quote(lines)} > "$d/nodes"\n` +
-        `${waitingFunctions({ seconds: 60, secondsUnready: 15 })}\nseconds_to_wait`,
+        `${waitingFunctions({ seconds: 60, secondsUnready: 15 }, leftOut)}\nseconds_to_wait`,
       encoding: 'utf8',
     });
   expect([seconds(NODE_LINES), seconds('cp-1|10.0.0.11|True|Ready')]).toEqual(['15\n', '60\n']);
+  const twoDown = 'cp-1|10.0.0.11|True|Ready\nw-1|10.0.0.21|Unknown|\nw-11|10.0.0.31|False|';
+  expect([seconds(twoDown, ['w-1', 'w-11']), seconds(twoDown, ['w-1'])]).toEqual(['60\n', '15\n']);
 });
 
 /** Number of questions until the wait for the metrics of three nodes ends. It ends after four seconds. */
-function questionsFor(top: readonly string[], silent: string, answerSeconds = 0): number {
+function questionsFor(
+  top: readonly string[],
+  silent: string,
+  { answerSeconds = 0, leftOut = [] as string[], nodes = 3, hasAsked = false } = {},
+): number {
   const script = [
     `d=$(mktemp -d); trap 'wc -l < "$d/calls"; rm -rf "$d"' EXIT; printf %s ${quote(silent)} > "$d/silent"`,
     `printf '%s\\n' ${quote(NODE_LINES)} > "$d/nodes"`,
     `kubectl() { echo >> "$d/calls"; sleep ${answerSeconds}; printf '%s\\n' ${top.map(quote).join(' ')}; }`,
-    'echo 0 > "$d/up"; sleep() { echo $(($(cat "$d/up") + $1)) > "$d/up"; }; seconds_to_wait() { echo 4; }',
-    `{ ${awaitMetrics(3).replace('/proc/uptime', '"$d/up"')}; } > /dev/null`,
+    'echo 0 > "$d/up"; sleep() { echo $(($(cat "$d/up") + $1)) > "$d/up"; }',
+    waitingFunctions({ seconds: 4, secondsUnready: 4 }, leftOut),
+    hasAsked ? ': > "$d/asked.exit"' : ':',
+    `{ ${awaitMetrics(nodes).replace('/proc/uptime', '"$d/up"')}; } > /dev/null`,
   ];
   return Number(execFileSync('sh', { input: script.join('\n'), encoding: 'utf8' }));
 }
@@ -165,4 +173,12 @@ it.each([
 ])('the wait for metrics if %s', (_, top, silent, questions) => expect(questionsFor(top, silent)).toBe(questions));
 
 it('counts slow answers against the time limit of the wait for metrics', () =>
-  expect(questionsFor(['cp-1  9m'], '', 5)).toBe(1));
+  expect(questionsFor(['cp-1  9m'], '', { answerSeconds: 5 })).toBe(1));
+
+it('does not wait for metrics of a machine of the file that has no Node', () =>
+  expect(questionsFor(['cp-1  9m', 'cp-2  9m', 'w-1  9m'], '', { nodes: 4 })).toBe(1));
+
+it('waits for the metrics of the others as usual if the silent node is known to be down', () => {
+  const asked = (leftOut: string[]): number => questionsFor(['cp-1  9m'], 'w-1\n', { leftOut, hasAsked: true });
+  expect([asked([]), asked(['w-1'])]).toEqual([1, 5]);
+});

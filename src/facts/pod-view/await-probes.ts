@@ -59,12 +59,17 @@ wait $batch`,
  * Shell functions.
  * - `is_silent NODE`
  * - `takes_none CONDITIONS`: whether the kubelet of a node with these conditions ends new pods at once.
+ * - `has_others`: whether its input has the name of a node that is not `leftOut`.
  * - `seconds_to_wait`: prints the time limit.
  */
-export function waitingFunctions({ seconds, secondsUnready }: PodViewPatience): string {
+export function waitingFunctions(
+  { seconds, secondsUnready }: PodViewPatience,
+  leftOut: readonly string[] = [],
+): string {
   return `is_silent() { [ -s "$d/silent" ] && grep -qxF -- "$1" "$d/silent"; }
 takes_none() { case "$1" in ${NODE_PRESSURES.map((pressure) => `*${pressure}*`).join('|')}) ;; *) return 1 ;; esac; }
-seconds_to_wait() { if grep -qv '|True|' "$d/nodes"; then
+has_others() { grep -qvxF -e ${quote(['', ...leftOut].join('\n'))}; }
+seconds_to_wait() { if grep -v '|True|' "$d/nodes" | cut -d'|' -f1 | has_others; then
   echo ${limit(secondsUnready)}; else echo ${limit(seconds)}; fi; }`;
 }
 
@@ -117,21 +122,23 @@ export function awaitProbes({ list, watch, events, meanwhile }: ProbeWait): stri
 const DEAD_API_SECONDS = 15;
 
 /**
- * Waits until metrics-server has metrics of `nodes` nodes, or of all that are not silent, and prints them. Metrics
- * exist after two scrapes of a new node, 15 s apart (metrics-server).
- * With a silent node, the wait ends when the pods have answered, because metrics-server may have run there.
+ * Waits until metrics-server has metrics of `nodes` nodes, or of all that have a Node and are not silent, and prints
+ * them. Metrics exist after two scrapes of a new node, 15 s apart (metrics-server).
+ * With a silent node that is not left out, the wait ends when the pods have answered, because metrics-server may have
+ * run there.
  * It also ends then if the API server has stopped answering, or the network has failed.
  * The metrics API has no watch.
  */
 export function awaitMetrics(nodes: number): string {
   return `${CLOCK}
 clock; begun=$now; most=$(seconds_to_wait); wanted=${nodes}
-[ ! -s "$d/silent" ] || wanted=$(cut -d'|' -f1 "$d/nodes" | grep -cvxFf "$d/silent")
+answering=$(cut -d'|' -f1 "$d/nodes" | grep -cvxFf "$d/silent")
+[ ! -s "$d/silent" ] && [ "$answering" -ge "$wanted" ] || wanted=$answering
 while :; do
   out=$(${kubectl(timeFlag('--request-timeout', 5), 'top', 'nodes', '--no-headers')} 2>&1); code=$?
   [ "$code" -eq 0 ] && [ "$(printf '%s\\n' "$out" | sed '/<unknown>/d; s/ .*//' \
 | grep -cvxFf "$d/silent")" -ge "$wanted" ] && break
-  [ -e "$d/asked.exit" ] && { [ -s "$d/silent" ] || [ -s "$d/probes.error" ] ||
+  [ -e "$d/asked.exit" ] && { has_others < "$d/silent" || [ -s "$d/probes.error" ] ||
     grep -qsE 'tcp.*(timeout|unreachable|no route)|Client.Timeout|^curl: ' "$d"/body.*; } && break
   clock
   [ "$code" -ne 0 ] && [ $((now - begun)) -ge ${limit(DEAD_API_SECONDS)} ] && [ \

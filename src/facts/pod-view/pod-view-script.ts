@@ -35,6 +35,8 @@ export interface PodViewRequest {
   readonly patience: PodViewPatience;
   /** Nodes on which no container starts. The script does not wait for their pods. */
   readonly unable?: readonly string[];
+  /** Nodes that are known to be down. They also do not shorten the wait for the others. */
+  readonly leftOut?: readonly string[];
   /** The pods also ask each other and a service over IPv6. */
   readonly isDualStack?: boolean;
 }
@@ -203,10 +205,8 @@ const ROLLOUT = awaitProbes({
  * Its exit code is 0 unless it is stopped. If another verification is running, it makes nothing,
  * and its answer says so.
  */
-export function podViewScript(
-  { dnsDomain, clusterDNS = [], nodesWithMetrics, patience, unable = [], isDualStack = false }: PodViewRequest,
-  run: ProbeRun,
-): string {
+export function podViewScript(request: PodViewRequest, run: ProbeRun): string {
+  const { dnsDomain, clusterDNS = [], nodesWithMetrics, unable = [], leftOut = [], isDualStack = false } = request;
   const name = `kubernetes.default.svc.${dnsDomain}`;
   const withMetrics = nodesWithMetrics > 0;
   const lists = isDualStack ? ipv6Lists(inNamespace) : [];
@@ -231,11 +231,11 @@ export function podViewScript(
     ASK_FUNCTION,
     markerFunctions,
     clean(run),
-    waitingFunctions(patience),
+    waitingFunctions(request.patience, leftOut),
     ASK_FROM,
     `set -- ${quote(name)} ${quote(encodeDnsQuery(name))} ${quote(clusterDNS.join(' '))}`,
     "echo 'starting a probe pod on every node'",
-    `{ ${ASK_NODES}; ${runSection(silentSection(unable))}; } & silent=$!`,
+    `{ ${ASK_NODES}; ${runSection(silentSection([...unable, ...leftOut]))}; } & silent=$!`,
     runSection({
       name: 'create',
       shell: `${takeNamespace(run)}\necho "$ns" > "$d/namespace"\n${createFrom(PROBE_MANIFEST_INPUT)}${service}`,

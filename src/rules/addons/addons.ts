@@ -223,7 +223,7 @@ export const replicasSpread: VerifyRule = defineRule({
   title: 'a service that every node needs depends on one node',
   why: 'without a ready pod of it, the whole cluster has no names or metrics',
   fix: 'when two nodes are Ready, restart the reported Deployment with kubectl rollout restart',
-  judge: ({ snapshot, expected, parts }: VerifyInput) =>
+  judge: ({ snapshot, expected, parts, leftOut }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and metrics-server' }, ({ workloads, nodes }) => {
       // The rule `node-not-ready` reports nodes without a network. No pod can run there.
       const connected = expected.nodes
@@ -238,7 +238,7 @@ export const replicasSpread: VerifyRule = defineRule({
             name,
             workloads[name],
             name === COREDNS ? Math.min(forDns, expected.dns?.settings.replicas ?? forDns) : able,
-            nodesWithoutPods({ snapshot, expected }),
+            nodesWithoutPods({ snapshot, expected, leftOut }),
           ),
         );
     }),

@@ -28,11 +28,16 @@ export const networkPolicies: VerifyRule = defineRule({
   severity: 'error',
   title: 'network policies are not enforced everywhere',
   ...POLICIES_NOT_ENFORCED,
-  judge: ({ snapshot, expected, parts }: VerifyInput) =>
+  judge: ({ snapshot, expected, parts, leftOut }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'the controller of network policies' }, (cluster) =>
       parts.workloads.flatMap(({ name, check }) =>
         check === 'policies'
-          ? judgeController(name, cluster.workloads[name], expected.nodes, nodesWithoutPods({ snapshot, expected }))
+          ? judgeController(
+              name,
+              cluster.workloads[name],
+              expected.nodes,
+              nodesWithoutPods({ snapshot, expected, leftOut }),
+            )
           : [],
       ),
     ),

@@ -49,7 +49,11 @@ export const podNetwork: VerifyRule = defineRule({
   fix: "check the network plugin's pods on both nodes, and whether its port (flannel: UDP 8472) is open between them",
   judge: (input: VerifyInput) =>
     input.expected.nodes.length -
-      new Set([...bareNodes(input), ...heldAndDown(input.expected.nodes, input.snapshot)]).size >
+      new Set([
+        ...bareNodes(input),
+        ...heldAndDown(input.expected.nodes, input.snapshot),
+        ...(input.leftOut?.keys() ?? []),
+      ]).size >
     1
       ? [
           ...lostFullPackets(input),

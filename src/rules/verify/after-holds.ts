@@ -10,21 +10,38 @@ export const nodeHeld: Omit<VerifyRule, 'probes' | 'check'> = {
   fix: 'kubewright plan lists the changes that wait. To get them, remove hold from the cluster file and run kubewright apply',
 };
 
-/** Replaces all results about a node on hold with one notice that lists them. */
-export function afterHolds({ findings, unknown }: RuleResult, { expected, snapshot }: VerifyInput): RuleResult {
-  const held = new Set(expected.nodes.flatMap(({ name, isHeld }) => (isHeld === true ? name : [])));
+export const nodeLeftOut: typeof nodeHeld = {
+  code: 'node-left-out',
+  severity: 'notice',
+  title: 'the checks after the run left the node out',
+  why: 'it was already down before the run, and the run had no steps that bring it back',
+  fix: 'run kubewright verify, which checks every node and finds the cause',
+};
+
+/** Replaces all results about a node that is on hold or left out with one notice. */
+export function afterHolds(
+  { findings, unknown }: RuleResult,
+  { expected, snapshot, leftOut }: VerifyInput,
+): RuleResult {
   const cluster = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
-  const notices = [...held].map((node): Finding => {
+  const notices = expected.nodes.flatMap(({ name: node, isHeld }): readonly Finding[] => {
+    const before = leftOut?.get(node);
+    if (isHeld !== true)
+      return before === undefined ? [] : [{ ...nodeLeftOut, node, evidence: [`before the run, ${before}`] }];
     const host = hostOfNode(snapshot, node);
     const [kubelet, server] = [cluster?.nodes[node]?.kubeletVersion ?? '', cluster?.version ?? ''];
-    const evidence = [
-      'the cluster file has hold: true',
+    const problems = [
       ...(host.state === 'unreachable' ? [`its machine is unreachable: ${host.why}`] : []),
-      ...(kubelet === '' || kubelet === server ? [] : [`its upgrade from ${kubelet} to ${server} waits`]),
       ...findings.filter((each) => each.node === node).map((each) => `${each.title}: ${each.evidence.join('; ')}`),
     ];
-    return { ...nodeHeld, node, evidence };
+    const evidence = [
+      'the cluster file has hold: true',
+      ...(kubelet === '' || kubelet === server ? [] : [`its upgrade from ${kubelet} to ${server} waits`]),
+      ...(before === undefined ? problems : [`the checks left it out. Before the run, ${before}`]),
+    ];
+    return [{ ...nodeHeld, node, evidence }];
   });
-  const isOther = ({ node = '' }: { readonly node?: string }): boolean => !held.has(node);
+  const replaced = new Set(notices.map(({ node }) => node));
+  const isOther = ({ node }: { readonly node?: string }): boolean => !replaced.has(node);
   return { findings: [...findings.filter(isOther), ...notices], unknown: unknown.filter(isOther) };
 }

@@ -20,6 +20,6 @@ export function lostNodes({ snapshot, expected }: Pick<VerifyInput, 'snapshot' |
 }
 
 /** Nodes that explain a pod that is not ready. */
-export function nodesWithoutPods(input: Pick<VerifyInput, 'snapshot' | 'expected'>): readonly string[] {
-  return [...new Set([...lostNodes(input), ...heldAndDown(input.expected.nodes, input.snapshot)])];
+export function nodesWithoutPods(input: Pick<VerifyInput, 'snapshot' | 'expected' | 'leftOut'>): readonly string[] {
+  return [...new Set([...lostNodes(input), ...heldAndDown(input.expected.nodes, input.snapshot, input.leftOut)])];
 }

@@ -26,6 +26,8 @@ export interface VerifyInput extends IdentityInput {
   readonly addons?: Observed<{ readonly health: readonly AddonHealth[]; readonly unbundled: readonly string[] }>;
   /** Absent if the file has no presets, or if no pods may be started. */
   readonly presetProofs?: Observed<PresetProofs>;
+  /** Workers that were down before a run, each with the evidence. They count as unreachable. */
+  readonly leftOut?: ReadonlyMap<string, string> | undefined;
   readonly now: Date;
 }
 

@@ -320,6 +320,8 @@ describe('with a worker on hold', () => {
     });
     expect(verifyFindings(input).findings.some(({ node }) => node === undefined)).toBe(true);
     expect(verifyFindings(held(input)).findings).toMatchObject([{ code: 'node-held' }]);
+    const leftOut = new Map([['w-1', 'it was not Ready']]);
+    expect(verifyFindings({ ...input, leftOut })).toMatchObject({ findings: [{ code: 'node-left-out' }], unknown: [] });
   });
 });
 
