@@ -23,12 +23,12 @@ export interface DistributionFamily {
    * Clusters were made on the imitation, not on the release itself.
    */
   readonly imitated: readonly string[];
-  /** Releases known only from recorded names, paths and program output. No cluster was made on them. */
-  readonly recorded: readonly string[];
+  /** Like `imitated`, but the imitation lacks traits that can stop a deployment, such as SELinux. */
+  readonly partlyImitated: readonly string[];
   /** Returns the part of VERSION_ID that names a release. */
   readonly releaseOf: (osVersion: string) => string;
   /** The same releases, for messages. */
-  readonly words: { readonly tried?: string; readonly imitated?: string; readonly recorded?: string };
+  readonly words: { readonly tried?: string; readonly imitated?: string; readonly partlyImitated?: string };
   /** The file that sets KUBELET_EXTRA_ARGS in the packages of the Kubernetes project. */
   readonly kubeletEnvironment: string;
   /** Matches kernels that the distribution maintains longer than kernel.org does. */
@@ -64,7 +64,7 @@ const debian: DistributionFamily = {
   ],
   tried: ['12', '13'],
   imitated: [],
-  recorded: [],
+  partlyImitated: [],
   releaseOf: (osVersion) => osVersion,
   words: { tried: 'Debian 12 and 13' },
   kubeletEnvironment: '/etc/default/kubelet',
@@ -110,9 +110,9 @@ const rhel: DistributionFamily = {
   ],
   tried: [],
   imitated: [],
-  recorded: ['9', '10'],
+  partlyImitated: ['9', '10'],
   releaseOf: (osVersion) => osVersion.split('.')[0] ?? '',
-  words: { recorded: 'RHEL, Rocky Linux, AlmaLinux and CentOS Stream 9 and 10' },
+  words: { partlyImitated: 'RHEL, Rocky Linux, AlmaLinux and CentOS Stream 9 and 10' },
   kubeletEnvironment: '/etc/sysconfig/kubelet',
   ownKernel: /^5\.14\.0-\d.*\.el9/,
   extraModules: (kernel) => (/^\d[\w.-]*\.el10[\w.]*$/.test(kernel) ? `kernel-modules-extra-${kernel}` : undefined),
@@ -155,7 +155,7 @@ export function familyOf(os: OsRelease): DistributionFamily | undefined {
 /**
  * `untried`: newer than the known releases, or only related to a known distribution. `unsupported`: older, or unknown.
  */
-export type Support = 'tried' | 'imitated' | 'recorded' | 'untried' | 'unsupported';
+export type Support = 'tried' | 'imitated' | 'partlyImitated' | 'untried' | 'unsupported';
 
 export function supportOf(os: OsRelease): Support {
   const family = ownFamily(os);
@@ -163,8 +163,8 @@ export function supportOf(os: OsRelease): Support {
   const release = family.releaseOf(os.osVersion);
   if (family.tried.includes(release)) return 'tried';
   if (family.imitated.includes(release)) return 'imitated';
-  if (family.recorded.includes(release)) return 'recorded';
-  const known = [...family.tried, ...family.imitated, ...family.recorded].map(Number);
+  if (family.partlyImitated.includes(release)) return 'partlyImitated';
+  const known = [...family.tried, ...family.imitated, ...family.partlyImitated].map(Number);
   return Number(release) < Math.min(...known) && release !== '' ? 'unsupported' : 'untried';
 }
 
@@ -172,4 +172,4 @@ const wordsOf = (of: keyof DistributionFamily['words']): string =>
   families.flatMap(({ words }) => words[of] ?? []).join(', ');
 
 /** The supported distributions, for messages. */
-export const supportedWords = `${wordsOf('tried')}, ${wordsOf('imitated')}. Untested: ${wordsOf('recorded')}`;
+export const supportedWords = `${wordsOf('tried')}, ${wordsOf('imitated')}. Untested: ${wordsOf('partlyImitated')}`;

@@ -48,8 +48,8 @@ export const osUntried = defineMachineRule({
           fix: 'nothing to do',
         },
       ];
-    if (support === 'recorded')
-      return [`it is ${name}, which is untested: kubewright knows its packages and paths, but was never run on it`];
+    if (support === 'partlyImitated')
+      return [`it is ${name}, which is untested: the tests use only an imitation of Rocky Linux, without SELinux`];
     return support === 'untried'
       ? [`it is ${name}, which is unknown: kubewright knows only a related system or another release`]
       : [];
