@@ -37,7 +37,7 @@ export function sshScaleSection(path: string): readonly string[] {
   return [
     '## Many machines over SSH',
     'This is the cost of `apply --check` on the workstation, with all its ssh processes. ' +
-      'kubewright [limits its connections](install.md#large-clusters).',
+      'kubewright [limits its connections](ssh.md#large-clusters).',
     markdownTable(['machines', ...COLUMNS.map(([title]) => title), 'runs'], rows),
     `**ssh-scale**, ${measuredAt.slice(0, 10)}. Each machine and the bastion is a network namespace with Debian's ` +
       'sshd and its default limits, without systemd. A run counts only if preflight judges all machines and their ' +
