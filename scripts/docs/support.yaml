@@ -137,6 +137,7 @@ Network:
     long: [network/calico]
     simulated: [test/soak/charts/public-charts.test.ts]
     note: 3.32.1 with vxlan, built from source without eBPF code and BIRD.
+  - what: A change of kube-proxy's mode under an adopted Calico
   - what: NodeLocal DNSCache in a new cluster
   - what: firewalld with ipvs and a DNS cache
     long: [network/firewalled-ipvs]
