@@ -2,6 +2,7 @@
 // With --check it writes nothing, and fails if a page is out of date.
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { knownVersions } from '../src/catalogue/catalogue.ts';
 import { allowPage } from './docs/allow-page.ts';
 import { clusterFilePage } from './docs/cluster-file-page.ts';
 import { commandsPage } from './docs/commands-page.ts';
@@ -16,7 +17,7 @@ import { verifyCodesPage } from './docs/verify-codes-page.ts';
 const root = join(import.meta.dirname, '..');
 
 const documents: Readonly<Record<string, () => string | Promise<string>>> = {
-  'README.md': () => withHeadlineFigures(readFileSync(join(root, 'README.md'), 'utf8')),
+  'README.md': () => withNewestRelease(withHeadlineFigures(readFileSync(join(root, 'README.md'), 'utf8'))),
   'docs/allow.md': allowPage,
   'docs/cluster-file.md': clusterFilePage,
   'docs/commands.md': commandsPage,
@@ -46,6 +47,11 @@ for (const [path, make] of Object.entries(documents)) {
 for (const path of RULE_FOLDERS.flatMap(pagesIn).filter((page) => page.endsWith('.md') && !(page in documents))) {
   if (isCheck) complain(`${path} is the page of a rule that no longer exists`);
   else rmSync(join(root, path));
+}
+
+/** The README's cluster file has the release that `init` writes if the sources offer no newer one. */
+function withNewestRelease(readme: string): string {
+  return readme.replace(/(?<=^ {2}kubernetes:\n {4}version: ).+/m, knownVersions().at(-1) ?? '');
 }
 
 function complain(what: string): void {

@@ -127,22 +127,12 @@ export function withHeadlineFigures(readme: string): string {
   const built = floorFigures.parse(stored('floor')).rounds;
   const upgraded = upgradeFigures.parse(stored('upgrade')).rounds;
   const seconds = (values: readonly number[]): string => `${middle(values).toFixed(0)} s`;
-  const basis = ({ length }: readonly unknown[]): string =>
-    length === 1 ? 'one run each' : `medians of ${length} runs`;
-  const spread = (values: readonly number[]): string =>
-    `${Math.min(...values).toFixed(0)} to ${Math.max(...values).toFixed(0)} s`;
-  const singleRuns = [
-    `Single runs took ${spread(column(built, 'applySeconds'))} with \`apply\`,`,
-    `and ${spread(column(built, 'floorSeconds'))} with the script.`,
-  ];
+  const basis = ({ length }: readonly unknown[]): string => (length === 1 ? 'one run' : `median of ${length} runs`);
   const sentences = [
-    `${HEADLINE_START} \`apply --no-verify\` builds a cluster of four lab machines in`,
-    `${seconds(column(built, 'applySeconds'))}, including a check from outside.`,
-    `A plain script of kubeadm commands takes ${seconds(column(built, 'floorSeconds'))} (${basis(built)}).`,
-    ...(built.length > 1 ? singleRuns : []),
-    `A patch upgrade of five machines takes ${seconds(column(upgraded, 'applySeconds'))},`,
-    `and ${seconds(column(upgraded, 'scriptSeconds'))} with a plain script (${basis(upgraded)}).`,
-    '[Performance](docs/performance.md) has the method.',
+    `${HEADLINE_START} \`apply --no-verify\` builds and checks a cluster of four lab machines in`,
+    `${seconds(column(built, 'applySeconds'))} (${basis(built)}).`,
+    `A patch upgrade of five machines takes ${seconds(column(upgraded, 'applySeconds'))} (${basis(upgraded)}).`,
+    '[Performance](docs/performance.md) has the method, and compares both with plain kubeadm.',
   ];
   return readme.replace(old, sentences.join(' '));
 }

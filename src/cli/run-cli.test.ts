@@ -259,6 +259,21 @@ describe('a wrong command line', () => {
       'unknown command kubewright node cordon',
       'kubewright node drain cordons a node and moves its pods. To only cordon it, run kubectl cordon NODE',
     ],
+    [
+      'rollback',
+      'unknown command kubewright rollback',
+      'write the earlier version into spec.kubernetes.version, then run kubewright plan and kubewright apply --allow downgrade',
+    ],
+    [
+      'repair',
+      'unknown command kubewright repair',
+      'kubewright verify finds the cause, and kubewright apply repairs it',
+    ],
+    [
+      'logs w-1',
+      'unknown command kubewright logs',
+      'kubewright diagnose collects the logs of the nodes. For the logs of a pod, run kubectl logs POD',
+    ],
     ['os upgrade', 'unknown command kubewright os upgrade', 'did you mean kubewright os update?'],
     [
       'node drain w-1 --timeout 5',

@@ -55,7 +55,7 @@ describe('the JSON Schema of the cluster file', () => {
     expect(reader.safeParse(wrong)).toMatchObject({ success: false });
   });
 
-  it('closes every map of fixed keys, and says what each value of a key means', () => {
+  it('closes every map of fixed keys, and describes every key, for editors and for explain', () => {
     const maps = schemasIn(schema).filter(([, { properties }]) => properties !== undefined);
     expect(
       maps.filter(([, { additionalProperties }]) => additionalProperties !== false).map(([place]) => place),
@@ -65,10 +65,7 @@ describe('the JSON Schema of the cluster file', () => {
         ([key, value]) => [`${place}/${key}`, value] as const,
       ),
     );
-    const untold = values.filter(
-      ([, { description, properties, const: constant }]) =>
-        description === undefined && properties === undefined && constant === undefined,
-    );
+    const untold = values.filter(([, { description }]) => !description);
     expect(untold.map(([place]) => place)).toEqual([]);
   });
 

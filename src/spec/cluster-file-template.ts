@@ -23,65 +23,31 @@ interface NodeChoice {
   readonly hostKey?: string | undefined;
 }
 
-const ABOUT = `A cluster of kubewright. kubewright plan shows the steps, and kubewright apply runs them.
-docs/cluster-file.md describes every key. Keys in comments are optional.
-For editors, run kubewright schema > cluster.schema.json, and add this as the first line:
-# yaml-language-server: $schema=cluster.schema.json`;
+const COLUMNS = 100;
+
+const ABOUT = `kubewright plan shows the steps for this cluster, and kubewright apply runs them.
+kubewright explain lists further keys, and kubewright explain KEY describes one.`;
 
 const ABOVE = {
-  name: 'Part of the name of the endpoint, api.NAME.kubewright.internal. It cannot change later.',
-  network:
-    'CIDRs that do not overlap the node network. They cannot change later. Each node gets a /24 of the pod CIDR.',
-  ssh: 'How your workstation reaches the nodes. port, jump and knownHostsFile are possible too. For everything else, your ssh configuration applies: keys, agents, bastions, known hosts.',
-  controlPlane:
-    'There are no workers, so the control planes run your applications. Add further keys of controlPlane here.',
-  nodes: 'The machines, in any order. Other nodes use these addresses. If SSH needs another one, add ssh.host.',
+  name: 'The name cannot change later.',
+  nodes: 'Nodes reach each other at these addresses. If SSH needs another one, add ssh.host.',
+  kubernetes: 'To upgrade the cluster, raise this version.',
+  network: 'The CIDRs must not overlap the node network, and cannot change later.',
+  ssh: 'Your ssh configuration applies too. For a bastion, add jump.',
+  controlPlane: 'There are no workers, so the control planes run your applications.',
 };
 
-/** Settings that many clusters need later, each with its purpose. */
-const FURTHER: readonly (readonly [why: string, settings: object])[] = [
-  [
-    'The control plane endpoint for clients: your load balancer, or instead a virtual IP in the network of the control planes as virtualAddress.',
-    { endpoint: { external: 'k8s.example.com:6443' } },
-  ],
-  ['Upstream DNS servers. By default, those of the nodes.', { dns: { upstreams: ['10.0.0.53'] } }],
-  ['Snapshots of etcd on each control plane. To keep copies elsewhere, add upload.', { backup: { everyHours: 6 } }],
-  [
-    'Names for access to the API servers from outside, for their certificates, and flags for all control planes. Flags for one control plane belong under its node.',
-    {
-      controlPlane: {
-        certSANs: ['k8s.example.com'],
-        apiServer: { extraArgs: { 'event-ttl': '2h' } },
-        etcd: { extraArgs: { 'quota-backend-bytes': 4_294_967_296 } },
-      },
-    },
-  ],
-  [
-    'Fields of KubeletConfiguration for every node. Fields for one node belong under it, as kubelet.',
-    { kubelet: { config: { maxPods: 200 } } },
-  ],
-  [
-    'Settings for several nodes. A node gets them with pool: storage instead of its role.',
-    {
-      pools: {
-        storage: { role: 'worker', labels: { disk: 'fast' }, taints: ['example.com/dedicated=storage:NoSchedule'] },
-      },
-    },
-  ],
-  [
-    'How nodes reach registries. The file names the place of the password, and never contains it. For an HTTP proxy, see spec.proxy.',
-    {
-      registries: {
-        'registry.example.com': { credentials: { username: 'nodes', password: { fromFile: './registry-password' } } },
-      },
-    },
-  ],
-  [
-    'Changes that kubewright may make to the machines. Without these keys, it only reports swap, SELinux and firewalls.',
-    { machines: { swap: 'disable', selinux: 'label', firewall: 'open' } },
-  ],
-  ['kubectl top needs metrics-server, which is enabled by default.', { addons: { metricsServer: { enabled: false } } }],
-];
+/** Settings that most clusters need before production. */
+const OPTIONAL = `
+  # A load balancer for the API. For a virtual IP, set virtualAddress instead.
+  # endpoint: { external: k8s.example.com:6443 }
+
+  # Upstream DNS servers. By default, those of the nodes.
+  # dns: { upstreams: [10.0.0.53] }
+
+  # Snapshots of etcd on each control plane.
+  # backup: { everyHours: 6 }
+`;
 
 /** The text of a cluster file with comments. It is not checked here, so the given values may be wrong. */
 export function clusterFileTemplate({
@@ -99,11 +65,11 @@ export function clusterFileTemplate({
   const hasWorkers = nodes.some(({ role }) => role === 'worker');
   const network = { plugin: 'flannel', podCIDR, serviceCIDR };
   const spec = {
+    nodes: nodes.map(({ host, hostKey, ...node }) => (host === undefined ? node : { ...node, ssh: { host, hostKey } })),
     kubernetes: { version: kubernetesVersion },
     network,
     ssh,
     ...(!hasWorkers && { controlPlane: { schedulable: true } }),
-    nodes: nodes.map(({ host, hostKey, ...node }) => (host === undefined ? node : { ...node, ssh: { host, hostKey } })),
   };
   // yaml-1.1: other YAML readers may not take `on` or `12:30` for text.
   const document = new Document(
@@ -112,15 +78,10 @@ export function clusterFileTemplate({
   );
   document.commentBefore = comment(ABOUT);
   above(document, ['metadata', 'name'], ABOVE.name);
-  for (const key of ['network', 'ssh'] as const) above(document, ['spec', key], ABOVE[key]);
-  above(
-    document,
-    ['spec', 'nodes'],
-    [...FURTHER.map(([why, settings]) => `${why}\n${stringify(settings)}`), ABOVE.nodes].join('\n'),
-  );
+  for (const key of ['nodes', 'kubernetes', 'network', 'ssh'] as const) above(document, ['spec', key], ABOVE[key]);
   if (!hasWorkers) above(document, ['spec', 'controlPlane'], ABOVE.controlPlane);
   flowNodes(document);
-  return document.toString({ lineWidth: 0, flowCollectionPadding: true });
+  return `${document.toString({ lineWidth: 0, flowCollectionPadding: true })}${OPTIONAL}`;
 }
 
 function comment(text: string): string {
@@ -138,8 +99,12 @@ function above(document: Document, path: readonly string[], text: string): void 
   key.spaceBefore = isMap(map) && map.items[0]?.key !== key;
 }
 
-/** Writes each node on one line. */
+/** Writes each node on one line, if it fits. */
 function flowNodes(document: Document): void {
   const nodes = document.getIn(['spec', 'nodes']);
-  for (const node of isSeq(nodes) ? nodes.items : []) if (isMap(node)) node.flow = true;
+  for (const node of isSeq(nodes) ? nodes.items : []) {
+    if (!isMap(node)) continue;
+    const line = stringify(node.toJSON(), { compat: 'yaml-1.1', collectionStyle: 'flow', lineWidth: 0 });
+    node.flow = `    - ${line.trimEnd()}`.length <= COLUMNS;
+  }
 }

@@ -86,7 +86,8 @@ const workloadKeys = {
         .default(DEFAULT_DRAIN.volumeTimeoutSeconds)
         .describe('how long a drain then waits for volumes to detach. Afterwards, the run goes on with a warning'),
     })
-    .prefault({}),
+    .prefault({})
+    .describe('time limits of a drain, and what happens to pods that stay'),
   beforeDrain: z
     .array(command)
     .default([])
@@ -162,7 +163,8 @@ export const rollout = z.strictObject({
           'how many workers an upgrade, a reboot, os update or a change with drains may make unavailable at the same time: a number or a percentage like 25%. Each batch takes them from different zones if possible. If you set it, workers that are down or cordoned count too',
         ),
     })
-    .prefault({}),
+    .prefault({})
+    .describe('batches of workers'),
   ...workloadKeys,
 });
 

@@ -106,13 +106,17 @@ const monitoring = z.strictObject({
 });
 
 const spec = z.strictObject({
-  kubernetes: z.strictObject({
-    version: form('version-invalid', (text) => /^v?((0|[1-9]\d*)\.){2}(0|[1-9]\d*|0-rc\.\d)$/.test(text))
-      .overwrite(plainVersion)
-      .describe('exact release, like 1.36.3 or v1.36.3. A newer one upgrades the cluster'),
-  }),
-  endpoint: endpointSchema.prefault({}),
-  network: network.prefault({}),
+  kubernetes: z
+    .strictObject({
+      version: form('version-invalid', (text) => /^v?((0|[1-9]\d*)\.){2}(0|[1-9]\d*|0-rc\.\d)$/.test(text))
+        .overwrite(plainVersion)
+        .describe('exact release, like 1.36.3 or v1.36.3. A newer one upgrades the cluster'),
+    })
+    .describe('the release of Kubernetes'),
+  endpoint: endpointSchema
+    .prefault({})
+    .describe('how nodes and clients reach the API: proxy, virtual IP or load balancer'),
+  network: network.prefault({}).describe('the CNI plugin, and the CIDRs of pods and services'),
   cloudProvider: z
     .literal('external', { error: 'cloud-provider-invalid' satisfies ProblemCode })
     .optional()
@@ -120,19 +124,19 @@ const spec = z.strictObject({
       'with external, a node takes pods only after your cloud controller has initialised it. It cannot change later',
     ),
   dns: dnsSchema.prefault({}).describe('DNS inside the cluster'),
-  ssh: ssh.prefault({}),
+  ssh: ssh.prefault({}).describe('how your workstation logs in to the nodes'),
   machines: machinesSchema
     .prefault({})
     .describe('changes that kubewright may make to the operating system of the nodes. reset undoes them'),
-  controlPlane: controlPlane.prefault({}),
+  controlPlane: controlPlane.prefault({}).describe('flags, files and certificates of the control planes'),
   podSecurity: z
     .enum(['privileged', 'baseline'])
     .default('privileged')
     .describe(
       'Pod Security Standard for namespaces without labels for it. baseline rejects pods with access to their node, except in the namespaces of the cluster itself. Running pods stay as they are',
     ),
-  kubeProxy: kubeProxy.prefault({}),
-  monitoring: monitoring.prefault({}),
+  kubeProxy: kubeProxy.prefault({}).describe('mode and configuration of kube-proxy'),
+  monitoring: monitoring.prefault({}).describe('access to the metrics of Kubernetes components'),
   kubelet: z
     .strictObject({
       config: configuration('fields of KubeletConfiguration for every node'),
@@ -141,7 +145,8 @@ const spec = z.strictObject({
       allowedAddresses,
       listenOn,
     })
-    .prefault({}),
+    .prefault({})
+    .describe('configuration and flags of every kubelet'),
   os: osSchema.optional().describe('packages, files and kernel settings for every node'),
   containerd: clusterContainerdSchema.optional().describe('containerd on every node'),
   proxy: proxy.optional().describe('HTTP proxy for the container runtime and the kubelet of every node'),
@@ -150,7 +155,7 @@ const spec = z.strictObject({
     .describe(
       'every control plane takes snapshots of etcd by itself, and keeps the newest ones on its own disk. Without it, there are none',
     ),
-  distribution: distribution.prefault({}),
+  distribution: distribution.prefault({}).describe('how binaries and images reach the nodes, and mirrors for them'),
   registries: z
     .record(form('registry-name-invalid', isRegistryName), registry)
     .default({})
@@ -161,17 +166,19 @@ const spec = z.strictObject({
         .strictObject({
           enabled: z.boolean().default(true).describe('install metrics-server, which kubectl top needs'),
         })
-        .prefault({}),
+        .prefault({})
+        .describe('the built-in metrics-server'),
       ...addonSpecsShape,
     })
-    .prefault({}),
+    .prefault({})
+    .describe('software that apply installs in the cluster: presets, charts and manifests'),
   defaults: z
     .union([z.array(z.enum(featureNames)), z.literal(2)])
     .optional()
     .describe(
       'newer defaults to turn on in a running cluster, by name. Once all nodes have one, you cannot turn it off again. `2` stands for the first eight. New clusters always get all',
     ),
-  rollout: rollout.prefault({}),
+  rollout: rollout.prefault({}).describe('batches, drains and your own commands when nodes are changed'),
   pools: z
     .record(form('pool-name-invalid', isClusterName), pool)
     .default({})
@@ -189,12 +196,14 @@ const spec = z.strictObject({
 
 /** The schema of the cluster file. It is strict, so an unknown key is an error. */
 export const clusterFileSchema = z.strictObject({
-  apiVersion: z.literal('kubewright.dev/v1alpha1'),
-  kind: z.literal('Cluster'),
-  metadata: z.strictObject({
-    name: form('cluster-name-invalid', isClusterName).describe('name of the cluster. It cannot change later'),
-  }),
-  spec,
+  apiVersion: z.literal('kubewright.dev/v1alpha1').describe('version of the file format'),
+  kind: z.literal('Cluster').describe('type of the document'),
+  metadata: z
+    .strictObject({
+      name: form('cluster-name-invalid', isClusterName).describe('name of the cluster. It cannot change later'),
+    })
+    .describe('the identity of the cluster'),
+  spec: spec.describe('the nodes and settings of the cluster'),
 });
 
 /** A cluster file as its author writes it. */

@@ -16,7 +16,7 @@ const init = (...words: readonly string[]) => runOnBench(['init', '--out', '-', 
 
 it('writes both addresses, and asks only machines without their own', async () => {
   const { stdout } = await init('--control-plane', '10.0.0.11@203.0.113.7', '--worker', 'a=@203.0.113.8,alias');
-  expect(stdout.trimEnd().split('\n').slice(-3)).toEqual([
+  expect(stdout.match(/^ {4}- .*/gm)).toEqual([
     '    - { name: cp-1, address: 10.0.0.11, role: control-plane, ssh: { host: 203.0.113.7 } }',
     '    - { name: a, address: 10.0.0.20, role: worker, ssh: { host: 203.0.113.8 } }',
     '    - { name: w-1, address: 10.0.0.21, role: worker, ssh: { host: alias } }',
@@ -28,7 +28,7 @@ it.each(['root@10.0.0.11', '@', '@-oProxyCommand', '10.0.0.256@host'])('rejects 
 });
 
 it.each(['endpoint', 'dns', 'backup'])('shows how to set %s', async (key) => {
-  expect((await init()).stdout).toContain(`# ${key}:\n`);
+  expect((await init()).stdout).toContain(`# ${key}: {`);
 });
 
 it.each([

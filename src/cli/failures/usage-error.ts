@@ -151,6 +151,15 @@ const GUESSES: readonly (readonly [RegExp, string])[] = [
     /^(node )?cordon$/,
     'kubewright node drain cordons a node and moves its pods. To only cordon it, run kubectl cordon NODE',
   ],
+  [
+    /^(rollback|downgrade)$/,
+    'write the earlier version into spec.kubernetes.version, then run kubewright plan and kubewright apply --allow downgrade',
+  ],
+  [/^(node )?repair$/, 'kubewright verify finds the cause, and kubewright apply repairs it'],
+  [
+    /^(node )?logs?$/,
+    'kubewright diagnose collects the logs of the nodes. For the logs of a pod, run kubectl logs POD',
+  ],
   [/^(node )?restart$/, 'did you mean kubewright node reboot?'],
   [/^(os (upgrade|patch)|node (update|patch))$/, 'did you mean kubewright os update?'],
   [/^os reboot$/, 'did you mean kubewright node reboot?'],

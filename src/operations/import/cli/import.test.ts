@@ -48,7 +48,7 @@ describe('import', () => {
     expect(text.replace(/name: import-.*/, 'name: NAME')).toMatchInlineSnapshot(`
       "# Written by kubewright import from a Kubespray inventory. It was not compared with the running cluster.
       # kubewright adopt takes over that cluster, and completes this file from it.
-      # docs/cluster-file.md describes every key.
+      # kubewright explain KEY describes a key.
 
       apiVersion: kubewright.dev/v1alpha1
       kind: Cluster

@@ -10,7 +10,7 @@ import { plainOf, type Comment, type Draft, type Setting } from './draft.ts';
 const HEAD = [
   '# Written by kubewright import from a Kubespray inventory. It was not compared with the running cluster.',
   '# kubewright adopt takes over that cluster, and completes this file from it.',
-  '# docs/cluster-file.md describes every key.',
+  '# kubewright explain KEY describes a key.',
   '',
 ];
 const LABELS = { error: '', warning: 'Warning: ', notice: 'Notice: ' };
