@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { DRIFTED_EXIT } from '../../src/actions/kind.ts';
-import { merged } from '../../src/addons/run/addon-inputs.ts';
+import { mergeTrees } from '../../src/util/merge-trees.ts';
 import { configMap, crd, resource } from '../lab-support/own-charts.ts';
 import { AddonBench } from './addon-bench.ts';
 import { flags, manifests, objects } from './addon-files.ts';
@@ -90,7 +90,7 @@ it('a new CRD runs Helm only for a chart that it changes, and is checked once', 
   expect(await costOf(staged.spec(1))).toEqual({ ...free, programs: 1 });
   expect(await costOf(staged.spec(1))).toEqual(free);
 
-  const both = merged({ ...staged.spec(1) }, { ...manifests('monitors') });
+  const both = mergeTrees({ ...staged.spec(1) }, { ...manifests('monitors') });
   const plan = await applyAsPlanned(bench, both, request);
   expect(plan.work).toMatchObject([{ name: 'monitors' }, { name: 'late', needs: ['monitors'] }]);
   expect(objects(plan)).toContain('create Monitor late/one');

@@ -4,6 +4,7 @@ import { dottedPath, type AddonSpec, type ChartSpec, type SecretValue, type Valu
 import { isMap } from '../../model/api-object.ts';
 import { ALL_FEATURES, type Features } from '../../model/features.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
+import { mergeTrees } from '../../util/merge-trees.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { invalidAddon } from './addon-error.ts';
 import { sourceFiles, valuesFiles, wholeChartFolder, type Files } from './local-files.ts';
@@ -44,7 +45,7 @@ export async function readInputs(
   const files = await sourceFiles(entry);
   const written = [...(await valuesFiles(entry))].map(([file, bytes]) => valuesIn(name, file, bytes));
   const values =
-    type === 'chart' ? overPreset(presetFor(entry, defaults), [...written, entry.values].reduce(merged)) : {};
+    type === 'chart' ? overPreset(presetFor(entry, defaults), [...written, entry.values].reduce(mergeTrees)) : {};
   if (hasRoundedNumber(values))
     throw invalidAddon(name, 'a number in its values has more than 15 digits', { hint: 'write it in quotes' });
   const secrets = (type === 'chart' ? entry.secretValues : []).map(({ path, source }) => ({
@@ -87,28 +88,20 @@ export async function readInputs(
 }
 
 function presetFor({ presetValues, newerValues = [] }: ChartSpec, defaults: Features): Values {
-  return newerValues.flatMap(([name, values]) => (defaults.has(name) ? [values] : [])).reduce(merged, presetValues);
+  return newerValues.flatMap(([name, values]) => (defaults.has(name) ? [values] : [])).reduce(mergeTrees, presetValues);
 }
 
 function valuesIn(addon: string, file: string, bytes: Buffer): Values {
   const documents = parseDocuments(bytes, { addon, file });
   if (!documents.every(isMap)) throw invalidAddon(addon, `${file} is not a map of values`);
-  return documents.reduce(merged, {});
-}
-
-/** Merges maps, and replaces everything else, as Helm does with several files. */
-export function merged(base: Values, over: Values): Values {
-  const inner = Object.entries(over).map(
-    ([key, value]) => [key, isMap(value) && isMap(base[key]) ? merged(base[key], value) : value] as const,
-  );
-  return { ...base, ...Object.fromEntries(inner) };
+  return documents.reduce(mergeTrees, {});
 }
 
 /** The secrets as a tree of values. */
 export function secretTree(secrets: AddonInputs['secrets']): Values {
   return secrets
     .map(({ path, value }) => path.reduceRight<unknown>((inner, key) => ({ [key]: inner }), value) as Values)
-    .reduce(merged, {});
+    .reduce(mergeTrees, {});
 }
 
 /** The file that Helm gets on the node, and the digest that the node puts on the release. */

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import type { Values } from '../../model/addon-spec.ts';
 import type { ApiObject } from '../../model/api-object.ts';
 import type { ProgramResult } from '../../process/run-program.ts';
+import { mergeTrees } from '../../util/merge-trees.ts';
 import { invalidAddon } from './addon-error.ts';
-import { merged, secretTree, type AddonInputs } from './addon-inputs.ts';
+import { secretTree, type AddonInputs } from './addon-inputs.ts';
 import { parseObjects } from './parse-objects.ts';
 import { complaintOf, type LocalTools } from './local-tools.ts';
 
@@ -24,7 +25,7 @@ export class PackedChart {
 
   helm(words: readonly string[], secrets: AddonInputs['secrets'] = this.#inputs.secrets): Promise<ProgramResult> {
     const { entry, values } = this.#inputs;
-    const all: Values = merged(values, secretTree(secrets));
+    const all: Values = mergeTrees(values, secretTree(secrets));
     return this.#localTools.run(
       'helm',
       [...words, entry.name, this.path, `--namespace=${entry.namespace}`, '--values=-'],

@@ -1,9 +1,8 @@
 import type { Role } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { joinState } from '../join-state.ts';
-import { hostOfNode } from '../observed.ts';
 import { hostOf, type Snapshot } from '../snapshot.ts';
-import { NODE_SERVICES } from '../node-services.ts';
+import { isNodeDown } from './down-nodes.ts';
 
 type Nodes = readonly { readonly name: string; readonly role: Role; readonly isHeld?: true }[];
 
@@ -22,22 +21,13 @@ export function heldNodes(nodes: Nodes, snapshot: Snapshot): ReadonlySet<string>
   return new Set(nodes.filter((node) => node.isHeld === true && isInForce(node)).map(({ name }) => name));
 }
 
-/**
- * Nodes on hold, and `skipped` ones, whose pods may never become ready.
- * A Node stays Ready for a while after its kubelet has stopped.
- */
+/** Nodes on hold, and `skipped` ones, whose pods may never become ready. */
 export function heldAndDown(
   nodes: Nodes,
   snapshot: Snapshot,
   skipped?: ReadonlyMap<string, unknown>,
 ): readonly string[] {
-  const members = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
-  const isDown = (name: string): boolean => {
-    const host = hostOfNode(snapshot, name);
-    if (members[name] === undefined) return false;
-    if (!members[name].isReady || host.state === 'unreachable') return true;
-    const units = host.state === 'known' ? host.value.units : {};
-    return Object.values(NODE_SERVICES).some((unit) => (units[unit]?.active ?? 'active') !== 'active');
-  };
-  return nodes.flatMap(({ name, isHeld }) => ((isHeld ?? skipped?.has(name)) === true && isDown(name) ? name : []));
+  return nodes.flatMap(({ name, isHeld }) =>
+    (isHeld ?? skipped?.has(name)) === true && isNodeDown(snapshot, name) ? name : [],
+  );
 }

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { merged } from '../../../src/addons/run/addon-inputs.ts';
 import type { Values } from '../../../src/model/addon-spec.ts';
+import { mergeTrees } from '../../../src/util/merge-trees.ts';
 import { AddonBench } from '../../artifacts/addon-bench.ts';
 import { chart } from '../../artifacts/addon-files.ts';
 import { applyAsPlanned } from '../../artifacts/plan-and-result.ts';
@@ -55,7 +55,7 @@ describe.skipIf(!canRun('the test of large charts', 'charts'))('large public cha
   it.each(Object.entries(CASES))('%s changes as its plans say', async (name, { first = {}, second, ...published }) => {
     const stage = (values: Values): object => chart(name, { ...upstreamChart(name, published), values });
     await applyAsPlanned(bench, stage(first));
-    const changed = stage(merged(first, second));
+    const changed = stage(mergeTrees(first, second));
     const { changes, work } = await applyAsPlanned(bench, changed);
     const updates = changes.flatMap(({ objects }) => objects.filter(({ change }) => change === 'update'));
     expect(updates).not.toEqual([]);

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { merged } from '../../../src/addons/run/addon-inputs.ts';
 import { AddonBench } from '../../artifacts/addon-bench.ts';
 import { flags, manifests, objects } from '../../artifacts/addon-files.ts';
 import { applyAsPlanned, runAndCompare } from '../../artifacts/plan-and-result.ts';
 import { keepsSecrets } from '../../artifacts/secret-property.ts';
 import { computed, document, lookup, StagedChart, web, when } from '../../artifacts/staged-chart.ts';
 import { chartFiles, configMap, crd, resource } from '../../lab-support/own-charts.ts';
+import { mergeTrees } from '../../../src/util/merge-trees.ts';
 
 // It needs no lab: a real API server on loopback takes the objects.
 const bench = new AddonBench();
@@ -18,7 +18,7 @@ afterAll(async () => {
 
 const has = (kind: string): string => `(.Capabilities.APIVersions.Has "example.com/v1/${kind}")`;
 const withManifests = (spec: object, name: string, entry?: object): object =>
-  merged({ ...spec }, { ...manifests(name, entry) });
+  mergeTrees({ ...spec }, { ...manifests(name, entry) });
 
 describe('cases from public reports', () => {
   it('helm-diff 263 and 460: lookup keeps a password, which an upgrade requires', async () => {

@@ -11,9 +11,9 @@ import {
   type ApiObject,
 } from '../../../model/api-object.ts';
 import { apiAnswerScript, parseApiAnswer } from '../../facts/api-answer.ts';
-import { merged } from '../addon-inputs.ts';
 import { withPlainData } from '../object-fields.ts';
 import type { ClusterReader, RenderTarget } from '../rendering.ts';
+import { mergeTrees } from '../../../util/merge-trees.ts';
 
 const READ_TIMEOUT_MS = 90_000;
 
@@ -65,7 +65,7 @@ export async function futureObjects(lookup: Lookup, target: RenderTarget): Promi
   const found = new Map((await liveObjects(lookup, target)).map((each) => [identityOf(refOf(each)), each]));
   for (const object of [...namespaces, ...target.earlier].filter(isAsked)) {
     const identity = identityOf(refOf(object));
-    found.set(identity, merged(found.get(identity) ?? NEW_OBJECT, withPlainData(object)) as ApiObject);
+    found.set(identity, mergeTrees(found.get(identity) ?? NEW_OBJECT, withPlainData(object)) as ApiObject);
   }
   // The API server lists objects in this order too.
   return [...found].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, object]) => object);

@@ -1,7 +1,7 @@
 import { CALICO_CONFIG, waitsForPolicies } from '../../../facts/probes/plugin-state.ts';
 import { below, textOf, type ApiObject } from '../../../model/api-object.ts';
 import { sha256 } from '../../../util/sha256.ts';
-import { merged } from '../addon-inputs.ts';
+import { mergeTrees } from '../../../util/merge-trees.ts';
 
 const ANNOTATION = 'kubewright.dev/cni-config';
 
@@ -16,7 +16,7 @@ export function withConfigDigest(objects: readonly ApiObject[]): readonly ApiObj
   const template = { metadata: { annotations: { [ANNOTATION]: sha256(config).slice(0, 16) } } };
   return objects.map((object) =>
     object.kind === 'DaemonSet' && object.metadata.name === 'calico-node'
-      ? (merged(object, { spec: { template } }) as ApiObject)
+      ? (mergeTrees(object, { spec: { template } }) as ApiObject)
       : object,
   );
 }

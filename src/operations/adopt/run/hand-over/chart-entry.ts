@@ -1,4 +1,3 @@
-import { merged } from '../../../../addons/run/addon-inputs.ts';
 import { containersOf } from '../../../../addons/run/pod-template.ts';
 import { dottedPath, type Values } from '../../../../model/addon-spec.ts';
 import { below, isMap, itemsOf, textOf, type ApiObject } from '../../../../model/api-object.ts';
@@ -7,6 +6,7 @@ import { folderOf, yamlOf, type NewEntry, type NewFile } from './new-entry.ts';
 import { secretLeaves } from './secret-leaves.ts';
 import { withoutPath } from './value-paths.ts';
 import { leavesOf, type Leaf } from '../../../../util/fields.ts';
+import { mergeTrees } from '../../../../util/merge-trees.ts';
 
 /** The entry for a release, with the values that its user gave. Secrets go below `secretsFolder`. Pure. */
 export function chartEntry({ name, known, workload, revision }: Installed, secretsFolder: string): NewEntry {
@@ -53,7 +53,7 @@ const fitsOwnFile = ([path, value]: Leaf): boolean =>
 
 function privateValues(leaves: readonly Leaf[], file: string): readonly NewFile[] {
   const trees = leaves.map(([path, value]) => path.reduceRight((inner, key) => ({ [key]: inner }), value) as Values);
-  return trees.length === 0 ? [] : [{ path: file, text: yamlOf([trees.reduce(merged)]), isSecret: true }];
+  return trees.length === 0 ? [] : [{ path: file, text: yamlOf([trees.reduce(mergeTrees)]), isSecret: true }];
 }
 
 /**

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { merged, readInputs, secretTree, type AddonInputs } from '../../../../addons/run/addon-inputs.ts';
+import { readInputs, secretTree, type AddonInputs } from '../../../../addons/run/addon-inputs.ts';
 import { parseObjects } from '../../../../addons/run/parse-objects.ts';
 import { renderAddon } from '../../../../addons/run/render-addon.ts';
 import type { RenderTarget } from '../../../../addons/run/rendering.ts';
@@ -11,6 +11,7 @@ import { parsePluginState } from '../../../../facts/probes/plugin-state.ts';
 import { stableKinds } from '../../../../model/api-kinds.ts';
 import { below, type ApiObject } from '../../../../model/api-object.ts';
 import { clusterText } from '../../../../spec/testing/cluster-texts.ts';
+import { mergeTrees } from '../../../../util/merge-trees.ts';
 import { draftHandOver, type HandOverDraft } from './draft-hand-over.ts';
 import type { Installed } from './find-installed.ts';
 import { HandOverFiles } from './hand-over-files.ts';
@@ -54,7 +55,7 @@ it('a release keeps all its values, and those that reach a Secret leave the fold
   const entries = (await load(text)).cluster.addonSpecs!;
   const inputs = await new HandOverFiles(FILE, files).withCopies(entries, ([entry]) => readInputs(entry!, undefined));
   expect(inputs.secrets.map(({ path }) => path.join())).toEqual(['adminPassword', 'encoded', 'login']);
-  expect(merged(inputs.values, secretTree(inputs.secrets))).toEqual({ ...config, upgradeCompatibility: '1.19' });
+  expect(mergeTrees(inputs.values, secretTree(inputs.secrets))).toEqual({ ...config, upgradeCompatibility: '1.19' });
 });
 
 async function committedValues(config: object): Promise<string> {
