@@ -62,7 +62,7 @@ function deleteNode({ cluster }: SimWorld): void {
 function quarantine(world: SimWorld): void {
   deleteNode(world);
   const action = { kind: 'kubeadm-reset', node: 'w-1', endsCluster: false } as const;
-  for (const { run } of resetPhases(world, world.machine('w-1'), action)) void run();
+  for (const { run } of resetPhases(world, world.machine('w-1'), action)) run();
 }
 
 it('a new machine joins although it has a hold', () => expect(deployed.isReady('w-1')).toBe(true));

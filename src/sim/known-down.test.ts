@@ -50,7 +50,9 @@ it.each<[string, Mishap, LoadedCluster, string?]>([
   ['a control plane that is off', (world) => world.machine('cp-3').cut(), changed],
 ])('whether the checks leave out %s', async (_, mishap, loaded, why) => {
   const down = knownDown(loaded.cluster, await planOn(worldAfter(mishap), loaded));
-  expect([...down]).toEqual(why === undefined ? [] : [['w-1', expect.stringContaining(why)]]);
+  expect([...down].map(([node, words]) => [node, words.split(':')[0]])).toEqual(
+    why === undefined ? [] : [['w-1', why]],
+  );
 });
 
 it('a worker that the plan has not inspected is left out only if its kubelet is silent', async () => {
@@ -73,7 +75,10 @@ async function checksOf(world: SimWorld, { cluster }: LoadedCluster, planned: Be
   const asked = new Set<string>();
   const watched = (host: Host): Host => ({
     ...host,
-    read: (...question) => (asked.add(host.target.name), host.read(...question)),
+    read: (...question) => {
+      asked.add(host.target.name);
+      return host.read(...question);
+    },
   });
   const fleet = new Map([...new SimOperator(world).fleet].map(([name, host]) => [name, watched(host)]));
   const verify = (request: VerifyRequest) => world.clock.drive(verifyCluster({ ...request, withPods: false }));

@@ -1,5 +1,7 @@
 import { heldNodes } from '../../facts/decisions/held-nodes.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import type { Fact } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { stoppedServices } from '../../rules/machine/machines.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
@@ -26,10 +28,8 @@ export function knownDown(
     const isLeftAlone = held.has(name) || (skipped.has(name) && !changed.has(name));
     if (changed.has(name) && !isLeftAlone) return undefined;
     if (host === undefined) return member?.isSilent === true ? 'its kubelet had stopped reporting' : undefined;
-    // Every code stands for a machine that has answered.
-    if (host.state === 'unreachable' && host.code === undefined) return `its machine was unreachable: ${host.why}`;
-    const stopped = host.state === 'known' ? stoppedServices(host.value) : [];
-    if (stopped.length > 0) return `${stopped.join(' and ')} did not run`;
+    const ofMachine = whyMachineDown(host);
+    if (ofMachine !== undefined) return ofMachine;
     // Steps on other nodes can end the rest, such as those that repair the network or the API.
     if (!isLeftAlone || members === undefined) return undefined;
     if (member === undefined) return 'it was not in the cluster';
@@ -41,4 +41,11 @@ export function knownDown(
       return why === undefined ? [] : [[name, why] as const];
     }),
   );
+}
+
+function whyMachineDown(host: Fact<HostFacts>): string | undefined {
+  // Every code stands for a machine that has answered.
+  if (host.state === 'unreachable' && host.code === undefined) return `its machine was unreachable: ${host.why}`;
+  const stopped = host.state === 'known' ? stoppedServices(host.value) : [];
+  return stopped.length === 0 ? undefined : `${stopped.join(' and ')} did not run`;
 }

@@ -79,7 +79,7 @@ export function parseHost(answer: string, probes: MergedProbes, ownMs = Infinity
       [...parseTexts(of('podhosts'))].map(([path, text]) => [path.split('/').at(-2) ?? path, text]),
     ),
     hasEtcdData: of('etcddata').trim() === 'yes',
-    ...(sections.get('formermember')?.trim() === 'yes' && { isFormerMember: true }),
+    ...parseFormerMember(sections.get('formermember')),
     ...parseSurroundings(sections.get('surroundings')),
     ...parseFileHealth(sections.get('filehealth')),
     runs: parseRuns(of('runs')),
@@ -254,3 +254,6 @@ function parseImages(text: string): HostFacts['images'] {
     ),
   );
 }
+
+const parseFormerMember = (text = ''): Pick<HostFacts, 'isFormerMember'> =>
+  text.trim() === 'yes' ? { isFormerMember: true } : {};
