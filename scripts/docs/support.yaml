@@ -258,6 +258,8 @@ Build and change a cluster:
   - what: An upgrade with a broken image, kills and power cuts
     long: [upgrade/troubled]
     simulated: [src/sim/upgrade.test.ts]
+  - what: Rollouts with a broken canary, or with a worker that is down or drained
+    long: [upgrade/canary]
   - what: Rollback from 1.37 to 1.36 with three control planes, also of an unfinished upgrade
     long: [upgrade/rollback]
     simulated: [src/sim/rollback.test.ts]
@@ -287,7 +289,8 @@ Build and change a cluster:
     note: On containers, so without a new kernel.
   - what: Updates with dnf
     simulated: [src/facts/machine/os-updates.test.ts]
-  - what: Workers on hold
+  - what: Workers on hold, and in quarantine
+    long: [upgrade/canary]
     simulated: [src/sim/hold.test.ts]
   - what: Repair of damage
     every: [test/e2e/07-repairs.test.ts]

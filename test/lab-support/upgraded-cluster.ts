@@ -40,7 +40,9 @@ export class UpgradedCluster {
         await mustKubewright(['artifacts', 'ensure', '--kubernetes', version, '--source', 'go']);
       const isKept = existsSync(kubeconfig);
       if (!isKept) await clearLab(lab);
-      this.machines = (await raiseLab(lab)).filter(({ name }) => NODES.includes(name));
+      this.machines = (await raiseLab(lab)).filter(
+        ({ name, role }) => NODES.includes(name) || (role === 'worker' && nodes?.includes(name)),
+      );
       this.operator = {
         program: await cachedKubectl(),
         kubeconfig,
