@@ -24,6 +24,8 @@ export interface PacketRule {
 const OTHERS = `^(${CLUSTER_CHAINS}|DOCKER.*|cali-.*|CILIUM_.*|WEAVE.*)$`;
 const MOST_LINES = 400;
 
+export const isOfOthers = (chain: string): boolean => new RegExp(OTHERS).test(chain);
+
 /** Succeeds if the kernel has nftables, or if a query cannot load a module. A look must not load modules. */
 export const HAS_NFTABLES =
   '{ read -r k < /proc/sys/kernel/osrelease; k=/lib/modules/$k; [ -d /sys/module/nf_tables ] || [ ! -d "$k" ] || ' +

@@ -52,6 +52,17 @@ describe('a packet of a pod', () => {
     ],
     ['a network that holds the pods', FORWARDED, ['FORWARD: ip saddr 10.0.0.0/8 drop # handle 4'], 4],
     ['all interfaces but one', FORWARDED, ['FORWARD: iifname != "eth1" drop # handle 4'], 4],
+    [
+      'a rule after those for IPv6',
+      TO_NODE,
+      [
+        'INPUT: ip6 saddr != ::1 accept # handle 2',
+        'INPUT: ip6 saddr @own accept # handle 3',
+        'INPUT: drop # handle 4',
+      ],
+      4,
+    ],
+    ["a rule after a jump to Docker's chain", FORWARDED, ['FORWARD: jump DOCKER', 'FORWARD: drop # handle 4'], 4],
     ['some ports', TO_NODE, ['INPUT: tcp dport { 80, 10000-11000 } drop # handle 4'], 4],
   ])('is rejected by %s', (_what, packet, rules, handle) => {
     const chain = rules.at(-1)?.split(':')[0] ?? '';
@@ -82,6 +93,32 @@ describe('a packet of a pod', () => {
     ],
     ['a rule that limits how many come', TO_NODE, ['INPUT: limit rate over 10/second drop # handle 4']],
   ])('is rejected by no rule: %s', (_what, packet, rules) => expect(removals(packet, rules)).toEqual([]));
+
+  it.each([
+    'tcp dport >= 1024 accept',
+    'tcp dport < 20000 accept',
+    'tcp dport kubelet accept',
+    'meta l4proto . th dport { tcp . 10250 } accept',
+    'ip saddr . tcp dport { 10.244.1.2 . 10250 } accept',
+    'iifname . oifname { "cni0" . "" } accept',
+    'ip protocol 6-17 accept',
+    'ct state & (established | new) != 0 accept',
+    'ct state vmap @states',
+    'ct status dnat,confirmed accept',
+    'meta mark & 0x00020000 == 0x00000000 accept',
+    'ether saddr 02:00:00:00:00:01 accept',
+    'queue to 0',
+    'meta mark 0x1 goto OWN',
+    'iifname "cni0" jump {',
+    'jump TOO-LONG-TO-READ',
+  ])('may be accepted by %s, whatever follows', (rule) => {
+    expect(removals(TO_NODE, [`INPUT: ${rule} # handle 3`, 'INPUT: drop # handle 4'])).toEqual([]);
+  });
+
+  it.each(['ip6 saddr != ::1 drop', 'icmp type != echo-request drop', 'tcp dport != ssh-alias drop'])(
+    'is not known to be rejected by %s',
+    (rule) => expect(removals(TO_NODE, [`INPUT: ${rule} # handle 3`])).toEqual([]),
+  );
 
   it('may be rejected by the old iptables, whatever nftables accepts', () => {
     const rules = [

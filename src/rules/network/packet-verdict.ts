@@ -1,4 +1,4 @@
-import { type PacketChain, type PacketRule, iptablesOf } from '../../facts/preflight/packet-filter.ts';
+import { type PacketChain, type PacketRule, iptablesOf, isOfOthers } from '../../facts/preflight/packet-filter.ts';
 import type { NodePort } from '../../model/node-ports.ts';
 import { parseRange, rangeContains } from '../../model/ranges.ts';
 
@@ -73,7 +73,7 @@ function walk(chain: PacketChain, way: Way): Rejection | 'over' | 'back' {
  */
 function verdictOf({ text }: PacketRule, way: Way): readonly string[] {
   const { packet, chains, depth } = way;
-  if (/(?<!ct state) vmap /.test(text) || / vmap .*\bnew\b/.test(text)) return ['accept'];
+  if (UNREAD_VERDICT.test(text)) return ['accept'];
   const { answer, verdict } = judgeRule(text, packet);
   const words = verdict.split(' ');
   if (answer === 'yes') return words;
@@ -81,14 +81,22 @@ function verdictOf({ text }: PacketRule, way: Way): readonly string[] {
   const mayAccept =
     kind === 'accept' ||
     kind === 'return' ||
-    (/^(jump|goto)$/.test(kind) &&
+    kind === 'goto' ||
+    (kind === 'jump' &&
       (leadsToAccept(target, chains, depth) ||
         (chains.every(({ name }) => !name.endsWith(` ${target}`)) && mayAcceptUnseen(target, way))));
   return [answer === 'unsure' && mayAccept ? 'accept' : 'next'];
 }
 
-/** The chains of kube-proxy and Docker accept no new connection of a pod or a node. */
-const mayAcceptUnseen = (target: string, { isMember }: Way): boolean => isMember && !/^(KUBE-|DOCKER)/.test(target);
+/** A map or a program decides. Only a map of states without `new` certainly does not. */
+const UNREAD_VERDICT = /(?<!ct state) vmap | vmap (@|.*\bnew\b)|(^| )queue( |$)/;
+
+/**
+ * The chains of kube-proxy and Docker accept no new connection of a pod or a node, and those of a CNI plugin accept
+ * none before the join. Any other chain was too long to read.
+ */
+const mayAcceptUnseen = (target: string, { isMember }: Way): boolean =>
+  isMember ? !/^(KUBE-|DOCKER)/.test(target) : !isOfOthers(target);
 
 const nameBeside = (chain: string, target: string): string => [...chain.split(' ').slice(0, -1), target].join(' ');
 
@@ -98,16 +106,18 @@ function leadsToAccept(target: string, chains: readonly PacketChain[], depth: nu
   const chain = chains.find(({ name }) => name.endsWith(` ${target}`));
   return (chain?.rules ?? []).some(({ text }) => {
     const jump = /\b(?:jump|goto) (\S+)$/.exec(text)?.[1];
-    return /\baccept$/.test(text) || (jump !== undefined && leadsToAccept(jump, chains, depth + 1));
+    const accepts = /\baccept$/.test(text) || UNREAD_VERDICT.test(text);
+    return accepts || (jump !== undefined && leadsToAccept(jump, chains, depth + 1));
   });
 }
 
 const VERDICT = /^(accept|drop|return|reject\b.*|(?:jump|goto) \S+)$/;
-const VALUE = String.raw`(!= )?(\{[^}]*\}|\S+)`;
+/** A name, a number, an address, a list or a set. A test with an operator such as `>=`, `&` or `.` does not match. */
+const VALUE = String.raw`(!= )?(\{[^}]*\}|(?!v?map |set )[\w"@]\S*)(?= |$)(?! [./&|^] )`;
 
 /** Tests in their order within a rule. Each one matches at the start of the remaining text. */
 const TESTS: readonly (readonly [pattern: RegExp, answer: (value: string, packet: Packet) => boolean | undefined])[] = [
-  [new RegExp(`^ct state ${VALUE}`), (value) => listOf(value).some((state) => state.toLowerCase() === 'new')],
+  [new RegExp(`^ct state ${VALUE}`), (value) => isListed(value.toLowerCase(), /^[a-z]+$/, (state) => state === 'new')],
   [new RegExp(`^iif(?:name)? ${VALUE}`), (value, { iifname }) => isLinkAmong(iifname, value)],
   [new RegExp(`^oif(?:name)? ${VALUE}`), (value, { oifname }) => isLinkAmong(oifname, value)],
   [new RegExp(`^ip saddr ${VALUE}`), (value, { saddr }) => isAmong(saddr, value)],
@@ -115,18 +125,24 @@ const TESTS: readonly (readonly [pattern: RegExp, answer: (value: string, packet
   [
     new RegExp(`^(?:ip protocol|meta l4proto) ${VALUE}`),
     (value, { protocol = 'tcp' }) =>
-      listOf(value).some((name) => name === protocol || name === (protocol === 'tcp' ? '6' : '17')),
+      isListed(value, /^(\d+|[a-z][\w-]*)$/, (name) => name === protocol || name === (protocol === 'tcp' ? '6' : '17')),
   ],
-  [new RegExp(`^meta nfproto ${VALUE}`), (value) => listOf(value).includes('ipv4')],
+  [new RegExp(`^meta nfproto ${VALUE}`), (value) => isListed(value, /^ipv[46]$/, (family) => family === 'ipv4')],
   [/^tcp(?= )/, (_value, { protocol = 'tcp' }) => protocol === 'tcp'],
   [/^udp(?= )/, (_value, { protocol }) => protocol === 'udp'],
-  [new RegExp(`^(?:th )?dport ${VALUE}`), (value, { dport }) => listOf(value).some((port) => isPort(dport, port))],
+  [
+    new RegExp(`^(?:th )?dport ${VALUE}`),
+    (value, { dport }) => isListed(value, /^\d+([-:]\d+)?$/, (port) => isPort(dport, port)),
+  ],
   // ufw and firewalld begin with these. Only a packet on a member names its protocol, and nothing translates it.
   [/^fib daddr type local/, (_value, { protocol, hook }) => protocol && hook === 'input'],
-  [/^ct status dnat/, (_value, { protocol }) => (protocol === undefined ? undefined : false)],
+  [/^ct status dnat(?= |$)/, (_value, { protocol }) => (protocol === undefined ? undefined : false)],
   // kube-router sets this mark only on the packets of pods.
-  [/^meta mark & 0x0*20000 == \S+/, (_value, { iifname }) => ((iifname ?? 'cni0') === 'cni0' ? undefined : false)],
-  [new RegExp(`^(?:sctp|icmp|icmpv6|ip6|arp|ether|igmp) \\S+ ${VALUE}`), () => false],
+  [
+    /^meta mark & 0x0*20000 == 0x0*20000/,
+    (_value, { iifname }) => ((iifname ?? 'cni0') === 'cni0' ? undefined : false),
+  ],
+  [/^(?:sctp|icmp|icmpv6|ip6|arp|igmp) /, () => false],
 ];
 
 const LOG = /^log( (prefix "[^"]*"|level \S+|flags \S+|group \d+))*\s*/;
@@ -177,6 +193,12 @@ function listOf(value: string): readonly string[] {
     .replaceAll(/[{}"]/g, '')
     .split(',')
     .map((each) => each.trim());
+}
+
+/** Undefined if an element has not the expected form. */
+function isListed(value: string, form: RegExp, isWanted: (element: string) => boolean): boolean | undefined {
+  const elements = listOf(value);
+  return elements.every((element) => form.test(element)) ? elements.some(isWanted) : undefined;
 }
 
 /** `docker*` in nftables, `docker+` in iptables. */
