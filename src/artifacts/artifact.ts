@@ -59,9 +59,9 @@ export type BinaryName = keyof typeof componentOf;
 export type ImageArchiveName = 'images-control-plane' | 'images-node' | 'images-policy' | 'images-etcd-bridge';
 /**
  * Layers of Debian's programs. The images of kube-proxy, flannel and kube-router share the first.
- * kube-proxy and kube-router also need the second, with ipset.
+ * kube-proxy and kube-router also need the second, with ipset. The third keeps kube-proxy's nft from crashing.
  */
-export type ImageBaseName = 'image-base' | 'image-ipset';
+export type ImageBaseName = 'image-base' | 'image-ipset' | 'image-nft';
 /** An archive of packages from the distribution, for machines that reach no mirror. */
 export type HostPackagesName = 'host-packages';
 /** The images of one chart or set of manifests. Only bundles for a cluster file have such archives. */
@@ -160,7 +160,7 @@ export function isBinaryName(name: ArtifactName): name is BinaryName {
   return name in componentOf;
 }
 
-const imageBases: readonly ArtifactName[] = ['image-base', 'image-ipset'];
+const imageBases: readonly ArtifactName[] = ['image-base', 'image-ipset', 'image-nft'];
 
 /** All artifacts: those of clusters, those used only to make images, and those that only bundles contain. */
 export const allArtifacts: readonly ArtifactName[] = [

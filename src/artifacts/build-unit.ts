@@ -16,6 +16,7 @@ import { buildImageArchive } from './image-archive-build.ts';
 import { buildHostPackages, hostPackagesRecipe } from './host-packages-build.ts';
 import { buildImageBase, imageBaseRecipe } from './image-base-build.ts';
 import { buildIpsetLayer, ipsetLayerRecipe } from './ipset-layer-build.ts';
+import { buildNftLayer, nftLayerRecipe } from './nft-layer-build.ts';
 import { archiveImages, inputsOf } from './image-definitions.ts';
 import type { ArtifactPhase } from './artifact-event.ts';
 import type { Tool } from './requirements.ts';
@@ -82,6 +83,7 @@ export function buildUnits(release: Release): readonly BuildUnit[] {
     ownUnit('go-coredns', modules.corednsModule(release)),
     goUnit('go-metrics-server', modules.metricsServerModule(release)),
     ipsetLayerUnit,
+    nftLayerUnit,
     archiveUnit('images-node', release),
     goUnit('go-kubernetes', modules.kubeRouterModule(release)),
     archiveUnit('images-policy', release),
@@ -166,6 +168,18 @@ const ipsetLayerUnit: BuildUnit = {
         signal,
         onProgress: (detail) => onProgress('building', detail),
       });
+  },
+};
+
+const nftLayerUnit: BuildUnit = {
+  group: 'image-nft',
+  outputs: ['image-nft'],
+  inputs: [],
+  tools: ['gcc'],
+  recipe: nftLayerRecipe,
+  make: async ({ outputs, onProgress, ...making }) => {
+    for (const output of outputs.values())
+      await buildNftLayer({ ...making, output, onProgress: (detail) => onProgress('building', detail) });
   },
 };
 
