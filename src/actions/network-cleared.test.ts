@@ -215,6 +215,14 @@ describe('the packet filter', () => {
     expect(root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: ['ip/nat'] })]).exitCode).toBe(0);
     expect(root.calls().includes('nft delete table ip nat')).toBe(isDeleted);
   });
+
+  it('keeps a shared table that nft cannot list', () => {
+    for (const family of ['iptables', 'ip6tables'])
+      for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
+    root.standIn('nft', '[ "$1" != list ] || exit 139');
+    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: ['ip/nat'] })]).exitCode).toBe(0);
+    expect(root.calls()).not.toContain('nft delete table ip nat');
+  });
 });
 
 it.each([

@@ -49,9 +49,9 @@ fi`;
 const CACHE_ADDRESSES =
   'export KW_CACHE=" $(ip -o address show nodelocaldns 2> /dev/null | ' + `awk '{ printf "%s ", $4 }')"`;
 
-/** `is_empty FAMILY NAME`: the table has no rules, only base chains that accept. */
+/** `is_empty FAMILY NAME`: the table has no rules, only base chains that accept. Fails if nft cannot list it. */
 const IS_EMPTY =
-  'is_empty() { ! nft list table "$1" "$2" 2>/dev/null | ' +
+  `is_empty() { listed=$(nft list table "$1" "$2" 2>/dev/null) && ! printf '%s\\n' "$listed" | ` +
   "grep -qvE '^(table |[[:space:]]*(chain .*|type .* policy accept;|\\})?$)'; }";
 
 export const networkClearedKind: Kind<NetworkClearedAction> = {

@@ -1,20 +1,30 @@
 # Prints `chain|NAME|HOOK|POLICY` and `packet|NAME|TEXT`. The limit cuts no chain, because its policy would then seem
 # to decide. `proxy|read` says that a rule set was read, and `proxy|rules` that it has those of kube-proxy.
+# `unread|STATUS` says that nft has not listed everything. `nft|VERSION` and `plainset|NAME` show whether an older nft
+# would crash.
 OTHER_CHAINS=
 MOST_LINES=
-# With thousands of services, the list takes longer than a look may. One that was cut says nothing about kube-proxy.
-if . "$HAS_NFTABLES"; then timeout $((4 * ${KW_FACTOR:-1})) nft -a -t list ruleset 2>/dev/null |
+# With thousands of services, the list takes longer than a look may. A table that was cut says nothing.
+if . "$HAS_NFTABLES"; then
+  nft --version 2>/dev/null | awk '{ print "nft|" substr($2, 2) }'
+  { timeout $((4 * ${KW_FACTOR:-1})) nft -a -t list ruleset || printf '\nunread|%s\n' $?; } 2>/dev/null |
   awk -v others="$OTHER_CHAINS" -v most="$MOST_LINES" '
-  { is_whole = $0 == "}" }
-  $1 == "table" { table = $2 " " $3; is_ip = $2 == "ip" || $2 == "inet" }
+  /^unread\|/ { print; is_cut = 1; next }
+  /^table / { table = $2 " " $3; is_ip = $2 == "ip" || $2 == "inet"; chains = set = "" }
+  /^\tflags .*dormant/ { is_ip = 0 }
+  $0 == "}" { printf "%s", chains; next }
   table == "ip kube-proxy" || table == "ip nat" && /jump KUBE-SERVICES/ { has_rules = 1 }
-  $1 == "chain" { name = table " " $2; is_inside = is_ip && $2 !~ others && table != "ip kube-proxy"
+  /^\t[a-z]/ { set = ($1 == "set" || $1 == "map") && table !~ / kube-proxy$/ ? table " " $2 : "" }
+  set != "" && $1 == "type" && ($3 != "." || $(NF - 1) == ":") && ++sets <= 5 { print "plainset|" set }
+  /^\tchain / { name = table " " $2; is_inside = is_ip && $2 !~ others && table != "ip kube-proxy"
     hook = policy = rules = ""; n = 1; next }
-  !is_inside { next }
+  # The rules of a chain without a name are indented further.
+  !is_inside || /^\t\t[\t}]/ { next }
   $1 == "type" { hook = $4; policy = /policy drop/ ? "drop" : "accept"; next }
-  $1 == "}" { if (lines + n <= most) { lines += n; print "chain|" name "|" hook "|" policy rules } is_inside = 0; next }
+  $1 == "}" { if (lines + n <= most) { lines += n; chains = chains "chain|" name "|" hook "|" policy rules "\n" }
+    is_inside = 0; next }
   ++n <= most { sub(/^[ \t]+/, ""); rules = rules "\npacket|" name "|" $0 }
-  END { if (is_whole) print "proxy|read"; if (has_rules) print "proxy|rules" }'
+  END { if (table != "" && !is_cut) print "proxy|read"; if (has_rules) print "proxy|rules" }'
 fi
 kw_saved_chains() {
   "$2" | awk -v kind="$1" -v others="$OTHER_CHAINS" -v most="$MOST_LINES" '

@@ -41,6 +41,15 @@ export const PACKET_FILTER = shellFile('facts/preflight/packet-filter.sh', {
 export const iptablesOf = (chain: string): string | undefined =>
   /^(legacy|nft) /.test(chain) ? `iptables-${chain.split(' ')[0]}` : undefined;
 
+export const NFT_CRASHED = 'nft crashes when it lists the rules';
+
+/** Why some chains are missing, from the lines `unread|STATUS`. */
+export function whyUnread([status]: readonly string[]): string | undefined {
+  if (status === undefined) return undefined;
+  if (status === '124') return 'nft did not list all rules in time';
+  return status === '134' || status === '139' ? NFT_CRASHED : 'nft could not list the rules';
+}
+
 /** Chains in the output of `PACKET_FILTER`. */
 export function parsePacketFilter(chains: readonly string[], rules: readonly string[]): readonly PacketChain[] {
   return chains.map((line) => {

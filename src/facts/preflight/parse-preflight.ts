@@ -3,7 +3,7 @@ import { fieldsOf, linesOf } from '../observe/sections.ts';
 import { parseFirstBoot } from './first-boot.ts';
 import { parseIPv6Routes } from './ipv6-routes.ts';
 import type { KubeletVariable, LeftoverFacts, SettingLine, UnitFileFact } from './leftover-facts.ts';
-import { parsePacketFilter } from './packet-filter.ts';
+import { parsePacketFilter, whyUnread } from './packet-filter.ts';
 import type { LinkFact, ListenerFact, PlaceFact, PreflightFacts } from './preflight-facts.ts';
 
 const KIBIBYTE = 1024;
@@ -21,6 +21,8 @@ export function parsePreflight(text: string): PreflightFacts | undefined {
   const words = (kind: string): readonly string[] =>
     of(kind).flatMap((line) => line.split(/\s+/).filter((word) => word !== ''));
   const [vendor] = of('vendor');
+  const whyChainsUnread = whyUnread(of('unread'));
+  const nft = of('nft').find((version) => /^\d+(\.\d+)+$/.test(version));
   return {
     ...parseFirstBoot(text),
     userId: Number(of('user')[0] ?? -1),
@@ -42,6 +44,8 @@ export function parsePreflight(text: string): PreflightFacts | undefined {
     programs: of('program'),
     firewalls: of('firewall'),
     packetChains: parsePacketFilter(of('chain'), of('packet')),
+    ...(whyChainsUnread !== undefined && { whyChainsUnread }),
+    ...(nft !== undefined && { nft: { version: nft, plainSets: of('plainset') } }),
     isSelinuxEnforcing: of('selinux')[0] === '1',
     ...(says('fapolicyd') && { hasFapolicyd: true }),
     cloudSetupUnits: of('cloudsetup'),

@@ -75,6 +75,10 @@ export interface PreflightFacts extends FirstBoot {
   readonly firewalls: readonly string[];
   /** Chains that decide about incoming and forwarded packets. */
   readonly packetChains: readonly PacketChain[];
+  /** Why `packetChains` may lack some. Absent if nft has listed all. */
+  readonly whyChainsUnread?: string;
+  /** The machine's own nft. `plainSets`: some named sets that are declared with `type` and one plain type. */
+  readonly nft?: { readonly version: string; readonly plainSets: readonly string[] };
   readonly isSelinuxEnforcing: boolean;
   /** fapolicyd runs. Its default rules let only programs from RPM packages start. */
   readonly hasFapolicyd?: true;

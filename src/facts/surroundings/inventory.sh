@@ -23,7 +23,8 @@ since=$(($(stat -c %Y "$CLUSTER_CA" 2> /dev/null || echo 0) + 180))
   ip -o link | awk '{ sub(/[:@].*/, "", $2) } $2 !~ /^(veth|cali|lxc)/ {
     print "link|" $2 "|" ($3 ~ /[<,]UP/ ? "up" : "down") ", MTU " $5 }'
   { . "$PACKET_FILTER"
-  } | awk -F'|' '$1 == "chain" { policy[$2] = $4 } $1 == "packet" { rules[$2]++ } END { for (name in policy)
+  } | awk -F'|' '$1 == "unread" { print } $1 == "chain" { policy[$2] = $4 } $1 == "packet" { rules[$2]++ }
+    END { for (name in policy)
     print "firewall chain|" name "|" rules[name] + 0 " rules" (policy[name] == "drop" ? ", policy drop" : "") }'
   {
     find /etc /usr/local/bin /usr/local/sbin /opt/cni/bin /var/lib/kubelet/config.yaml \

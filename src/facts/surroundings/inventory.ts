@@ -2,7 +2,7 @@ import { shellFile } from '../../shell/shell-file.ts';
 import { plainLine } from '../diagnosis/plain-line.ts';
 import { CLUSTER_CA } from '../kubernetes-paths.ts';
 import { fieldsOf, linesOf } from '../observe/sections.ts';
-import { PACKET_FILTER } from '../preflight/packet-filter.ts';
+import { PACKET_FILTER, whyUnread } from '../preflight/packet-filter.ts';
 
 /** Those that explain a failure most often come first. */
 const KINDS = ['firewall chain', 'mount', 'link', 'kernel', 'kernel setting', 'file', 'service', 'package'];
@@ -13,6 +13,8 @@ export interface Inventory {
   readonly values: ReadonlyMap<string, string>;
   /** Seconds since each change after the join. */
   readonly changes: ReadonlyMap<string, number>;
+  /** Why some firewall chains may be missing. */
+  readonly whyChainsUnread?: string | undefined;
 }
 
 export const INVENTORY_SCRIPT = shellFile('facts/surroundings/inventory.sh', {
@@ -32,5 +34,6 @@ export function parseInventory(answer: string): Inventory | undefined {
     if (first === 'changed' && KINDS.includes(third))
       changes.set(`${third} ${plainLine(fourth)}`, Math.max(0, Number(second) || 0));
   }
-  return { values, changes };
+  const unread = lines.flatMap((line) => /^unread\|(.*)/.exec(line)?.[1] ?? []);
+  return { values, changes, whyChainsUnread: whyUnread(unread) };
 }

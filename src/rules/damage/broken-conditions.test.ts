@@ -68,6 +68,11 @@ describe('the port of the overlay', () => {
   it('has its direction without a rule', () =>
     expect(judge({ fails }).damages).toMatchObject([{ node: 'w-1', evidence: [LINE] }]));
 
+  it('is not blamed if the packet filter, which may drop the pings, is not checked', () => {
+    const { damages } = judge({ fails, edit: (text) => `unread|124\n${text}` });
+    expect(damages.flatMap(({ evidence }) => evidence)).not.toContain(LINE);
+  });
+
   it('has the rule that closes it', () => {
     const edit = chain(
       'input',

@@ -15,6 +15,12 @@ it('shows what differs and has changed first, and leaves out what differs betwee
   ]);
 });
 
+it('says that a packet filter is not checked, and takes none of its chains for missing', () => {
+  expect(hintsOf(nodes({ 'w-1': 'unread|139' }), nodes({ 'w-2': 'firewall chain|inet own in|3 rules' }))).toEqual([
+    'on w-1, the packet filter is not checked: nft crashes when it lists the rules',
+  ]);
+});
+
 it('has at most five lines, and many updates hide no other difference', () => {
   const updates = Array.from({ length: 9 }, (_, n) => `changed|60|package|p${n}`).join('\n');
   const hints = hintsOf(nodes({ 'w-1': `${updates}\nmount|/opt|tmpfs rw` }), nodes({ 'w-2': '' }));

@@ -15,8 +15,10 @@ function ago(seconds: number): string {
 }
 
 /** Only if all healthy nodes agree. With one of them, another content may just be the node's name or address. */
-function differenceOf(item: string, { values }: Inventory, healthy: Inventories): string | undefined {
-  const [own, others] = [values.get(item), [...healthy.values()].map((each) => each.values.get(item))];
+function differenceOf(item: string, inventory: Inventory, healthy: Inventories): string | undefined {
+  const isUnread = [inventory, ...healthy.values()].some(({ whyChainsUnread }) => whyChainsUnread !== undefined);
+  if (isUnread && item.startsWith('firewall chain ')) return undefined;
+  const [own, others] = [inventory.values.get(item), [...healthy.values()].map((each) => each.values.get(item))];
   const [[usual], names] = [others, nameRanges([...healthy.keys()])];
   if (new Set(others).size !== 1 || own === usual || OF_ROLE.test(item)) return undefined;
   const isFile = item.startsWith('file ');
@@ -45,11 +47,15 @@ export function hintsOf(failing: Inventories, healthy: Inventories): readonly st
   const differing = unique
     .filter(({ seconds }) => seconds === undefined)
     .toSorted((a, b) => rankOfItem(a.item) - rankOfItem(b.item));
-  return [...changed.slice(0, MOST_CHANGES), ...differing, ...changed.slice(MOST_CHANGES)]
+  const hints = [...changed.slice(0, MOST_CHANGES), ...differing, ...changed.slice(MOST_CHANGES)]
     .slice(0, MOST_HINTS)
     .map(({ item, difference, seconds }) => {
       const nodes = nameRanges(all.filter((each) => each.item === item).map(({ node }) => node));
       const words = [difference ?? [], seconds === undefined ? [] : `changed ${ago(seconds)}`].flat();
       return `on ${nodes}, the ${item} ${words.join(', and ')}`;
     });
+  const unread = [...failing].flatMap(([node, { whyChainsUnread: why }]) =>
+    why === undefined ? [] : `on ${node}, the packet filter is not checked: ${why}`,
+  );
+  return [...unread, ...hints];
 }

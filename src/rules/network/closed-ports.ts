@@ -82,7 +82,7 @@ function isUdpClosed({ pair, rules, port }: Closed, view: PreflightView): boolea
 function isOverlaySetUp([machine, peer]: Pair, view: PreflightView): boolean {
   const [own, other] = [overlayOf(machine, view), overlayOf(peer, view)];
   if (own === undefined || other === undefined || machine.host.fileHealth?.isYoung === true) return false;
-  const { routes, packetChains } = machine.preflight;
+  const { routes, packetChains, whyChainsUnread } = machine.preflight;
   const packet = {
     hook: 'input',
     iifname: own.link,
@@ -92,6 +92,7 @@ function isOverlaySetUp([machine, peer]: Pair, view: PreflightView): boolean {
     dport: KUBELET_PORT,
   } as const;
   return (
+    whyChainsUnread === undefined &&
     routes.some((route) => route.interface === own.link && isWithinRange(`${other.address}/32`, route.range)) &&
     rejectionsOf(packetChains, packet, true).length === 0
   );

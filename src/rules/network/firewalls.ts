@@ -22,7 +22,8 @@ export const packetsRejected = defineMachineRule({
   title: 'the packet filter rejects the packets of pods',
   why: 'pods cannot reach other nodes and the API, and the cluster still looks healthy',
   fix: 'remove the rules, also from the file that loads them at boot',
-  judgeMachine: ({ node, preflight: { packetChains, firewalls, member } }, { wide: { network }, parts }) => {
+  judgeMachine: ({ node, preflight }, { wide: { network }, parts }) => {
+    const { packetChains, whyChainsUnread, firewalls, member } = preflight;
     const isManaged = ({ name }: PacketChain): boolean =>
       firewalls.some((what) => what.endsWith('.service')) && MANAGED.test(name);
     const chains = packetChains.filter((chain) => member !== undefined || !isManaged(chain));
@@ -35,6 +36,8 @@ export const packetsRejected = defineMachineRule({
     );
     const trusting = member === undefined ? undefined : trustOf(found, firewalls, network.podCIDR);
     const evidence = found.map((each) => `${each.what}: ${rejectionWords(each)}`);
+    if (evidence.length === 0 && whyChainsUnread !== undefined)
+      return [{ what: 'the packet filter', why: whyChainsUnread }];
     return complainOf(evidence, {
       ...(parts.network.owner === 'user' && { severity: 'warning' as const }),
       fix: trusting ?? openingOf(found, [{ saddr: network.podCIDR }, { daddr: network.podCIDR }]),
