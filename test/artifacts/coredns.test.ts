@@ -137,7 +137,7 @@ it('changes the Corefile and the resources, and puts both back if a new pod ends
     `case "$*" in *' rollout status '*) : > ${local.root.at('restarted')}; exit 1 ;; ` +
       `*' get pods '*) [ ! -e ${local.root.at('restarted')} ] || echo 'new false 2'; exit ;; esac\n${real}`,
   );
-  expect(change('nonsense', '2Gi', true)).toMatchObject({
+  expect(await change('nonsense', '2Gi', true)).toMatchObject({
     exitCode: 1,
     output: expect.stringContaining('kubewright restored the old ones'),
   });
