@@ -6,7 +6,8 @@ const FOLDER = join(import.meta.dirname, '../../test/released/recorded');
 
 /** The places of all releases. A place that has changed appears once for each of its states. */
 export function readRecords(): Surface {
-  const texts = readdirSync(FOLDER).map((file) => readFileSync(join(FOLDER, file), 'utf8'));
+  const files = readdirSync(FOLDER).filter((file) => file.endsWith('.jsonl'));
+  const texts = files.map((file) => readFileSync(join(FOLDER, file), 'utf8'));
   const lines = texts.flatMap((text) => text.split('\n')).filter((line) => line !== '');
   return lines.map((line) => JSON.parse(line) as Place);
 }
