@@ -33,7 +33,7 @@ export const SLOW_TESTS: readonly string[] = [
   // Tests that compile or package the whole program.
   'scripts/{bundle,launch}',
   'src/main/{child-environment,cli,what-is-lacking}',
-  'test/tooling/{package,workflows}',
+  'test/tooling/{package,sent-scripts,workflows}',
   'test/types/scope-leaks',
 
   // Tests that need Go or dnf.

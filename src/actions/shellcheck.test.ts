@@ -1,6 +1,4 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -9,23 +7,9 @@ import { compileActions } from './compile.ts';
 import { actionKinds } from './kinds.ts';
 import { actionExamples } from './testing/action-examples.ts';
 import { anyAction } from './testing/any-action.ts';
+import { findingsIn } from './testing/shellcheck.ts';
 
 const TIMEOUT_MS = 180_000;
-const isInstalled = spawnSync('shellcheck', ['--version']).status === 0;
-
-const IGNORED: Readonly<Record<string, string>> = {
-  SC1007: '`name= other=1` sets an empty variable',
-  SC1090: '`shellFile` puts other shell in the place of `. "$NAME"`',
-  SC2034: 'variables that seem unused are read by the functions of the prelude',
-  SC2043: 'a compiled list may have one word',
-  SC2120: 'only some values of an action pass arguments to its functions',
-  SC2174: 'the mode of `mkdir -p -m` is meant for the last folder',
-  SC2194: 'a compiled list is a constant',
-  SC3013: 'dash and bash both have `-nt`',
-};
-
-/** Commands that want the output of another command as several words. */
-const SPLITS_ON_PURPOSE = /SC2046: .* In: .*(set --|crictl stop) \$\(/;
 
 const compiled = (actions: readonly Action[]): string =>
   compileActions(actions.map((action) => ({ role: 'means', action }))).script;
@@ -41,38 +25,7 @@ function scriptOf(kind: ActionKind): string {
   return PRELUDE_VARIABLES + compiled(actions).slice(PRELUDE.length);
 }
 
-interface Comment {
-  readonly file: string;
-  readonly line: number;
-  readonly code: number;
-  readonly message: string;
-}
-
-/** Warnings and errors, each with its line. One process reads all scripts. */
-function findingsIn(scripts: Readonly<Record<string, string>>): readonly string[] {
-  const cwd = mkdtempSync(join(tmpdir(), 'kubewright-shellcheck-'));
-  try {
-    for (const [name, script] of Object.entries(scripts)) writeFileSync(join(cwd, name), script);
-    const flags = [
-      '--norc',
-      '--shell=sh',
-      '--severity=warning',
-      '--format=json',
-      `--exclude=${Object.keys(IGNORED).join(',')}`,
-    ];
-    const { stdout, stderr } = spawnSync('shellcheck', [...flags, ...Object.keys(scripts)], { cwd, encoding: 'utf8' });
-    expect(stderr).toBe('');
-    return (JSON.parse(stdout) as readonly Comment[])
-      .map(
-        ({ file, line, code, message }) => `${file}: SC${code}: ${message} In: ${scripts[file]?.split('\n')[line - 1]}`,
-      )
-      .filter((finding) => !SPLITS_ON_PURPOSE.test(finding));
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
-}
-
-describe.runIf(isInstalled)('shellcheck', { timeout: TIMEOUT_MS }, () => {
+describe('shellcheck', { timeout: TIMEOUT_MS }, () => {
   it('finds nothing in the prelude and in the script of every kind', () => {
     const scripts = Object.fromEntries(actionKinds.map((kind) => [kind, scriptOf(kind)]));
     expect(findingsIn({ prelude: PRELUDE, ...scripts })).toEqual([]);

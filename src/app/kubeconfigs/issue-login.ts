@@ -26,7 +26,7 @@ interface IssuedLogin {
  * Prints the certificate in base64, or why there is none.
  * The request goes through the API, so the audit log shows who has issued which login.
  */
-function issueShell(request: string, seconds: number, server: string): string {
+export function issueScript(request: string, seconds: number, server: string): string {
   const name = `kubewright-login-${randomUUID()}`;
   const spec = {
     request: Buffer.from(request).toString('base64'),
@@ -61,7 +61,7 @@ export async function issueLogin(
   signal: AbortSignal,
 ): Promise<IssuedLogin> {
   const { key, request } = signingRequest(user, groups);
-  const answer = await host.read(issueShell(request, seconds, server), { signal, timeoutMs: TIMEOUT_MS });
+  const answer = await host.read(issueScript(request, seconds, server), { signal, timeoutMs: TIMEOUT_MS });
   const certificate = certificateIn(answer);
   if (certificate?.checkPrivateKey(createPrivateKey(key)) === true)
     return { certificate: certificate.toString(), key, expires: new Date(certificate.validTo) };

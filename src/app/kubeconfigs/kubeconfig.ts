@@ -180,7 +180,7 @@ async function kubeconfigThrough(
   if (host === undefined) throw new AppError('cluster-unreachable', `${node.name} is unreachable`);
   const server = ownServerOf(node);
   const endpoint = cluster.wide.endpoint.host;
-  const answer = await host.read(healthyAdminConf(server, endpoint, shared?.host), { signal, timeoutMs: TIMEOUT_MS });
+  const answer = await host.read(adminConfScript(server, endpoint, shared?.host), { signal, timeoutMs: TIMEOUT_MS });
   if (answer.trim() === '')
     throw new AppError('cluster-unreachable', `the API server of ${node.name} is not ready at ${server}`, {
       retry: 'safe',
@@ -205,7 +205,7 @@ async function kubeconfigThrough(
  * Prints admin.conf if the API server answers at exactly this address.
  * The content is never in an argument or another file.
  */
-function healthyAdminConf(server: string, endpointHost: string, sharedHost: string | undefined): string {
+export function adminConfScript(server: string, endpointHost: string, sharedHost: string | undefined): string {
   const check = (name: string): string =>
     kubectl('--server', server, '--tls-server-name', name, timeFlag('--request-timeout', 5), 'get', '--raw', '/readyz');
   const certified =

@@ -66,8 +66,7 @@ async function tryWorkloads(workloads: readonly string[], ask: Ask): Promise<rea
   return rejections.flat();
 }
 
-/** Returns nothing if the API server accepts the pod, or does not judge it. */
-async function tryPod(pod: TriedPod, ask: Ask): Promise<readonly Rejection[]> {
+export function triedPodScript(manifest: object): string {
   const create = kubectl(
     timeFlag('--request-timeout', 20),
     'create',
@@ -78,8 +77,12 @@ async function tryPod(pod: TriedPod, ask: Ask): Promise<readonly Rejection[]> {
     '--filename',
     '-',
   );
-  const manifest = quote(JSON.stringify(pod.manifest));
-  const lines = linesOf(await ask(`${OWN_API_SERVER}\nprintf '%s' ${manifest} | ${create} 2>&1 || :`));
+  return `${OWN_API_SERVER}\nprintf '%s' ${quote(JSON.stringify(manifest))} | ${create} 2>&1 || :`;
+}
+
+/** Returns nothing if the API server accepts the pod, or does not judge it. */
+async function tryPod(pod: TriedPod, ask: Ask): Promise<readonly Rejection[]> {
+  const lines = linesOf(await ask(triedPodScript(pod.manifest)));
   if (lines.at(-1)?.startsWith('pod/') === true) return [];
   // A rejection may have several lines. Warnings and kubectl's own log come before it.
   const why = lines.filter((line) => !/^(?:Warning: |[EWI]\d{4} )/.test(line)).join(' ');
@@ -121,7 +124,7 @@ const FIELDS = [
 ];
 
 /** Shell for a control plane that lists the pod templates in the namespaces of these workloads. It never fails. */
-function templatesScript(workloads: readonly string[]): string {
+export function templatesScript(workloads: readonly string[]): string {
   const namespaces = new Set(workloads.map((name) => name.split('/')[0] ?? ''));
   const lists = [...namespaces].map((namespace) => {
     const words = ['-n', namespace, 'get', 'deployments,daemonsets', '-o', fieldLines(...FIELDS)];

@@ -30,7 +30,7 @@ trap 'rm -f "$copy"' EXIT
 while read -r sha size form packed digest keep sync; do kw_fetch < /dev/null; done << KW_FILES
 $text
 KW_FILES
-kw_end done
+kw_end 'done'
 `,
   );
 }
