@@ -146,7 +146,7 @@ describe('buildUnits', () => {
     };
     const [ids, others] = [idsWith('1.26.8'), idsWith('1.26.9')];
     const same = ids.filter((id) => others.includes(id)).map((id) => id.replace(/-.*/, ''));
-    expect(same).toEqual(['pause', 'image', 'image', 'host']);
+    expect(same).toEqual(['pause', 'image', 'image', 'image', 'host']);
   });
 
   it('keeps the shared components if a minor version has another toolchain', () => {
