@@ -38,6 +38,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'systems/publishers-stages': { releases: ['1.36.8'] },
   'systems/virtual-machine': { vm: true },
   'upgrade/canary': { releases: ['1.37.3'] },
+  'upgrade/etcd-folder': { releases: ['1.37.3'] },
   'upgrade/next-minor': { releases: ['1.37.3'] },
   'upgrade/rollback': { releases: ['1.37.3'] },
   'upgrade/rollback-one-node': { releases: ['1.37.3'] },

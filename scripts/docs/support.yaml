@@ -255,6 +255,12 @@ Build and change a cluster:
     simulated: [src/app/deploy/choose-runtime.test.ts]
   - what: Another patch release of containerd, or one that you have installed
     simulated: [src/app/deploy/choose-runtime.test.ts]
+  - what: Another patch release of etcd, and a broken image of it
+    long: [upgrade/etcd-patch]
+    simulated: [src/sim/etcd-image.test.ts, src/app/deploy/choose-etcd.test.ts]
+  - what: An upgrade and its rollback with `etcd.dataDir`
+    long: [upgrade/etcd-folder]
+    simulated: [src/sim/etcd-image.test.ts]
   - what: An upgrade with a broken image, kills and power cuts
     long: [upgrade/troubled]
     simulated: [src/sim/upgrade.test.ts]

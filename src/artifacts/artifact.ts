@@ -41,6 +41,9 @@ const componentOf = {
   etcdctl: 'etcd',
   etcdutl: 'etcd',
   'etcd-bridge': 'etcd-bridge',
+  'etcd-patch': 'etcd-patch',
+  'etcdctl-patch': 'etcd-patch',
+  'etcdutl-patch': 'etcd-patch',
   'kube-proxy': 'kubernetes',
   flanneld: 'flannel',
   'cni-flannel': 'flannel-cni-plugin',
@@ -56,7 +59,12 @@ const componentOf = {
 /** A program, one file. */
 export type BinaryName = keyof typeof componentOf;
 /** An OCI archive of all images that a role needs. */
-export type ImageArchiveName = 'images-control-plane' | 'images-node' | 'images-policy' | 'images-etcd-bridge';
+export type ImageArchiveName =
+  | 'images-control-plane'
+  | 'images-node'
+  | 'images-policy'
+  | 'images-etcd-bridge'
+  | 'images-etcd-patch';
 /**
  * Layers of Debian's programs. The images of kube-proxy, flannel and kube-router share the first.
  * kube-proxy and kube-router also need the second, with ipset. The third keeps kube-proxy's nft from crashing.
@@ -121,6 +129,9 @@ export const policyArtifacts: readonly ArtifactName[] = ['images-policy'];
 /** Only for control planes whose etcd is too old for the next minor version of etcd. */
 export const etcdBridgeArtifacts: readonly ArtifactName[] = ['images-etcd-bridge'];
 
+/** Only for control planes with another etcd than kubeadm's. */
+export const etcdPatchArtifacts: readonly ArtifactName[] = ['images-etcd-patch'];
+
 /** Only for control planes that upload their snapshots of etcd. */
 export const uploadArtifacts: readonly ArtifactName[] = ['age'];
 
@@ -137,6 +148,7 @@ export const moreCniArtifacts = Object.keys(moreCniPrograms) as readonly BinaryN
 export const optionalArtifacts: readonly ArtifactName[] = [
   ...policyArtifacts,
   ...etcdBridgeArtifacts,
+  ...etcdPatchArtifacts,
   ...uploadArtifacts,
 ];
 
@@ -144,6 +156,7 @@ export const optionalArtifacts: readonly ArtifactName[] = [
 export const onlyForControlPlanes: readonly ArtifactName[] = [
   ...controlPlaneArtifacts,
   ...etcdBridgeArtifacts,
+  ...etcdPatchArtifacts,
   ...uploadArtifacts,
   ...chartArtifacts,
 ];
@@ -170,6 +183,7 @@ export const allArtifacts: readonly ArtifactName[] = [
   'images-node',
   'images-policy',
   'images-etcd-bridge',
+  'images-etcd-patch',
   'host-packages',
 ];
 
@@ -185,6 +199,7 @@ export function artifactVersion(release: Release, name: ArtifactName): string {
     return `${release.versions[componentOf[name]]}${isStaticContainerd(release, name) ? '+static' : ''}`;
   if (name === 'host-packages') return hostPackagesOf.suite;
   if (imageBases.includes(name)) return imageBaseSuite;
+  if (name === 'images-etcd-patch') return release.versions['etcd-patch'];
   const component =
     name === 'images-policy' ? 'kube-router' : name === 'images-etcd-bridge' ? 'etcd-bridge' : 'kubernetes';
   const ways = {

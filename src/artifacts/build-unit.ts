@@ -89,6 +89,8 @@ export function buildUnits(release: Release): readonly BuildUnit[] {
     archiveUnit('images-policy', release),
     goUnit('go-etcd', modules.etcdBridgeModule(release)),
     archiveUnit('images-etcd-bridge', release),
+    goUnit('go-etcd', modules.etcdPatchModule(release)),
+    archiveUnit('images-etcd-patch', release),
     goUnit('go-age', modules.ageModule(release)),
     goUnit('go-kubernetes', modules.helmModule(release)),
     hostPackagesUnit,

@@ -91,7 +91,7 @@ const agnhost: ImageDefinition = {
  * The images as kubewright 0.1.0 assembled them. Its locks hold clusters to these bytes, so nothing in this file may
  * change. They get only what they need to start, and differ from upstream's in users and entry points.
  */
-export const firstArchiveImages: Readonly<Record<ImageArchiveName, readonly ImageDefinition[]>> = {
+export const firstArchiveImages: Readonly<Partial<Record<ImageArchiveName, readonly ImageDefinition[]>>> = {
   'images-control-plane': [
     pause,
     controlPlane('kube-apiserver'),

@@ -173,6 +173,17 @@ export function etcdBridgeModule({ versions }: Release): GoModule {
   return { requires: one(path, versions['etcd-bridge']), packages: { 'etcd-bridge': path } };
 }
 
+export function etcdPatchModule(release: Release): GoModule {
+  const { requires, packages } = etcdModule({
+    ...release,
+    versions: { ...release.versions, etcd: release.versions['etcd-patch'] },
+  });
+  return {
+    requires,
+    packages: Object.fromEntries(Object.entries(packages).map(([name, path]) => [`${name}-patch`, path])),
+  };
+}
+
 export function corednsModule({ versions }: Release): GoModule {
   const path = 'github.com/coredns/coredns';
   return { requires: one(path, versions.coredns), packages: { coredns: path } };

@@ -117,15 +117,27 @@ const imagesByArchive: Readonly<Record<ImageArchiveName, (release: Release) => r
   'images-control-plane': () => controlPlaneImages,
   'images-node': nodeImages,
   'images-policy': () => [kubeRouter()],
-  // Runs only until kubeadm upgrades etcd, so it needs none of the tools.
+  // Runs only until the next minor version of etcd, so it needs none of the tools.
   'images-etcd-bridge': () => [{ ...etcd, role: 'etcd-bridge', files: { [`${PROGRAMS}/etcd`]: 'etcd-bridge' } }],
+  'images-etcd-patch': () => [
+    {
+      ...etcd,
+      role: 'etcd-patch',
+      files: {
+        [`${PROGRAMS}/etcd`]: 'etcd-patch',
+        [`${PROGRAMS}/etcdctl`]: 'etcdctl-patch',
+        [`${PROGRAMS}/etcdutl`]: 'etcdutl-patch',
+      },
+    },
+  ],
 };
 
 export const archiveNames = Object.keys(imagesByArchive) as readonly ImageArchiveName[];
 
 /** The images of an archive, as source `go` assembles them for this release. */
 export function archiveImages(name: ImageArchiveName, release: Release): readonly ImageDefinition[] {
-  return release.imageSet === 'assembled-1' ? firstArchiveImages[name] : imagesByArchive[name](release);
+  const first = release.imageSet === 'assembled-1' ? firstArchiveImages[name] : undefined;
+  return first ?? imagesByArchive[name](release);
 }
 
 /** The full names of the images in an archive. */

@@ -12,6 +12,7 @@ import { publicSites, sitesHere, type UpstreamSites } from './upstream/sites.ts'
 import { trustHere, type Trust } from './upstream/trust.ts';
 import { publishedEtcd, publishedHelm, publishedKubectl } from './upstream/published-file.ts';
 import { fileUnit, upstreamUnits, type UpstreamPlace } from './upstream/upstream-units.ts';
+import { etcdPatchIn, withEtcdPatch } from '../catalogue/etcd-patches.ts';
 
 /**
  * Sources that fill the cache. `go` builds from Go modules, and `upstream` downloads published files.
@@ -91,7 +92,11 @@ export interface HeldArtifacts {
  * kubewright changes nothing in a cluster. Its patch releases of containerd and runc stay in an upgrade too.
  */
 export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtifacts): Release {
-  const { current, first, second = first } = releasesFrom(maker, release);
+  const {
+    current,
+    first,
+    second = first,
+  } = releasesFrom(maker, withEtcdPatch(release, etcdPatchIn(held?.artifacts ?? [])));
   const telling = maker === 'go' ? 'images-node' : 'images-policy';
   const runtime = runtimeIn(held?.artifacts ?? []);
   if (held?.source !== maker || held.kubernetes !== release.kubernetes) return withRuntime(current, runtime);

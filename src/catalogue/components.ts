@@ -25,6 +25,12 @@ export const components = {
 /** The default before kubewright 0.5.0. An offline workstation may have no other in its cache. */
 export const firstContainerd = '2.3.4';
 
+/**
+ * The etcd of new clusters, for each of its minor versions, unless kubeadm names a later one.
+ * Raise one only after registry.k8s.io has its image.
+ */
+export const etcdPatches: readonly string[] = ['3.5.33', '3.6.16', '3.7.3'];
+
 /** The newest minor version of etcd that kubewright can run, and upgrade to (`needs-etcd-bridge.ts`). */
 export const newestEtcd = '3.7';
 

@@ -1,6 +1,7 @@
 import { clusterScoped } from '../model/cluster-scoped.ts';
+import { compareVersions, minorsBetween } from '../model/kubernetes-version.ts';
 import { constant, text, type ClusterScoped } from '../model/scope.ts';
-import { componentImages, components, componentsToolchain } from './components.ts';
+import { componentImages, components, componentsToolchain, etcdPatches } from './components.ts';
 import type { KubeadmComponent, KubeadmTags, Minor, Release } from './release.ts';
 
 /** `v1.14.2` and `3.6.8-0`: the number after the dash counts builds of an image. */
@@ -22,6 +23,10 @@ export function isTag(tag: unknown): tag is string {
 export const tagOf = (image: ClusterScoped<string>): ClusterScoped<string> =>
   clusterScoped(image.slice(image.lastIndexOf(':') + 1));
 
+/** Upstream's first build of a release. */
+export const etcdImage = (version: string): ClusterScoped<string> =>
+  text`${kubeadmRepositories.etcd}:${clusterScoped(version)}-0`;
+
 /** A patch release of a minor version. `tags` are those that its own kubeadm names, or that were recorded from it. */
 export function releaseOf(
   { minor, goToolchain, agnhost, settings, etcdBridge }: Minor,
@@ -32,6 +37,8 @@ export function releaseOf(
   const own = clusterScoped(`v${kubernetes}`);
   const named = (component: KubeadmComponent) =>
     text`${kubeadmRepositories[component]}:${clusterScoped(tags[component])}`;
+  const etcd = versionOf('etcd');
+  const patch = etcdPatches.find((each) => minorsBetween(etcd, each) === 0 && compareVersions(each, etcd) > 0);
   return {
     kubernetes: clusterScoped(kubernetes),
     minor,
@@ -39,7 +46,8 @@ export function releaseOf(
     componentsToolchain,
     versions: {
       kubernetes,
-      etcd: versionOf('etcd'),
+      etcd,
+      'etcd-patch': patch ?? etcd,
       coredns: versionOf('coredns'),
       pause: versionOf('pause'),
       ...components,
@@ -52,6 +60,7 @@ export function releaseOf(
       'kube-scheduler': text`registry.k8s.io/kube-scheduler:${own}`,
       'kube-proxy': text`registry.k8s.io/kube-proxy:${own}`,
       etcd: named('etcd'),
+      'etcd-patch': patch === undefined ? named('etcd') : etcdImage(patch),
       coredns: named('coredns'),
       pause: named('pause'),
       ...componentImages,

@@ -10,6 +10,8 @@ export type Component =
   | KubeadmComponent
   /** The etcd that members run for a while between two minor versions of etcd. */
   | 'etcd-bridge'
+  /** A patch release that members can run instead of kubeadm's. */
+  | 'etcd-patch'
   | 'containerd'
   | 'runc'
   | 'cni-plugins'
@@ -31,6 +33,7 @@ export type ImageRole =
   | 'kube-proxy'
   | KubeadmComponent
   | 'etcd-bridge'
+  | 'etcd-patch'
   | 'flannel'
   | 'flannel-cni-plugin'
   | 'kube-router'
@@ -86,6 +89,8 @@ export interface Release extends Pick<Minor, 'minor' | 'settings' | 'goToolchain
    * Its locks and bundles keep it.
    */
   readonly hasDynamicContainerd?: boolean;
+  /** Members get `etcd-patch`. They keep kubeadm's image too, because its preflight asks for that. */
+  readonly runsEtcdPatch?: true;
   /** The tags that kubeadm of this release names. */
   readonly tags: KubeadmTags;
 }

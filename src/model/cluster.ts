@@ -157,6 +157,8 @@ export interface ClusterWide {
   readonly kubernetesVersion: ClusterScoped<string>;
   /** Absent if the file names neither. Planners find the versions to install in their release. */
   readonly runtimeVersions?: RuntimeVersions;
+  /** The patch release of etcd that the file names. */
+  readonly etcdVersion?: string;
   /**
    * The name and port of the API in every kubeconfig, cluster-info and kube-proxy. The name belongs to no single node.
    */

@@ -56,3 +56,5 @@ export function isWorthDefragmenting(database: EtcdDatabase): boolean {
 
 /** With this flag, a member that has no data never starts a cluster of its own. etcd ignores it while there is data. */
 export const EXISTING_CLUSTER = '--initial-cluster-state=existing';
+
+export const ETCD_KEY = 'spec.controlPlane.etcd.version';

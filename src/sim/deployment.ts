@@ -31,6 +31,7 @@ import { sha256 } from '../util/sha256.ts';
 import { SimOperator } from './sim-operator.ts';
 import type { SimWorld } from './sim-world.ts';
 import { releaseNamed } from './versions.ts';
+import { runningEtcd } from '../catalogue/etcd-patches.ts';
 
 /** Invented artifacts of a release. Only their names are sent. */
 export function artifactsOf(release: Release): ReadonlyMap<Artifact['name'], Artifact> {
@@ -66,12 +67,12 @@ interface MadeRelease {
 /** Made once for each release, because a sweep makes thousands of plans. */
 const madeReleases = new Map<string, MadeRelease>();
 
-export function madeFor(version: string): MadeRelease {
-  const known = madeReleases.get(version);
+export function madeFor(version: string, etcd = ''): MadeRelease {
+  const known = madeReleases.get(`${version} ${etcd}`);
   if (known !== undefined) return known;
-  const release = releaseNamed(`v${version}`);
+  const release = runningEtcd(releaseNamed(`v${version}`), etcd);
   const made = { release, artifacts: artifactsOf(release) };
-  madeReleases.set(version, made);
+  madeReleases.set(`${version} ${etcd}`, made);
   return made;
 }
 

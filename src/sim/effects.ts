@@ -127,13 +127,13 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     kubeadm(work, INIT_MARK, {
       what: 'init',
       node: action.node,
-      phases: initPhases(work.world, work.machine, readKubeadmDocuments(textOf(action.config, work))),
+      phases: initPhases(work.world, work.machine, readKubeadmDocuments(textOf(action.config, work), action.etcdImage)),
     }),
   'kubeadm-join': (action, work) =>
     kubeadm(work, JOIN_MARK, {
       what: 'join',
       node: action.node,
-      phases: joinPhases(work.world, work.machine, readKubeadmDocuments(textOf(action.config, work))),
+      phases: joinPhases(work.world, work.machine, readKubeadmDocuments(textOf(action.config, work), action.etcdImage)),
     }),
   'kubeadm-manifest': ({ component, config }, work) => {
     const { machine } = work;

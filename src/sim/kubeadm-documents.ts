@@ -19,6 +19,8 @@ export interface KubeadmDocuments {
     readonly ignored?: readonly string[];
     /** The directory of patches. */
     readonly patches?: string | undefined;
+    /** The image in a patch of `MEMBER_PATCHES`. */
+    readonly etcdImage?: string | undefined;
     readonly endpoint: string;
     /** A kubeconfig that replaces `endpoint` and `pins`. */
     readonly discoveryFile?: string | undefined;
@@ -83,14 +85,14 @@ export function parseYamlOnce<T>(text: string): T {
   return parsed.get(text) as T;
 }
 
-export function readKubeadmDocuments(text: string): KubeadmDocuments {
+export function readKubeadmDocuments(text: string, etcdImage?: string): KubeadmDocuments {
   const documents = text.split('---\n').map((each) => ({ text: each, value: parseYamlOnce<OwnDocument>(each) }));
   const isOwn = ({ value }: { readonly value: OwnDocument }): boolean =>
     value.kind === 'InitConfiguration' || value.kind === 'JoinConfiguration';
   const own = documents.find(isOwn)?.value;
   if (own === undefined) throw new Error('the configuration is of no node');
   return {
-    own: { ...ownOf(own), patches: own.patches?.directory },
+    own: { ...ownOf(own), patches: own.patches?.directory, etcdImage },
     shared: Object.fromEntries(
       documents.filter((document) => !isOwn(document)).map(({ text: each, value }) => [value.kind, each]),
     ),

@@ -144,10 +144,13 @@ function patchesOf(machine: SimMachine, component: ControlPlaneComponent): reado
 function writeManifest(
   machine: SimMachine,
   component: ControlPlaneComponent,
-  { command, document }: { readonly command: readonly string[]; readonly document: ClusterDocument },
+  {
+    command,
+    document,
+    image = imageOf(component, document),
+  }: { readonly command: readonly string[]; readonly document: ClusterDocument; readonly image?: string | undefined },
 ): void {
   const name = CONTROL_PLANE_PROGRAMS[component];
-  const image = imageOf(component, document);
   const volumes =
     component === 'apiServer' || component === 'scheduler' ? document[component]?.extraVolumes : undefined;
   machine.write(
@@ -186,7 +189,8 @@ export function writeEtcdManifest(
     { name: 'initial-cluster', value: [...others, `${own.name}=https://${own.advertiseAddress}:2380`].join(',') },
     ...(isExisting ? [{ name: 'initial-cluster-state', value: 'existing' }] : []),
   ];
-  writeManifest(machine, 'etcd', { command: commandOf('etcd', { own, document }, joining), document });
+  const image = own.patches === MEMBER_PATCHES ? own.etcdImage : undefined;
+  writeManifest(machine, 'etcd', { command: commandOf('etcd', { own, document }, joining), document, image });
 }
 
 const patchedTexts = new Map<string, string>();

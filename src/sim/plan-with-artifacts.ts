@@ -7,8 +7,11 @@ import { sourceAtHand, type ArtifactSource } from '../app/releases/artifact-sour
 import { everyRelease } from '../catalogue/catalogue.ts';
 import type { Release } from '../catalogue/release.ts';
 
-/** Artifacts that already exist, for each version. */
-export type MadeFor = (version: string) => {
+/** Artifacts that already exist, for each version and each patch release of etcd. */
+export type MadeFor = (
+  version: string,
+  etcd?: string,
+) => {
   readonly release: Release;
   readonly artifacts: PlannedCluster['artifacts'];
 };
@@ -19,9 +22,9 @@ export function planWithArtifacts(
   madeFor: MadeFor,
   { mode = firstMode(loaded), ...request }: PlanRequest & { readonly mode?: PlanMode },
 ): Promise<PlannedCluster> {
-  const sourceOf = (version: string): ArtifactSource => {
-    const { release, artifacts } = madeFor(version);
-    return sourceAtHand(release, artifacts);
+  const sourceOf = (version: string, etcd?: string): ArtifactSource => {
+    const { release, artifacts } = madeFor(version, etcd);
+    return { ...sourceAtHand(release, artifacts), withEtcd: (other) => sourceOf(version, other) };
   };
   const choose: Between['choose'] = async (minor) => {
     const version = everyRelease.findLast((each) => each.minor === minor)?.kubernetes;

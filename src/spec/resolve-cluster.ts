@@ -149,6 +149,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     ...resolveMachines(spec),
     ...resolveKubeletFilter(spec),
     ...(controlPlane.clusterInfo !== undefined && { clusterInfo: controlPlane.clusterInfo }),
+    ...(controlPlane.etcd.version !== undefined && { etcdVersion: controlPlane.etcd.version }),
     ...(controlPlane.etcd.dataDir !== undefined && { etcdDataDir: clusterScoped(controlPlane.etcd.dataDir) }),
     ...resolveWorkloadKeys(spec.rollout),
     ...(spec.distribution.mode === 'pull' && { pull: resolvePull(spec.distribution) }),

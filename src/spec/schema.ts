@@ -29,6 +29,13 @@ const etcdDataDir = dataDirSchema.describe(
   'folder for the data of etcd on control planes that join. /var/lib/etcd becomes a link to it',
 );
 
+const etcdVersion = z
+  .string()
+  .optional()
+  .describe(
+    "a patch release of the minor version of etcd that Kubernetes needs. Without it: the one that runs, else the one in the lock file or the bundle, else kubewright's default",
+  );
+
 const allowedAddresses = z
   .array(form('allowed-address-invalid', (word) => word === ALL_NODES || isFilterEntry(word)))
   .optional()
@@ -83,7 +90,10 @@ const controlPlane = z.strictObject({
   apiServer: listener.prefault({}).describe('cluster scope: flags of every API server'),
   controllerManager: listener.prefault({}).describe('cluster scope: flags of every controller manager'),
   scheduler: listener.prefault({}).describe('cluster scope: flags of every scheduler'),
-  etcd: component.extend({ dataDir: etcdDataDir }).prefault({}).describe('cluster scope: flags of every etcd member'),
+  etcd: component
+    .extend({ dataDir: etcdDataDir, version: etcdVersion })
+    .prefault({})
+    .describe('cluster scope: flags of every etcd member'),
 });
 
 const kubeProxy = z.strictObject({

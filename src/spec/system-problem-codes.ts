@@ -95,7 +95,7 @@ export const systemProblemCodes = {
   ),
   'runtime-version-invalid': form(
     'is not a patch release of the supported minor version',
-    'kubewright configures and tests one minor version of containerd and of runc',
+    'kubewright configures and tests one minor version of containerd and of runc, and each Kubernetes needs one of etcd',
     `${runtimeMinor('containerd')}.N for containerd and ${runtimeMinor('runc')}.N for runc, without "v"`,
   ),
   'containerd-config-invalid': error(

@@ -14,7 +14,7 @@ const signal = new AbortController().signal;
 
 // The recipe is also the end of the name of a cache entry.
 it.each([
-  ['all artifacts', anyClusterArtifacts],
+  ['all artifacts', anyClusterArtifacts.filter((name) => name !== 'images-etcd-patch')],
   ['only those of a cluster without network policies', clusterArtifacts],
 ])('a lock of source upstream with %s keeps its versions and its recipes', async (_what, names) => {
   const lock = {

@@ -41,3 +41,19 @@ export async function tryEtcdctl(machine: Machine, words: string): Promise<Answe
 /** Damages a member for good. One without any data may get a snapshot from another by itself, even without a quorum. */
 export const GARBLE_ETCD =
   'cd /var/lib/etcd/member; pkill -STOP -x etcd; shred -n1 -s64K snap/db wal/*.wal; pkill -KILL -x etcd';
+
+/** For the JSON lines of a run. When it saves etcd, all images are imported, and this one loses its programs. */
+export function breakEtcdImage(machine: Machine, version: string) {
+  const pause = "$(ctr -n k8s.io images ls -q | grep -m 1 '/pause:')";
+  let broken: Promise<string> | undefined;
+  return {
+    onLine: (line: string): void => {
+      if (/"step\.started".*\/save-etcd/.test(line))
+        broken ??= read(
+          machine,
+          `ctr -n k8s.io images tag --local --force "${pause}" registry.k8s.io/etcd:${version}-0`,
+        );
+    },
+    done: () => broken ?? Promise.reject(new Error('the run has not saved etcd')),
+  };
+}

@@ -15,6 +15,8 @@ interface Beginning {
   readonly versions: readonly [string, ...string[]];
   /** Default: `NODES`. */
   readonly nodes?: readonly string[];
+  /** Changes the machines or the file before the first run. */
+  readonly prepare?: () => Promise<void>;
 }
 
 const NODES = ['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2'];
@@ -29,7 +31,7 @@ export class UpgradedCluster {
   operator: OperatorKubectl;
   readonly #lab: TestLab;
 
-  constructor(lab: TestLab, { versions, nodes }: Beginning) {
+  constructor(lab: TestLab, { versions, nodes, prepare }: Beginning) {
     const directory = KEPT_IN === undefined ? scratchDirectory() : join(KEPT_IN, lab.name);
     const kubeconfig = join(directory, 'kubeconfig');
     this.file = join(directory, 'cluster.yaml');
@@ -51,6 +53,7 @@ export class UpgradedCluster {
       if (isKept) return;
       mkdirSync(directory, { recursive: true });
       await this.write(versions[0], nodes);
+      await prepare?.();
       await mustKubewright(['apply', '-f', this.file, '--yes', '--no-verify', '--source', 'go']);
       await mustKubewright(['kubeconfig', '-f', this.file, '--out', kubeconfig]);
     });

@@ -165,7 +165,10 @@ async function publishImages(
       await publishImage({ ...image, name: names[index] ?? '' }, shelf);
     }
   };
-  await Promise.all(archiveNames.map(publishArchive));
+  // A tag has one image, and that of the bridge lacks etcd's tools.
+  const isHidden = (name: ImageArchiveName): boolean =>
+    name === 'images-etcd-bridge' && release.images['etcd-bridge'] === release.images['etcd-patch'];
+  await Promise.all(archiveNames.filter((name) => !isHidden(name)).map(publishArchive));
 }
 
 async function publishImage({ name, manifest, blobs }: Image, { files, digests, scratch }: Shelf): Promise<void> {

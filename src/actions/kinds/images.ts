@@ -72,7 +72,7 @@ const SLOW_IMPORT_SECONDS = 20;
  */
 function importShell({ archive: name, blob, images, copies = [] }: ImagesAction): string {
   const archive = `${BLOB_DIR}/${blob.sha256}`;
-  const isNeededAtOnce = name === 'images-control-plane';
+  const isNeededAtOnce = name === 'images-control-plane' || name === 'images-etcd-patch';
   const originals = images.flatMap((image) =>
     copies.filter((copy) => copy.name === image.name).map((copy) => originalLabel(copy.digest, image.digest)),
   );

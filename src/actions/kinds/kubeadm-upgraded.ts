@@ -16,7 +16,7 @@ import type { CertificateTerms } from './issue-shell.ts';
 import { RESTART_KUBE_VIP } from './kube-vip.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
-import { MEMBER_PATCHES, MEMBER_PATCHES_SHELL } from './member-patches-shell.ts';
+import { MEMBER_PATCHES, memberPatchesShell } from './member-patches-shell.ts';
 import { mirrorPodsShell } from './mirror-pods-shell.ts';
 import { nodeWorksShell } from './node-works-shell.ts';
 import { issueCertificates, STOP_OLD_CLIENTS } from './renewal-shell.ts';
@@ -202,7 +202,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
   script: (action) => ({
     shell: [
       ...(action.isFirst ? [AWAIT_LEADERS] : []),
-      MEMBER_PATCHES_SHELL,
+      memberPatchesShell(),
       kubeadmConfigShell(action.config),
       keepShell(action.pods),
       proofShell(action),

@@ -26,7 +26,7 @@ import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { DRIFTED_EXIT, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { predictedNode, withHost } from '../predict.ts';
 import { AWAIT_SIGNATURE } from './await-signature-shell.ts';
-import { MEMBER_PATCHES, MEMBER_PATCHES_SHELL } from './member-patches-shell.ts';
+import { joinPatchesShell, MEMBER_PATCHES, memberPatchesShell } from './member-patches-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { repeatJoin } from './repeat-join-shell.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
@@ -66,6 +66,8 @@ export interface KubeadmInitAction {
    * The image that this CoreDNS gets. A backup from the middle of an upgrade has an older one, which new machines lack.
    */
   readonly dnsImage?: string;
+  /** Replaces kubeadm's. */
+  readonly etcdImage?: string;
   readonly config: Content;
   /** The configuration disables kube-proxy. */
   readonly lacksKubeProxy?: true;
@@ -79,6 +81,8 @@ export interface KubeadmJoinAction {
   readonly config: Content;
   /** Imported images that the first pods of a worker need. */
   readonly firstImages?: readonly string[];
+  /** Replaces kubeadm's. The configuration must then name `MEMBER_PATCHES`. */
+  readonly etcdImage?: string;
 }
 
 /**
@@ -154,8 +158,9 @@ function kubeadmScript(
   };
 }
 
-function nextToJoin({ role, firstImages = [] }: KubeadmJoinAction): readonly string[] {
-  if (role === 'control-plane') return [WAKE_KUBELET];
+function nextToJoin({ role, firstImages = [], etcdImage }: KubeadmJoinAction): readonly string[] {
+  if (role === 'control-plane')
+    return [...(etcdImage === undefined ? [] : [joinPatchesShell(etcdImage)]), WAKE_KUBELET];
   // kubeadm makes this directory only on control planes. Without it, the kubelet logs an error every second.
   return [
     command('mkdir', '-p', '-m', '700', MANIFESTS_DIR),
@@ -260,9 +265,9 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
   }),
   probes: () => [...joinProbes, { probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   progress: ({ node }, reading) => progressOf[initState(node, reading)],
-  script: ({ config, keepsDns, dnsImage }) =>
+  script: ({ config, keepsDns, dnsImage, etcdImage }) =>
     kubeadmScript(keepsDns === true ? 'init without DNS' : 'init', config, {
-      meanwhile: [MEMBER_PATCHES_SHELL],
+      meanwhile: [memberPatchesShell(etcdImage)],
       after: [`rm -rf ${MEMBER_PATCHES}`, ...(dnsImage === undefined ? [] : [setDnsImage(dnsImage)])],
     }),
   predict: (action, view) => {

@@ -33,6 +33,10 @@ export function underLock(source: ArtifactSource, lock: ArtifactLockJson, onDiff
   const heed = (differences: readonly string[]): void => void (differences.length > 0 && onDifference(differences));
   return {
     ...source,
+    withEtcd: (version) => {
+      const other = source.withEtcd?.(version);
+      return other && underLock(other, lock, onDifference);
+    },
     countMissing: async (wanted) => {
       const missing = await source.countMissing(wanted);
       const parts = [...wanted].map(([architecture, names]) => ({

@@ -24,6 +24,7 @@ import { clusterUpstream } from './cluster-upstream.ts';
 import { joinParts, lockedArchitectures } from './lock-differences.ts';
 import { hasCharts } from './needed-artifacts.ts';
 import { cniArtifactsOf } from '../../model/cni-programs.ts';
+import { withEtcdPatch } from '../../catalogue/etcd-patches.ts';
 
 export interface BundleChoice {
   readonly directory: string;
@@ -70,7 +71,10 @@ export async function bundleArtifacts(
   );
   const parts = [...folders].map(([architecture, folder]) => ({
     folder,
-    graph: makerGraph(source, usual.release, { ...upstream, architecture }),
+    graph: makerGraph(source, withEtcdPatch(usual.release, loaded?.cluster.wide.etcdVersion), {
+      ...upstream,
+      architecture,
+    }),
   }));
   for (const { graph } of parts) await requireToolsFor(graph, names);
   const indexes: BundleIndex[] = [];

@@ -17,6 +17,7 @@ import { extendedLock, lockDifferences, lockedArchitectures, withAddonPins } fro
 import { cniProgramsFrom, hasCharts, helmFrom } from './needed-artifacts.ts';
 import { everything } from './wanted-artifacts.ts';
 import { AppError } from '../../errors/app-error.ts';
+import { withNamedEtcd } from '../releases/named-etcd.ts';
 
 export interface LockChoice {
   readonly file?: string | undefined;
@@ -50,7 +51,7 @@ export async function lockArtifacts(
   refuseHiddenKeys(found);
   const version = loaded.cluster.wide.kubernetesVersion;
   const held = isUpdate ? undefined : found.lock;
-  const source = await sourceForVersion(version, wish, {
+  const offered = await sourceForVersion(version, wish, {
     signal,
     onProgress,
     onArtifact: artifactNarrator(onProgress),
@@ -59,6 +60,7 @@ export async function lockArtifacts(
     isUpdate,
     named: loaded.cluster.wide.runtimeVersions,
   });
+  const source = withNamedEtcd(offered, loaded.cluster);
   onProgress(`artifacts: ${source.words}`);
   const names = [
     ...new Set([

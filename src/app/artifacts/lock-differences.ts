@@ -4,6 +4,7 @@ import { runtimeIn } from '../../catalogue/runtime-patches.ts';
 import type { ArtifactLockJson, LockedArtifactJson, LockedAddonJson } from '../../contract/artifact-lock.ts';
 import { runtimeComponentOf, type RuntimeVersions } from '../../model/runtime-versions.ts';
 import { compareStrings, canonicalJson } from '../../util/canonical-json.ts';
+import { etcdPatchIn } from '../../catalogue/etcd-patches.ts';
 
 /** The artifacts for one architecture. */
 interface Part<T> {
@@ -59,7 +60,9 @@ export function extendedLock(lock: ArtifactLockJson, now: ArtifactLockJson): Art
   const extended = before.map(({ architecture, artifacts }) => {
     const fresh = partFor(used, architecture)?.artifacts ?? [];
     const added = fresh.filter(({ name }) => isOptional(name) && !artifacts.some((artifact) => artifact.name === name));
-    const moved = fresh.filter(({ name }) => isMoved(name, artifacts, runtimeIn(fresh)));
+    const moved = fresh.filter(
+      ({ name }) => isMoved(name, artifacts, runtimeIn(fresh)) || isOtherEtcd(name, artifacts, fresh),
+    );
     const kept = artifacts.map((locked) => moved.find(({ name }) => name === locked.name) ?? locked);
     return { architecture, artifacts: [...kept, ...added] };
   });
@@ -69,6 +72,10 @@ export function extendedLock(lock: ArtifactLockJson, now: ArtifactLockJson): Art
 
 const partFor = <T>(parts: readonly Part<T>[], wanted: string): Part<T> | undefined =>
   parts.find(({ architecture }) => architecture === wanted);
+
+/** The cluster file and the running members decide about etcd's patch release, and the lock follows. */
+const isOtherEtcd = (name: string, locked: readonly ArtifactAtHand[], now: readonly ArtifactAtHand[]): boolean =>
+  name === 'images-etcd-patch' && etcdPatchIn(locked) !== etcdPatchIn(now);
 
 /** Whether the artifact belongs to containerd or runc, and `wanted` has another release of that than the lock. */
 function isMoved(name: string, locked: readonly LockedArtifactJson[], wanted: RuntimeVersions): boolean {
@@ -88,7 +95,8 @@ export function lockDifferences(lock: ArtifactLockJson, now: AtHand, named: Runt
   const how = { isSameSource: lock.source === now.source, isUpgrade: lock.kubernetes !== now.kubernetes };
   return used.flatMap(({ architecture, artifacts }) => {
     const locked = partFor(before, architecture);
-    const stays = ({ name }: ArtifactAtHand): boolean => !isMoved(name, (locked ?? lock).artifacts, named);
+    const stays = ({ name }: ArtifactAtHand): boolean =>
+      !isMoved(name, (locked ?? lock).artifacts, named) && !isOtherEtcd(name, (locked ?? lock).artifacts, artifacts);
     const lines =
       locked === undefined
         ? firstDifferences(lock, now.source, artifacts.filter(stays), how)

@@ -1,5 +1,6 @@
 import {
   etcdBridgeArtifacts,
+  etcdPatchArtifacts,
   uploadArtifacts,
   chartArtifacts,
   moreCniArtifacts,
@@ -59,7 +60,7 @@ export function neededArtifacts(
   const unwanted = [
     ...groupsOf(wanted.parts.unwanted),
     ...where(false),
-    { names: [...chartArtifacts, ...moreCniArtifacts] },
+    { names: [...chartArtifacts, ...moreCniArtifacts, ...etcdPatchArtifacts] },
   ].flatMap((group) => group.names);
   return names.filter((name) => !unwanted.includes(name));
 }
@@ -74,7 +75,13 @@ export function artifactsForPlan(
     etcdBridge: plansEtcdBridge(input),
     uploads: input.cluster.wide.backup?.upload !== undefined,
   });
-  return [...names, ...(needsHelm(input) ? helmFrom(source) : []), ...cniProgramsFrom(source, input.cluster)];
+  const ofEtcd = input.release.runsEtcdPatch === true ? etcdPatchArtifacts : [];
+  return [
+    ...names,
+    ...ofEtcd,
+    ...(needsHelm(input) ? helmFrom(source) : []),
+    ...cniProgramsFrom(source, input.cluster),
+  ];
 }
 
 /** Helm also removes the charts that have left the file. */

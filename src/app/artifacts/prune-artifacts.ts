@@ -44,7 +44,8 @@ export async function findUnusedArtifacts(
   const ofReleases = graphs.flatMap(({ units, entryId }) => units.flatMap(({ outputs }) => outputs.map(entryId)));
   const entries = await unusedEntries(root, new Set([...ofReleases, ...ofWorkstation, ...(await rootfsInUse(root))]));
   return [
-    ...entries.filter((entry) => !isOtherRuntimePatch(entry)),
+    // Like another containerd, a cluster may run any etcd.
+    ...entries.filter((entry) => !isOtherRuntimePatch(entry) && !entry.id.startsWith('images-etcd-patch-')),
     ...(await unpackedCopies(root)),
     ...(await unfinishedDownloads(root)),
     ...(await unusedPacked(root, await digestsOf(ofReleases.map((id) => entryPath(root, id))))),

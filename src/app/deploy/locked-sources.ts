@@ -13,6 +13,7 @@ import { sourceForVersion, sourceToCheck } from '../releases/source-for-version.
 import type { PlanRequest, PlannedCluster } from './plan-context.ts';
 import type { Sources } from './choose-version.ts';
 import { refuseUnfitRelease } from './refuse-unfit-release.ts';
+import { etcdPatchIn } from '../../catalogue/etcd-patches.ts';
 
 export interface LockedSources extends Sources {
   /** Adds the lock file that pins the artifacts of the plan, if the existing one does not. */
@@ -65,7 +66,8 @@ export async function lockedSources(loaded: LoadedCluster, context: PlanRequest)
       // The lock is for the version in the file. A plan for a version on the way leaves it as it is.
       if (file === undefined || planned.json.stages !== undefined || planned.json.isRepair) return planned;
       const used = source.following?.(runtimeIn([...filesOf(planned.obtained).values()])) ?? source;
-      const now = lockOf(used, planned.obtained);
+      const etcd = etcdPatchIn([...filesOf(planned.obtained).values()]);
+      const now = lockOf((etcd === undefined ? used : used.withEtcd?.(etcd)) ?? used, planned.obtained);
       const lock = withAddonPins(
         file.lock,
         file.lock === undefined ? now : extendedLock(file.lock, now),

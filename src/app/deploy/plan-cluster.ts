@@ -33,6 +33,7 @@ import { refuseWhatCannotBe, unseenMachines } from '../refusals/refuse-plan.ts';
 import { refuseUnallowed } from '../refusals/refuse-unallowed.ts';
 import { refuseOlderRelease, refuseUnknownEtcd } from '../refusals/refuse-versions.ts';
 import type { ArtifactSource } from '../releases/artifact-source.ts';
+import { etcdNotices, followEtcd } from './choose-etcd.ts';
 import { followRuntime, runtimeNotices } from './choose-runtime.ts';
 import { chooseVersion, type Sources, type Stage } from './choose-version.ts';
 import { lockedSources, presumedSource } from './locked-sources.ts';
@@ -65,8 +66,9 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
     const context = { ...given, purpose };
 
     // 1. Look. Without a lock or a bundle, this also decides the versions of containerd and runc.
-    const { sources, look: first } = followRuntime(offered, await firstLook(loaded, offered.last, context));
-    for (const line of runtimeNotices(first.input)) context.onProgress(`notice: ${line}`);
+    const { sources, look: first } = followEtcd(followRuntime(offered, await firstLook(loaded, offered.last, context)));
+    for (const line of [...runtimeNotices(first.input), ...etcdNotices(first.input)])
+      context.onProgress(`notice: ${line}`);
 
     // 2. Repair before all else.
     const stage = await planRepairStage(loaded, sources.last, first, context);

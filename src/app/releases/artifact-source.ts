@@ -34,8 +34,9 @@ import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Pull } from '../../model/cluster.ts';
 import { RUNTIME_COMPONENTS, type RuntimeVersions } from '../../model/runtime-versions.ts';
-import { chooseImages, chooseMaker, makerWords, type ChosenMaker } from './choose-maker.ts';
+import { chooseImages, chooseMaker, hasOnlyKubeadmsEtcd, makerWords, type ChosenMaker } from './choose-maker.ts';
 import type { PackagesWay } from '../../rules/preflight/preflight-input.ts';
+import { etcdPatchIn, runningEtcd } from '../../catalogue/etcd-patches.ts';
 
 /** The value of `--source`. */
 export type SourceWish = { readonly source: MakerName } | { readonly source: 'bundle'; readonly directory: string };
@@ -55,6 +56,10 @@ export interface ArtifactSource {
   readonly named?: RuntimeVersions | undefined;
   /** The same source with these versions instead of the defaults. Absent if a lock or a bundle decides. */
   readonly following?: (running: RuntimeVersions) => ArtifactSource;
+  /** The etcd for a new cluster, and for a new minor version of etcd. Default: kubeadm's. */
+  readonly newEtcd?: string | undefined;
+  /** The same source, whose members get this etcd. Undefined if it cannot provide that. */
+  readonly withEtcd?: (version: string) => ArtifactSource | undefined;
   /** All artifacts that it provides. */
   readonly names: readonly ArtifactName[];
   readonly packages: PackagesWay;
@@ -108,7 +113,7 @@ export async function chooseSource(
   const chosen = context.chosen ?? (await makerFor(release, wish?.source, context));
   return cacheSource(
     await chooseImages(chosen.maker, release, { held: context.lock, isUpdate: context.isUpdate, named: context.named }),
-    chosen,
+    { ...chosen, hasKubeadmsEtcd: await hasKubeadmsEtcd(chosen.maker, release, context.lock) },
     context,
   );
 }
@@ -133,7 +138,11 @@ const COST: Readonly<Record<MakerName, string>> = {
 };
 
 /** The cache. Missing artifacts are built or downloaded. */
-function cacheSource(release: Release, chosen: ChosenMaker, context: SourceContext): ArtifactSource {
+function cacheSource(
+  release: Release,
+  chosen: ChosenMaker & { readonly hasKubeadmsEtcd: boolean },
+  context: SourceContext,
+): ArtifactSource {
   const { signal, onArtifact, upstream, named, lock } = context;
   const { maker } = chosen;
   const graphs = new Map<Architecture, BuildGraph>();
@@ -162,6 +171,8 @@ function cacheSource(release: Release, chosen: ChosenMaker, context: SourceConte
     ...(lock === undefined && {
       following: (running) => cacheSource(withRuntime(release, { ...running, ...named }), chosen, context),
     }),
+    newEtcd: chosen.hasKubeadmsEtcd ? undefined : release.versions['etcd-patch'],
+    withEtcd: (version) => cacheSource(runningEtcd(release, version), chosen, context),
     names: anyClusterArtifacts,
     packages: fromMirror,
     ...(maker === 'upstream' && {
@@ -187,6 +198,12 @@ function cacheSource(release: Release, chosen: ChosenMaker, context: SourceConte
       return inTurn(wanted, obtainFor);
     },
   };
+}
+
+/** Whether the lock, or else the cache, is for clusters with kubeadm's etcd. */
+async function hasKubeadmsEtcd(maker: MakerName, release: Release, lock?: ArtifactLockJson): Promise<boolean> {
+  if (lock === undefined) return hasOnlyKubeadmsEtcd(maker, release);
+  return lock.kubernetes === release.kubernetes && etcdPatchIn(lock.artifacts) === undefined;
 }
 
 async function inTurn<T>(
@@ -218,10 +235,16 @@ async function bundleSource(
   const all = [...deployArtifacts, ...chartArtifacts, ...moreCniArtifacts].filter((name) =>
     parts.every((part) => part.index.artifacts.some((artifact) => artifact.name === name)),
   );
-  return {
+  const newEtcd = all.includes('images-etcd-patch') ? etcdPatchIn(index.artifacts) : undefined;
+  const source: ArtifactSource = {
     words: `the bundle in ${directory} (source ${index.source})`,
     release: releaseFrom(index.source, release, index),
     named,
+    newEtcd,
+    withEtcd: (version) =>
+      version === newEtcd || version === release.versions.etcd
+        ? { ...source, release: runningEtcd(source.release, version) }
+        : undefined,
     names: all,
     packages: { from: all.includes('host-packages') ? hostPackagesOf : 'nowhere' },
     bundle: directory,
@@ -237,6 +260,7 @@ async function bundleSource(
         return readBundle(part.directory, part.index, names, { root: cacheRoot(), signal });
       }),
   };
+  return source;
 }
 
 /** Artifacts for amd64 that already exist, from any source. */

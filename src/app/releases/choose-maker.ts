@@ -1,5 +1,5 @@
 import { usualArchitecture } from '../../artifacts/architecture.ts';
-import { clusterArtifacts } from '../../artifacts/artifact.ts';
+import { clusterArtifacts, etcdPatchArtifacts } from '../../artifacts/artifact.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
 import {
   makerGraph,
@@ -102,6 +102,14 @@ export function makerWords({ maker, why }: ChosenMaker, release: Release, sites?
   );
 }
 
+/** Whether the cache has only the files of an earlier kubewright, with kubeadm's etcd. The workstation may be offline. */
+export async function hasOnlyKubeadmsEtcd(maker: MakerName, release: Release): Promise<boolean> {
+  const current = releaseFrom(maker, release);
+  if ((await releaseInCache(maker, release)) === undefined || (await isInCache(maker, current, undefined)))
+    return false;
+  return !(await isInCache(maker, current, undefined, etcdPatchArtifacts));
+}
+
 /** The source whose artifacts for a cluster are all in the cache, for any architecture. */
 export async function makerInCache(release: Release, root?: string): Promise<MakerName | undefined> {
   for (const maker of makerNames) if ((await releaseInCache(maker, release, root)) !== undefined) return maker;
@@ -114,9 +122,14 @@ async function releaseInCache(maker: MakerName, release: Release, root?: string)
   return undefined;
 }
 
-async function isInCache(maker: MakerName, made: Release, root: string | undefined): Promise<boolean> {
+async function isInCache(
+  maker: MakerName,
+  made: Release,
+  root: string | undefined,
+  names = clusterArtifacts,
+): Promise<boolean> {
   for (const architecture of architectures) {
-    const states = await listGraph(makerGraph(maker, made, { root, architecture }), clusterArtifacts);
+    const states = await listGraph(makerGraph(maker, made, { root, architecture }), names);
     if (states.every(({ state }) => state !== 'absent')) return true;
   }
   return false;

@@ -9,6 +9,7 @@ import { holdAddress } from './phases/hold-address.ts';
 import { installAddons, installBuiltIns, installNetworkAddons } from './phases/install-addons.ts';
 import { join } from './phases/join.ts';
 import { runKubeVip } from './phases/kube-vip.ts';
+import { patchEtcd } from './phases/patch-etcd.ts';
 import { recordAuthors } from './phases/record-authors.ts';
 import { settleDefaults, tryDefaults } from './phases/record-defaults.ts';
 import { announceMoves, rejoin } from './phases/rejoin.ts';
@@ -66,6 +67,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(switchKubeProxy)
     .next(announceMoves)
     .next(upgrade)
+    .next(patchEtcd)
     .next(join)
     .next(rejoin)
     .next(finishNodes)

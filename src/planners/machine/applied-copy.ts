@@ -18,6 +18,7 @@ import { patchFiles } from '../documents/patches.ts';
 import { settingsTree } from '../documents/shared-text.ts';
 import { hostIdOfNode, isControlPlane, traitsOf, type Planning } from '../planning/planning.ts';
 import { fileOfNode } from './file-of-node.ts';
+import { etcdOf } from '../../catalogue/etcd-patches.ts';
 
 /** Each is undefined if the node does not show it. */
 export interface NodeVersions {
@@ -26,7 +27,7 @@ export interface NodeVersions {
 }
 
 /** Those of a control plane after its join or its upgrade. */
-export const newVersions = ({ wide, release }: Planning, etcdImage: string = release.images.etcd): NodeVersions => ({
+export const newVersions = ({ wide, release }: Planning, etcdImage: string = etcdOf(release).image): NodeVersions => ({
   kubernetes: wide.kubernetesVersion,
   etcdTag: etcdTagOf(etcdImage),
 });
@@ -35,7 +36,7 @@ export const newVersions = ({ wide, release }: Planning, etcdImage: string = rel
 export function versionsOn({ board, release }: Planning, context: NodeContext): NodeVersions {
   const imageOf = (name: 'etcd' | 'kube-apiserver'): string => {
     const file = board.read(hostIdOfNode(context), fileKey(manifestPath(name)));
-    if (file?.type === 'later') return release.images[name];
+    if (file?.type === 'later') return name === 'etcd' ? etcdOf(release).image : release.images[name];
     return file?.type === 'file' ? imageIn(file.text ?? board.texts.all()[file.sha256] ?? '') : '';
   };
   return { kubernetes: imageVersion(imageOf('kube-apiserver')) || undefined, etcdTag: etcdTagOf(imageOf('etcd')) };

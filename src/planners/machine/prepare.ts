@@ -232,6 +232,7 @@ export function imageActions(
   const { wide, parts, board, release } = planning;
   const archives = [
     ...(context.node.role === 'control-plane' ? ['images-control-plane'] : []),
+    ...(context.node.role === 'control-plane' && release.runsEtcdPatch === true ? ['images-etcd-patch'] : []),
     'images-node',
     ...archivesOf(parts.addons).map(({ name }) => name),
     ...(needsEtcdBridge(board, context, release) ? ['images-etcd-bridge'] : []),
@@ -239,7 +240,7 @@ export function imageActions(
   const pulled = alwaysPulls(wide) ? podImages(planning) : undefined;
   return archives.map((archive) => {
     const ref = artifactRef(artifactsOf(planning, context), archive);
-    const isOfStaticPods = archive === 'images-control-plane' || archive === 'images-etcd-bridge';
+    const isOfStaticPods = archive === 'images-control-plane' || archive.startsWith('images-etcd-');
     const isInArchive = (name: string): boolean => ref.images.some((image) => image.name === name);
     const pulledByPods = isOfStaticPods ? undefined : pulled?.filter(isInArchive);
     const first = isOfStaticPods ? [] : unpacked.filter(isInArchive);

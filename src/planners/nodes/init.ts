@@ -25,6 +25,8 @@ import {
 } from '../planning/planning.ts';
 import { sharedSecrets } from './shared-secrets.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
+import { etcdOf } from '../../catalogue/etcd-patches.ts';
+import { etcdImageOf } from './join.ts';
 
 const TOKEN_STEP = 'cluster/token';
 /** As long as the token of `kubeadm init`. */
@@ -77,6 +79,7 @@ export function planInit(
         kind: 'kubeadm-init',
         node: node.name,
         config: initContent(planning, context, traits, hosts),
+        ...etcdImageOf(planning),
         ...(planning.wide.kubeProxyMode === 'none' && { lacksKubeProxy: true }),
         ...(planning.restoration !== undefined && { keepsDns: true }),
         ...(planning.restoration !== undefined &&
@@ -96,7 +99,7 @@ export function planInit(
 
 /** Files that kubeadm does not make. */
 function beforeInit({ restoration, release, defaults }: Planning, { node }: NodeContext): readonly Planned<Action>[] {
-  const member = { node: node.name, peerURL: peerURLOf(node.address.openFor(node.name)), image: release.images.etcd };
+  const member = { node: node.name, peerURL: peerURLOf(node.address.openFor(node.name)), image: etcdOf(release).image };
   if (restoration !== undefined) return restoreActions(member, restoration);
   return [
     means({ kind: 'etcd-founded', ...member }),

@@ -27,6 +27,8 @@ import { controlPlanesBut, goal, means, QUORUM_DEADLINE_MS, type Gate, type Draf
 import { discoveryFile, hasPrivateClusterInfo } from './cluster-info.ts';
 import { firstImages } from '../machine/first-images.ts';
 import { fileOfNode } from '../machine/file-of-node.ts';
+import { etcdOf } from '../../catalogue/etcd-patches.ts';
+import { MEMBER_PATCHES } from '../../actions/kinds/member-patches-shell.ts';
 
 const IDENTITY_DEADLINE_MS = 60_000;
 
@@ -68,9 +70,9 @@ export function planJoin(
       actions.push(...peerCertificateToJoin(planning, context));
   }
   if (hasPrivateClusterInfo(planning)) actions.push(goal(fileOfNode(planning, context, discoveryFile(planning))));
-  const config = joinContent(planning, context, traits);
-  const ofWorker = !joinsEtcd && { firstImages: firstImages(planning) };
-  actions.push(goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config, ...ofWorker }));
+  const ofRole = joinsEtcd ? etcdImageOf(planning) : { firstImages: firstImages(planning) };
+  const config = joinContent(planning, context, traits, 'etcdImage' in ofRole);
+  actions.push(goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config, ...ofRole }));
   actions.push(...modeActions(node.role, planning.defaults));
   const join = turns.require({
     id: joinId(context),
@@ -82,6 +84,10 @@ export function planJoin(
   });
   return isPlanned(join) ? { join, proof: turns.addMeans(identityProof(context)) } : { join };
 }
+
+/** For kubeadm, if a new member gets another image than its own. */
+export const etcdImageOf = ({ release }: Planning): { readonly etcdImage?: string } =>
+  release.runsEtcdPatch === true ? { etcdImage: etcdOf(release).image } : {};
 
 const joinId = ({ node }: NodeContext): string => `${node.name}/join`;
 
@@ -110,8 +116,11 @@ export function identityProof(context: NodeContext, name = 'prove'): Draft {
   };
 }
 
-function joinContent(planning: Planning, context: NodeContext, traits: HostTraits): Content {
-  const document = joinConfiguration(context, traits, hasPrivateClusterInfo(planning) ? 'file' : 'token');
+function joinContent(planning: Planning, context: NodeContext, traits: HostTraits, hasEtcdImage: boolean): Content {
+  const document = {
+    ...joinConfiguration(context, traits, hasPrivateClusterInfo(planning) ? 'file' : 'token'),
+    ...(hasEtcdImage && { patches: { directory: MEMBER_PATCHES } }),
+  };
   return withSlots(planning.board.texts, `${nodeRemarks(traits)}${nodeText(document)}`, {
     [TOKEN_MARK]: TOKEN_SLOT,
     [PIN_MARK]: PIN_SLOT,

@@ -13,6 +13,7 @@ import { hasOtherVersion } from '../planning/other-versions.ts';
 import { configuredVersionKey } from '../../facts/node-versions.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
 import { UPGRADE_DIR } from '../../shell/remote-paths.ts';
+import { etcdOf } from '../../catalogue/etcd-patches.ts';
 
 /**
  * Drafts the repair of things that a member has lost since it joined: manifests of its static pods, its Node object, or
@@ -93,12 +94,14 @@ interface Wanted {
 }
 
 function manifestContent(
-  { board, defaults, wide }: Planning,
+  { board, defaults, wide, release }: Planning,
   context: NodeContext,
   { traits, component }: Wanted,
 ): Content {
   const shared =
-    component === 'etcd' ? restoredMember(wide, defaults, undefined) : clusterConfiguration(wide, defaults);
+    component === 'etcd'
+      ? restoredMember(wide, defaults, release.runsEtcdPatch && etcdOf(release).image)
+      : clusterConfiguration(wide, defaults);
   return board.texts.contentOf(
     `${nodeRemarks(traits)}${nodeText(phaseConfiguration(context, traits))}---\n${sharedText(shared)}`,
   );

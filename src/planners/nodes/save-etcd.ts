@@ -38,16 +38,35 @@ export function offerSnapshot(
   controlPlanes: readonly NodeContext[],
   needs: readonly DraftNeed[],
 ): StepHandle {
-  const { board, wide, isRollback } = planning;
-  const chosen = lastHealthy(planning, controlPlanes);
-  if (chosen === undefined)
-    return board.refuse('cluster/save-etcd', undefined, 'no control plane has a healthy etcd member');
-  const { name } = chosen.node;
+  const { wide, isRollback } = planning;
   const start = `before-${wide.kubernetesVersion}-${isRollback ? 'rollback-' : ''}`;
   // A rollback keeps the snapshot from before the upgrade.
-  const others = isRollback ? {} : { keepsOnly: start };
+  return offer(planning, controlPlanes, needs, { id: 'save-etcd', start, ...(!isRollback && { keepsOnly: start }) });
+}
+
+/** The same before another patch release of etcd. The next upgrade of Kubernetes deletes this snapshot too. */
+export function offerPatchSnapshot(
+  planning: Planning,
+  controlPlanes: readonly NodeContext[],
+  needs: readonly DraftNeed[],
+): StepHandle {
+  const start = `before-${planning.wide.etcdVersion}-patch-`;
+  return offer(planning, controlPlanes, needs, { id: 'save-etcd-before-patch', start });
+}
+
+function offer(
+  planning: Planning,
+  controlPlanes: readonly NodeContext[],
+  needs: readonly DraftNeed[],
+  { id, start, ...others }: { readonly id: string; readonly start: string; readonly keepsOnly?: string },
+): StepHandle {
+  const { board } = planning;
+  const chosen = lastHealthy(planning, controlPlanes);
+  if (chosen === undefined)
+    return board.refuse(`cluster/${id}`, undefined, 'no control plane has a healthy etcd member');
+  const { name } = chosen.node;
   return board.offerMeans({
-    id: `${name}/save-etcd`,
+    id: `${name}/${id}`,
     title: `save etcd in ${SNAPSHOT_DIR}`,
     on: { hostId: hostIdOfNode(chosen) },
     needs,

@@ -7,6 +7,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
+import { etcdOf } from '../../catalogue/etcd-patches.ts';
 
 /**
  * The oldest patches from which an upgrade to the next minor version is supported. kubeadm does not check this. Before
@@ -32,8 +33,10 @@ export function hasNewerEtcd(board: DraftBoard, node: string, { minor, versions 
 }
 
 /** The etcd of such a rollback. It runs next to newer members, like that before an upgrade. */
-export const etcdOfRollback = ({ versions }: Release): 'etcd' | 'etcd-bridge' =>
-  isTooOldToLeave(versions.etcd) ? 'etcd-bridge' : 'etcd';
+export function etcdOfRollback(release: Release): ReturnType<typeof etcdOf> {
+  const bridge = { version: release.versions['etcd-bridge'], image: release.images['etcd-bridge'] };
+  return isTooOldToLeave(etcdOf(release).version) ? bridge : etcdOf(release);
+}
 
 /** The member on a control plane, if this release has a later minor version of etcd. */
 export function leavingEtcd(
@@ -49,7 +52,7 @@ export function leavingEtcd(
 /** Whether this control plane needs another etcd than that of the release, before an upgrade or in a rollback. */
 export function needsEtcdBridge(board: DraftBoard, context: NodeContext, release: Release): boolean {
   if (context.node.role !== 'control-plane') return false;
-  if (hasNewerEtcd(board, context.node.name, release)) return etcdOfRollback(release) === 'etcd-bridge';
+  if (hasNewerEtcd(board, context.node.name, release)) return isTooOldToLeave(etcdOf(release).version);
   const version = leavingEtcd(board, context, release)?.version;
   return (
     version !== undefined && minorsBetween(version, release.versions['etcd-bridge']) === 0 && isTooOldToLeave(version)

@@ -14,6 +14,8 @@ export interface Restoration {
   /** Size of the snapshot. */
   readonly sizeBytes: number;
   readonly bumpRevisions: number;
+  /** Of the member that made the snapshot. */
+  readonly etcdVersion?: string;
   /** `namespace/name` of pods that no node runs yet. All others are removed with their nodes. */
   readonly waitingPods: readonly string[];
   /** Labels and taints that others had set, by node. Nodes of the same name get them back. */

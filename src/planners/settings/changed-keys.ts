@@ -9,6 +9,10 @@ import { isControlPlane, joinStateOf, type Planning } from '../planning/planning
 import { below, flagKeys, foundOn, wantedOn, type Settings } from './machine-settings.ts';
 import { formerAddresses } from './plan-serving-certificate.ts';
 import { ADMISSION_CONFIG } from '../../shell/remote-paths.ts';
+import { etcdOf } from '../../catalogue/etcd-patches.ts';
+import { imageIn, imageVersion } from '../../facts/node-versions.ts';
+import { ETCD_KEY } from '../../model/etcd.ts';
+import { manifestOn } from '../planning/needs-etcd-bridge.ts';
 
 /** A key of the cluster file whose value the cluster does not have. */
 export interface ChangedKey {
@@ -47,11 +51,26 @@ export function changedKeys(
       : [],
   );
   const names = differences(foundNames(planning, members), wantedNames(planning.wide));
-  return [...names, ...shared.flatMap(withPodSecurity), ...ofMachines(planning, members)].map((change) => {
+  return [
+    ...names,
+    ...shared.flatMap(withPodSecurity),
+    ...etcdKeys(planning, members),
+    ...ofMachines(planning, members),
+  ].map((change) => {
     const authors = onlyIn(change.from, change.to).flatMap((value) => authorIn(planning, change.key, value) ?? []);
     const applied = authors.toSorted((a, b) => compareStrings(a.at, b.at)).at(-1);
     return applied === undefined ? change : { ...change, applied };
   });
+}
+
+/** Removing the key changes nothing. */
+function etcdKeys({ board, wide, release }: Planning, members: readonly NodeContext[]): readonly ChangedKey[] {
+  if (wide.etcdVersion !== etcdOf(release).version) return [];
+  const found = members
+    .filter(isControlPlane)
+    .map(({ node }) => imageVersion(imageIn(manifestOn(board, node.name, 'etcd'))));
+  const other = found.find((version) => version !== '' && version !== wide.etcdVersion);
+  return other === undefined ? [] : differenceOf(ETCD_KEY, other, wide.etcdVersion);
 }
 
 /** The keys that a new cluster gets. */

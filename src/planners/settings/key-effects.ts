@@ -20,6 +20,7 @@ const EFFECTS: readonly (readonly [RegExp, string])[] = [
   [/^spec\.network\.cniPrograms/, 'installs the missing binaries'],
   [/^spec\.endpoint\.workerPort/, 'changes the ports of the API proxy'],
   [/^spec\.endpoint\.kubeVip/, 'changes the static pod of kube-vip'],
+  [/^spec\.controlPlane\.etcd\.version/, 'restarts one etcd member after another'],
   [/^spec\.controlPlane\.schedulable/, 'counts for new pods'],
   [/^spec\.controlPlane\.clusterInfo/, 'decides who may read the ConfigMap cluster-info'],
   [/^spec\.controlPlane\.(keyType|certificateLifetimeDays)/, 'counts for later joins and renewals'],

@@ -7,6 +7,7 @@ import { isTooOldToLeave, leavingEtcd, needsEtcdBridge } from '../planning/needs
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { commandIn } from '../settings/static-pod-manifest.ts';
 import { changeImage } from './change-image.ts';
+import { etcdOf } from '../../catalogue/etcd-patches.ts';
 
 /**
  * Drafts what one member needs before the next minor version of etcd: a newer patch, and for 3.5 two more flags. If it
@@ -24,7 +25,7 @@ export function bridgeEtcd(planning: Planning, context: NodeContext, turns: Turn
   const obstacle = whyNotTo36(planning, version);
   if (obstacle !== undefined) return turns.refuse(id, hostId, obstacle);
   const text = bridgedManifest(before, version, isBridged ? release.images['etcd-bridge'] : undefined);
-  const title = `run etcd ${version} before ${release.versions.etcd}`;
+  const title = `run etcd ${version} before ${etcdOf(release).version}`;
   return changeImage(planning, context, turns, { id, title, component: 'etcd', text });
 }
 

@@ -11,6 +11,7 @@ import { wantedCommand, withExistingCluster } from '../settings/static-pod-comma
 import { changedManifest, commandIn } from '../settings/static-pod-manifest.ts';
 import { agreementGate } from './agreement-gate.ts';
 import { changeImage } from './change-image.ts';
+import { etcdOf } from '../../catalogue/etcd-patches.ts';
 
 const IMAGE = 'spec.containers.0.image';
 
@@ -20,11 +21,16 @@ const minorPart = (version: string): string => version.split('.', 2).join('.');
 export const etcdImageOn = ({ board }: Pick<Planning, 'board'>, { node }: NodeContext): string =>
   imageIn(manifestOn(board, node.name, 'etcd'));
 
-/** An upgrade never lowers etcd. An adopted cluster may have a later patch than the release. */
+/** A version of Kubernetes on the way to that of the file may need another etcd than the file names. */
+export const isEtcdNamed = ({ wide, release }: Planning): boolean => wide.etcdVersion === etcdOf(release).version;
+
+/** Only the cluster file lowers a member's patch release, and only a rollback its minor version. */
 export function lacksNewEtcd(planning: Planning, context: NodeContext): boolean {
-  const [image, { images, versions }] = [etcdImageOn(planning, context), planning.release];
+  const [image, wanted] = [etcdImageOn(planning, context), etcdOf(planning.release)];
   const now = imageVersion(image);
-  return image !== '' && image !== images.etcd && !(isRelease(now) && compareVersions(now, versions.etcd) > 0);
+  if (image === '' || image === wanted.image) return false;
+  if (!isRelease(now) || compareVersions(now, wanted.version) <= 0) return true;
+  return isEtcdNamed(planning) && minorsBetween(now, wanted.version) === 0;
 }
 
 /** Drafts the release's etcd for one member. kubeadm would copy its data first, and restore that copy after a failure. */
@@ -36,7 +42,7 @@ export function upgradeEtcd(
 ): SomeStep {
   if (!lacksNewEtcd(planning, context)) return undefined;
   const { board, release, defaults } = planning;
-  const [image, version] = [release.images.etcd, release.versions.etcd];
+  const { image, version } = etcdOf(release);
   const before = manifestOn(board, context.node.name, 'etcd');
   // kubeadm's flags for etcd depend on its minor version.
   const found = commandIn(before, 'etcd') ?? [];
@@ -47,7 +53,7 @@ export function upgradeEtcd(
   );
   return changeImage(planning, context, turns, {
     id: `${context.node.name}/upgrade-etcd`,
-    title: `upgrade etcd to ${version}`,
+    title: `${compareVersions(imageVersion(imageIn(before)), version) > 0 ? 'roll back' : 'upgrade'} etcd to ${version}`,
     gates: [agreementGate(planning, controlPlanes)],
     component: 'etcd',
     text: withValue(withFlags, IMAGE, image),
@@ -59,9 +65,9 @@ export function upgradeEtcd(
 export function rollBackEtcd(planning: Planning, controlPlanes: readonly NodeContext[], turns: Turns): void {
   const { board, release } = planning;
   const newer = controlPlanes.filter(({ node }) => hasNewerEtcd(board, node.name, release));
-  const etcd = etcdOfRollback(release);
+  const { image, version } = etcdOfRollback(release);
   const gates: readonly Gate[] = [agreementGate(planning, controlPlanes)];
-  const to = minorPart(release.versions[etcd]);
+  const to = minorPart(version);
   // The cluster version rises only when the last member has the newer one.
   if (newer.length === controlPlanes.length)
     turns.addMeans({
@@ -74,9 +80,9 @@ export function rollBackEtcd(planning: Planning, controlPlanes: readonly NodeCon
   for (const context of newer)
     changeImage(planning, context, turns, {
       id: `${context.node.name}/roll-back-etcd`,
-      title: `roll back etcd to ${release.versions[etcd]}`,
+      title: `roll back etcd to ${version}`,
       gates,
       component: 'etcd',
-      text: withValue(manifestOn(board, context.node.name, 'etcd'), IMAGE, release.images[etcd]),
+      text: withValue(manifestOn(board, context.node.name, 'etcd'), IMAGE, image),
     });
 }

@@ -19,6 +19,7 @@ import { copyActions, newVersions, versionsOn } from '../machine/applied-copy.ts
 import { manifestOn } from '../planning/needs-etcd-bridge.ts';
 import { verbOf } from '../planning/other-versions.ts';
 import { etcdImageOn } from './change-etcd.ts';
+import { etcdOf } from '../../catalogue/etcd-patches.ts';
 
 const upgradeId = ({ node }: NodeContext): string => `${node.name}/upgrade`;
 
@@ -73,7 +74,7 @@ export function refuseUpgrade({ board }: Planning, context: NodeContext, why: st
 
 /** kubeadm leaves etcd alone. */
 const etcdImageOf = (planning: Planning, context: NodeContext): string =>
-  etcdImageOn(planning, context) || planning.release.images.etcd;
+  etcdImageOn(planning, context) || etcdOf(planning.release).image;
 
 function upgradedPods(planning: Planning, context: NodeContext): readonly UpgradedPod[] {
   const { release, defaults } = planning;

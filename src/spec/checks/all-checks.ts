@@ -34,11 +34,12 @@ import { checkMaxPods, checkOverlaps, checkPodRange, checkRanges } from './range
 import { checkSecrets } from './secrets.ts';
 import { checkEtcdDataDir, checkSystem } from './system.ts';
 import { checkUserFiles } from './user-files.ts';
-import { checkVersion } from './version.ts';
+import { checkEtcdVersion, checkVersion } from './version.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
   checkVersion,
+  checkEtcdVersion,
   checkPools,
   checkRoles,
   checkDuplicates,

@@ -68,12 +68,13 @@ async function expectMembers({ controlPlanes }: LivingCluster): Promise<void> {
 /** `members`: the fewest control planes that the cluster has had, before or after the operation. */
 export function expectShortPauses(pauses: Pauses, turn: Turn, { hadOutage }: Ran, members: number): void {
   if (turn.stops === 'everything') return;
+  const { longestPauseSeconds = LONGEST_PAUSE_SECONDS } = turn;
   const canSpareOne = members >= 3 && turn.hasTwoMembers !== true;
   if (turn.stops !== 'API' && members > 1 && (canSpareOne || !hadOutage))
-    expect(pauses.writes, 'the longest pause of writes').toBeLessThanOrEqual(LONGEST_PAUSE_SECONDS);
+    expect(pauses.writes, 'the longest pause of writes').toBeLessThanOrEqual(longestPauseSeconds);
   // Both replicas of the web server or of CoreDNS may be on a node that fails.
   if (turn.stops !== 'pods' && !hadOutage)
-    expect(pauses.web, 'the longest pause of the web server').toBeLessThanOrEqual(LONGEST_PAUSE_SECONDS);
+    expect(pauses.web, 'the longest pause of the web server').toBeLessThanOrEqual(longestPauseSeconds);
 }
 
 /** `pauses`: by node. In an outage, a cache may be cut off from CoreDNS. */

@@ -12,8 +12,8 @@ import * as repairs from './operations/repairs.ts';
 import * as settings from './operations/settings.ts';
 
 const FIRST_NODES = ['cp-1', 'cp-2', 'cp-3', 'w-1'];
-const patchUpgrade = maintenance.upgrade('1.36.8', '3.6.8');
-const minorUpgrade = maintenance.upgrade('1.37.3', '3.7.0', [patchUpgrade]);
+const patchUpgrade = maintenance.upgrade('1.36.8', '3.6.16');
+const minorUpgrade = maintenance.upgrade('1.37.3', '3.7.3', [patchUpgrade]);
 
 export const NODES_AND_VERSIONS: Life = {
   name: 'nodes',
@@ -62,7 +62,7 @@ export const ADOPTION: Life = {
     ...[[adoption.adoptWithEtcdElsewhere], [adoption.finishAdoption]],
     ...[[cache.handOver], [cache.changeDns], [nodes.add('control-plane')]],
     // With four control planes, the upgrade would take a third of the life.
-    [adoption.removeFirst, repairs.repairFiles, { ...patchUpgrade, after: [adoption.removeFirst] }],
+    [adoption.removeFirst, repairs.repairFiles, maintenance.upgrade('1.36.8', '3.6.8', [adoption.removeFirst])],
     ...[[maintenance.rebootWorker], [cache.resetWithCache]],
   ],
 };

@@ -29,6 +29,8 @@ export interface Turn {
   readonly exitCode?: number;
   /** The API or the pods stop by design, so their pauses have no limit. */
   readonly stops?: 'API' | 'pods' | 'everything';
+  /** Replaces the usual limit for the pauses of clients. */
+  readonly longestPauseSeconds?: number;
   /** The lookups on these nodes may have one long pause. */
   readonly reboots?: readonly string[];
   /** For a while, etcd has two members. The loss of one then stops the API. */

@@ -8,7 +8,7 @@ describe('a default cluster of one node', () => {
 
   it('goes to 1.37 and back', async () => {
     await cluster.apply('1.37.3');
-    expect(await cluster.etcds()).toEqual(['3.7.0']);
+    expect(await cluster.etcds()).toEqual(['3.7.3']);
     await cluster.apply('1.36.3', 'downgrade');
     expect([await cluster.etcds(), await cluster.complaints('1.36.3')]).toEqual([['3.6.16'], []]);
   });

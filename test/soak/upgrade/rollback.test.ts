@@ -12,7 +12,7 @@ import { eventsOf } from '../../lab-support/run-events.ts';
 
 const NEWER = '1.37.3';
 const ALLOWED = ['--yes', '--allow', 'downgrade'];
-const forward = upgrade(NEWER, '3.7.0');
+const forward = upgrade(NEWER, '3.7.3');
 const back = upgrade(defaultVersion, release(defaultVersion).versions['etcd-bridge']);
 
 /** The script of that step goes on. */

@@ -14,6 +14,8 @@ import { backupOf } from '../testing/backup-of.ts';
 import { leftBehind } from '../../../sim/testing/left-behind.ts';
 import { pointsOf } from '../../../sim/testing/sweep-points.ts';
 import { holding } from '../../../sim/testing/small-file.ts';
+import type { Restoring } from '../../../app/deploy/restoring.ts';
+import { podVersion } from '../../../sim/versions.ts';
 
 vi.setConfig({ testTimeout: 1_200_000 });
 const SAMPLE = 2;
@@ -106,6 +108,24 @@ describe('a backup on the machines of its cluster', async () => {
     expect(again.planned.plan.steps[0]?.id).toBe('cp-1/set-aside');
     expect(again.outcome?.failed ?? []).toEqual([]);
     expect(await problemsOf(world)).toEqual([]);
+  });
+
+  it.each([
+    ['3.6.18', '3.6.18'],
+    ['3.6.5', '3.6.8'],
+  ])('from etcd %s gives all members %s', async (etcdVersion, wanted) => {
+    const [world, made] = [running(), backupOf(deployed, loaded)];
+    const withVersion = (): Restoring => {
+      const restoring = made();
+      const judge: Restoring['judge'] = async (snapshot) => {
+        const judged = await restoring.judge(snapshot);
+        return { ...judged, restoration: judged.restoration && { ...judged.restoration, etcdVersion } };
+      };
+      return { ...restoring, judge };
+    };
+    await restoreOn(withVersion)(world, loaded);
+    expect(await problemsOf(world)).toEqual([]);
+    expect(names.flatMap((name) => podVersion(world.machine(name), 'etcd') || [])).toEqual([wanted, wanted, wanted]);
   });
 
   it('is the rollback from an upgrade that stopped halfway', async () => {

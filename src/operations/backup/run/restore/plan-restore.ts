@@ -146,6 +146,7 @@ function restorationOf(
     blob: { artifact: SNAPSHOT_FILE, sha256, sizeBytes },
     sizeBytes: snapshotBytes,
     bumpRevisions: LEAST_BUMP + ageSeconds * WRITES_PER_SECOND,
+    etcdVersion: manifest.etcd.version,
     waitingPods: objects.pods.flatMap(({ name, node }) => (node === '' ? [name] : [])),
     nodeSettings: objects.nodeSettings,
     network: objects.network,
