@@ -1,5 +1,8 @@
+import { firstComponents } from '../catalogue/components.ts';
 import { hostPackagesOf } from '../catalogue/host-packages.ts';
+import { keptImages, type KeptVersions } from '../catalogue/kept-components.ts';
 import type { Component, Release } from '../catalogue/release.ts';
+import { runtimeIn } from '../catalogue/runtime-patches.ts';
 
 const moreCniPrograms = {
   'cni-dhcp': 'cni-plugins',
@@ -208,7 +211,28 @@ export function artifactVersion(release: Release, name: ArtifactName): string {
     'assembled-2': '+2',
     'assembled-3': name === 'images-node' ? '+3' : '+2',
   };
-  return `${release.versions[component]}${ways[release.imageSet]}`;
+  return `${release.versions[component]}${ways[release.imageSet]}${name === 'images-node' ? raisedImages(release) : ''}`;
+}
+
+/** Such as `+flannel-0.28.10`. Empty for the first versions, which earlier locks and bundles have. */
+const raisedImages = ({ versions }: Release): string =>
+  keptImages.map((name) => (versions[name] === firstComponents[name] ? '' : `+${name}-${versions[name]}`)).join('');
+
+const PLAIN_VERSION = /^\d{1,3}\.\d{1,3}\.\d{1,3}$/;
+
+/** The versions of kubewright's own choice that the artifacts of a lock or a bundle have. */
+export function keptIn(artifacts: readonly { readonly name: string; readonly version: string }[]): KeptVersions {
+  const versionOf = (wanted: ArtifactName) => artifacts.find(({ name }) => name === wanted)?.version;
+  const ofPrograms = (['cni-bridge', 'crictl', 'age', 'helm'] as const).map(
+    (name) => [componentOf[name], versionOf(name)] as const,
+  );
+  const marks = versionOf('images-node')?.split('+');
+  const ofImages = keptImages.map((name) => {
+    const raised = marks?.find((mark) => mark.startsWith(`${name}-`))?.slice(name.length + 1);
+    return [name, marks && (raised ?? firstComponents[name])] as const;
+  });
+  const valid = [...ofPrograms, ...ofImages].filter(([, version = '']) => PLAIN_VERSION.test(version));
+  return { ...Object.fromEntries(valid), ...runtimeIn(artifacts) };
 }
 
 /** Upstream publishes two builds of each version. */

@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { release } from '../catalogue/catalogue.ts';
+import { firstComponents } from '../catalogue/components.ts';
+import { withKept } from '../catalogue/kept-components.ts';
 import { allArtifacts, isBinaryName } from './artifact.ts';
 import { buildGraph } from './build-graph.ts';
 import { buildUnits } from './build-unit.ts';
@@ -40,7 +42,7 @@ describe('wrapperModule', () => {
 
   it('keeps requirements of other modules to themselves, and adds replacements of ours', () => {
     expect(
-      wrapperModule(flannelModule(known), {
+      wrapperModule(flannelModule(withKept(known, firstComponents)), {
         Go: '1.25.0',
         Require: [{ Path: 'example.test/dep', Version: 'v1.2.3' }],
         Replace: null,

@@ -1,3 +1,4 @@
+import { firstComponents } from '../catalogue/components.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { BinaryName } from './artifact.ts';
 import { readAsset } from './read-asset.ts';
@@ -35,7 +36,7 @@ export interface GoModule {
 const CNI_PLUGINS = 'github.com/containernetworking/plugins';
 const CNI_VERSION_VARIABLE = `${CNI_PLUGINS}/pkg/utils/buildversion.BuildVersion`;
 const CONTAINERD = 'github.com/containerd/containerd/v2';
-const TENCENT = 'github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud/common';
+const TENCENT = 'github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud';
 
 function one(path: string, version: string): readonly [ModuleVersion] {
   return [{ path, version: `v${version}` }];
@@ -199,12 +200,19 @@ export function metricsServerModule({ versions }: Release): GoModule {
   };
 }
 
-/** Replaces the version of the cloud SDK that flannel 0.28 pins, because it is no longer available. */
+/**
+ * Replaces the versions of a cloud's SDK that flannel pins, because they are not available. The backend vxlan does not
+ * use that SDK. The first release has the same `vpc` by itself.
+ */
 export function flannelModule({ versions }: Release): GoModule {
   const path = 'github.com/flannel-io/flannel';
+  const sdk = (name: string, version: string) => ({ [`${TENCENT}/${name}`]: { path: `${TENCENT}/${name}`, version } });
   return {
     requires: one(path, versions.flannel),
-    replaces: { [TENCENT]: { path: TENCENT, version: 'v1.3.90' } },
+    replaces: {
+      ...sdk('common', 'v1.3.90'),
+      ...(versions.flannel !== firstComponents.flannel && sdk('vpc', 'v1.3.75')),
+    },
     packages: { flanneld: path },
     cgo: true,
     tags: ['netgo', 'osusergo'],

@@ -52,6 +52,6 @@ it.each([
 ])('kube-proxy has ipset, unless a lock keeps earlier images: %s', (locked, version, tools) => {
   const artifacts = locked === undefined ? [] : [{ name: 'images-node', version: locked }];
   const made = releaseFrom('go', findRelease('1.36.3')!, { source: 'go', kubernetes: '1.36.3', artifacts });
-  expect(artifactVersion(made, 'images-node')).toBe(version);
+  expect(artifactVersion(made, 'images-node').replace(/\+flannel-.*/, '')).toBe(version);
   expect(archiveImages('images-node', made).find(({ role }) => role === 'kube-proxy')?.tools).toBe(tools);
 });

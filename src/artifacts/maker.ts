@@ -1,14 +1,21 @@
-import { firstContainerd, firstUpstreamPolicy, upstreamImages, upstreamPolicy } from '../catalogue/components.ts';
+import {
+  firstComponents,
+  firstUpstreamPolicy,
+  recentComponents,
+  upstreamImages,
+  upstreamPolicy,
+} from '../catalogue/components.ts';
+import { withKept } from '../catalogue/kept-components.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
-import { runtimeIn, withRuntime } from '../catalogue/runtime-patches.ts';
 import type { PollClock } from '../util/poll.ts';
 import { usualArchitecture, workstationPlatform } from './architecture.ts';
-import { anyClusterArtifacts, artifactVersion, type ArtifactName } from './artifact.ts';
+import { anyClusterArtifacts, artifactVersion, keptIn, type ArtifactName } from './artifact.ts';
 import { buildGraph, type BuildGraph } from './build-graph.ts';
 import { buildUnits, hostPackagesUnit } from './build-unit.ts';
 import { cacheRoot } from './cache.ts';
-import { publicSites, sitesHere, type UpstreamSites } from './upstream/sites.ts';
+import { forMirror } from './upstream/for-mirror.ts';
+import { mirrorSites, publicSites, sitesHere, type UpstreamSites } from './upstream/sites.ts';
 import { trustHere, type Trust } from './upstream/trust.ts';
 import { publishedEtcd, publishedHelm, publishedKubectl } from './upstream/published-file.ts';
 import { fileUnit, upstreamUnits, type UpstreamPlace } from './upstream/upstream-units.ts';
@@ -89,7 +96,7 @@ export interface HeldArtifacts {
 /**
  * The release with the images of this source. The name of an image shows what is inside. If `held` lists the images or
  * the containerd of an earlier kubewright for this version of Kubernetes, the release keeps them, so that an update of
- * kubewright changes nothing in a cluster. Its patch releases of containerd and runc stay in an upgrade too.
+ * kubewright changes nothing in a cluster. Its versions of containerd, flannel and the like stay in an upgrade too.
  */
 export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtifacts): Release {
   const {
@@ -98,12 +105,12 @@ export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtif
     second = first,
   } = releasesFrom(maker, withEtcdPatch(release, etcdPatchIn(held?.artifacts ?? [])));
   const telling = maker === 'go' ? 'images-node' : 'images-policy';
-  const runtime = runtimeIn(held?.artifacts ?? []);
-  if (held?.source !== maker || held.kubernetes !== release.kubernetes) return withRuntime(current, runtime);
+  const kept = keptIn(held?.artifacts ?? []);
+  if (held?.source !== maker || held.kubernetes !== release.kubernetes) return withKept(current, kept);
   const keeps = (wanted: ArtifactName, made = first): boolean =>
     held.artifacts.some(({ name, version }) => name === wanted && version === artifactVersion(made, wanted));
   // The lock of a cluster without network policies tells nothing about the images, but has containerd.
-  const images = withRuntime([first, second].find((made) => keeps(telling, made)) ?? current, runtime);
+  const images = withKept([first, second].find((made) => keeps(telling, made)) ?? current, kept);
   return maker === 'go' ? images : { ...images, hasDynamicContainerd: keeps('containerd') };
 }
 
@@ -114,11 +121,19 @@ export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtif
 export function releasesFrom(
   maker: MakerName,
   release: Release,
-): Readonly<{ current: Release; previous: Release; second?: Release; first: Release }> {
-  const earlier = (made: Release): Release => withRuntime(made, { containerd: firstContainerd });
+): Readonly<{
+  current: Release;
+  mirrored?: Release;
+  recent: Release;
+  previous: Release;
+  second?: Release;
+  first: Release;
+}> {
+  const earlier = (made: Release): Release => withKept(made, firstComponents);
   if (maker === 'go')
     return {
       current: release,
+      recent: withKept(release, recentComponents),
       previous: earlier(release),
       second: { ...earlier(release), imageSet: 'assembled-2' },
       first: { ...earlier(release), imageSet: 'assembled-1' },
@@ -131,6 +146,8 @@ export function releasesFrom(
   });
   return {
     current: published(upstreamPolicy),
+    mirrored: forMirror(published(upstreamPolicy), mirrorSites('')),
+    recent: withKept(published(upstreamPolicy), recentComponents),
     previous: earlier(published(upstreamPolicy)),
     first: { ...earlier(published(firstUpstreamPolicy)), hasDynamicContainerd: true },
   };

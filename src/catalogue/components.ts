@@ -1,4 +1,4 @@
-import { constant } from '../model/scope.ts';
+import { constant, text } from '../model/scope.ts';
 
 /** The Go toolchain that builds the components below. Each minor version of Kubernetes names its own. */
 export const componentsToolchain = '1.26.8';
@@ -22,8 +22,29 @@ export const components = {
   'metrics-server': '0.9.0',
 } as const;
 
-/** The default before kubewright 0.5.0. An offline workstation may have no other in its cache. */
-export const firstContainerd = '2.3.4';
+/**
+ * The defaults of kubewright 0.1.0 to 0.4.0, for the components whose versions locks and bundles keep.
+ * Never change them: a lock that names no other version of an image means the one here.
+ */
+export const firstComponents = {
+  containerd: '2.3.4',
+  runc: '1.4.3',
+  'cni-plugins': '1.9.1',
+  crictl: '1.36.0',
+  age: '1.3.1',
+  helm: '4.2.4',
+  flannel: '0.28.4',
+  'metrics-server': '0.9.0',
+} as const;
+
+/** The defaults of kubewright 0.5.0. An offline workstation may have no others in its cache. */
+export const recentComponents = { ...firstComponents, containerd: '2.3.6' } as const;
+
+/** Their tags are the versions with a leading `v`. */
+export const keptRepositories = {
+  flannel: constant('ghcr.io/flannel-io/flannel'),
+  'metrics-server': constant('registry.k8s.io/metrics-server/metrics-server'),
+} as const;
 
 /**
  * The etcd of new clusters, for each of its minor versions, unless kubeadm names a later one.
@@ -36,14 +57,14 @@ export const newestEtcd = '3.7';
 
 export const componentImages = {
   'etcd-bridge': constant('registry.k8s.io/etcd:3.6.16-0'),
-  flannel: constant('ghcr.io/flannel-io/flannel:v0.28.4'),
+  flannel: text`${keptRepositories.flannel}:v${constant(components.flannel)}`,
   // kubewright's own name. Upstream's image is ghcr.io/flannel-io/flannel-cni-plugin:v1.9.1-flannel1, whose code is not
   // available as a Go module. This image has the plugin from its former home, containernetworking/plugins 0.9.1, and
   // its name says so.
   'flannel-cni-plugin': constant('kubewright.dev/flannel-cni-plugin:v0.9.1'),
   // Upstream's program also has a router and a service proxy. This image has only its network policy controller.
   'kube-router': constant('kubewright.dev/kube-router-netpol:v2.1.0'),
-  'metrics-server': constant('registry.k8s.io/metrics-server/metrics-server:v0.9.0'),
+  'metrics-server': text`${keptRepositories['metrics-server']}:v${constant(components['metrics-server'])}`,
 } as const;
 
 export const upstreamImages = {

@@ -218,3 +218,5 @@ export function publishedDigest(name: PublishedName, version: string, architectu
   const versions: Readonly<Record<string, string>> = digests[name];
   return versions[version]?.split(' ')[ARCHITECTURES.indexOf(architecture)];
 }
+
+export const versionsWithDigests = (name: PublishedName): readonly string[] => Object.keys(digests[name]);

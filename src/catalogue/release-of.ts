@@ -27,6 +27,10 @@ export const tagOf = (image: ClusterScoped<string>): ClusterScoped<string> =>
 export const etcdImage = (version: string): ClusterScoped<string> =>
   text`${kubeadmRepositories.etcd}:${clusterScoped(version)}-0`;
 
+/** The name of an image whose tag is its version with a leading `v`. */
+export const taggedWith = (repository: ClusterScoped<string>, version: string): ClusterScoped<string> =>
+  text`${repository}:v${clusterScoped(version)}`;
+
 /** A patch release of a minor version. `tags` are those that its own kubeadm names, or that were recorded from it. */
 export function releaseOf(
   { minor, goToolchain, agnhost, settings, etcdBridge }: Minor,

@@ -1,4 +1,5 @@
 import { CONVERTED_ENTRIES, OWN_CONFIG_MAP, STATE_ENTRY, keptKey } from '../facts/adoption/adoption-state.ts';
+import type { WorkloadJson } from '../facts/probes/workload-json.ts';
 import { nameOfObject } from '../facts/addon-objects.ts';
 import { foreignObjects } from '../model/foreign.ts';
 import { parseAllDocuments } from 'yaml';
@@ -29,6 +30,12 @@ export function appliedObjects(cluster: SimCluster, text: string): void {
     ...cluster.objects,
     ...Object.fromEntries(objects.map((object) => [nameOfObject(object), object])),
   };
+  for (const object of objects) {
+    const name = `${object.metadata.namespace}/${object.kind}/${object.metadata.name}`;
+    const [workload, { spec }] = [cluster.workloads[name], object as Partial<WorkloadJson>];
+    const images = spec?.template?.spec?.containers?.flatMap(({ image }) => image ?? []);
+    if (workload && images) cluster.workloads = { ...cluster.workloads, [name]: { ...workload, images } };
+  }
   const maps = objects.filter(({ kind }) => kind === 'ConfigMap');
   // A server-side apply keeps the entries that were patched, because they have another manager.
   const kept = Object.entries(cluster.configMaps[OWN_CONFIG_MAP] ?? {}).filter(

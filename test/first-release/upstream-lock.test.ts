@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { chooseSource } from '../../src/app/releases/artifact-source.ts';
 import { lockDifferences } from '../../src/app/artifacts/lock-differences.ts';
 import { anyClusterArtifacts, clusterArtifacts } from '../../src/artifacts/artifact.ts';
+import { mirrorSites } from '../../src/artifacts/upstream/sites.ts';
 import { release } from '../../src/catalogue/catalogue.ts';
 import { artifactLockSchema } from '../../src/contract/artifact-lock.ts';
 
@@ -27,10 +28,11 @@ it.each([
 });
 
 it.each([
-  ['a new cluster', '1.36.3', undefined],
+  ['a new cluster with a mirror', '1.36.3', undefined],
   ['an upgrade, which that lock does not stop,', '1.37.2', recorded],
 ] as const)('%s gets the static containerd, which needs no glibc', async (_what, kubernetes, lock) => {
-  const source = await chooseSource(release(kubernetes), { source: 'upstream' }, { signal, lock });
+  const upstream = { sites: mirrorSites('https://mirror.test') };
+  const source = await chooseSource(release(kubernetes), { source: 'upstream' }, { signal, lock, upstream });
   const [version, digest] = lock === undefined ? ['2.3.6', /^b188111644bf/] : ['2.3.4', /^ad21f456a69b/];
   expect(source.publishedAt?.(undefined)('arm64').get('containerd')).toMatchObject({
     url: expect.stringContaining(`/containerd-static-${version}-linux-arm64.tar.gz`) as string,

@@ -4,7 +4,7 @@ import { cacheRoot } from '../../artifacts/cache.ts';
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
 import { listGraph, verifyGraph, type ArtifactState } from '../../artifacts/inspect-artifacts.ts';
 import { packAhead } from '../../artifacts/packed-artifacts.ts';
-import { makerGraph, type MakerName, type UpstreamOptions } from '../../artifacts/maker.ts';
+import { makerGraph, type MakerName } from '../../artifacts/maker.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import { defaultVersion, knownVersions } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
@@ -154,8 +154,7 @@ export async function settleMaker(
     isUpdate,
     named,
     upstream,
-  }: Pick<ArtifactChoice, 'kubernetes' | 'source'> &
-    Omit<ImagesChoice, 'root'> & { readonly upstream?: UpstreamOptions | undefined },
+  }: Pick<ArtifactChoice, 'kubernetes' | 'source'> & Omit<ImagesChoice, 'root'>,
   { signal, onProgress }: ArtifactContext,
 ): Promise<SettledMaker> {
   const choose = async (release: Release): Promise<ChosenMaker> =>
@@ -170,7 +169,7 @@ export async function settleMaker(
   });
   const { release, chosen = await choose(release) } = settled;
   const { maker } = chosen;
-  const made = await chooseImages(maker, release, { held, isUpdate, named });
+  const made = await chooseImages(maker, release, { held, isUpdate, named, upstream });
   onProgress(`artifacts: ${makerWords(chosen, made, upstream?.sites)}`);
   return { maker, graph: makerGraph(maker, made) };
 }

@@ -1,4 +1,5 @@
 import { components } from '../../catalogue/components.ts';
+import { keptInImages } from '../../catalogue/kept-components.ts';
 import { isNewerPatch, isRuntimePatch } from '../../catalogue/runtime-patches.ts';
 import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
@@ -25,7 +26,7 @@ const isOwn = ({ files }: HostFacts, program: string): boolean =>
 
 /**
  * Replaces the defaults with the oldest containerd and runc that kubewright has installed on a control plane.
- * Nodes with newer ones keep them. No worker decides what other nodes get.
+ * Nodes with newer ones keep them. No worker decides what other nodes get. Workloads such as flannel keep their images.
  */
 export function followRuntime(sources: Sources, look: Look): { readonly sources: Sources; readonly look: Look } {
   const controlPlanes = seenNodes(look.input).filter(({ role }) => role === 'control-plane');
@@ -36,7 +37,10 @@ export function followRuntime(sources: Sources, look: Look): { readonly sources:
       .toSorted(compareVersions)
       .at(0),
   );
-  const follow = (source: ArtifactSource): ArtifactSource => source.following?.(running) ?? source;
+  const { cluster } = look.input.snapshot;
+  const workloads = cluster.state === 'known' ? Object.values(cluster.value.workloads) : [];
+  const kept = { ...keptInImages(workloads.flatMap(({ images = [] }) => images)), ...running };
+  const follow = (source: ArtifactSource): ArtifactSource => source.following?.(kept) ?? source;
   const [last, { between }] = [follow(sources.last), sources];
   const onTheWay = between && {
     between: { ...between, sourceOf: (version: string) => between.sourceOf(version).then(follow) },

@@ -1,4 +1,4 @@
-import { runtimeIn } from '../../catalogue/runtime-patches.ts';
+import { keptIn } from '../../artifacts/artifact.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { lockOf, readLock, refuseDifferences, underLock } from '../artifacts/artifact-lock.ts';
 import { clusterUpstream } from '../artifacts/cluster-upstream.ts';
@@ -65,7 +65,7 @@ export async function lockedSources(loaded: LoadedCluster, context: PlanRequest)
     withNewLock: (planned) => {
       // The lock is for the version in the file. A plan for a version on the way leaves it as it is.
       if (file === undefined || planned.json.stages !== undefined || planned.json.isRepair) return planned;
-      const used = source.following?.(runtimeIn([...filesOf(planned.obtained).values()])) ?? source;
+      const used = source.following?.(keptIn([...filesOf(planned.obtained).values()])) ?? source;
       const etcd = etcdPatchIn([...filesOf(planned.obtained).values()]);
       const now = lockOf((etcd === undefined ? used : used.withEtcd?.(etcd)) ?? used, planned.obtained);
       const lock = withAddonPins(

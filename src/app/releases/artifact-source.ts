@@ -28,6 +28,7 @@ import { cacheRoot } from '../../artifacts/cache.ts';
 import { readBundle } from '../../artifacts/read-bundle.ts';
 import { architectures, type Architecture, type ByArchitecture } from '../../catalogue/architectures.ts';
 import { hostPackagesOf } from '../../catalogue/host-packages.ts';
+import { withKept, type KeptVersions } from '../../catalogue/kept-components.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { runtimeIn, withRuntime } from '../../catalogue/runtime-patches.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
@@ -55,7 +56,7 @@ export interface ArtifactSource {
   /** The versions of containerd and runc that the cluster file names. A lock follows them. */
   readonly named?: RuntimeVersions | undefined;
   /** The same source with these versions instead of the defaults. Absent if a lock or a bundle decides. */
-  readonly following?: (running: RuntimeVersions) => ArtifactSource;
+  readonly following?: (running: KeptVersions) => ArtifactSource;
   /** The etcd for a new cluster, and for a new minor version of etcd. Default: kubeadm's. */
   readonly newEtcd?: string | undefined;
   /** The same source, whose members get this etcd. Undefined if it cannot provide that. */
@@ -111,8 +112,9 @@ export async function chooseSource(
 ): Promise<ArtifactSource> {
   if (wish?.source === 'bundle') return bundleSource(release, wish.directory, context);
   const chosen = context.chosen ?? (await makerFor(release, wish?.source, context));
+  const { lock: held, isUpdate, named, upstream } = context;
   return cacheSource(
-    await chooseImages(chosen.maker, release, { held: context.lock, isUpdate: context.isUpdate, named: context.named }),
+    await chooseImages(chosen.maker, release, { held, isUpdate, named, upstream }),
     { ...chosen, hasKubeadmsEtcd: await hasKubeadmsEtcd(chosen.maker, release, context.lock) },
     context,
   );
@@ -169,7 +171,7 @@ function cacheSource(
     release,
     named,
     ...(lock === undefined && {
-      following: (running) => cacheSource(withRuntime(release, { ...running, ...named }), chosen, context),
+      following: (running) => cacheSource(withRuntime(withKept(release, running), named), chosen, context),
     }),
     newEtcd: chosen.hasKubeadmsEtcd ? undefined : release.versions['etcd-patch'],
     withEtcd: (version) => cacheSource(runningEtcd(release, version), chosen, context),

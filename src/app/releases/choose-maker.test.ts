@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { artifactFileName, clusterArtifacts } from '../../artifacts/artifact.ts';
 import { makerGraph, releasesFrom, type MakerName } from '../../artifacts/maker.ts';
 import { release } from '../../catalogue/catalogue.ts';
+import { firstComponents } from '../../catalogue/components.ts';
 import { chooseImages, chooseMaker } from './choose-maker.ts';
 
 const known = release('1.36.3');
@@ -99,7 +100,7 @@ it.each(['go', 'upstream'] as const)(
     await fill(maker, clusterArtifacts, 'previous');
     expect(await chooseImages(maker, known, { root })).toMatchObject({
       imageSet: current.imageSet,
-      versions: { ...current.versions, containerd: '2.3.4' },
+      versions: { ...current.versions, ...firstComponents },
     });
     await fill(maker);
     expect(await chooseImages(maker, known, { root })).toEqual(current);

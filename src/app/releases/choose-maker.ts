@@ -11,6 +11,7 @@ import {
   type MakerOptions,
   type UpstreamOptions,
 } from '../../artifacts/maker.ts';
+import { forMirror } from '../../artifacts/upstream/for-mirror.ts';
 import { upstreamProblem } from '../../artifacts/upstream/reachability.ts';
 import { mirrorHere, sitesHere, type UpstreamSites } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
@@ -62,7 +63,7 @@ async function cachedWords(maker: MakerName, release: Release, root: string | un
   return isCurrent ? 'all its files are in the cache' : 'the cache has all its files from an earlier kubewright';
 }
 
-export interface ImagesChoice extends Pick<MakerOptions, 'root'> {
+export interface ImagesChoice extends Pick<MakerChoice, 'root' | 'upstream'> {
   /** The lock of the cluster, if it has one. */
   readonly held?: HeldArtifacts | undefined;
   /** Whether the user has asked for today's files. */
@@ -78,10 +79,16 @@ export interface ImagesChoice extends Pick<MakerOptions, 'root'> {
 export async function chooseImages(
   maker: MakerName,
   release: Release,
-  { held, isUpdate, named, root }: ImagesChoice,
+  { held, isUpdate, named, root, upstream = {} }: ImagesChoice,
 ): Promise<Release> {
   const cached = held === undefined && isUpdate !== true ? await releaseInCache(maker, release, root) : undefined;
-  return withRuntime(cached ?? releaseFrom(maker, release, held), named);
+  return withRuntime(cached ?? releaseFrom(maker, defaultsAt(maker, release, upstream), held), named);
+}
+
+function defaultsAt(maker: MakerName, release: Release, { sites, trust }: UpstreamOptions): Release {
+  if (maker === 'go') return release;
+  const here = sites ?? sitesHere();
+  return forMirror(release, here, (trust ?? trustHere(here)).digests);
 }
 
 const OLD_POLICY = `. The cluster keeps kube-router ${firstUpstreamPolicy.version} until the next upgrade. To get ${upstreamPolicy.version} now, run kubewright artifacts lock --update --source upstream: the next apply then also restarts containerd on all nodes`;

@@ -16,6 +16,8 @@ import { digestsOf, publish } from '../testing/published-release.ts';
 import { signImage } from '../testing/sign-image.ts';
 import { testSigner, type TestSigner } from '../testing/test-signer.ts';
 import { startUpstream, type UpstreamServer } from '../testing/upstream-server.ts';
+import { forMirror } from './for-mirror.ts';
+import { mirrorSites } from './sites.ts';
 import { trustHere } from './trust.ts';
 
 const ARCHITECTURE = hostArchitecture();
@@ -27,6 +29,8 @@ const PROMOTER = { ...RELEASER, identity: 'krel-trust@k8s-releng-prod.iam.gservi
 /** Its programs have no digest in the catalogue. */
 const NEWER = '1.37.99';
 const NEWER_RELEASE = patchRelease(NEWER, { ...presumedRelease(NEWER)!.tags, etcd: '3.7.99-0' })!;
+
+const withKnownDigests = (version: string) => forMirror(presumedRelease(version)!, mirrorSites(''));
 
 let signer: TestSigner;
 let publisher: UpstreamServer;
@@ -56,7 +60,7 @@ function obtain(version: string, name: ArtifactName, way: Way = {}) {
   events.length = 0;
   const sites = isMirrored ? { ...mirror.sites, mirrorOf: publisher.sites, isClosed } : mirror.sites;
   const trust = { digests, shippedRoot: async () => signer.root, currentRoot: async () => undefined };
-  const release = version === NEWER ? NEWER_RELEASE : presumedRelease(version)!;
+  const release = version === NEWER ? NEWER_RELEASE : withKnownDigests(version);
   const graph = makerGraph('upstream', releaseFrom('upstream', release), {
     clock: { now: () => 0, delay: async () => undefined },
     root,
@@ -91,7 +95,7 @@ describe('a program whose digest the catalogue knows', () => {
   ])(
     '%s is not taken from a server whose bytes and digests agree on something else',
     async (name, path, [...known]) => {
-      publish(releaseFrom('upstream', presumedRelease('1.36.3')!), mirror);
+      publish(releaseFrom('upstream', withKnownDigests('1.36.3')), mirror);
       const bytes = mirror.files.get(pathEnding(mirror, path)) ?? '';
       for (const isMirrored of [true, false])
         await expect(obtain('1.36.3', name, { isMirrored })).rejects.toMatchObject(
@@ -234,7 +238,7 @@ describe('a program that nobody signs', () => {
 });
 
 describe('images', () => {
-  const known = releaseFrom('upstream', presumedRelease('1.36.3')!);
+  const known = releaseFrom('upstream', withKnownDigests('1.36.3'));
   beforeEach(() => publish(known, mirror));
   const sign = (by = PROMOTER): Promise<void> =>
     signImage(Object.values(known.images), mirror, (payload) => signer.sign(payload, by));

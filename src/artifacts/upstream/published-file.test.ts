@@ -4,8 +4,10 @@ import { everyRelease } from '../../catalogue/catalogue.ts';
 import { imageDigests } from '../../catalogue/image-digests.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { releaseFrom } from '../maker.ts';
+import { forMirror } from './for-mirror.ts';
 import { digestIn, publishedHelm } from './published-file.ts';
 import { restingOnTls } from './resting-on-tls.ts';
+import { mirrorSites } from './sites.ts';
 
 it.each([
   ['a bare digest', `${sha256('a')}\n`, sha256('a')],
@@ -16,10 +18,12 @@ it.each([
   ['nothing', '', undefined],
 ])('the digest of a file is found in %s', (_what, sums, expected) => expect(digestIn(sums, 'a.tgz')).toBe(expected));
 
-it.each(everyRelease)('every file and image of $kubernetes has a digest or a signer', (release) => {
+it.each(everyRelease)('every file and image of $kubernetes from a mirror has a proof', (release) => {
   const digests = new Map(Object.entries(imageDigests));
   for (const architecture of architectures) {
-    expect(restingOnTls(releaseFrom('upstream', release), architecture, { digests })).toEqual([]);
+    expect(
+      restingOnTls(releaseFrom('upstream', forMirror(release, mirrorSites(''))), architecture, { digests }),
+    ).toEqual([]);
     expect(publishedHelm(release.versions.helm, { os: 'linux', architecture }).sha256).toBeDefined();
   }
 });

@@ -122,7 +122,7 @@ describe('source upstream', () => {
 
   it.each([
     ['kubeadm', '/kubeadm'],
-    ['containerd', `containerd-static-2.3.6-linux-${ARCHITECTURE}.tar.gz`],
+    ['containerd', `containerd-static-${known.versions.containerd}-linux-${ARCHITECTURE}.tar.gz`],
   ] as const)('deletes a %s with another digest, and names both digests', async (name, path) => {
     const right = sha256(upstream.files.get(pathEnding(path)) ?? '');
     upstream.files.set(pathEnding(path), Buffer.from('something else'));

@@ -1,0 +1,47 @@
+import { compareVersions } from '../model/kubernetes-version.ts';
+import { runtimeVersionsBy } from '../model/runtime-versions.ts';
+import { components, firstComponents, keptRepositories } from './components.ts';
+import { taggedWith } from './release-of.ts';
+import type { Release } from './release.ts';
+import { withRuntime } from './runtime-patches.ts';
+
+/** A component whose version a lock or a bundle keeps, whatever the default is. */
+export type KeptComponent = keyof typeof firstComponents;
+export type KeptVersions = Readonly<Partial<Record<KeptComponent, string>>>;
+
+/** Those that are images in the archive of all nodes. */
+export const keptImages = Object.keys(keptRepositories) as readonly (keyof typeof keptRepositories)[];
+
+/** The release with these versions, and with their images. */
+export function withKept(release: Release, kept: KeptVersions): Release {
+  const runtime = runtimeVersionsBy((component) => kept[component]);
+  const versions = { ...release.versions, ...kept };
+  const images = keptImages.map((name) => [name, taggedWith(keptRepositories[name], versions[name])]);
+  return {
+    ...withRuntime(release, runtime),
+    versions,
+    images: { ...release.images, ...(Object.fromEntries(images) as Partial<Release['images']>) },
+  };
+}
+
+/** The versions among these image names. Versions that kubewright cannot have chosen do not count. */
+export function keptInImages(images: readonly string[]): KeptVersions {
+  const found = keptImages.flatMap((name) =>
+    images.flatMap((image) => {
+      const version = image.replace(`${keptRepositories[name]}:v`, '');
+      const isChosen =
+        /^\d+\.\d+\.\d+$/.test(version) &&
+        compareVersions(version, firstComponents[name]) >= 0 &&
+        compareVersions(version, components[name]) <= 0;
+      return isChosen ? [[name, version] as const] : [];
+    }),
+  );
+  return Object.fromEntries(found);
+}
+
+/** The newest of these versions that is not newer than `most`. */
+export const newestUpTo = (versions: readonly string[], most: string): string | undefined =>
+  versions
+    .filter((version) => compareVersions(version, most) <= 0)
+    .toSorted(compareVersions)
+    .at(-1);
