@@ -15,6 +15,8 @@ CLUSTER :=
 # For `make test-publishers`: a cloud image and a network plugin. It runs a SUITE only if the command names one.
 OS :=
 PLUGIN :=
+# For `make defaults`: all, or names with commas.
+RAISE :=
 NAMED_SUITE = $(if $(filter file,$(origin SUITE)),,$(SUITE))
 TOPIC_FLAG = $(if $(TOPIC),--topic='$(TOPIC)')
 SINCE_FLAG = $(if $(SINCE),--since='$(SINCE)')
@@ -31,7 +33,7 @@ endif
 unexport MAKEFLAGS
 
 .PHONY: help setup demo test-changed test-fast test-no-lab test test-publishers soak soak-list conformance
-.PHONY: bench build release generate format lint clean
+.PHONY: bench build release defaults generate format lint clean
 
 help: ## print this list
 	$(RUN)awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-16s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -81,6 +83,9 @@ build: ## build the package in dist/
 
 release: ## build the executable for this platform, the npm package, licences and checksums in release/
 	$(RUN)scripts/setup.sh npm && $(TSX) scripts/release.ts
+
+defaults: ## list the default versions that are behind upstream, or raise them with RAISE=all (Go, internet)
+	$(RUN)scripts/setup.sh $(if $(RAISE),build,npm) && $(TSX) scripts/defaults.ts $(if $(RAISE),--raise='$(RAISE)')
 
 generate: ## write the documents that are generated from the source
 	$(RUN)scripts/setup.sh npm && $(TSX) scripts/generate-docs.ts

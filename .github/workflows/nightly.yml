@@ -9,6 +9,21 @@ permissions:
   contents: read
 
 jobs:
+  defaults:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: '24'
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.26'
+          cache: false
+      - run: make defaults
+
   publishers:
     runs-on: ubuntu-24.04
     strategy:

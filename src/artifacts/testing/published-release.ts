@@ -36,10 +36,9 @@ export function publish(
     // Upstream projects use all three forms: a bare digest, a list with one digest, and a list with many.
     const isBare = file.sumsUrl.includes('/release/');
     const isList = file.sumsUrl.endsWith('SHA256SUMS') || file.sumsUrl.endsWith('runc.sha256sum');
-    files.set(
-      pathOf(file.sumsUrl),
-      Buffer.from(isBare ? sha256(bytes) : isList ? `${sha256('other')}  other\n${own}` : own),
-    );
+    // A list is for all architectures.
+    const others = String(files.get(pathOf(file.sumsUrl)) ?? `${sha256('other')}  other\n`).replace(own, '');
+    files.set(pathOf(file.sumsUrl), Buffer.from(isBare ? sha256(bytes) : isList ? `${others}${own}` : own));
   }
   for (const name of new Set(archiveNames.flatMap((archive) => imageNamesIn(archive, release))))
     publishImage(name, { files, types });
