@@ -50,6 +50,16 @@ function planNetwork(planning: Planning, context: PartContext, needs: readonly D
   });
 }
 
+/** Whether the running network plugin needs an image that members may lack. A lost one must not wait for them. */
+function getsOtherImage({ parts: { network }, board, release }: Planning): boolean {
+  const cluster = board.peek();
+  const wanted: readonly string[] = (network.artifacts?.nodeImages ?? []).map((role) => release.images[role]);
+  const running = (network.workloads ?? []).flatMap(({ name }) =>
+    cluster.state === 'known' ? (cluster.value.workloads[name]?.images ?? []) : [],
+  );
+  return running.some((image) => !wanted.includes(image));
+}
+
 interface BuiltInNeeds {
   readonly api: readonly DraftNeed[];
   readonly kubeProxy: SomeStep;
@@ -86,7 +96,11 @@ export function planBuiltIns(
     parts.dns.owner === 'user' ? 'record the settings' : 'record the settings, and spread CoreDNS over the nodes';
   const dns = board.add({ id: 'cluster/dns', title, on, needs: api, actions });
   const dnsSettings = planDnsSettings(planning, nodes, [...api, ...after(dns)]);
-  const network = planNetwork(planning, context, [...api, ...after(kubeProxy)]);
+  const network = planNetwork(planning, context, [
+    ...api,
+    ...after(kubeProxy),
+    ...(getsOtherImage(planning) ? images : []),
+  ]);
   const draftOf = (addon: BuiltInAddon) => ({
     id: `cluster/${addon.name}`,
     on,
