@@ -266,6 +266,7 @@ Build and change a cluster:
     simulated: [src/sim/upgrade.test.ts]
   - what: Rollouts with a broken canary, or with a worker that is down or drained
     long: [upgrade/canary]
+    simulated: [src/sim/canary.test.ts, src/sim/limits.test.ts]
   - what: Rollback from 1.37 to 1.36 with three control planes, also of an unfinished upgrade
     long: [upgrade/rollback]
     simulated: [src/sim/rollback.test.ts]

@@ -116,10 +116,12 @@ it('says each action in words', () => {
     wait until the pods of the network run on w-1
     wait until kube-scheduler runs with the flags of its manifest, because its process has others
     check that the kubelet of w-1 has kept its pods
+    note that w-1 gets the change
+    delete the annotation kubewright.dev/attempt-kubelet from the nodes
     write your user name, your workstation's name and the time to ConfigMap kube-system/kubewright
     disarm the alarm NOSPACE of etcd, so that it accepts changes again
     convert the data of all etcd members for etcd 3.6
-    write the version 1.37.2 to ConfigMap kube-system/kubewright
+    write the entry highest-version of ConfigMap kube-system/kubewright
     start a pod on w-1 before the change
     check that a new SSH login works
     keep the change
