@@ -71,7 +71,7 @@ async function clusterWith(firstKeys: string) {
       return made;
     });
     return {
-      steps: planned.plan.steps.map(({ id }) => id).filter((id) => id !== 'cluster/authors'),
+      steps: planned.plan.steps.map(({ id }) => id).filter((id) => !/^cluster\/(authors|end-rollout)/.test(id)),
       errors: records.flatMap((record) => (record.type === 'step.failed' ? record.message : [])),
       notices: said.filter((line) => /^notice: .*spec.containerd/.test(line)),
     };

@@ -48,6 +48,7 @@ import { planRepairStage } from './repair-stage.ts';
 import { repairWithRest } from './repair-with-rest.ts';
 import { checkRollbackConsent } from './rollback-consent.ts';
 import { withConsents } from './with-consents.ts';
+import { END_OF_ROLLOUT } from '../../planners/board/rollout-rule.ts';
 
 /** Looks at every machine and plans the changes to reach the state in the cluster file. Changes nothing. */
 export async function planCluster(loaded: LoadedCluster, given: PlanContext): Promise<PlannedCluster> {
@@ -79,7 +80,7 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
 
     try {
       const planned = await planChanges({ loaded, sources, look, left }, context);
-      if (stage.next === 'changes-or-repair' && planned.plan.steps.length === 0) return stage.repair;
+      if (stage.next === 'changes-or-repair' && !hasWork(planned)) return stage.repair;
       refuseMissingFlags(purpose);
       await sources.refuseUnfit?.(look.input, planned.json.changes ?? []);
       return { ...planned, repaired: repairedIn(context.mode) };
@@ -88,6 +89,8 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
     }
   });
 }
+
+const hasWork = ({ plan }: PlannedCluster): boolean => plan.steps.some(({ id }) => id !== END_OF_ROLLOUT);
 
 /** What is known before the version is chosen. `loaded` and `look` are for the version in the file. */
 interface Start {
@@ -107,7 +110,7 @@ async function planChanges(start: Start, context: PlanContext): Promise<PlannedC
   if (stage !== undefined) {
     if (context.purpose.kind === 'run') await obtainLastVersion(stage, start, context);
     const planned = await planStage(stage, start, context);
-    if (planned.plan.steps.length > 0 || !stage.isOptional) return withConsentsAndFaults(planned, ofMinor, left);
+    if (hasWork(planned) || !stage.isOptional) return withConsentsAndFaults(planned, ofMinor, left);
   }
   return withConsentsAndFaults(
     await planVersion({ loaded, source: sources.last }, look, start, context),

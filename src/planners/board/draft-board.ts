@@ -12,7 +12,7 @@ import { guardOf } from './disruption-guard.ts';
 import { isPlanned, type DraftNeed, type StepHandle } from './step-handle.ts';
 import type { DeployPlan, DeployStep, Draft, Reach } from './step-types.ts';
 import { FREE, NodeAccount } from './node-account.ts';
-import { RolloutRule, type Passed } from './rollout-rule.ts';
+import { END_OF_ROLLOUT, RolloutRule, type Passed } from './rollout-rule.ts';
 import { DoubtfulSteps, nodesOf, onceEach } from './step-needs.ts';
 
 /**
@@ -258,8 +258,10 @@ export class DraftBoard {
     return { desired, basis: this.#basis.relied(), steps, texts: this.texts.all() };
   }
 
+  /** The end of an earlier rollout does not count. */
   onlyWaits(): boolean {
-    return this.steps().every(({ actions }) => actions.every(({ action }) => kindOf(action).onlyWaits()));
+    const steps = this.steps().filter(({ id }) => id !== END_OF_ROLLOUT);
+    return steps.every(({ actions }) => actions.every(({ action }) => kindOf(action).onlyWaits()));
   }
 
   #addGoals(draft: Draft): StepHandle {

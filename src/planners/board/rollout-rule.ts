@@ -12,6 +12,9 @@ import { means, type Draft, type Gate, type NodeChange } from './step-types.ts';
 /** A node that has just had its turn may need a moment to report. */
 const DEADLINE_MS = 120_000;
 
+/** The id of the step that deletes the records of attempts. */
+export const END_OF_ROLLOUT = 'cluster/end-rollout';
+
 /** A step may be planned. It needs the success of `proofs`, the turns of nodes that would otherwise stop it. */
 export interface Passed {
   readonly proofs: readonly StepHandle[];

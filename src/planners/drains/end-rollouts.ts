@@ -2,6 +2,7 @@ import type { Topic } from '../../facts/attempts.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { after, unrefused, type DraftNeed } from '../board/step-handle.ts';
 import { CONTROL_PLANES, means } from '../board/step-types.ts';
+import { END_OF_ROLLOUT } from '../board/rollout-rule.ts';
 
 /**
  * Drafts the end of the rollouts whose topics belong to the command. A node that fails afterwards blocks only itself.
@@ -15,7 +16,7 @@ export function endRollouts(board: DraftBoard, isOwn: (topic: Topic) => boolean,
   });
   if (actions.length === 0) return;
   board.addMeans({
-    id: 'cluster/end-rollout',
+    id: END_OF_ROLLOUT,
     title: 'record the end of the rollout',
     on: { anyOf: CONTROL_PLANES },
     needs: [...needs, ...after(...unrefused(board.rule.turns()))],
