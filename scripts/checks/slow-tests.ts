@@ -11,7 +11,7 @@ export const SLOW_TESTS: readonly string[] = [
   'src/sim/{calico,founding,listed-defaults,next-minor,node-system,removal,repair-order,restraint,reviewed-plan}',
   'src/sim/{settings,two-minors,unstarted-member,upgrade,upgrade-members,upgrade-runtime,workloads}',
   'src/sim/{canary,limits,tried-defaults}',
-  'src/sim/{batches,etcd-image,reservations,rollback,small-clusters,until}',
+  'src/sim/{batches,etcd-image,reservations,rollback,rollback-crashes,small-clusters,until}',
   'src/app/deploy/choose-{etcd,runtime}',
   'src/operations/adopt/cli/adopt',
   'src/operations/adopt/run/{adoption,adoption-variants,etcd-move,hardened-life,older-releases}',

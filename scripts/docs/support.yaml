@@ -278,7 +278,9 @@ Build and change a cluster:
   - what: Upgrade and rollback of a cluster of one node
     long: [upgrade/rollback-one-node]
     simulated: [src/sim/small-clusters.test.ts]
-  - what: Rollback with a scheduler that does not run, or an upgrade after an unfinished rollback
+  - what: Rollback while a controller manager, a scheduler, an etcd member, kube-proxy or CoreDNS crashes
+    simulated: [src/sim/rollback-crashes.test.ts]
+  - what: Upgrade after an unfinished rollback
     simulated: [src/sim/rollback.test.ts]
   - what: The report of what a rollback loses
     long: [upgrade/rollback-small]

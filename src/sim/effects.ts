@@ -3,7 +3,7 @@ import { DRIFTED_EXIT } from '../actions/kind.ts';
 import { kindOf } from '../actions/kinds.ts';
 import { TOKEN_DESCRIPTION } from '../actions/kinds/tokens.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../facts/kubelet-addresses.ts';
-import { ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
+import { ADMIN_CONF, manifestPath, STATIC_PODS } from '../facts/kubernetes-paths.ts';
 import type { View } from '../facts/snapshot.ts';
 import { isUninitialized } from '../model/cloud-provider.ts';
 import { known } from '../plan/fact.ts';
@@ -192,7 +192,11 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'kubelet-settings': (action, work) => rewrite(action, work, () => work.machine.start(KUBELET_UNIT)),
   'component-settings': (action, work) => {
     const { component } = action;
-    const write = (): Promise<void> => rewrite(action, work, () => takeQuota(work));
+    const write = async (): Promise<void> => {
+      await rewrite(action, work, () => takeQuota(work));
+      const crashes = STATIC_PODS.some((pod) => pod === component && work.machine.crashes(pod));
+      if (crashes) throw new ScriptFailed(`${component} does not work. It says: panic`);
+    };
     return component === 'etcd' || component === 'kube-apiserver' ? whileDown(work, component, write) : write();
   },
   'kubelet-certificate': ({ deadlineSeconds }, work) =>

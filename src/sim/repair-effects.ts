@@ -31,7 +31,7 @@ export interface SimDamage {
 export const damageIn = new WeakMap<SimWorld, SimDamage>();
 
 export function podWorks(world: SimWorld, machine: SimMachine, pod: StaticPod): boolean {
-  if (!machine.hasKubelet || machine.text(manifestPath(pod)) === '') return false;
+  if (!machine.hasKubelet || machine.text(manifestPath(pod)) === '' || machine.crashes(pod)) return false;
   if (pod === 'etcd') return world.memberOf(machine) !== undefined && world.hasQuorum();
   return pod !== 'kube-apiserver' || world.isServing(machine);
 }
@@ -68,6 +68,7 @@ export const repairEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
       if (!machine.isRunning(unit) || readers.includes(unit)) machine.start(unit);
     }
     await work.pause();
+    if (machine.crashes('kubelet')) throw new ScriptFailed('kubelet.service does not work. It says: panic');
     await awaitOn(work, START_SECONDS, () => pods.every((pod) => podWorks(world, machine, pod)));
   },
   'files-recreated': ({ paths }, { world, machine }) => {

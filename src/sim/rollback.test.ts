@@ -170,17 +170,6 @@ it('is not skipped by a later patch release while a control plane has a part of 
     await expect(planOn(world, at('1.36.8'))).rejects.toMatchObject(refusal('Roll back to 1.36.3 first'));
 });
 
-it('rolls back a scheduler that does not run before the first drain', async () => {
-  const world = copyOf(upgraded);
-  const machine = world.machine('cp-2');
-  const command = machine.command.bind(machine);
-  machine.command = (name) =>
-    name === 'kube-scheduler' && podVersion(machine, name) === '1.37.2' ? [] : command(name);
-  const { planned } = await watched(world, old);
-  expect(idsOf(planned).slice(2, 4)).toEqual(['cp-2/roll-back-kube-scheduler', 'cluster/upgrade-addons']);
-  expect(await finish(world)).toEqual([]);
-});
-
 it.each([
   ['1.36.1', 0],
   ['1.35.12', 4],

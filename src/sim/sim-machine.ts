@@ -10,6 +10,7 @@ import {
 } from '../facts/kubernetes-paths.ts';
 import type { EncryptionFacts } from '../facts/encryption/encryption-facts.ts';
 import type { CertificateFact, KubeconfigFact } from '../facts/machine/machine-facts.ts';
+import { imageIn, imageVersion } from '../facts/node-versions.ts';
 import { inputsRecord } from '../facts/unit-inputs.ts';
 import { encryptionKeysIn } from '../model/encryption-config.ts';
 import { known, unknown } from '../plan/fact.ts';
@@ -79,6 +80,8 @@ export class SimMachine {
   #pids = 100;
   /** The data of its member is not in kubeadm's folder. */
   hasOtherEtcdFolder = false;
+  /** Programs that crash on this machine, each with a version: `kube-apiserver 1.37.2`. */
+  readonly crashing = new Set<string>();
 
   constructor(name: string, address: string) {
     this.name = name;
@@ -269,8 +272,17 @@ export class SimMachine {
       this.isRunning(KUBELET_UNIT) &&
       this.isRunning(CONTAINERD_UNIT) &&
       this.has(KUBELET_CONFIG) &&
+      !this.crashes('kubelet') &&
       !this.hasExpired(KUBELET_CLIENT_CERTIFICATE)
     );
+  }
+
+  /** Whether the program has one of the versions in `crashing`. */
+  crashes(program: (typeof CONTROL_PLANE_COMPONENTS)[number] | 'kubelet'): boolean {
+    if (this.crashing.size === 0) return false;
+    const version =
+      program === 'kubelet' ? this.kubeletVersion.slice(1) : imageVersion(imageIn(this.text(manifestPath(program))));
+    return this.crashing.has(`${program} ${version}`);
   }
 
   /** Whether the certificate in this file has expired. */
@@ -337,10 +349,10 @@ export class SimMachine {
       if (enabled === 'enabled' && !isSwitchedOff(unit) && this.has(`${UNITS_DIR}/${unit}`)) this.start(unit);
   }
 
-  /** Command line of a static pod, or an empty list if there is none. */
+  /** Command line of a static pod, or an empty list if there is none or if it crashes. */
   command(component: (typeof CONTROL_PLANE_COMPONENTS)[number]): readonly string[] {
     const text = this.text(manifestPath(component));
-    return text === ''
+    return text === '' || this.crashes(component)
       ? []
       : (parseYamlOnce<{ readonly spec: { readonly containers: readonly { readonly command: readonly string[] }[] } }>(
           text,

@@ -161,6 +161,7 @@ export class SimWorld {
         this.#restarting.get(machine) !== 'etcd' &&
         (machine.has(manifestPath('etcd')) ? machine.hasKubelet : machine.isRunning(ETCD_UNIT)) &&
         !machine.hasExpired(ETCD_PEER) &&
+        !machine.crashes('etcd') &&
         machine.hasAddress(address),
     );
   }

@@ -73,7 +73,12 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
 
     // 2. Repair before all else.
     const stage = await planRepairStage(loaded, sources.last, first, context);
-    if (stage.next === 'repair') return stage.repair;
+    if (stage.next === 'repair') {
+      // A repair with changes is the first part of a rollback.
+      const { snapshot, json } = stage.repair;
+      if (json.changes !== undefined) await sources.refuseUnfit?.({ ...first.input, snapshot }, json.changes);
+      return stage.repair;
+    }
     const { look, left } = stage;
     if (stage.next === 'repair-and-changes')
       return previewRepair(stage.repair, { loaded, sources, look, left }, context);

@@ -10,6 +10,7 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import { checkWellFormed, toJson } from '../plans/plan-json.ts';
 import { runnableFor } from '../plans/runnable-plan.ts';
 import type { ArtifactSource } from '../releases/artifact-source.ts';
+import { planForCrashes, refuseHalfRollback, type Diagnosed } from './crash-rollback.ts';
 import { lookAgain, type Look } from './look-for-plan.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import { changedIn, repairedIn } from './plan-mode.ts';
@@ -69,12 +70,20 @@ export async function planRepairStage(
   first: Look,
   context: PlanContext,
 ): Promise<RepairStage> {
-  const { mode, purpose } = context;
+  const { mode } = context;
   // A restore replaces what is broken.
   if (mode.kind === 'restore') return { next: 'changes', look: first, left: NO_DAMAGE_LEFT };
   if (mode.kind === 'edit' || mode.kind === 'hand-over') return withoutRepairs(first, context);
-  const { look, seen, damages: found } = await diagnose(first, context);
-  const { repaired } = mode;
+  const diagnosed = { loaded, source, ...(await diagnose(first, context)) };
+  const rollback = await planForCrashes(diagnosed, context);
+  return rollback === undefined ? withRepairs(diagnosed, context) : { next: 'repair', repair: rollback };
+}
+
+async function withRepairs(
+  { loaded, source, look, seen, damages: found }: Diagnosed,
+  context: PlanContext,
+): Promise<RepairStage> {
+  const [{ purpose }, repaired] = [context, repairedIn(context.mode)];
   const chosenAfter = (tried: readonly Attempt[]): readonly Damage[] =>
     found.map((each) => chooseRemedy(each, tried, (remedy) => isAsked(remedy, each.node, context)));
   const chosen = chosenAfter(repaired);
@@ -96,6 +105,7 @@ export async function planRepairStage(
     const left = leftOf(withContentCosts(input, chosenAfter(attempts)), attempts, look, context);
     return { next: 'repair-and-changes', repair, look, left };
   }
+  refuseHalfRollback(loaded, look, damages);
   const left = leftOf(damages, repaired, look, context);
   const costly = isPreview && unasked.some(isCostly) ? planWithout([]) : undefined;
   if (costly === undefined) return { next: 'changes', look, left };

@@ -36,6 +36,15 @@ export function changingManifest({ node }: NodeContext, action: ComponentSetting
   return armed({ node: node.name, back: rollbackOf(actions), proof: { component, health } }, actions);
 }
 
+/** The same, for a node that does not work with its old files either. */
+export function withoutProof(actions: Actions): Actions {
+  return actions.map((planned) => {
+    if (planned.action.kind !== 'way-back-armed') return planned;
+    const { proof: _proof, ...action } = planned.action;
+    return { ...planned, action };
+  });
+}
+
 export function armed(fields: Omit<RollbackArmedAction, 'kind'>, actions: Actions): Actions {
   return [means({ kind: 'way-back-armed', ...fields }), ...actions, means({ kind: 'change-kept' })];
 }

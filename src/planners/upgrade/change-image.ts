@@ -10,7 +10,7 @@ import type { SomeStep } from '../board/step-handle.ts';
 import type { Draft } from '../board/step-types.ts';
 import type { Turns } from '../board/turns.ts';
 import { copyActions, versionsOn } from '../machine/applied-copy.ts';
-import { changingManifest } from '../machine/step-rollback.ts';
+import { changingManifest, withoutProof } from '../machine/step-rollback.ts';
 import { manifestOn } from '../planning/needs-etcd-bridge.ts';
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { healthOf, servingProof } from '../settings/plan-components.ts';
@@ -20,12 +20,14 @@ interface ImageChange extends Pick<Draft, 'id' | 'title' | 'gates'>, Pick<Compon
   readonly component: ControlPlaneComponent;
   /** The new manifest. Undefined if the old one cannot be edited. */
   readonly text: string | undefined;
+  /** The pod crashes. So its step waits neither for the old one after a failure, nor for an API server. */
+  readonly isDown?: true;
 }
 
 /** Drafts another image for one static pod, without kubeadm. If it does not work, the pod gets its old manifest back. */
 export function changeImage(planning: Planning, context: NodeContext, turns: Turns, change: ImageChange): SomeStep {
   const { board } = planning;
-  const { component, text, raisesEtcdTo, ...step } = change;
+  const { component, text, raisesEtcdTo, isDown, ...step } = change;
   const program = CONTROL_PLANE_PROGRAMS[component];
   const [path, hostId] = [manifestPath(program), hostIdOfNode(context)];
   const [file, before] = [board.read(hostId, fileKey(path)), manifestOn(board, context.node.name, program)];
@@ -49,6 +51,7 @@ export function changeImage(planning: Planning, context: NodeContext, turns: Tur
     health: healthOf(component, context, command),
     ...(raisesEtcdTo !== undefined && { raisesEtcdTo }),
   });
+  if (isDown) return turns.require({ ...step, on: { hostId }, actions: withoutProof(actions) });
   if (component !== 'etcd') return turns.require({ ...step, on: { hostId }, actions });
   const copy = copyActions(planning, context, { ...versionsOn(planning, context), etcdTag: etcdTagOf(imageIn(text)) });
   return turns.require({ ...step, on: { hostId }, actions: [...actions, ...copy, servingProof(context, planning)] });

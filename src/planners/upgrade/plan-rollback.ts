@@ -1,28 +1,22 @@
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
-import { clusterKey, processKey } from '../../facts/keys.ts';
-import { imageIn, imageVersion } from '../../facts/node-versions.ts';
+import { clusterKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { after, isPlanned, ofNodes, unrefused, type StepHandle } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
-import { withValue } from '../documents/yaml-edit.ts';
 import { rollOut } from '../drains/roll-out.ts';
 import { identityProof } from '../nodes/join.ts';
 import { offerSnapshot } from '../nodes/save-etcd.ts';
-import { manifestOn } from '../planning/needs-etcd-bridge.ts';
 import { hasOtherVersion } from '../planning/other-versions.ts';
-import { hostIdOfNode, isControlPlane, joinStateOf, servingNodes, type Planning } from '../planning/planning.ts';
+import { isControlPlane, joinStateOf, servingNodes, type Planning } from '../planning/planning.ts';
 import { rollBackEtcd } from './change-etcd.ts';
-import { changeImage } from './change-image.ts';
 import { changeKubelet, changeStaticPods, upgradeBuiltIns, type Upgrading } from './plan-upgrade.ts';
 import { recordVersion } from './record-rollback.ts';
+import { rollBackPod } from './roll-back-pod.ts';
 import { kubeletUpgrade } from './upgrade-kubelet.ts';
 
-const IMAGE = 'spec.containers.0.image';
 const CONTROLLERS = ['controllerManager', 'scheduler'] as const;
-type Controller = (typeof CONTROLLERS)[number];
 
 const outOfServiceKey = clusterKey(
   'nodes that are drained or not Ready',
@@ -77,14 +71,14 @@ export function planRollback(
   };
   const outOfService = new Set(board.read(undefined, outOfServiceKey));
   changeKubelets(members.filter(({ node }) => outOfService.has(node.name)));
-  for (const context of controlPlanes) rollBackControllers(planning, context, turns, stoppedOn(planning, context));
   upgradeBuiltIns(planning, [...contexts, ...held], turns, []);
   changeKubelets(members.filter(({ node }) => !outOfService.has(node.name)));
   const newer = board.read(undefined, newerKubeletsKey(wide.kubernetesVersion)) ?? [];
   if (newer.length > 0) return { last: turns.last(), why: whyNotHalfway(planning, contexts, newer) };
 
   // 3. kubeadm would change each API server before its controller manager and scheduler.
-  for (const context of controlPlanes) rollBackControllers(planning, context, turns, CONTROLLERS);
+  for (const context of controlPlanes)
+    for (const component of CONTROLLERS) rollBackPod(planning, context, turns, { component });
 
   // 4. API servers.
   for (const context of controlPlanes) {
@@ -111,32 +105,4 @@ function whyNotHalfway(
     return `a kubelet must not be newer than the API servers, and this run cannot roll back ${nameRanges(stuck)}. Each must be in the file, reachable and not on hold`;
   const joining = contexts.find((context) => !['joined', 'unknown'].includes(joinStateOf(planning, context)));
   return joining && `${joining.node.name} can join only after the whole rollback. Run the command without --until`;
-}
-
-/** The newer release may be why they fail, and without them no evicted pod comes back. */
-function stoppedOn({ board }: Planning, context: NodeContext): readonly Controller[] {
-  return CONTROLLERS.filter((component) => {
-    const runsKey = processKey(CONTROL_PLANE_PROGRAMS[component], ({ length }) => length > 0, 'runs');
-    return board.read(hostIdOfNode(context), runsKey) === false;
-  });
-}
-
-function rollBackControllers(
-  planning: Planning,
-  context: NodeContext,
-  turns: Turns,
-  components: readonly Controller[],
-): void {
-  const { board, release } = planning;
-  for (const component of components) {
-    const program = CONTROL_PLANE_PROGRAMS[component];
-    const manifest = manifestOn(board, context.node.name, program);
-    if (compareVersions(imageVersion(imageIn(manifest)), release.kubernetes) <= 0) continue;
-    changeImage(planning, context, turns, {
-      id: `${context.node.name}/roll-back-${program}`,
-      title: `roll back ${program} to v${release.kubernetes}`,
-      component,
-      text: withValue(manifest, IMAGE, release.images[program]),
-    });
-  }
 }

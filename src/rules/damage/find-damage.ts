@@ -8,7 +8,7 @@ import type { Links } from './lost-data.ts';
 import { damageOfNode, damageOfRetired } from './node-damage.ts';
 import { memberNodesOf, retiredNodes } from './member-nodes.ts';
 import { damagedObjects, failingAddon, missingLeaders, rejectedLogin } from './shared-damage.ts';
-import type { Examined } from './shared-files.ts';
+import type { Examined, Round } from './shared-files.ts';
 import { ELECTED } from '../../facts/damage/ties.ts';
 import { emptyOnes, isSplit, undecidedSplit } from './different-clusters.ts';
 
@@ -19,6 +19,12 @@ export function examinedOf(input: DamageInput): readonly Examined[] {
     flaws: flawsOf(memberNode, memberNodes, input),
     ownFlaws: ownFlawsOf(memberNode, memberNodes, input),
   }));
+}
+
+/** All members, with the first broken link of each. */
+export function roundOf(input: DamageInput): Round {
+  const memberNodes = examinedOf(input);
+  return { memberNodes, links: brokenLinks(memberNodes, input), input };
 }
 
 /** The causes of all that is broken, in the order in which they must be repaired. */

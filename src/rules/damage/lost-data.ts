@@ -56,7 +56,11 @@ export function adviceWithoutQuorum(links: Links, input: DamageInput): Advice {
 }
 
 /** A member that has started empty may have taken snapshots of nothing since. */
-function restoreAdvice(links: Links, { inspections, expected }: DamageInput): Advice {
+export function restoreAdvice(
+  links: Links,
+  { inspections, expected }: DamageInput,
+  why = 'no member has usable data',
+): Advice {
   const snapshots = [...inspections].flatMap(([node, { snapshots: all, memberBornAt }]) => {
     const lostAt = links.get(node)?.state === 'empty' && memberBornAt > 0 ? memberBornAt : Infinity;
     return all.filter(({ at }) => at < lostAt).map((snapshot) => ({ node, ...snapshot }));
@@ -70,7 +74,7 @@ function restoreAdvice(links: Links, { inspections, expected }: DamageInput): Ad
   return runAdvice(
     `kubewright restore ${newest.node}:${newest.name} ` +
       `--allow restore=${expected.name} --allow replace=${expected.name}`,
-    `because no member has usable data. All changes of objects since ${time} are lost. All pods restart, and lose their emptyDir volumes`,
+    `because ${why}. All changes of objects since ${time} are lost. All pods restart, and lose their emptyDir volumes`,
   );
 }
 

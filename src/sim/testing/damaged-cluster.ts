@@ -68,7 +68,7 @@ export interface Applied {
 /** Three control planes and three workers that also answer the search for damage. */
 export class DamagedCluster implements SimDamage {
   readonly world: SimWorld;
-  readonly healthy = new Map([...deployed.machines.values()].map(({ name, facts }) => [name, facts]));
+  readonly healthy: SimDamage['healthy'];
   readonly faults = new Map<string, SimFault>();
   readonly objects = new Map<string, object>(KUBEADM_OBJECTS.map((each) => [objectName(refOf(each)), each]));
   readonly emptied: string[] = [];
@@ -78,13 +78,14 @@ export class DamagedCluster implements SimDamage {
   mutate = (step: DeployStep): DeployStep => step;
   #entry: ClusterEntry;
 
-  /** `edit`: a change of the cluster file that is not applied yet. */
-  constructor(edit: (entry: ClusterEntry) => ClusterEntry = (entry) => entry) {
+  /** `edit`: a change of the cluster file that is not applied yet. `from`: another cluster than the usual one. */
+  constructor(edit: (entry: ClusterEntry) => ClusterEntry = (entry) => entry, from = deployed) {
     this.#entry = edit(ENTRY);
-    this.world = copyWorld(deployed, clusterOf(this.#entry));
+    this.world = copyWorld(from, clusterOf(this.#entry));
+    this.healthy = new Map([...from.machines.values()].map(({ name, facts }) => [name, facts]));
     damageIn.set(this.world, this);
     for (const { ref, document } of wanted.objects.filter((each) => each.isPartial && each.ref.kind !== 'Service')) {
-      const live = deployed.cluster?.objects[objectName(ref)] ?? { kind: ref.kind, metadata: { name: ref.name } };
+      const live = from.cluster?.objects[objectName(ref)] ?? { kind: ref.kind, metadata: { name: ref.name } };
       this.objects.set(objectName(ref), mergePatch({ ...document }, { ...live }));
     }
     for (const { configMap, key, text, isReadable = Boolean } of wanted.entries)

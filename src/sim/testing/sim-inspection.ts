@@ -39,6 +39,7 @@ export function fileHealthOf(world: SimWorld, machine: SimMachine): string {
 /** A machine with a fault has a stopped kubelet, because only that takes simulated pods down. */
 function stateOf(unit: string, machine: SimMachine, fault: SimFault | undefined): SimFault['state'] | 'works' {
   if (fault?.of === unit) return fault.state;
+  if (unit === NODE_SERVICES.kubelet && machine.crashes('kubelet')) return 'ending';
   return machine.isRunning(unit) || (fault !== undefined && unit === NODE_SERVICES.kubelet) ? 'works' : 'refused';
 }
 
@@ -52,8 +53,9 @@ const SYSTEMD = {
 function podLines(pod: StaticPod, world: SimWorld, machine: SimMachine): string {
   const fault = damageIn.get(world)?.faults.get(machine.name);
   if (podWorks(world, machine, pod)) return `works|${pod}\nage|${pod}|900`;
-  if (fault?.of === pod && fault.state === 'ending')
-    return `container|${pod}|CONTAINER_EXITED|2|Error|1970-01-01T00:16:00Z|1970-01-01T00:16:01Z|${fault.error}`;
+  const isFaulty = fault?.of === pod && fault.state === 'ending';
+  if (isFaulty || machine.crashes(pod))
+    return `container|${pod}|CONTAINER_EXITED|2|Error|1970-01-01T00:16:00Z|1970-01-01T00:16:01Z|${isFaulty ? fault.error : 'SIGSEGV'}`;
   const runs = machine.text(manifestPath(pod)) !== '' && machine.hasKubelet;
   return runs ? `age|${pod}|900\ncontainer|${pod}|CONTAINER_RUNNING|0||1970-01-01T00:01:40Z||` : '';
 }

@@ -1,0 +1,166 @@
+import { AppError } from '../../errors/app-error.ts';
+import { imageVersion } from '../../facts/node-versions.ts';
+import { minorsBetween } from '../../model/kubernetes-version.ts';
+import { DraftBoard } from '../../planners/board/draft-board.ts';
+import { rollbackIn, type Unsupported, type VersionChange } from '../../planners/changes/change.ts';
+import { rollbackChange } from '../../planners/changes/rollback-change.ts';
+import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
+import { seenControlPlanes } from '../../planners/repair/applied-source.ts';
+import { VERSION_KEY, whyFileDiffers } from '../../planners/repair/file-fits.ts';
+import { findCrashes, mayEtcdGoBack, type Crash } from '../../planners/repair/find-crashes.ts';
+import { planCrashRollback } from '../../planners/repair/plan-crash-rollback.ts';
+import type { Attempt } from '../../rules/damage/choose-remedy.ts';
+import { adviceForCrashedEtcd } from '../../rules/damage/crashed-etcd.ts';
+import { faultsOf } from '../../rules/damage/damage-findings.ts';
+import { runAdvice, type Damage } from '../../rules/damage/damage.ts';
+import { quote } from '../../shell/quote.ts';
+import { artifactsForPlan, gettingWords } from '../artifacts/needed-artifacts.ts';
+import { artifactRefsOf, filesOf } from '../artifacts/planned-artifact-refs.ts';
+import { wantedBy } from '../artifacts/wanted-artifacts.ts';
+import { allowFlags, wordsOfConsent } from '../consents/consent-words.ts';
+import { allowedIn, type Consent } from '../consents/consents.ts';
+import { refuseMissingFlags } from '../consents/missing-consents.ts';
+import type { Diagnosis } from '../damage/diagnose-damage.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
+import { changesJson } from '../plans/changes-json.ts';
+import { checkWellFormed, toJson } from '../plans/plan-json.ts';
+import { runnableFor } from '../plans/runnable-plan.ts';
+import { refuseWhatCannotBe } from '../refusals/refuse-plan.ts';
+import type { ArtifactSource } from '../releases/artifact-source.ts';
+import type { Look } from './look-for-plan.ts';
+import type { PlanContext, PlannedCluster } from './plan-context.ts';
+import { repairedIn } from './plan-mode.ts';
+import { checkRollbackConsent } from './rollback-consent.ts';
+
+export interface Diagnosed extends Diagnosis {
+  readonly loaded: LoadedCluster;
+  readonly source: ArtifactSource;
+  readonly look: Look;
+}
+
+/**
+ * If the file asks for a rollback, components that crash with the newer version get the earlier one before any repair.
+ * Undefined if there are none. Throws `refused` if the rollback is not allowed or not possible.
+ */
+export async function planForCrashes(diagnosed: Diagnosed, context: PlanContext): Promise<PlannedCluster | undefined> {
+  const { loaded, look, seen } = diagnosed;
+  const { snapshot, release } = look.input;
+  const crashes = findCrashes(seen, release).filter((crash) => isDue(crash, look, context));
+  const asked = crashes.length === 0 ? undefined : askedRollback(look);
+  if (asked === undefined) return undefined;
+  const { rollback, obstacles } = asked;
+  const hasServer = crashes.some(({ link }) => link === 'kube-apiserver');
+  // Only an earlier API server breaks the version skew, so only it needs the rest of the rollback.
+  if (obstacles.length > 0 && (hasServer || rollback.why !== undefined))
+    refuseWhatCannotBe(loaded, snapshot, { unsupported: obstacles, unobserved: undefined });
+  const member = crashes.find(({ link }) => link === 'etcd');
+  if (member !== undefined && !mayEtcdGoBack(seen, release))
+    throw refusalOf({ ...member, fix: adviceForCrashedEtcd(member.node, rollback.from, seen) }, loaded);
+
+  // If the newer API servers stay, the next plan can ask them what the rollback loses.
+  const searched = hasServer || snapshot.cluster.state === 'known' ? look : { ...look, fleet: new Map() };
+  const flags = await checkRollbackConsent([rollback], searched, context);
+  refuseMissingFlags(context.purpose);
+  const fix = runAdvice(`kubewright apply ${allowFlags(...flags)}`, `which rolls it back to ${rollback.to} first`);
+  const cured = crashes.map((crash): Crash => ({ ...causeOf(crash), fix, cure: { by: 'rollback' } }));
+  return plannedOf({ crashes: cured, rollback, flags }, diagnosed, context);
+}
+
+const causeOf = ({ code, node, link, title, evidence, isDown }: Crash) => ({
+  code,
+  node,
+  link,
+  title,
+  evidence,
+  isDown,
+});
+
+/** A command tries each once. One failure blocks the same step on the other control planes, which then get theirs. */
+function isDue({ node, link }: Crash, { input }: Look, { mode, purpose }: PlanContext): boolean {
+  const isSame = ({ damage }: Attempt): boolean =>
+    damage.cure.by === 'rollback' && damage.node === node && damage.link === link;
+  const tried = repairedIn(mode).filter(isSame);
+  const isRebuilt = link === 'etcd' && allowedIn(purpose).some((each) => each.code === 'rebuild' && each.node === node);
+  const mostTries = input.cluster.nodes.filter(({ role }) => role === 'control-plane').length;
+  return !isRebuilt && tried.every(({ wasBlocked }) => wasBlocked) && tried.length < mostTries;
+}
+
+interface Asked {
+  readonly rollback: VersionChange;
+  /** Why it cannot run to its end. */
+  readonly obstacles: readonly Unsupported[];
+}
+
+function askedRollback({ input }: Look): Asked | undefined {
+  const { cluster, snapshot, release } = input;
+  if (snapshot.cluster.state === 'known') {
+    const { changes, unsupported } = planDeploy(input);
+    const rollback = rollbackIn(changes);
+    return rollback && { rollback, obstacles: unsupported.filter(({ where }) => where === VERSION_KEY) };
+  }
+  if ((whyFileDiffers(cluster, snapshot) ?? VERSION_KEY) !== VERSION_KEY) return undefined;
+  // Only the API has the record of earlier rollbacks. The images of their versions usually stay on the nodes.
+  const tooNew = seenControlPlanes(input)
+    .flatMap(({ images }) => (images.state === 'known' ? Object.keys(images.value) : []))
+    .flatMap((image) => (image.includes('/kube-apiserver:') ? imageVersion(image) : []))
+    .filter((version) => minorsBetween(release.kubernetes, version) > 1);
+  const rollback = rollbackChange(cluster.nodes, new DraftBoard(snapshot), release, tooNew);
+  const obstacles = rollback?.why === undefined ? [] : [{ where: VERSION_KEY, why: rollback.why }];
+  return rollback && { rollback, obstacles };
+}
+
+interface Allowed {
+  readonly crashes: readonly Crash[];
+  readonly rollback: VersionChange;
+  readonly flags: readonly Consent[];
+}
+
+async function plannedOf(
+  { crashes, rollback, flags }: Allowed,
+  { loaded, source, look, seen }: Diagnosed,
+  { purpose, mode, onProgress }: PlanContext,
+): Promise<PlannedCluster | undefined> {
+  const { cluster, snapshot, isContent = () => false } = look.input;
+  const wanted = wantedBy(look.input, artifactsForPlan(source, look.input), source);
+  const missing = await source.countMissing(wanted);
+  if (missing > 0) onProgress(gettingWords(missing, source, wanted));
+  const obtained = await source.obtain(wanted);
+  const artifacts = artifactRefsOf(obtained, look.published);
+  const { plan, attempts } = planCrashRollback({ ...look.input, isContent, artifacts, seen }, crashes);
+  if (attempts.length === 0) return undefined;
+  checkWellFormed(plan, new Set(look.secrets.keys()));
+  const consentsNeeded = purpose.kind === 'run' ? [] : flags;
+  const json = {
+    ...toJson(cluster.wide.name, plan),
+    ...{ isRepair: true as const, changes: changesJson([rollback]) },
+    faults: faultsOf(attempts.map(({ damage }) => damage)),
+    allow: consentsNeeded.map(wordsOfConsent),
+  };
+  return {
+    ...runnableFor(cluster, snapshot),
+    ...{ loaded, obtained, fleet: look.fleet, plan, json, snapshot, consentsNeeded, refused: [], given: look.secrets },
+    ...{ artifacts: filesOf(obtained), repaired: repairedIn(mode), attempts },
+  };
+}
+
+/**
+ * Throws `refused` if the repairs have left a control plane without its API server. Its kubelet could not report the
+ * earlier version, and kubeadm needs all control planes. So the rollback would stop halfway.
+ */
+export function refuseHalfRollback(loaded: LoadedCluster, look: Look, left: readonly Damage[]): void {
+  const down = left.find(
+    ({ link, cure, isDown, isStarting }) =>
+      (link === 'etcd' || link === 'kube-apiserver') && isDown && !isStarting && cure.by !== 'plan',
+  );
+  // Without the API, the usual plan reports the same cause.
+  if (down === undefined || look.input.snapshot.cluster.state !== 'known') return;
+  if (askedRollback(look) !== undefined) throw refusalOf(down, loaded);
+}
+
+function refusalOf({ title, evidence, fix }: Damage, { path }: LoadedCluster): AppError {
+  const { text, command } = fix;
+  return new AppError('refused', `a rollback needs all control planes, and ${title}; nothing was changed`, {
+    details: [...evidence, ...(command === undefined ? [] : [`fix: ${text}`])],
+    hint: command === undefined ? text : `${command} -f ${quote(path)}`,
+  });
+}

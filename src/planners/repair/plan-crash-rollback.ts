@@ -1,0 +1,120 @@
+import type { StaticPod } from '../../facts/kubernetes-paths.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import { contextOf, type NodeContext } from '../../model/cluster.ts';
+import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import type { DamageInput } from '../../rules/damage/damage.ts';
+import { after, finished, isPlanned, type DraftNeed, type SomeStep } from '../board/step-handle.ts';
+import { means } from '../board/step-types.ts';
+import { Turns } from '../board/turns.ts';
+import { flagsOfUpgrade } from '../machine/kubelet-flags.ts';
+import { imageActions } from '../machine/prepare.ts';
+import { kubeletPrograms } from '../machine/program-actions.ts';
+import { isOpenOn } from '../machine/step-rollback.ts';
+import { etcdWords } from '../nodes/save-etcd.ts';
+import { hostIdOfNode, isControlPlane, servingNodes, type Planning } from '../planning/planning.ts';
+import { rollBackPod } from '../upgrade/roll-back-pod.ts';
+import type { Crash } from './find-crashes.ts';
+import type { RepairInput, Repairs } from './plan-repairs.ts';
+import { planningOf } from './repair-content.ts';
+import { disruptionsOf, RepairTurns } from './repair-turns.ts';
+
+/** The controllers of a node use only its own API server, and must not be newer than that. */
+const ROLLED_BACK: Readonly<Record<StaticPod, readonly ControlPlaneComponent[]>> = {
+  etcd: ['etcd'],
+  'kube-apiserver': ['apiServer', 'controllerManager', 'scheduler'],
+  'kube-controller-manager': ['controllerManager'],
+  'kube-scheduler': ['scheduler'],
+};
+
+interface Scope {
+  readonly planning: Planning;
+  readonly contexts: readonly NodeContext[];
+  readonly seen: DamageInput;
+}
+
+/**
+ * Plans the first part of a rollback: components that crash get the earlier version where they are, without the API.
+ * The usual rollback follows in the next plan, and restores the version skew. Pure.
+ */
+export function planCrashRollback(input: Omit<RepairInput, 'endsPods'>, crashes: readonly Crash[]): Repairs {
+  const { cluster, seen, desired } = input;
+  const planning: Planning = { ...planningOf(input), isRollback: true };
+  const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
+  const scope = { planning, contexts, seen };
+  const cases = contexts.flatMap((context) =>
+    crashes.flatMap((crash) => (crash.node === context.node.name ? { crash, context } : [])),
+  );
+  const steps = new Map<Crash, SomeStep>();
+
+  // A snapshot that fails must not prolong an outage.
+  const saved = crashes.some(({ link }) => link === 'kube-apiserver') ? finished(planSnapshot(scope)) : [];
+  for (const { crash, context } of cases)
+    if (crash.link !== 'kubelet') steps.set(crash, planPods(planning, context, crash.link, saved));
+
+  // The static pods of a control plane outlive its kubelet, and may restart with another one. So these come last.
+  const turns = new RepairTurns(planning.board, contexts, seen);
+  const needs = finished(...steps.values());
+  for (const { crash, context } of cases)
+    if (crash.link === 'kubelet') steps.set(crash, planKubelet(scope, context, turns, needs));
+
+  const attempts = [...steps].flatMap(([damage, step]) => (step && isPlanned(step) ? { damage, step: step.id } : []));
+  return { plan: planning.board.plan(desired), attempts };
+}
+
+function planSnapshot({ planning, contexts, seen }: Scope): SomeStep {
+  const context = contexts.findLast(
+    (each) => isControlPlane(each) && seen.inspections.get(each.node.name)?.components['etcd']?.works === true,
+  );
+  if (context === undefined) return undefined;
+  const { name: node } = context.node;
+  const name = `before-${planning.wide.kubernetesVersion}-rollback-first-${etcdWords(planning, context)}`;
+  return planning.board.offerMeans({
+    ...{ id: `${node}/save-etcd`, title: 'save etcd', on: { hostId: hostIdOfNode(context) } },
+    actions: [means({ kind: 'etcd-saved', node, name })],
+  });
+}
+
+/** Returns the step of the pod that crashes. That pod serves nobody, so no gate waits for other control planes. */
+function planPods(planning: Planning, context: NodeContext, pod: StaticPod, needs: readonly DraftNeed[]): SomeStep {
+  const [{ name: node }, on] = [context.node, { hostId: hostIdOfNode(context) }];
+  // The kubelet deletes unused images when the disk fills up.
+  const images = planning.board.add({
+    ...{ id: `${node}/images`, title: 'import the earlier images', on },
+    actions: imageActions(planning, context),
+  });
+  const turns = new Turns(planning.board, {
+    needs: [...needs, ...after(images)],
+    controlPlanes: servingNodes([context]),
+  });
+  const [step] = ROLLED_BACK[pod].map((component) =>
+    rollBackPod(planning, context, turns, { component, isDown: true }),
+  );
+  // The next plan would not drain a node that is still NotReady.
+  if (step !== undefined && isPlanned(step) && pod === 'kube-apiserver')
+    turns.addMeans({
+      ...{ id: `${node}/reporting`, title: `wait until ${node} is Ready`, on },
+      actions: [means({ kind: 'node-reporting', node, goesOn: true })],
+    });
+  return step;
+}
+
+/** A kubelet that crashes ends no pods, so there is no drain. The earlier one stays even if it fails too. */
+function planKubelet(
+  { planning, seen }: Scope,
+  context: NodeContext,
+  turns: RepairTurns,
+  needs: readonly DraftNeed[],
+): SomeStep {
+  const { name: node } = context.node;
+  const programs = kubeletPrograms(planning, context);
+  if (!programs.slice(0, 1).some(({ action }) => isOpenOn(planning, context, action))) return undefined;
+  const start = means({ kind: 'node-started', node, pods: [], readers: [NODE_SERVICES.kubelet] });
+  const draft = {
+    id: `${node}/roll-back-kubelet`,
+    title: `roll back the kubelet to v${planning.wide.kubernetesVersion}`,
+    ...{ on: { hostId: hostIdOfNode(context) }, needs },
+    disrupts: isControlPlane(context) ? disruptionsOf(node, ['etcd'], seen) : [],
+    actions: [...programs, ...flagsOfUpgrade(planning, context), start],
+  };
+  return turns.add(context, draft, true);
+}
