@@ -200,6 +200,16 @@ it('leaves the API servers alone while --until leaves a newer kubelet', async ()
   expect(ids.filter((id) => /^w-.*kubelet|upgrade$|roll-back/.test(id))).toEqual(['w-2/upgrade-kubelet']);
 });
 
+it('waits for the pods of kube-proxy again if a run has ended while a held worker was down', async () => {
+  const world = copyOf(deployed);
+  await applyOn(world, holding(newer, 'w-1'));
+  world.machine('w-1').cut();
+  await applyOn(world, holding(old, 'w-1'), through('cluster/upgrade-addons'));
+  const { planned, outcome } = await applyOn(world, holding(old, 'w-1'));
+  expect(idsOf(planned).find((id) => /upgrade|roll-back/.test(id))).toBe('cluster/upgrade-addons');
+  expect(outcome?.failed).toEqual([]);
+});
+
 it('is rejected with a newer kubelet on hold, or with an unreachable node', async () => {
   const world = copyOf(upgraded);
   await expect(planOn(world, holding(old, 'w-1'))).rejects.toMatchObject(refusal('cannot roll back w-1'));

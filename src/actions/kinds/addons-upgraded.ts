@@ -9,7 +9,12 @@ import { upgradeCoreDns } from './coredns-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { resourceOf } from './wait.ts';
-import { AWAIT_COREDNS, AWAIT_KUBE_PROXY, PATIENCE_SECONDS } from '../../addons/actions/addon-rollouts-shell.ts';
+import {
+  AWAIT_COREDNS,
+  AWAIT_KUBE_PROXY,
+  awaitEarlierKubeProxy,
+  PATIENCE_SECONDS,
+} from '../../addons/actions/addon-rollouts-shell.ts';
 
 /** kubeadm's add-ons, CoreDNS and kube-proxy, have the images of this release. */
 export interface AddonsUpgradedAction {
@@ -86,7 +91,7 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
             `cat ${inputWords(kubeProxyPatch)} | ` +
               kubectl('-n', 'kube-system', 'patch', 'daemonset/kube-proxy', '--patch-file=/dev/stdin'),
           ]),
-      AWAIT_KUBE_PROXY,
+      isRollback && images[KUBE_PROXY] !== undefined ? awaitEarlierKubeProxy(images[KUBE_PROXY]) : AWAIT_KUBE_PROXY,
       // kubeadm succeeds without a change if it takes a control plane for an old one.
       ...Object.entries(images).map(
         ([workload, image]) =>

@@ -1,3 +1,4 @@
+import type { Action } from '../../actions/action.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
@@ -215,25 +216,32 @@ export function upgradeBuiltIns(
     dnsConfig: coreDnsConfig(planning),
     ...(ofProxy.length > 0 && { kubeProxyPatch: board.texts.contentOf(sharedText(...ofProxy)) }),
   };
-  turns.add({
+  const action: Action = {
+    kind: 'addons-upgraded',
+    images: wanted,
+    nodeCount: contexts.length,
+    config: board.texts.contentOf(sharedText(configuration)),
+    ...patches,
+    ...(planning.isRollback && { isRollback: true }),
+  };
+  const draft = {
     id: 'cluster/upgrade-addons',
     title: `${verbOf(planning)} ${differences(planning, wanted).join(' and ') || 'CoreDNS and kube-proxy'}`,
     on: { anyOf: CONTROL_PLANES },
     gates,
-    actions: [
-      goal({
-        kind: 'addons-upgraded',
-        images: wanted,
-        nodeCount: contexts.length,
-        config: board.texts.contentOf(sharedText(configuration)),
-        ...patches,
-        ...(planning.isRollback && { isRollback: true }),
-      }),
-      ...applyPart(planning, parts.dns, context),
-      ...applyPart(planning, parts.kubeProxy, context),
-    ],
-  });
+  } as const;
+  const ofParts = [...applyPart(planning, parts.dns, context), ...applyPart(planning, parts.kubeProxy, context)];
+  const step = turns.add({ ...draft, actions: [goal(action), ...ofParts] });
+  // An earlier run may have changed the DaemonSet, but not all pods. No API server may go below them.
+  if (planning.isRollback && step.state === 'met' && board.read(undefined, proxyPendingKey) === true)
+    turns.addMeans({ ...draft, actions: [means(action)] });
 }
+
+const proxyPendingKey = clusterKey(
+  'kube-proxy is not rolled out',
+  ({ workloads }) => workloads[KUBE_PROXY_WORKLOAD]?.isRolledOut === false,
+  String,
+);
 
 /** `CoreDNS from 1.14.2 to 1.14.6`, for each add-on whose version changes. */
 function differences({ board }: Planning, images: Readonly<Record<string, string>>): readonly string[] {
