@@ -275,7 +275,7 @@ Build and change a cluster:
     long: [upgrade/rollback-small]
     simulated: [src/sim/rollback.test.ts]
     note: On machines only with one control plane.
-  - what: Upgrade and rollback of a cluster of one node
+  - what: Upgrade of a cluster of one node, and rollback while its API server crashes
     long: [upgrade/rollback-one-node]
     simulated: [src/sim/small-clusters.test.ts]
   - what: Rollback while a controller manager, a scheduler, an etcd member, kube-proxy or CoreDNS crashes

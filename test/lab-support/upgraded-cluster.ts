@@ -75,7 +75,7 @@ export class UpgradedCluster {
   }
 
   /** `key`: a path below `spec`, with dots. */
-  set(key: string, value: string): void {
+  set(key: string, value: string | boolean): void {
     const document = parseDocument(readFileSync(this.file, 'utf8'));
     document.setIn(['spec', ...key.split('.')], value);
     writeFileSync(this.file, String(document));
@@ -90,6 +90,15 @@ export class UpgradedCluster {
 
   run(...words: readonly string[]): Promise<Ended> {
     return kubewright([...words, '-f', this.file]);
+  }
+
+  /** From now on, the running version of this program aborts within a second after each start. Other versions work. */
+  async crash(node: string, program: string): Promise<void> {
+    const size = (await read(this.machine(node), `stat -Lc %s /proc/"$(pidof -s ${program})"/exe`)).trim();
+    const loop =
+      `while sleep 0.5; do for pid in $(pidof ${program}); do ` +
+      `[ "$(stat -Lc %s /proc/$pid/exe)" != ${size} ] || kill -ABRT $pid; done; done`;
+    await read(this.machine(node), `echo '${loop}' > /run/crash-${program}; systemd-run -q sh /run/crash-${program}`);
   }
 
   /** The versions that the running API servers report. */
