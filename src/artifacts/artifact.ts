@@ -194,8 +194,8 @@ export const allArtifacts: readonly ArtifactName[] = [
 export const imageBaseSuite = 'bookworm';
 
 /**
- * The version of an artifact in a release. Archives end in `+2` or `+3` if they are assembled in the second or third
- * way, so that locks and bundles show which they have. The third way changes only the image of kube-proxy.
+ * The version of an artifact in a release. Archives end in `+2` and so on if they are assembled in the second or a
+ * later way, so that locks and bundles show which they have. The third and fourth change only the image of kube-proxy.
  */
 export function artifactVersion(release: Release, name: ArtifactName): string {
   if (isBinaryName(name))
@@ -210,6 +210,7 @@ export function artifactVersion(release: Release, name: ArtifactName): string {
     'assembled-1': '',
     'assembled-2': '+2',
     'assembled-3': name === 'images-node' ? '+3' : '+2',
+    'assembled-4': name === 'images-node' ? '+4' : '+2',
   };
   return `${release.versions[component]}${ways[release.imageSet]}${name === 'images-node' ? raisedImages(release) : ''}`;
 }

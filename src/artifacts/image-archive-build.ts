@@ -51,10 +51,10 @@ async function imageOf(definition: ImageDefinition, build: ImageArchiveBuild): P
 
 /** The files of the base and of the tools are used as layers without changes. */
 async function baseLayers(
-  { base, tools }: ImageDefinition,
+  { base, tools, nft }: ImageDefinition,
   { inputs, signal }: ImageArchiveBuild,
 ): Promise<readonly ImageBlob[]> {
-  const names = [base, tools].flatMap((name) => name ?? []);
+  const names = [base, tools, nft].flatMap((name) => name ?? []);
   return Promise.all(names.map(async (name) => blob(await fileContent(input(inputs, name).path), signal)));
 }
 

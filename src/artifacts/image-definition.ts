@@ -10,6 +10,8 @@ export interface ImageDefinition {
   readonly base?: 'image-base';
   /** A layer with more programs on top of the base. */
   readonly tools?: 'image-ipset';
+  /** A layer that keeps the nft of the base from crashing. */
+  readonly nft?: 'image-nft';
   /**
    * Path of each program in the image. The paths are those of upstream's image, because upstream's manifests use them.
    */

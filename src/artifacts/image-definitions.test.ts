@@ -45,13 +45,15 @@ it.each([
 });
 
 it.each([
-  [undefined, '1.36.3+3', 'image-ipset'],
-  ['1.36.3+3', '1.36.3+3', 'image-ipset'],
-  ['1.36.3+2', '1.36.3+2', undefined],
-  ['1.36.3', '1.36.3', undefined],
-])('kube-proxy has ipset, unless a lock keeps earlier images: %s', (locked, version, tools) => {
+  [undefined, '1.36.3+4', ['image-ipset', 'image-nft']],
+  ['1.36.3+4', '1.36.3+4', ['image-ipset', 'image-nft']],
+  ['1.36.3+3', '1.36.3+3', ['image-ipset']],
+  ['1.36.3+2', '1.36.3+2', []],
+  ['1.36.3', '1.36.3', []],
+])('kube-proxy has ipset and a guarded nft, unless a lock keeps earlier images: %s', (locked, version, layers) => {
   const artifacts = locked === undefined ? [] : [{ name: 'images-node', version: locked }];
   const made = releaseFrom('go', findRelease('1.36.3')!, { source: 'go', kubernetes: '1.36.3', artifacts });
   expect(artifactVersion(made, 'images-node').replace(/\+flannel-.*/, '')).toBe(version);
-  expect(archiveImages('images-node', made).find(({ role }) => role === 'kube-proxy')?.tools).toBe(tools);
+  const { tools, nft } = archiveImages('images-node', made).find(({ role }) => role === 'kube-proxy')!;
+  expect([tools, nft].filter(Boolean)).toEqual(layers);
 });

@@ -1,4 +1,4 @@
-import { proxyHasIpset, type ImageRole, type Release } from '../catalogue/release.ts';
+import { proxyHasFragileNft, proxyHasIpset, type ImageRole, type Release } from '../catalogue/release.ts';
 import type { ArtifactName, BinaryName, ImageArchiveName } from './artifact.ts';
 import { readAsset } from './read-asset.ts';
 import { firstArchiveImages } from './first-image-definitions.ts';
@@ -69,6 +69,7 @@ const nodeImages = (release: Release): readonly ImageDefinition[] => [
     ...ofKubernetes('kube-proxy'),
     ...withoutConntrack(release.minor),
     ...(proxyHasIpset(release) && { tools: 'image-ipset' }),
+    ...(!proxyHasFragileNft(release) && { nft: 'image-nft' }),
   },
   {
     ...withWrapper('iptables-wrapper'),
@@ -149,10 +150,9 @@ export function imageNamesIn(name: ImageArchiveName, release: Release): readonly
 export function inputsOf(definitions: readonly ImageDefinition[]): readonly ArtifactName[] {
   return [
     ...new Set(
-      definitions.flatMap(({ base, tools, files }) => [
+      definitions.flatMap(({ base, tools, nft, files }) => [
         ...Object.values(files),
-        ...(base ? [base] : []),
-        ...(tools ? [tools] : []),
+        ...[base, tools, nft].flatMap((layer) => layer ?? []),
       ]),
     ),
   ];

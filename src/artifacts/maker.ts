@@ -101,6 +101,7 @@ export interface HeldArtifacts {
 export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtifacts): Release {
   const {
     current,
+    recent,
     first,
     second = first,
   } = releasesFrom(maker, withEtcdPatch(release, etcdPatchIn(held?.artifacts ?? [])));
@@ -110,7 +111,8 @@ export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtif
   const keeps = (wanted: ArtifactName, made = first): boolean =>
     held.artifacts.some(({ name, version }) => name === wanted && version === artifactVersion(made, wanted));
   // The lock of a cluster without network policies tells nothing about the images, but has containerd.
-  const images = withKept([first, second].find((made) => keeps(telling, made)) ?? current, kept);
+  const earlier = [first, second, withKept(recent, kept)].find((made) => keeps(telling, made));
+  const images = withKept(earlier ?? current, kept);
   return maker === 'go' ? images : { ...images, hasDynamicContainerd: keeps('containerd') };
 }
 
@@ -133,8 +135,8 @@ export function releasesFrom(
   if (maker === 'go')
     return {
       current: release,
-      recent: withKept(release, recentComponents),
-      previous: earlier(release),
+      recent: { ...withKept(release, recentComponents), imageSet: 'assembled-3' },
+      previous: { ...earlier(release), imageSet: 'assembled-3' },
       second: { ...earlier(release), imageSet: 'assembled-2' },
       first: { ...earlier(release), imageSet: 'assembled-1' },
     };

@@ -71,7 +71,7 @@ export function releaseOf(
       ...(etcdBridge && { 'etcd-bridge': etcdBridge.image }),
       agnhost: text`registry.k8s.io/e2e-test-images/agnhost:${agnhost}`,
     },
-    imageSet: 'assembled-3',
+    imageSet: 'assembled-4',
     settings,
     tags,
   };

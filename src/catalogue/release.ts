@@ -1,3 +1,4 @@
+import { isBefore } from '../model/kubernetes-version.ts';
 import type { KnownSettings } from '../model/known-settings.ts';
 import type { ClusterScoped } from '../model/scope.ts';
 
@@ -68,11 +69,18 @@ export interface Minor {
  * Who made the images: their publishers, or source `go`.
  * The number counts the ways in which kubewright has assembled them.
  */
-export type ImageSet = 'published' | 'assembled-1' | 'assembled-2' | 'assembled-3';
+export type ImageSet = 'published' | 'assembled-1' | 'assembled-2' | 'assembled-3' | 'assembled-4';
 
 /** The mode ipvs needs that program in the image of kube-proxy. */
 export const proxyHasIpset = ({ imageSet }: Pick<Release, 'imageSet'>): boolean =>
   imageSet !== 'assembled-1' && imageSet !== 'assembled-2';
+
+/**
+ * Whether the nft in kube-proxy's image may crash on the sets of a newer nft.
+ * Upstream patched its image for 1.37. It is unknown which patch releases of older versions have that image.
+ */
+export const proxyHasFragileNft = ({ imageSet, kubernetes }: Pick<Release, 'imageSet' | 'kubernetes'>): boolean =>
+  imageSet === 'published' ? isBefore(kubernetes, '1.37') : imageSet !== 'assembled-4';
 
 /** One Kubernetes version and everything that belongs to it. Versions have no leading `v`. */
 export interface Release extends Pick<Minor, 'minor' | 'settings' | 'goToolchain'> {

@@ -89,7 +89,7 @@ it('does not take half a cache for a whole one', async () => {
 it.each(['go', 'upstream'] as const)(
   'uses a cache that kubewright 0.1.0 filled from source %s, until the user asks for newer files',
   async (maker) => {
-    const { first, current } = releasesFrom(maker, known);
+    const { first, previous, current } = releasesFrom(maker, known);
     await fill(maker, clusterArtifacts, 'first');
     expect([await choose(false), asked]).toEqual([
       { maker, why: 'the cache has all its files from an earlier kubewright' },
@@ -99,7 +99,7 @@ it.each(['go', 'upstream'] as const)(
     expect(await chooseImages(maker, known, { root, isUpdate: true })).toEqual(current);
     await fill(maker, clusterArtifacts, 'previous');
     expect(await chooseImages(maker, known, { root })).toMatchObject({
-      imageSet: current.imageSet,
+      imageSet: previous.imageSet,
       versions: { ...current.versions, ...firstComponents },
     });
     await fill(maker);
