@@ -1,5 +1,7 @@
 import { everyHostPackage } from '../../catalogue/distributions.ts';
 import type { ReportJson } from '../../contract/report.ts';
+import { showsFatalSets } from '../../rules/services/proxy-nft.ts';
+import { proxyHasFragileNft } from '../../catalogue/release.ts';
 import { errorCodes, exitCodes } from '../../errors/codes.ts';
 import { kubeVipProbes } from '../../facts/adoption/kube-vip.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
@@ -60,10 +62,12 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   refuseDisputed(loaded.cluster.nodes, snapshot);
   refuseForeignCluster(loaded.cluster.nodes, snapshot);
   for (const line of doubtLines(loaded.cluster.nodes, snapshot)) context.onProgress(line);
+  const needsImages = loaded.cluster.wide.kubeProxyMode === 'nftables' && showsFatalSets(snapshot);
+  const hasFragileNft = needsImages && proxyHasFragileNft((source ?? (await chosenSource(loaded, context))).release);
   const judged = await judgePreflight(
     loaded,
     snapshot,
-    { ...context, purpose: PREVIEW, packages, architectures: source?.architectures },
+    { ...context, purpose: PREVIEW, packages, architectures: source?.architectures, hasFragileNft },
     context.consents.allowed,
   );
   const { report, errors, warnings } = judged;
@@ -77,9 +81,12 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
 
 function checkProbes({ cluster }: LoadedCluster): readonly ProbeRequest[] {
   const firewalls = cluster.wide.machines?.firewall === undefined ? [] : [{ probe: 'machine' } as const];
+  // It brings the packet filter of members.
+  const sets = cluster.wide.kubeProxyMode === 'nftables' ? [{ probe: 'file-health' } as const] : [];
   return [
     ...preflightProbes,
     ...firewalls,
+    ...sets,
     ...(cluster.wide.virtualAddress === undefined ? [] : kubeVipProbes),
     ...manualFlagProbes,
     ...creatorProbes,

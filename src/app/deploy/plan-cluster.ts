@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { builtInChanges } from '../../addons/run/built-in-changes.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { bytesToSend } from '../../artifacts/packed-artifacts.ts';
+import { proxyHasFragileNft } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
 import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
@@ -294,6 +295,7 @@ async function judgeMachines(
     architectures,
     isRestoring: context.mode.kind === 'restore',
     coreDns: input.release.images.coredns.split(':').at(-1),
+    hasFragileNft: proxyHasFragileNft(input.release),
   });
   for (const line of unseenLines(unseenMachines(loaded, snapshot).members)) onProgress(line);
   return passed;

@@ -58,6 +58,8 @@ export interface PreflightContext {
   readonly architectures?: readonly Architecture[] | undefined;
   /** The tag of CoreDNS in the release. Default: that of the known release of its minor version. */
   readonly coreDns?: string | undefined;
+  /** Default: kube-proxy's image is not judged. */
+  readonly hasFragileNft?: boolean | undefined;
 }
 
 /** The result of preflight. */
@@ -114,6 +116,7 @@ export async function judgePreflight(
     upgrade,
     manualFlags: manualFlags(cluster, snapshot),
     isAdopting: context.isAdopting,
+    hasFragileNft: context.hasFragileNft,
   });
   const findings = result.findings.filter(isDue);
   // Nobody has asked the others.

@@ -48,6 +48,7 @@ export interface PreflightInput {
     readonly endpoint: { readonly host: string; readonly port: number };
     readonly virtualAddress?: string;
     readonly proxy?: ClusterWide['proxy'];
+    readonly kubeProxyMode?: ClusterWide['kubeProxyMode'];
     readonly dns?: ClusterWide['dns'];
     readonly machines?: ClusterWide['machines'];
     readonly network: Ranges & { readonly ipv6?: Ranges; readonly mtu?: number; readonly dnsDomain?: string };
@@ -70,6 +71,8 @@ export interface PreflightInput {
   readonly upgrade?: UpgradeInput | undefined;
   /** Default: none. */
   readonly manualFlags?: readonly ManualFlagFact[];
+  /** The nft in kube-proxy's image may crash on the sets of a newer one. */
+  readonly hasFragileNft?: boolean | undefined;
   /** The rules about the system of a machine also judge members. */
   readonly isAdopting?: true | undefined;
 }

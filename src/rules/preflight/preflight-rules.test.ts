@@ -5,6 +5,9 @@ import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { KUBEADM_TRACES } from '../../facts/kubernetes-paths.ts';
 import { preflightText, preflightWith } from '../../facts/testing/recorded-preflight.ts';
 import { parsePreflight } from '../../facts/preflight/parse-preflight.ts';
+import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
+import { knownHosts } from '../../facts/snapshot.ts';
+import { foreignObjects } from '../../model/foreign.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import {
@@ -101,6 +104,36 @@ it('a bundle has no keepalived, so control planes must have it', () => {
   expect(preflightFindings(input).findings).toMatchObject(
     ['cp-1', 'cp-2', 'cp-3'].map((node) => ({ node, fix: expect.stringContaining('package keepalived') })),
   );
+});
+
+describe("sets that may crash kube-proxy's nft", () => {
+  const SET = 'nft|1.1.3\nplainset|inet own banned';
+  const found = (input: PreflightInput, more: Partial<PreflightInput> = {}) =>
+    preflightFindings({ ...input, wide: { ...input.wide, kubeProxyMode: 'nftables' }, hasFragileNft: true, ...more })
+      .findings.filter(({ code }) => code === 'proxy-nft-crashes')
+      .map(({ node, severity }) => `${node} ${severity}`);
+
+  it.each<readonly [string, string, Partial<PreflightInput>, readonly string[]]>([
+    ["crash the node's own nft", 'nft|1.0.6\nunread|139', {}, ['w-1 warning']],
+    ['are from an older nft', SET.replace('1.1.3', '1.1.1'), {}, []],
+    ['do not exist', 'nft|1.1.3', {}, []],
+    ['meet a patched image', SET, { hasFragileNft: false }, []],
+    ['meet the mode iptables', SET, { wide: readyInput.wide }, []],
+  ])('%s', (_what, lines, more, expected) => expect(found(withPreflight('w-1', ['', lines]), more)).toEqual(expected));
+
+  it.each([
+    ['iptables', 'warning'],
+    ['nftables', 'notice'],
+  ])('are on a member whose mode is still %s: a %s', (mode, severity) => {
+    const { workload, configMap } = KUBEADM_ADDONS['kube-proxy'];
+    const input = members(['cp-1', 'cp-2', 'cp-3', 'w-1'], {
+      workloads: { [workload]: {} as ClusterFacts['workloads'][string] },
+      configMaps: foreignObjects({ [configMap]: { 'config.conf': `mode: ${mode}` } }),
+    });
+    const host = knownHosts(input.snapshot).find(([name]) => name === 'w-1')![1];
+    const hosts = { ...input.snapshot.hosts, 'w-1': known({ ...host, surroundings: preflightWith(['', SET]) }) };
+    expect(found(input, { snapshot: { ...input.snapshot, hosts } })).toEqual([`w-1 ${severity}`]);
+  });
 });
 
 describe('one wrong thing', () => {

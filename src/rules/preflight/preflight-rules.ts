@@ -88,6 +88,7 @@ import {
 import { secondManifest } from '../control-plane/second-manifest.ts';
 import { upstreamLost } from '../dns/upstream.ts';
 import { overlayGone } from '../pod-network/overlay.ts';
+import { proxyNftCrashes } from '../services/proxy-nft.ts';
 import { serviceRulesGone } from '../services/service-rules.ts';
 
 /** If several could explain a failure on members, the first one is its cause. */
@@ -159,6 +160,7 @@ const CONDITIONS: readonly PreflightRule[] = [
   diskSlow,
   clusterUnhealthy,
   firewallActive,
+  proxyNftCrashes,
   publicAddressOpen,
   selinuxEnforcing,
   swapOn,

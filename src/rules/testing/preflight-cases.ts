@@ -26,6 +26,18 @@ const fromBundle = (from: PreflightInput['packages']['from']): PreflightInput['p
 /** Problems of one of four machines. */
 export const preflightCases: readonly PreflightCase[] = [
   [
+    "a set that crashes kube-proxy's nft",
+    {
+      ...withPreflight('w-1', ['', 'nft|1.1.3\nplainset|inet own banned']),
+      wide: { ...readyInput.wide, kubeProxyMode: 'nftables' },
+      hasFragileNft: true,
+    },
+    'proxy-nft-crashes',
+    'warning',
+    'w-1',
+    'nft 1.1.3, and the set inet own banned',
+  ],
+  [
     'a machine that is down',
     withFact('w-1', {
       state: 'unreachable',
