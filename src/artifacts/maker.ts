@@ -111,7 +111,8 @@ export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtif
   const keeps = (wanted: ArtifactName, made = first): boolean =>
     held.artifacts.some(({ name, version }) => name === wanted && version === artifactVersion(made, wanted));
   // The lock of a cluster without network policies tells nothing about the images, but has containerd.
-  const earlier = [first, second, withKept(recent, kept)].find((made) => keeps(telling, made));
+  const third = withKept({ ...current, imageSet: recent.imageSet }, kept);
+  const earlier = [first, second, third].find((made) => keeps(telling, made));
   const images = withKept(earlier ?? current, kept);
   return maker === 'go' ? images : { ...images, hasDynamicContainerd: keeps('containerd') };
 }
