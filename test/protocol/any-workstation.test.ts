@@ -148,7 +148,9 @@ it(
     expect(rest).toEqual(first);
     expect(forArm?.architecture).toBe('arm64');
     expect(forArm?.artifacts.map(({ name }) => name)).toEqual(
-      first.artifacts.map(({ name }) => name).filter((name) => !['etcdctl', 'images-control-plane'].includes(name)),
+      first.artifacts
+        .map(({ name }) => name)
+        .filter((name) => !['etcdctl', 'images-control-plane', 'images-etcd-patch'].includes(name)),
     );
 
     expect(JSON.parse((await succeeds(run('plan', '-o', 'json'))).stdout)).toMatchObject({ steps: [] });
