@@ -62,7 +62,7 @@ describe('rollouts count the workers that are on hold, down or broken', () => {
   async function run(exitCodes: readonly number[], words: string): Promise<string> {
     const { exitCode, stdout, stderr, seconds }: Ended = await cluster.run(...words.split(' '));
     process.stdout.write(`$ kubewright ${words}\n${stdout}${stderr}exit code ${exitCode}, ${Math.round(seconds)} s\n`);
-    expect(exitCode).toBeOneOf([...exitCodes]);
+    expect.soft(exitCode, words).toBeOneOf([...exitCodes]);
     return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
   }
   const apply = (exitCodes: readonly number[], flags = '--no-verify'): Promise<string> =>
@@ -113,7 +113,7 @@ describe('rollouts count the workers that are on hold, down or broken', () => {
     await expectQuarantine();
 
     await on('w-3', 'systemctl disable --now kubelet');
-    expect(await apply([0])).toContain('w-3 on hold');
+    expect.soft(await apply([0])).toContain('w-3 on hold');
     await expectQuarantine();
     expect(await on('w-3', 'systemctl is-enabled kubelet || :')).toBe('disabled');
   });
@@ -138,7 +138,7 @@ describe('rollouts count the workers that are on hold, down or broken', () => {
     expect((await stateOf('w-1'))[0]).not.toBe(pod);
     expect(await on('w-1', 'systemctl show -p InvocationID storage')).not.toBe(started);
     expect([await daemonOn('w-1'), await daemonOn('w-2'), await returned()]).toEqual(['active', 'inactive', '']);
-    expect(await run([0], 'plan --source go')).toMatch(/afterReturn|echo "\$KUBEWRIGHT_NODE"/);
+    expect.soft(await run([0], 'plan --source go')).toMatch(/w-1, waiting for the uncordon of w-2: [^:]*echo/);
 
     await run([0], 'node uncordon w-2 --yes');
     expect([await daemonOn('w-2'), await returned()]).toEqual(['active', 'w-1 w-2']);
@@ -150,16 +150,16 @@ describe('rollouts count the workers that are on hold, down or broken', () => {
     await awaitLoss(cluster.machine('w-2'), cluster.operator);
     edit('pools', { storage: { maxUnavailable: 1 } });
     for (const node of ['w-1', 'w-2']) edit(`${node}.pool`, 'storage');
-    edit('w-1.kubelet', undefined);
+    edit('w-1.kubelet.config.topologyManagerPolicy', 'best-effort');
     const before = await stateOf('w-1');
 
-    expect(await apply([4])).toContain('--allow unavailable=w-2');
-    for (const verb of ['drain', 'reboot']) expect(await run([5], `node ${verb} w-1 --yes`)).toContain('w-2');
+    expect.soft(await apply([4])).toContain('--allow unavailable=w-2');
+    for (const verb of ['drain', 'reboot']) expect.soft(await run([5], `node ${verb} w-1 --yes`)).toContain('w-2');
     expect(await stateOf('w-1')).toEqual(before);
 
     const said = await apply([0], '--allow unavailable=w-2');
     expect((await stateOf('w-1'))[0]).not.toBe(before[0]);
-    expect(said).toContain('the checks left it out. Before the run, its machine was unreachable');
+    expect.soft(said).toContain('the checks left it out. Before the run, its machine was unreachable');
 
     await mustKubewright(['lab', 'start', '--name', LAB.name, 'w-2']);
     await get('wait node/w-2 --for=condition=Ready --timeout=120s');
@@ -181,11 +181,11 @@ describe('rollouts count the workers that are on hold, down or broken', () => {
 
     await on('w-1', 'touch /run/crashes; systemctl restart --no-block kubelet');
     await awaitLoss(cluster.machine('w-1'), cluster.operator);
-    expect(await apply([4, 6])).toContain('--allow failed-change=w-1');
+    expect.soft(await apply([4, 6])).toContain('--allow failed-change=w-1');
     await expectSpared();
 
     edit('w-1.hold', true);
-    expect(await apply([4])).toContain('--allow failed-change=w-1');
+    expect.soft(await apply([4])).toContain('--allow failed-change=w-1');
     await expectSpared();
 
     await apply([0], '--no-verify --allow failed-change=w-1');
