@@ -1,4 +1,5 @@
 import { plainLine } from '../../facts/diagnosis/plain-line.ts';
+import { hostOfNode } from '../../facts/observed.ts';
 import { objectName, type ObjectRef } from '../../model/part-lists.ts';
 import { seenClusterOf, type DamageInput, type SeenCluster } from './damage.ts';
 import { fieldDifferences, valueAt } from './field-differences.ts';
@@ -31,7 +32,7 @@ export function isHalfRolledOut(workload: string, input: DamageInput): boolean {
 export const objectWords = ({ kind, name, namespace }: ObjectRef): string =>
   `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
 
-/** Whether some pod of an add-on is not ready, or its API does not answer. */
+/** Whether an add-on lacks a ready pod, except on nodes that are known to be down, or its API does not answer. */
 export function isFailing(workload: string | undefined, input: DamageInput): boolean {
   const cluster = seenClusterOf(input);
   const fact = cluster?.workloads?.[workload ?? ''];
@@ -39,7 +40,16 @@ export function isFailing(workload: string | undefined, input: DamageInput): boo
   const apis = input.objects.filter((wanted) => wanted.workload === workload && wanted.ref.kind === 'APIService');
   const isUnserved = ({ ref }: WantedObject): boolean =>
     valueAt(liveObject(cluster, ref), 'status', 'conditions', '0', 'status') === 'False';
-  return fact.ready < Math.max(1, fact.desired) || apis.some(isUnserved);
+  const places = workload?.includes('/DaemonSet/') === true ? Object.keys(cluster.nodes) : fact.podNodes;
+  const excused = places.filter((node) => isKnownDown(node, cluster, input)).length;
+  return fact.ready < Math.max(1, fact.desired - excused) || apis.some(isUnserved);
+}
+
+/** No wait and no repair of the add-on brings back a pod on such a node. */
+function isKnownDown(name: string, { nodes }: SeenCluster, { expected, snapshot }: DamageInput): boolean {
+  if (nodes[name]?.isReady !== false) return false;
+  const isHeld = expected.nodes.some((node) => node.name === name && node.isHeld);
+  return isHeld || hostOfNode(snapshot, name).state === 'unreachable';
 }
 
 /**

@@ -3,7 +3,7 @@ import type { SeenPod } from '../../facts/damage/inspection.ts';
 import { isStarting, startingPod } from './shared-damage.ts';
 import { known } from '../../plan/fact.ts';
 import type { DamageInput } from './damage.ts';
-import { isHalfRolledOut } from './object-damage.ts';
+import { isFailing, isHalfRolledOut } from './object-damage.ts';
 
 const POD: SeenPod = { name: 'web-1', node: 'w-1', isReady: false, hasEnded: false, waitsFor: '', error: '' };
 
@@ -24,7 +24,7 @@ it.each([
   [2, undefined],
 ])('looks again at a ready pod only if the count of %i ready pods is outdated', (ready, name) => {
   const workload = 'kube-system/Deployment/web';
-  const cluster = known({ workloads: { [workload]: { ready, desired: 2 } } });
+  const cluster = known({ workloads: { [workload]: { ready, desired: 2, podNodes: [] } } });
   const inspections = new Map([['cp-1', { pods: { [workload]: { ...POD, isReady: true } } }]]);
   const input = { expected: { nodes: [] }, snapshot: { hosts: {}, cluster }, objects: [], inspections };
   expect(startingPod(input as unknown as DamageInput)).toBe(name);
@@ -38,4 +38,18 @@ it.each([
   const workload = 'kube-system/Deployment/web';
   const cluster = known({ workloads: { [workload]: { ready } }, objects: { 'deployment/web': { status } } });
   expect(isHalfRolledOut(workload, { snapshot: { cluster } } as unknown as DamageInput)).toBe(isBlamed);
+});
+
+it.each([
+  ['is unreachable', { isReady: false, state: 'unreachable' }, 2, false],
+  ['is on hold', { isReady: false, isHeld: true }, 2, false],
+  ['may be repaired', { isReady: false }, 2, true],
+  ['is on hold, but Ready', { isReady: true, isHeld: true }, 2, true],
+  ['is unreachable, and another one too', { isReady: false, state: 'unreachable' }, 1, true],
+])('whether a DaemonSet fails that lacks the pod of a node that %s', (_, node, ready, fails) => {
+  const workload = 'kube-system/DaemonSet/web';
+  const workloads = { [workload]: { ready, desired: 3, podNodes: [] } };
+  const snapshot = { hosts: { 'w-1': node }, cluster: known({ workloads, nodes: { 'w-1': node } }) };
+  const input = { expected: { nodes: [{ name: 'w-1', ...node }] }, snapshot, objects: [] };
+  expect(isFailing(workload, input as unknown as DamageInput)).toBe(fails);
 });
