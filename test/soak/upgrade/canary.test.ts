@@ -54,7 +54,7 @@ describe('rollouts count the workers that are on hold, down or broken', () => {
       ...key.split('.').flatMap((word) => (NODES.includes(word) ? ['nodes', NODES.indexOf(word)] : word)),
     ];
     if (value === undefined) document.deleteIn(path);
-    else document.setIn(path, value);
+    else document.setIn(path, document.createNode(value));
     writeFileSync(cluster.file, String(document));
   }
 
@@ -145,8 +145,22 @@ describe('rollouts count the workers that are on hold, down or broken', () => {
     edit('rollout', undefined);
   });
 
-  it('a worker that is down and on hold uses up the maxUnavailable of its pool', async () => {
+  it('a setting goes no further if its canary has passed, and is down later', async () => {
+    edit('w-2.hold', undefined);
+    edit('w-1.kubelet.config.maxPods', 77);
+    edit('w-2.kubelet', { config: { maxPods: 77 } });
+    const before = await stateOf('w-1');
+    await apply([0], '--no-verify --until w-2');
+    expect(await on('w-2', 'cat /var/lib/kubelet/config.yaml')).toMatch(/maxPods\W+77/);
+
     await mustKubewright(['lab', 'cut', '--name', LAB.name, 'w-2']);
+    edit('w-2.hold', true);
+    expect.soft(await apply([4])).toContain('--allow failed-change=w-2');
+    expect(await stateOf('w-1')).toEqual(before);
+    edit('w-1.kubelet.config.maxPods', undefined);
+  });
+
+  it('a worker that is down and on hold uses up the maxUnavailable of its pool', async () => {
     await awaitLoss(cluster.machine('w-2'), cluster.operator);
     edit('pools', { storage: { maxUnavailable: 1 } });
     for (const node of ['w-1', 'w-2']) edit(`${node}.pool`, 'storage');
