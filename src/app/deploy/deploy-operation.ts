@@ -132,9 +132,15 @@ function isWorthVerifying(planned: PlannedCluster): boolean {
   const { json, repaired = [], refused } = planned;
   const changes = json.steps.length > 0 || repaired.length > 0;
   // The faults of a plan with skipped steps are known, and the checks would wait for those that they cannot leave out.
-  const down = knownDown(planned.loaded.cluster, planned);
-  const staysBroken = refused.length > 0 && json.faults?.some(({ node = '' }) => !down.has(node)) === true;
+  const staysBroken = refused.length > 0 && hasFaultsBeyondDown(planned);
   return changes && json.isRepair === undefined && !staysBroken && !awaitsNetworkPlugin(planned);
+}
+
+function hasFaultsBeyondDown(planned: PlannedCluster): boolean {
+  const { faults } = planned.json;
+  if (faults === undefined) return false;
+  const down = knownDown(planned.loaded.cluster, planned);
+  return faults.some(({ node = '' }) => !down.has(node));
 }
 
 const JOINING: readonly string[] = ['kubeadm-init', 'kubeadm-join'] satisfies readonly Action['kind'][];
