@@ -1,4 +1,6 @@
 import { expect, it, vi } from 'vitest';
+import { PREVIEW } from '../app/consents/consents.ts';
+import { deployOperation, type DeployVerbs } from '../app/deploy/deploy-operation.ts';
 import { knownDown, type BeforeRun } from '../app/deploy/known-down.ts';
 import { verifyApplied } from '../app/deploy/verify-applied.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
@@ -13,6 +15,7 @@ import { copyWorld } from './grow-world.ts';
 import { settleWorld } from './sim-controllers.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
+import { DamagedCluster } from './testing/damaged-cluster.ts';
 import { fileWith, holding, workerLine } from './testing/small-file.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -112,4 +115,19 @@ it('a worker that goes down after the plan fails the checks, next to one that is
   const { findings, unknown } = (await checksOf(world, held, planned)).about('w-2');
   expect(findings).toContainEqual(expect.objectContaining({ code: 'node-not-ready', severity: 'error' }));
   expect(unknown).not.toEqual([]);
+});
+
+it('checks follow a run that leaves a worker broken, but none with a fault that they would wait for', async () => {
+  const ill = new DamagedCluster((entry) => ({
+    ...entry,
+    nodes: entry.nodes.map((node) => (node.name === 'w-2' ? { ...node, labels: { a: 'b' } } : node)),
+  }));
+  ill.fail('w-1', { of: NODE_SERVICES.kubelet, state: 'ending', error: 'panic' });
+  const request = { fleet: new Map(), signal: never(), onProgress: () => undefined, purpose: PREVIEW };
+  const planned = await ill.plan();
+  const checksWithFaultOn = (node: string): unknown => {
+    const json = { ...planned.json, faults: [{ ...planned.json.faults![0]!, node }] };
+    return deployOperation(planned.loaded, request, {} as DeployVerbs).verify?.({ ...planned, json });
+  };
+  expect([checksWithFaultOn('w-1'), checksWithFaultOn('cp-3')]).toEqual([expect.any(Function), undefined]);
 });

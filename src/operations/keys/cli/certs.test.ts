@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { PlannedRenewal } from '../run/plan-certs-renewal.ts';
 import { certificateListJson } from '../../../contract/certificate-list.ts';
 import { planJson, planSchema } from '../../../contract/plan.ts';
+import { reportJson } from '../../../contract/report.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../../../cli/testing/planned-cluster.ts';
 import type { FakeVerbs } from '../../../app/testing/fake-verbs.ts';
@@ -71,6 +72,18 @@ it('certs renew shows the plan, runs it, checks the cluster, and names copies of
     '  cp-1 /root/.kube/config, expires 2026-06-11\n' +
       'next: if your own kubeconfig expires soon, get a new one with kubewright kubeconfig -f prod.yaml --merge',
   );
+});
+
+it.each([true, false])('certs renew shows the notices of checks that have left out a worker: %s', async (isPartial) => {
+  const notice = { code: 'node-left-out', severity: 'notice', node: 'w-1', title: '', why: '', fix: '' } as const;
+  const verification = {
+    report: reportJson([{ ...notice, evidence: [] }], []),
+    exitCode: 0,
+    ...(isPartial && { isPartial }),
+  };
+  const verbs = { ...worldWith(), verifyApplied: async () => ({ verifyApplied: async () => verification }) };
+  const { exitCode, stdout } = await runOnBench(['certs', 'renew', '--yes'], { verbs });
+  expect([exitCode, stdout.includes('node-left-out  w-1')]).toEqual([0, isPartial]);
 });
 
 it('certs renew --dry-run only shows the plan, and reports skipped nodes in its exit code', async () => {
