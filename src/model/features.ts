@@ -85,6 +85,18 @@ export function recordOf(features: Features): FeatureRecord {
   return { ...(version > 1 && { defaults: version }), ...(later.length > 0 && { features: later }) };
 }
 
+/** The number and the names in a record that only a later kubewright knows. */
+export function laterFeaturesIn({ defaults, features }: { readonly defaults?: unknown; readonly features?: unknown }): {
+  readonly version: number | undefined;
+  readonly names: readonly string[];
+} {
+  const names: readonly unknown[] = Array.isArray(features) ? features : [];
+  return {
+    version: typeof defaults === 'number' && defaultsVersions.every((each) => each < defaults) ? defaults : undefined,
+    names: names.filter((name) => typeof name === 'string').filter((name) => !Object.hasOwn(SINCE, name)),
+  };
+}
+
 /** Reads a record. It ignores what only a later kubewright knows. */
 export function featuresOfRecord({
   defaults,

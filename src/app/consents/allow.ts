@@ -56,6 +56,12 @@ export const addonWords = [
   { code: 'skip-hooks', takes: '=ADDON', meaning: 'remove it without running its delete hooks' },
 ] as const satisfies readonly AllowWord[];
 
+export const newerRecordWord = {
+  code: 'newer-record',
+  takes: '=CLUSTER',
+  meaning: 'change a cluster that has defaults or formats of a later kubewright',
+} as const satisfies AllowWord;
+
 export const lockAllows: AllowList = {
   commands: ['artifacts lock'],
   words: [{ code: 'digest', takes: '=NAME.SHA256', meaning: 'accept this download from a mirror' }],
@@ -75,6 +81,7 @@ export const applyAllows: AllowList = {
       meaning: 'roll back Kubernetes. With =objects, also if objects or fields are lost',
     },
     { code: 'next-minor', takes: '=VERSION', meaning: 'install a minor version that kubewright does not know yet' },
+    newerRecordWord,
     {
       code: 'dependents',
       takes: '[=NODE]',

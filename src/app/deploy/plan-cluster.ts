@@ -45,6 +45,7 @@ import { repairedIn } from './plan-mode.ts';
 import { withAddons } from './plan-with-addons.ts';
 import { preflight, type Passed } from './preflight.ts';
 import { explainByFaults, faultsLeft } from './left-faults.ts';
+import { checkRecordConsents } from './record-consents.ts';
 import { planRepairStage } from './repair-stage.ts';
 import { repairWithRest } from './repair-with-rest.ts';
 import { checkRollbackConsent } from './rollback-consent.ts';
@@ -154,6 +155,7 @@ async function planVersion(
 
   // 7. Find the harm that needs `--allow`.
   const ofRollback = await checkRollbackConsent(answer.changes, look, context);
+  const ofRecord = checkRecordConsents(answer, addons.input, context);
   const ofAddons = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
   const notice = oldPluginNotice(addons.input, lastVersion);
   if (notice !== undefined) context.onProgress(notice);
@@ -162,7 +164,9 @@ async function planVersion(
   const { plan, workloads, dependents } = judged;
   const ofMembers = [...removalConsents(answer.removals), ...memberConsents(answer.unstarted)];
   const consentsNeeded =
-    context.purpose.kind === 'run' ? [] : [...ofRollback, ...ofWarnings, ...ofMembers, ...ofAddons, ...judged.consents];
+    context.purpose.kind === 'run'
+      ? []
+      : [...ofRollback, ...ofRecord, ...ofWarnings, ...ofMembers, ...ofAddons, ...judged.consents];
 
   const addonChanges = [...builtInChanges(answer.plan, snapshot), ...addons.changes];
   const { held, others: waiting } = waitingWork(input, answer);

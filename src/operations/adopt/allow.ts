@@ -1,4 +1,4 @@
-import { workloadWords, type AllowList } from '../../app/consents/allow.ts';
+import { newerRecordWord, workloadWords, type AllowList } from '../../app/consents/allow.ts';
 
 export const adoptAllows: AllowList = {
   commands: ['adopt'],
@@ -12,6 +12,7 @@ export const adoptAllows: AllowList = {
     { code: 'readiness-pause', takes: '[=NODE]', meaning: 'let pods be unready after their kubelet restarts' },
     { code: 'move-etcd', takes: '[=NODE]', meaning: 'move etcd to the control planes, which cannot be undone' },
     { code: 'take-over', takes: '=ADDON', meaning: 'with --hand-over, accept that its objects change' },
+    newerRecordWord,
     ...workloadWords,
   ],
   hasPreflight: true,

@@ -15,6 +15,7 @@ import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { APPLIED_ENTRY, APPLIED_SETTINGS, type AppliedSettings } from '../documents/applied-settings.ts';
 import { featuresOfFlags } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
+import { defaultsOfCopies } from './defaults-of-copies.ts';
 import { heldFlags, type HeldComponents } from './component-changes.ts';
 import { isListOf, readYaml } from '../../facts/read-yaml.ts';
 import { isFields } from '../../util/fields.ts';
@@ -129,9 +130,16 @@ export function keptDefaults(board: DraftBoard, { defaults }: Asking): Features 
   return without(defaultsOfCluster(board), without(triedDefaults(board), withAsked(NO_FEATURES, defaults)));
 }
 
+/** The features that an earlier kubewright has dropped from the record, because it did not know them. */
+export function lostDefaults(board: DraftBoard): Features {
+  return appliedSettings(board) === undefined
+    ? NO_FEATURES
+    : without(defaultsOfCopies(board), defaultsOfCluster(board));
+}
+
 /** The features that `apply` gives a running cluster. */
 export function wantedDefaults(board: DraftBoard, wide: Asking): Features {
-  return withAsked(keptDefaults(board, wide), wide.defaults);
+  return withAsked(new Set([...keptDefaults(board, wide), ...lostDefaults(board)]), wide.defaults);
 }
 
 /** If a run died before it recorded the features, the flags show them. */

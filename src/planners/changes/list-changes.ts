@@ -7,7 +7,7 @@ import { daysOfPeriod, USUAL_KEY_TYPE } from '../../model/certificates.ts';
 import { PROVIDED_ADDRESSES } from '../../model/cloud-provider.ts';
 import type { Cluster, ClusterWide, SharedSettings } from '../../model/cluster.ts';
 import { DNS_INDEX } from '../../model/dns.ts';
-import { recordOf, without } from '../../model/features.ts';
+import { recordOf, withAsked, without, type Features } from '../../model/features.ts';
 import { NODE_IPV6_PREFIX } from '../../model/ipv6.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
@@ -26,6 +26,7 @@ import {
   brokenRecords,
   defaultsOfCluster,
   heldConfiguration,
+  lostDefaults,
   wantedDefaults,
 } from './cluster-record.ts';
 import { nodeSettingChanges, sharedFlagChanges, shownSetting, type Compared } from './component-changes.ts';
@@ -63,7 +64,14 @@ export function listChanges(
     ...builtInChanges(cluster.wide, board),
     ...nodeSettingChanges(cluster, board),
   ].filter((change) => !isOfHeld(change, held));
-  return [...versionChange(cluster, board, changes, release), ...changes];
+  // Nobody has edited the file for lost defaults, so they must not hold up an upgrade or a rollback.
+  const found = defaultsOfCluster(board);
+  const isOnlyLoss = (change: Change): boolean =>
+    change.change === 'setting' &&
+    change.field === DEFAULTS &&
+    isSame(found, without(wantedDefaults(board, cluster.wide), lostDefaults(board)));
+  const edits = changes.filter((change) => !isOnlyLoss(change));
+  return [...versionChange(cluster, board, edits, release), ...changes];
 }
 
 function unreadable({ configMap, entry }: { readonly configMap: string; readonly entry: string }): ClusterChange {
@@ -198,16 +206,19 @@ function fieldChanges(
     .map((field) => setting(`${under}.${field}`, wanted[field], applied[field]));
 }
 
+const DEFAULTS = 'spec.defaults';
+
+const isSame = (a: Features, b: Features): boolean => a.size === b.size && without(a, b).size === 0;
+
 function defaultsChange(wide: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
   const { defaults } = wide;
   const found = defaultsOfCluster(board);
   const wanted = wantedDefaults(board, wide);
-  const isUndoing = without(found, wanted).size > 0;
-  if (!isUndoing && wanted.size === found.size) return [];
+  if (isSame(found, wanted)) return [];
   return [
-    typeof defaults === 'number' && !isUndoing
-      ? setting('spec.defaults', defaults, recordOf(found).defaults ?? 1)
-      : setting('spec.defaults', [...wanted], [...found]),
+    typeof defaults === 'number' && isSame(wanted, withAsked(found, defaults))
+      ? setting(DEFAULTS, defaults, recordOf(found).defaults ?? 1)
+      : setting(DEFAULTS, [...wanted], [...found]),
   ];
 }
 

@@ -128,7 +128,7 @@ const actionsOf = (snapshot: Snapshot): readonly string[] =>
 const isHardening = (action: string): boolean => action.includes(API_SERVER_DIR) || action.includes(': mode ');
 
 it('changes no file and no mode of a running cluster with the first defaults', () =>
-  expect(actionsOf(olderCluster()).filter((action) => !action.includes(': objects'))).toEqual([]));
+  expect(actionsOf(olderCluster()).filter((action) => !/: objects|: entry-recorded/.test(action))).toEqual([]));
 
 it('keeps the pods of flannel and kube-proxy in such a cluster', () => {
   expect(actionsOf(olderCluster()).filter((action) => action.startsWith('cluster/network'))).toEqual([]);

@@ -1,8 +1,9 @@
 import { RECORDS_ENTRY } from '../../facts/node-record.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
 import { hasOwnDnsAddress } from '../../model/dns.ts';
-import { recordOf, type FeatureRecord, type Features } from '../../model/features.ts';
+import { laterFeaturesIn, recordOf, type FeatureRecord, type Features } from '../../model/features.ts';
 import { sharedDocument, sharedJson, type SharedDocument } from '../../model/scope.ts';
+import type { Fields } from '../../util/fields.ts';
 import { settingsTree } from './shared-text.ts';
 
 /** The ConfigMap in which kubewright records the applied settings of the cluster file, and its entry. */
@@ -21,9 +22,27 @@ export interface AppliedSettings extends FeatureRecord {
   readonly kubeProxy?: Readonly<Record<string, unknown>>;
 }
 
+const OWN_FIELDS = {
+  ...{ networkPlugin: true, cloudProvider: true, mtu: true, dnsAddress: true },
+  ...{ kubelet: true, kubeProxy: true, defaults: true, features: true },
+} satisfies Record<keyof AppliedSettings, true>;
+
+/** What a later kubewright has recorded. It goes back only into the entry that it comes from, so it spreads nowhere. */
+function laterFields(found: Fields, { features = [] }: FeatureRecord): SharedDocument {
+  const { version, names } = laterFeaturesIn(found);
+  const fields: object = {
+    ...(version !== undefined && { defaults: version }),
+    ...(names.length > 0 && { features: [...features, ...names] }),
+    ...Object.fromEntries(Object.entries(found).filter(([name]) => !Object.hasOwn(OWN_FIELDS, name))),
+  };
+  return sharedDocument(fields);
+}
+
+/** `found`: the settings that the cluster has recorded so far. */
 export function appliedSettingsObjects(
   { network, kubeletConfig, kubeProxyConfig, cloudProvider }: ClusterWide,
   defaults: Features,
+  found: Fields = {},
 ): readonly SharedDocument[] {
   const kubeProxy = kubeProxyConfig.entries.length > 0 && { kubeProxy: settingsTree(kubeProxyConfig) };
   const dns = hasOwnDnsAddress(network) && { dnsAddress: network.dnsAddress };
@@ -35,6 +54,7 @@ export function appliedSettingsObjects(
     kubelet: settingsTree(kubeletConfig),
     ...kubeProxy,
     ...recordOf(defaults),
+    ...laterFields(found, recordOf(defaults)),
   });
   return [
     sharedDocument({

@@ -26,6 +26,8 @@ export interface Restoration {
   readonly keyFiles: readonly string[];
   /** Version of the defaults that the cluster had. */
   readonly defaults: Features;
+  /** The settings that it had recorded. A later kubewright may have written them. */
+  readonly settings?: object | undefined;
   /** Undefined if the machines have no cluster. */
   readonly replaces?: ReplacedCluster | undefined;
 }

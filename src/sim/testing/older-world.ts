@@ -8,7 +8,7 @@ import { KUBELET_PATCH } from '../../planners/documents/patches.ts';
 import { withoutReservation } from '../../planners/testing/without-reservation.ts';
 import { sharedText } from '../../planners/documents/shared-text.ts';
 import { KUBELET_APPROVER_UNIT } from '../../planners/files/kubelet-approver.ts';
-import { API_SERVER_DIR } from '../../shell/remote-paths.ts';
+import { API_SERVER_DIR, APPLIED_COPY } from '../../shell/remote-paths.ts';
 import { parseYamlOnce, type ClusterDocument, type KubeadmDocuments } from '../kubeadm-documents.ts';
 import { startKubelet, writeEtcdManifest, writeManifests } from '../kubeadm-files.ts';
 import type { SimWorld } from '../sim-world.ts';
@@ -33,7 +33,7 @@ export function makeOlder(world: SimWorld, { wide, nodes }: Cluster): void {
     const document = parseYamlOnce<ClusterDocument>(configuration);
     if (role === 'control-plane') writeManifests(machine, own, document);
     if (name === cluster.members[0]?.name) writeEtcdManifest(machine, own, { document, others: [] });
-    machine.remove(...machine.paths(API_SERVER_DIR), KUBELET_SERVING_CERTIFICATE);
+    machine.remove(...machine.paths(API_SERVER_DIR), APPLIED_COPY, KUBELET_SERVING_CERTIFICATE);
     const { encryption: _loaded, ...memory } = machine.memory;
     machine.memory = memory;
     machine.stop(KUBELET_APPROVER_UNIT);

@@ -1,12 +1,14 @@
 import type { Action } from '../../../actions/action.ts';
 import { TRIED_ENTRY, triedNames } from '../../../facts/recorded-features.ts';
-import { NO_FEATURES, canBeTried, without, type Features } from '../../../model/features.ts';
+import type { NodeContext } from '../../../model/cluster.ts';
+import { canBeTried, without } from '../../../model/features.ts';
 import type { Planned } from '../../../plan/plan.ts';
 import type { DraftBoard } from '../../board/draft-board.ts';
 import { after } from '../../board/step-handle.ts';
 import { CONTROL_PLANES, goal } from '../../board/step-types.ts';
-import { appliedSettingsAction } from '../../built-ins/plan-built-ins.ts';
-import { appliedSettings, defaultsOfCluster, triedDefaults } from '../../changes/cluster-record.ts';
+import { appliedSettingsActions } from '../../built-ins/plan-built-ins.ts';
+import { appliedSettings, defaultsOfCluster, lostDefaults, triedDefaults } from '../../changes/cluster-record.ts';
+import { isControlPlane } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 
@@ -15,7 +17,7 @@ export function tryDefaults({ planning, isRunning }: Deployment, { api }: Reache
   const { board, defaults } = planning;
   // If the first run has died before it recorded anything, there is no ConfigMap.
   if (!isRunning || appliedSettings(board) === undefined) return {};
-  const added = [...without(defaults, defaultsOfCluster(board))].filter(canBeTried);
+  const added = [...without(without(defaults, defaultsOfCluster(board)), lostDefaults(board))].filter(canBeTried);
   if (added.length === 0) return {};
   const step = board.add({
     id: 'cluster/try-defaults',
@@ -30,30 +32,34 @@ export function tryDefaults({ planning, isRunning }: Deployment, { api }: Reache
 
 /**
  * Ends trials when all other steps have succeeded. The cluster keeps a default once every node has it.
- * A default that has left the file waits for no node, because later plans undo it wherever it is left.
+ * A default that has left the file waits for no worker, because later plans undo it wherever it is left.
+ * It waits for the control planes, whose copies would otherwise show it as lost.
  */
 export function settleDefaults(deployment: Deployment, { api }: Reached<'api'>): object {
-  const { planning } = deployment;
+  const { planning, contexts, isTrial } = deployment;
   const { board, defaults } = planning;
   const tried = triedDefaults(board);
-  const dropped = without(tried, defaults);
-  const open: Features = reachesAllNodes(deployment) ? NO_FEATURES : without(tried, dropped);
-  const ending: ReadonlySet<string> = without(tried, open);
+  if (tried.size === 0) return {};
+  const isEverywhere = !isTrial && board.refused().length === 0 && reachesAll(deployment, contexts);
+  const kept = isEverywhere ? [...tried].filter((name) => defaults.has(name)) : [];
+  const dropped = reachesAll(deployment, contexts.filter(isControlPlane)) ? [...without(tried, defaults)] : [];
+  const ending = new Set([...kept, ...dropped]);
   if (ending.size === 0) return {};
-  const kept = [...without(without(tried, open), dropped)];
+  const left = namesIn(board).filter((name) => !(ending as ReadonlySet<string>).has(name));
   board.add({
     id: 'cluster/defaults',
-    title:
-      kept.length > 0 ? `record that all nodes have ${kept.join(', ')}` : `end the trial of ${[...dropped].join(', ')}`,
+    title: kept.length > 0 ? `record that all nodes have ${kept.join(', ')}` : `end the trial of ${dropped.join(', ')}`,
     on: { anyOf: CONTROL_PLANES },
     needs: [...api, ...after(...board.planned())],
-    actions: [appliedSettingsAction(planning, open), triedList(namesIn(board).filter((name) => !ending.has(name)))],
+    actions: [...appliedSettingsActions(planning, without(tried, ending)), triedList(left)],
   });
   return {};
 }
 
-function reachesAllNodes({ planning: { board }, isTrial, contexts }: Deployment): boolean {
-  return !isTrial && contexts.every(({ node }) => board.account.takesTurns(node.name)) && board.refused().length === 0;
+/** Whether the plan has all the steps that these nodes need. */
+function reachesAll({ planning: { board } }: Deployment, nodes: readonly NodeContext[]): boolean {
+  const refused = new Set<string | undefined>(board.refused().map(({ hostId }) => hostId));
+  return nodes.every(({ node: { name } }) => board.account.takesTurns(name) && !refused.has(name));
 }
 
 function namesIn(board: DraftBoard): readonly string[] {

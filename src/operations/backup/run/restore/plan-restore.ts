@@ -18,7 +18,8 @@ import type { LoadedCluster } from '../../../../app/files/cluster-file.ts';
 import type { PlanRequest, PlannedCluster } from '../../../../app/deploy/plan-context.ts';
 import { planCluster } from '../../../../app/deploy/plan-cluster.ts';
 import { awaitedAddons } from './awaited-addons.ts';
-import { fitToFile } from './fit-to-file.ts';
+import { appliedSettings } from '../../../../planners/changes/cluster-record.ts';
+import { boardOf, fitToFile } from './fit-to-file.ts';
 import { judgeMachines, type RunningCluster } from './judge-machines.ts';
 import type { OpenedBackup } from './open-backup.ts';
 import type { JudgedRestoration } from '../../../../app/deploy/restoring.ts';
@@ -51,7 +52,7 @@ export async function planRestore(
   for (const line of [...lossesOf(backup), ...lostSettings(loaded, backup)]) context.onProgress(line);
   const withWorkloads = judgeRestoredWorkloads(loaded.cluster, backup.objects, context.purpose);
   const addons = awaitedAddons(loaded.cluster.addonSpecs ?? [], backup.objects);
-  const restoration = { ...restorationOf(backup, defaults), addons };
+  const restoration = { ...restorationOf(backup, defaults), addons, settings: appliedSettings(boardOf(backup)) };
   const keptAs = `before-restore-${new Date().toISOString().slice(0, 19).replaceAll(':', '')}Z`;
   // kubewright may look twice.
   const said = new Set<string>();

@@ -1,0 +1,57 @@
+import { unknownInRecord, writerOf } from '../../facts/record-writer.ts';
+import { OWN_VERSION } from '../../model/own-version.ts';
+import { DraftBoard } from '../../planners/board/draft-board.ts';
+import { lostDefaults } from '../../planners/changes/cluster-record.ts';
+import type { DeployAnswer, DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import { allowFlags } from '../consents/consent-words.ts';
+import { allowedIn, type Consent } from '../consents/consents.ts';
+import { requireFlags } from '../consents/missing-consents.ts';
+import type { PlanContext } from './plan-context.ts';
+
+interface Objection {
+  readonly consent: Consent;
+  readonly what: string;
+  readonly details?: readonly string[];
+  /** The better way, and what the flag is for. */
+  readonly advice: string;
+}
+
+/**
+ * Reports where the plan goes against the cluster's record. Returns the consents that it needs, and rejects a run
+ * without them. Nothing here may stop a restore.
+ */
+export function checkRecordConsents(
+  { plan }: DeployAnswer,
+  { cluster: { wide }, snapshot }: Pick<DeployInput, 'cluster' | 'snapshot'>,
+  context: PlanContext,
+): readonly Consent[] {
+  if (snapshot.cluster.state !== 'known' || context.mode.kind === 'restore' || plan.steps.length === 0) return [];
+  const seen = snapshot.cluster.value;
+  const lost = [...lostDefaults(new DraftBoard(snapshot))];
+  if (lost.length > 0)
+    context.onProgress(
+      `notice: the cluster's record has lost the defaults ${lost.join(', ')}, probably to an earlier kubewright. This plan restores them`,
+    );
+  const objections: Objection[] = [];
+  const unknown = unknownInRecord(seen);
+  if (unknown.length > 0)
+    objections.push({
+      consent: { code: 'newer-record', node: wide.name },
+      what: `this plan may undo the work of ${wordsOfWriter(writerOf(seen))}`,
+      details: unknown.map((each) => `the cluster has ${each}, which kubewright ${OWN_VERSION} does not know`),
+      advice: 'update kubewright. To continue with this one',
+    });
+  for (const objection of objections) report(objection, context);
+  return objections.map(({ consent }) => consent);
+}
+
+const wordsOfWriter = (version: string | undefined): string =>
+  version === undefined || version === OWN_VERSION ? 'a later kubewright' : `kubewright ${version}`;
+
+function report({ consent, what, details = [], advice }: Objection, { purpose, onProgress }: PlanContext): void {
+  const flag = allowFlags(consent);
+  const isAllowed = allowedIn(purpose).some(({ code, node }) => code === consent.code && node === consent.node);
+  if (purpose.kind === 'run' && !isAllowed)
+    requireFlags(purpose, { what, details, consents: [consent], hint: `${advice}, add ${flag}` });
+  else for (const line of [isAllowed ? what : `${what}; apply needs ${flag}`, ...details]) onProgress(line);
+}
