@@ -7,6 +7,7 @@ import type { SimCluster } from './sim-cluster.ts';
 import { AUTHOR_PREFIX } from '../facts/setting-authors.ts';
 import { HIGHEST_VERSION } from '../facts/node-versions.ts';
 import { WRITER_ENTRY } from '../facts/record-writer.ts';
+import { ROLLED_BACK_ENTRY } from '../facts/rolled-back.ts';
 import { TRIED_ENTRY } from '../facts/recorded-features.ts';
 
 interface ApiObject {
@@ -41,7 +42,7 @@ export function appliedObjects(cluster: SimCluster, text: string): void {
   // A server-side apply keeps the entries that were patched, because they have another manager.
   const kept = Object.entries(cluster.configMaps[OWN_CONFIG_MAP] ?? {}).filter(
     ([key]) =>
-      [STATE_ENTRY, HIGHEST_VERSION, TRIED_ENTRY, WRITER_ENTRY].includes(key) ||
+      [STATE_ENTRY, HIGHEST_VERSION, ROLLED_BACK_ENTRY, TRIED_ENTRY, WRITER_ENTRY].includes(key) ||
       key.startsWith(AUTHOR_PREFIX) ||
       CONVERTED_ENTRIES.some((entry) => keptKey(entry) === key),
   );

@@ -1,6 +1,9 @@
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { unknownInRecord, writerOf } from '../../facts/record-writer.ts';
+import { wordsOfRollback } from '../../facts/rolled-back.ts';
 import { OWN_VERSION } from '../../model/own-version.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
+import type { Change } from '../../planners/changes/change.ts';
 import { lostDefaults } from '../../planners/changes/cluster-record.ts';
 import type { DeployAnswer, DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { allowFlags } from '../consents/consent-words.ts';
@@ -21,7 +24,7 @@ interface Objection {
  * without them. Nothing here may stop a restore.
  */
 export function checkRecordConsents(
-  { plan }: DeployAnswer,
+  { plan, changes }: DeployAnswer,
   { cluster: { wide }, snapshot }: Pick<DeployInput, 'cluster' | 'snapshot'>,
   context: PlanContext,
 ): readonly Consent[] {
@@ -32,17 +35,35 @@ export function checkRecordConsents(
     context.onProgress(
       `notice: the cluster's record has lost the defaults ${lost.join(', ')}, probably to an earlier kubewright. This plan restores them`,
     );
-  const objections: Objection[] = [];
+  const objections = [...ofLaterKubewright(seen, wide.name), ...changes.flatMap((change) => ofRollback(seen, change))];
+  for (const objection of objections) report(objection, context);
+  return objections.map(({ consent }) => consent);
+}
+
+function ofLaterKubewright(seen: ClusterFacts, name: string): readonly Objection[] {
   const unknown = unknownInRecord(seen);
-  if (unknown.length > 0)
-    objections.push({
-      consent: { code: 'newer-record', node: wide.name },
+  if (unknown.length === 0) return [];
+  return [
+    {
+      consent: { code: 'newer-record', node: name },
       what: `this plan may undo the work of ${wordsOfWriter(writerOf(seen))}`,
       details: unknown.map((each) => `the cluster has ${each}, which kubewright ${OWN_VERSION} does not know`),
       advice: 'update kubewright. To continue with this one',
-    });
-  for (const objection of objections) report(objection, context);
-  return objections.map(({ consent }) => consent);
+    },
+  ];
+}
+
+function ofRollback(seen: ClusterFacts, change: Change): readonly Objection[] {
+  if (change.change !== 'version' || change.isRollback) return [];
+  const who = wordsOfRollback(seen, change.to);
+  if (who === undefined) return [];
+  return [
+    {
+      consent: { code: 'upgrade-again', node: change.to },
+      what: `this plan upgrades to Kubernetes ${change.to}, which ${who}`,
+      advice: 'check spec.kubernetes.version, because the file may be older than the rollback. To upgrade again',
+    },
+  ];
 }
 
 const wordsOfWriter = (version: string | undefined): string =>

@@ -14,7 +14,15 @@ import { UpgradedCluster } from '../../lab-support/upgraded-cluster.ts';
 
 const NEWER = '1.37.3';
 const ALLOWED = ['--yes', '--allow', 'downgrade'];
-const forward = upgrade(NEWER, '3.7.3');
+const first = upgrade(NEWER, '3.7.3');
+/** Each of these upgrades follows a rollback. */
+const forward: Operation = {
+  ...first,
+  prepare: async (cluster, draw) => ({
+    ...(await first.prepare(cluster, draw)),
+    words: ['--yes', '--allow', `upgrade-again=${NEWER}`],
+  }),
+};
 const back = upgrade(defaultVersion, release(defaultVersion).versions['etcd-bridge']);
 
 /** A life needs a healthy cluster before each operation, so this has its own lab. */

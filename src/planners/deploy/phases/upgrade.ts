@@ -7,6 +7,7 @@ import { podImageKey } from '../../../facts/node-versions.ts';
 import type { Removal } from '../../changes/departures.ts';
 import type { Planning } from '../../planning/planning.ts';
 import { planRollback } from '../../upgrade/plan-rollback.ts';
+import { forgetRollback } from '../../upgrade/record-rollback.ts';
 
 /** Comes before the joins: nodes that join get the new version, which no node may have before the control planes. */
 export function upgrade(
@@ -53,7 +54,8 @@ export function upgrade(
     if (why !== undefined) notes.refused.push({ where: 'spec.kubernetes.version', why });
     return { upgraded: last, removed: reached.removed };
   }
-  const upgraded = planUpgrade(planning, staying, { ...choices, held, before, prepared, retire });
+  const allowed = [...before, ...after(forgetRollback(planning, api))];
+  const upgraded = planUpgrade(planning, staying, { ...choices, held, before: allowed, prepared, retire });
   // If the upgrade is refused, those that would leave for good stay.
   const staysOld = old
     .filter((removal) => removal.successor === undefined && retired.every((steps) => steps.removal !== removal))
