@@ -1,45 +1,14 @@
-import { APPLIED_DIGEST_ENTRY, appliedKey } from '../../actions/kinds/objects.ts';
 import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
-import { WRITER_ENTRY } from '../../facts/record-writer.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { without } from '../../model/features.ts';
-import { OWN_VERSION } from '../../model/own-version.ts';
-import type { SharedDocument } from '../../model/scope.ts';
 import type { BuiltInAddon, PartContext } from '../../parts/part.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { after, type DraftNeed, type SomeStep } from '../board/step-handle.ts';
-import { appliedSettings, triedDefaults } from '../changes/cluster-record.ts';
-import { APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
-import { sharedText } from '../documents/shared-text.ts';
 import type { Planning } from '../planning/planning.ts';
-import { CONTROL_PLANES, goal } from '../board/step-types.ts';
+import { CONTROL_PLANES } from '../board/step-types.ts';
 import { applyPart, partContext, removePart } from './part-actions.ts';
 import { planDnsSettings } from './plan-dns-settings.ts';
 import { coreDnsGoals } from './plan-kubeadm-built-ins.ts';
-import { digestOf } from './objects-action.ts';
-
-/**
- * Records the applied settings in the cluster, without the defaults that are only `tried`.
- * Later runs compare the file with them. Another version of kubewright is no reason to write them.
- */
-export function appliedSettingsActions(
-  { wide, board, defaults, restoration }: Planning,
-  tried = triedDefaults(board),
-): readonly Planned<Action>[] {
-  const found = { ...(restoration?.settings ?? appliedSettings(board)) };
-  const [map] = appliedSettingsObjects(wide, without(defaults, tried), found) as [
-    SharedDocument & { readonly data: object },
-  ];
-  const digest = digestOf([map]);
-  const objects = board.texts.add(
-    sharedText({ ...map, data: { ...map.data, [APPLIED_DIGEST_ENTRY]: digest } } as SharedDocument),
-  );
-  const digestHolder = APPLIED_SETTINGS.replace('/', '/ConfigMap/');
-  const settings = goal({ kind: 'objects', title: 'the settings of the cluster file', objects, digestHolder, digest });
-  if (board.read(undefined, appliedKey(digestHolder)) === digest) return [settings];
-  return [settings, goal({ kind: 'entry-recorded', entry: WRITER_ENTRY, text: `${OWN_VERSION} ${digest}` })];
-}
 
 function planNetwork(planning: Planning, context: PartContext, needs: readonly DraftNeed[]): SomeStep {
   const { parts, board } = planning;
@@ -70,6 +39,8 @@ interface BuiltInNeeds {
   readonly kubeProxy: SomeStep;
   /** Members import the archive of an add-on first. Nodes that join have it by then. */
   readonly images: readonly DraftNeed[];
+  /** They record the applied settings, and run first. */
+  readonly record: readonly Planned<Action>[];
 }
 
 export interface BuiltInSteps {
@@ -87,16 +58,12 @@ export interface BuiltInSteps {
 export function planBuiltIns(
   planning: Planning,
   nodes: readonly NodeContext[],
-  { api, kubeProxy, images }: BuiltInNeeds,
+  { api, kubeProxy, images, record }: BuiltInNeeds,
 ): BuiltInSteps {
   const { parts, board } = planning;
   const context = partContext(planning, nodes);
   const on = { anyOf: CONTROL_PLANES } as const;
-  const actions = [
-    ...appliedSettingsActions(planning),
-    ...coreDnsGoals(planning),
-    ...applyPart(planning, parts.dns, context),
-  ];
+  const actions = [...record, ...coreDnsGoals(planning), ...applyPart(planning, parts.dns, context)];
   const title =
     parts.dns.owner === 'user' ? 'record the settings' : 'record the settings, and spread CoreDNS over the nodes';
   const dns = board.add({ id: 'cluster/dns', title, on, needs: api, actions });

@@ -18,7 +18,7 @@ import type { Planned } from '../../../plan/plan.ts';
 import { DraftBoard, type RefusedStep } from '../../../planners/board/draft-board.ts';
 import { CONTROL_PLANES, goal, means, type DeployPlan, type Draft } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
-import { appliedSettingsActions } from '../../../planners/built-ins/plan-built-ins.ts';
+import { appliedSettingsActions } from '../../../planners/changes/record-settings.ts';
 import type { DeployInput } from '../../../planners/deploy/plan-deploy.ts';
 import { readAuthority } from '../../../planners/deploy/read-authority.ts';
 import { clusterConfiguration, kubeletConfiguration } from '../../../planners/documents/kubeadm-shared.ts';

@@ -4,6 +4,7 @@ import { CONTROL_PLANES } from '../../board/step-types.ts';
 import { planBuiltIns } from '../../built-ins/plan-built-ins.ts';
 import { planKubeProxy } from '../../built-ins/plan-kubeadm-built-ins.ts';
 import { appliedSettings } from '../../changes/cluster-record.ts';
+import { appliedSettingsActions } from '../../changes/record-settings.ts';
 import { planAddresses } from '../../nodes/kubelet-certificates.ts';
 import { awaitPlugin, pluginWorkOf, runningAgents } from '../../planning/plugin-waits.ts';
 import type { Deployment } from '../deployment.ts';
@@ -87,6 +88,7 @@ export function installBuiltIns(
   const builtIns = planBuiltIns(planning, contexts, {
     api,
     kubeProxy,
+    record: appliedSettingsActions(planning),
     images: finished(...ofNodes(prepared, members).map(({ images }) => images)),
   });
   return { kubeProxy, builtIns, addresses: planAddresses(planning, contexts, api) };

@@ -6,7 +6,7 @@ import type { Planned } from '../../../plan/plan.ts';
 import type { DraftBoard } from '../../board/draft-board.ts';
 import { after } from '../../board/step-handle.ts';
 import { CONTROL_PLANES, goal } from '../../board/step-types.ts';
-import { appliedSettingsActions } from '../../built-ins/plan-built-ins.ts';
+import { appliedSettingsActions } from '../../changes/record-settings.ts';
 import { appliedSettings, defaultsOfCluster, lostDefaults, triedDefaults } from '../../changes/cluster-record.ts';
 import { isControlPlane } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
