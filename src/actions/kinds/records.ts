@@ -45,7 +45,8 @@ export interface EntryRecordedAction {
 }
 
 export const entryRecordedKind: Kind<EntryRecordedAction> = {
-  words: ({ entry, text }) => `${text === '' ? 'delete' : 'write'} the entry ${entry} of ConfigMap ${OWN_CONFIG_MAP}`,
+  words: ({ entry, text }) =>
+    `${text === '' ? `delete ${entry} from` : `set ${entry} to ${text} in`} ConfigMap ${OWN_CONFIG_MAP}`,
   details: () => ({}),
   progress: ({ entry, text }, reading) =>
     doneIf(

@@ -121,7 +121,7 @@ it('says each action in words', () => {
     write your user name, your workstation's name and the time to ConfigMap kube-system/kubewright
     disarm the alarm NOSPACE of etcd, so that it accepts changes again
     convert the data of all etcd members for etcd 3.6
-    write the entry highest-version of ConfigMap kube-system/kubewright
+    set highest-version to 1.37.2 in ConfigMap kube-system/kubewright
     start a pod on w-1 before the change
     check that a new SSH login works
     keep the change
