@@ -56,10 +56,10 @@ export function settleDefaults(deployment: Deployment, { api }: Reached<'api'>):
   return {};
 }
 
-/** Whether the plan has all the steps that these nodes need. */
+/** Whether the plan has all the steps that these nodes need, and a failure of one stops the steps after it. */
 function reachesAll({ planning: { board } }: Deployment, nodes: readonly NodeContext[]): boolean {
   const refused = new Set<string | undefined>(board.refused().map(({ hostId }) => hostId));
-  return nodes.every(({ node: { name } }) => board.account.takesTurns(name) && !refused.has(name));
+  return nodes.every(({ node: { name } }) => board.account.standingOf(name).is === 'free' && !refused.has(name));
 }
 
 function namesIn(board: DraftBoard): readonly string[] {
