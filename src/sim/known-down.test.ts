@@ -124,7 +124,11 @@ it('checks follow a run that leaves a worker broken, but none with a fault that 
   }));
   ill.fail('w-1', { of: NODE_SERVICES.kubelet, state: 'ending', error: 'panic' });
   const request = { fleet: new Map(), signal: never(), onProgress: () => undefined, purpose: PREVIEW };
-  const planned = await ill.plan();
+  const first = await ill.plan();
+  // The plan after a repair that has failed.
+  const steps = first.plan.steps.filter(({ id }) => id !== 'w-1/repair');
+  const refused = [{ id: 'w-1/repair', hostId: toHostId('w-1'), why: 'its kubelet is crash-looping' }];
+  const planned = { ...first, plan: { ...first.plan, steps }, refused };
   const checksWithFaultOn = (node: string): unknown => {
     const json = { ...planned.json, faults: [{ ...planned.json.faults![0]!, node }] };
     return deployOperation(planned.loaded, request, {} as DeployVerbs).verify?.({ ...planned, json });
