@@ -77,7 +77,7 @@ export function madeFor(version: string, etcd = ''): MadeRelease {
 }
 
 /** Thrown if the operator is killed. Nothing is recorded after that. */
-class Killed extends Error {}
+export class Killed extends Error {}
 
 /** One process of kubewright that works on a simulated world. */
 export interface Attempt {

@@ -55,6 +55,8 @@ export class SimWorld {
   backup: SimCluster | undefined;
   /** Lines that kubewright printed while it planned. */
   readonly said: string[] = [];
+  /** The commands of `spec.rollout` that have succeeded, each with the machine that ran it. */
+  readonly commands: { readonly on: string; readonly run: string }[] = [];
   /** Files that the workstation sent, each by its sha256, once for each machine. */
   readonly uploads: string[] = [];
   /** Replaces a machine with one that an attacker controls. */

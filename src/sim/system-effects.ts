@@ -50,9 +50,10 @@ export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
     const obstacle = world.obstacleTo(units.join(' '));
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
   },
-  'user-command': ({ run }, { world }) => {
+  'user-command': ({ run }, { world, machine }) => {
     const obstacle = world.obstacleTo(run);
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
+    world.commands.push({ on: machine.name, run });
   },
   'sysctl-restored': ({ name: entry, except = [] }, { machine }) => {
     for (const name of sysctlsUnder(entry, except, machine.facts.sysctls)) {

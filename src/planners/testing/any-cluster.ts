@@ -47,10 +47,11 @@ export interface ClusterEntry {
   readonly proxy?: object | undefined;
   readonly registries?: object;
   readonly endpoint?: object;
-  /** These three have the form of their keys in the cluster file. */
+  /** These four have the form of their keys in the cluster file. */
   readonly pools?: Readonly<Record<string, object>> | undefined;
   readonly rollout?: object | undefined;
   readonly os?: object | undefined;
+  readonly containerd?: object | undefined;
   /** Texts by their key below `spec.controlPlane.files`. */
   readonly files?: Readonly<Record<string, string>>;
 }
@@ -181,6 +182,7 @@ function clusterFile({
       pools: entry.pools,
       rollout: entry.rollout,
       os: entry.os,
+      containerd: entry.containerd,
       addons: { metricsServer: { enabled: metricsServer } },
       nodes,
     },

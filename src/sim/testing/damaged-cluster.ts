@@ -22,7 +22,7 @@ import { wantedOf } from '../../planners/repair/wanted-objects.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../../planners/testing/any-cluster.ts';
 import { findingOfDamage } from '../../rules/damage/damage-findings.ts';
 import type { Finding } from '../../rules/finding.ts';
-import { applyOn, loadedOf, madeFor, never, planOn, runOn, UNWATCHED } from '../deployment.ts';
+import { applyOn, Killed, loadedOf, madeFor, never, planOn, runOn, UNWATCHED } from '../deployment.ts';
 import { copyWorld } from '../grow-world.ts';
 import { planWithArtifacts } from '../plan-with-artifacts.ts';
 import { damageIn, type SimDamage, type SimFault } from '../repair-effects.ts';
@@ -62,6 +62,8 @@ export interface Applied {
   readonly plans: readonly PlanJson[];
   /** What the command advises at its end. */
   readonly next: string | undefined;
+  /** The reasons of the steps that the last plan has skipped. */
+  readonly skipped: readonly string[];
   readonly error?: AppError;
 }
 
@@ -76,6 +78,8 @@ export class DamagedCluster implements SimDamage {
   answers: (node: string, sections: Sections) => Sections = (_node, sections) => sections;
   /** Simulates a planner with a defect. */
   mutate = (step: DeployStep): DeployStep => step;
+  /** Called for every record of a journal. If it kills the operator, `apply` throws `Killed`. */
+  onRecord: (record: RunEvent, operator: SimOperator) => void = () => undefined;
   #entry: ClusterEntry;
 
   /** `edit`: a change of the cluster file that is not applied yet. `from`: another cluster than the usual one. */
@@ -164,7 +168,13 @@ export class DamagedCluster implements SimDamage {
       return { ...rest, plan: { ...plan, steps: plan.steps.map(this.mutate) } };
     };
     const request = { ...context, verify: false, reviewed, planWith: inTime };
-    const record = (event: RunEvent): void => void (isJournalled(event) && records.push(event));
+    const record = (event: RunEvent): void => {
+      if (operator.isAlive && isJournalled(event)) {
+        records.push(event);
+        this.onRecord(event, operator);
+      }
+      if (!operator.isAlive) throw new Killed();
+    };
     const end = await runOperation(
       deployOperation(loadedOf(clusterOf(this.#entry)), request, {} as DeployVerbs),
       { ...context, show: ({ json }) => plans.push(json), agrees: async () => true, watch: () => UNWATCHED },
@@ -174,13 +184,14 @@ export class DamagedCluster implements SimDamage {
       throw error;
     });
     const done = records.flatMap((event) => (event.type === 'step.finished' ? event.step : []));
-    if (end instanceof AppError) return { exitCode: end.exitCode, done, plans, next: end.hint, error: end };
+    if (end instanceof AppError) return { exitCode: end.exitCode, done, plans, next: end.hint, skipped: [], error: end };
     const [fault] = end.planned.json.faults ?? [];
     return {
       exitCode: end.kind === 'ran' ? end.outcome.exitCode : -1,
       done,
       plans,
       next: fault?.command ?? fault?.fix,
+      skipped: end.planned.refused.map(({ id, why }) => `${id}: ${why}`),
     };
   }
 
