@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { findingsIn } from '../../src/actions/testing/shellcheck.ts';
@@ -15,6 +15,7 @@ import { hostLayout } from '../../src/shell/remote-paths.ts';
 import { LIST_SNAPSHOTS, snapshotKeysShell } from '../../src/shell/snapshot-shell.ts';
 
 const SOURCES = join(import.meta.dirname, '../../src');
+const ASSEMBLED = join(import.meta.dirname, 'assembled');
 const TIMEOUT_MS = 300_000;
 
 /** By its name, an export is a whole script. The scripts of steps are in `src/actions/shellcheck.test.ts`. */
@@ -163,4 +164,13 @@ it('finds the scripts by their names, and has no arguments for others', () => {
 
 it('shellcheck finds nothing in any script that inspects a node or runs others', { timeout: TIMEOUT_MS }, () => {
   expect(findingsIn(scripts)).toEqual([]);
+});
+
+/** A review then shows what a change does to the scripts that nodes get. To write the files, run this test with `-u`. */
+it('the inspection scripts are those in the folder assembled', async () => {
+  const inspecting = Object.entries(scripts).filter(([key]) => /(^|\.)facts\./.test(key));
+  const files = inspecting.map(([key, text]) => [`${key.replace('.ts.', '.').replace(/\.0$/, '')}.sh`, text] as const);
+  for (const [name, text] of files) await expect.soft(`${text}\n`).toMatchFileSnapshot(join(ASSEMBLED, name));
+  const present = existsSync(ASSEMBLED) ? readdirSync(ASSEMBLED) : [];
+  expect(present.filter((file) => files.every(([name]) => name !== file))).toEqual([]);
 });

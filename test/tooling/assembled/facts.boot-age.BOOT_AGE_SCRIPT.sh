@@ -1,0 +1,1 @@
+ps -o etimes= -p 1

@@ -1,0 +1,171 @@
+# search for addresses
+export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+umask 077; [ -d /run/kubewright ] || mkdir -p /run/kubewright; d=/run/kubewright/read.$$
+for left in /run/kubewright/read.*; do
+  case ${left##*.} in
+    '*') ;;
+    *[!0-9]*) find "$left" -maxdepth 0 -mmin +60 -exec rm -rf {} + ;;
+    *) [ "$left" != "$d" ] && [ -d "/proc/${left##*.}/cwd" ] || rm -rf "$left" ;;
+  esac
+done
+kw_forget() { rm -rf "$d" 2> /dev/null || { mv "$d" "$d.$$" && rm -rf "$d.$$"; }; }
+trap 'trap "" HUP INT TERM PIPE; kw_forget' EXIT; trap 'trap "" HUP INT TERM PIPE; exit 1' HUP INT TERM PIPE; mkdir "$d" || exit 1
+own=$(exec sed -n '/^ *server: *https:../ { s///p; q; }' /etc/kubernetes/controller-manager.conf /etc/kubernetes/admin.conf 2> /dev/null)
+for part in certificate key; do sed -n "/^ *client-$part-data: */ { s///p; q; }" /etc/kubernetes/admin.conf 2> /dev/null | base64 -d; done > "$d/admin"
+api() {
+  [ -s "$d/admin" ] || { echo 'there is no /etc/kubernetes/admin.conf' >&2; return 1; }
+  curl -sS -g -A kubewright --noproxy '*' --max-time $((8 * ${KW_FACTOR:-1})) --cacert /etc/kubernetes/pki/ca.crt --cert "$d/admin" --connect-to "kubernetes:443:$own" "$@"
+}
+own=10.0.0.11:6443
+wanted='10.0.0.11 MTAuMC4wLjEx EwLjAuMC4xM xMC4wLjAuMT'
+reader='function has(text, a) {
+  if (index(address[a], ":")) text = tolower(text)
+  if (!index(text, address[a])) return 0
+  gsub(/\\(u....|[nrt])/, " ", text)
+  return ("  " text "  ") ~ whole[a]
+}
+function decoded(text,   i, bits, held, code, out) {
+  for (i = 1; i <= length(text) && (code = index(BASE64, substr(text, i, 1))); i++) {
+    held = held * 64 + code - 1; bits += 6
+    if (bits < 8) continue
+    bits -= 8; code = int(held / 2 ^ bits); held %= 2 ^ bits
+    out = out (code > 32 && code < 127 ? sprintf("%c", code) : " ")
+  }
+  return out
+}
+function hasEncoded(text, a,   t, n, i, at, from, between) {
+  for (t = 1; t <= 3; t++) {
+    if (!index(text, trace[a, t])) continue
+    n = split(text, between, trace[a, t]); at = 0
+    for (i = 1; i < n; i++) {
+      at += length(between[i]); from = at < 4 ? 0 : at - at % 4 - 4
+      if (has(decoded(substr(text, from + 1, length(trace[a, t]) + 16)), a)) return 1
+      at += length(trace[a, t])
+    }
+  }
+  return 0
+}
+
+function field(   i, out) {
+  for (i = 3; i <= depth; i++)
+    if (isArray[i]) out = out "[" (named[i + 1] != "" && i < depth ? named[i + 1] : key[i]) "]"
+    else out = out (i > 3 ? "." : "") key[i]
+  return substr(out, 1, 300)
+}
+function search(text, isValue,   a, place, isEncoded) {
+  if (key[3] == "status" || kind == "CustomResourceDefinition") return
+  if (key[3] == "metadata" && (key[4] !~ /^(annotations|labels)$/ || key[5] ~ COPIES)) return
+  isEncoded = isValue && (kind == "Secret" && key[3] == "data" || kind == "ConfigMap" && key[3] == "binaryData")
+  for (a = 1; a <= addresses; a++) {
+    if (hits[a] >= 5 || !(isEncoded ? hasEncoded(text, a) : has(text, a))) continue
+    place = field()
+    if (place == last[a] || tolower(place) ~ /no_?proxy/) continue
+    fields[a] = fields[a] "\t" place; last[a] = place; hits[a]++
+  }
+}
+function note(text) {
+  if (depth == 1 && key[1] == "kind") { kind = text; sub(/List$/, "", kind) }
+  else if (depth == 2 && key[2] == "continue") token = text
+  else if (depth == 3 && key[3] == "kind") kind = text
+  else if (depth == 4 && key[3] ~ /^(metadata|spec|status)$/) own[key[3] "." key[4]] = text
+  else if (depth == 5 && key[5] == "kubewright.dev/kept-from") own["is.Copy"] = 1
+  else if (depth == 6 && key[4] == "ownerReferences") own["owner." key[6]] = text
+  else if (depth == 6 && key[4] == "conditions" && key[6] == "type") own["is." text] = 1
+  else if (depth == 6 && key[4] == "versions" && key[6] == "name") version = text
+  else if (depth > 4 && key[depth] == "name" && key[depth - 2] ~ NAMED) named[depth] = text
+}
+
+function report(   a, name, owner, what, isStatic) {
+  name = own["metadata.name"]; owner = own["owner.kind"]; what = kind
+  if (kind == "CustomResourceDefinition") {
+    sub(/[.].*/, "", name)
+    if (own["served"] != "") print "/apis/" own["spec.group"] "/" own["served"] "/" name
+    return
+  }
+  isStatic = kind == "Pod" && owner == "Node"
+  if (isStatic) print "static\t" own["metadata.namespace"] "\t" name "\t" own["spec.nodeName"]
+  else if (owner ~ /^(Node|Pod)$/ || owner != "" && kind ~ /^(Pod|ReplicaSet|Job)$/) return
+  if (own["is.Copy"] || kind == "Job" && (own["is.Complete"] || own["is.Failed"])) return
+  if (kind == "EndpointSlice" && owner == "Endpoints") { what = owner; name = own["owner.name"] }
+  for (a = 1; a <= addresses; a++)
+    if (hits[a] && !(isStatic && own["status.hostIP"] == address[a]))
+      print "hit\t" address[a] "\t" list "\t" what "\t" own["metadata.namespace"] "\t" name fields[a]
+}
+function endPage() {
+  print token > tokenFile
+  token = kind = ""; list = lists[++page]
+}
+function structure(text,   i, n, c) {
+  if (depth == 6 && key[4] == "versions") {
+    if (key[6] == "served") isServed = text ~ /true/
+    if (key[6] == "storage" && isServed && (text ~ /true/ || own["served"] == "")) own["served"] = version
+  }
+  n = length(text)
+  for (i = 1; i <= n; i++) {
+    c = substr(text, i, 1)
+    if (c == ":") isKey = 0
+    else if (c == ",") { isKey = !isArray[depth]; if (!isKey) key[depth]++ }
+    else if (c == "{" || c == "[") { isKey = c == "{"; isArray[++depth] = !isKey; key[depth] = 0; named[depth] = "" }
+    else if (c == "}" || c == "]") {
+      key[depth--] = ""
+      if (depth == 2) { report(); split("", own); split("", hits); split("", fields); split("", last) }
+      if (depth == 0) endPage()
+    }
+  }
+}
+
+BEGIN {
+  while ((getline list < listFile) > 0) lists[++pages] = list
+  list = lists[page = 1]
+  RS = "\""
+  BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
+  COPIES = "last-applied|^kapp[.]k14s[.]io/original|^kubewright[.]dev/|^cni[.]projectcalico[.]org/"
+  NAMED = "^(env|containers|initContainers|volumes|webhooks)$"
+  addresses = split(wanted, words, " ") / 4
+  for (a = 1; a <= addresses; a++) {
+    address[a] = pattern = words[4 * a - 3]
+    for (t = 1; t <= 3; t++) trace[a, t] = words[4 * a - 3 + t]
+    if (gsub(/[.]/, "[.]", pattern)) whole[a] = "([^0-9.]|[^0-9][.])" pattern "([^0-9.]|[.][^0-9])"
+    else whole[a] = "[^0-9a-f:]" pattern "[^0-9a-f:]"
+  }
+}
+!inText { structure($0); inText = 1; next }
+{
+  if (isKey) key[depth] = $0; else note($0)
+  size = length($0)
+  if (depth > 2 && size > 4) search($0, !isKey)
+  for (inText = 0; size > 0 && substr($0, size, 1) == "\\"; size--) inText = !inText
+}'
+search() {
+  failure=$1; shift
+  while [ "$#" -gt 0 ]; do
+    urls=; more=; : > "$d/tokens"
+    for page; do urls="$urls https://kubernetes$page"; echo "${page%%[?]*}"; done > "$d/lists"
+    api -f --fail-early --retry 10 --retry-max-time $((15 * ${KW_FACTOR:-1})) --max-time $((30 * ${KW_FACTOR:-1})) $urls 2> "$d/error" |
+      awk -v wanted="$wanted" -v listFile="$d/lists" -v tokenFile="$d/tokens" "$reader"
+    while read -r token; do
+      [ -z "$token" ] || more="$more ${1%&continue=*}&continue=$token"
+      shift
+    done < "$d/tokens"
+    if [ "$#" -gt 0 ]; then
+      printf '%s\t%s\t%s\n' "$failure" "${1%%[?]*}" "$(tail -n 1 "$d/error")"
+      [ "$failure" != failed ] || exit
+      shift
+    fi
+    set -- "$@" $more
+  done
+}
+{ set -f
+search failed '/api/v1/configmaps?limit=500&labelSelector=owner!%3Dhelm&fieldSelector=' '/api/v1/secrets?limit=500&labelSelector=&fieldSelector=type!%3Dhelm.sh%2Frelease.v1' '/apis/apps/v1/daemonsets?limit=500&labelSelector=&fieldSelector=' '/apis/apps/v1/deployments?limit=500&labelSelector=&fieldSelector=' '/apis/apps/v1/statefulsets?limit=500&labelSelector=&fieldSelector=' '/apis/apps/v1/replicasets?limit=500&labelSelector=!pod-template-hash&fieldSelector=' '/api/v1/replicationcontrollers?limit=500&labelSelector=&fieldSelector=' '/api/v1/podtemplates?limit=500&labelSelector=&fieldSelector=' '/apis/batch/v1/cronjobs?limit=500&labelSelector=&fieldSelector=' '/apis/batch/v1/jobs?limit=500&labelSelector=&fieldSelector=' '/api/v1/pods?limit=500&labelSelector=!pod-template-hash%2C!controller-revision-hash&fieldSelector=status.phase!%3DSucceeded%2Cstatus.phase!%3DFailed' '/api/v1/services?limit=500&labelSelector=&fieldSelector=' '/apis/discovery.k8s.io/v1/endpointslices?limit=500&labelSelector=endpointslice.kubernetes.io%2Fmanaged-by!%3Dendpointslice-controller.k8s.io%2Capp.kubernetes.io%2Fmanaged-by!%3Dprometheus-operator&fieldSelector=' '/apis/networking.k8s.io/v1/ingresses?limit=500&labelSelector=&fieldSelector=' '/apis/networking.k8s.io/v1/networkpolicies?limit=500&labelSelector=&fieldSelector=' '/api/v1/persistentvolumes?limit=500&labelSelector=&fieldSelector=' '/apis/storage.k8s.io/v1/storageclasses?limit=500&labelSelector=&fieldSelector=' '/api/v1/namespaces?limit=500&labelSelector=&fieldSelector=' '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?limit=500&labelSelector=&fieldSelector=' '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?limit=500&labelSelector=&fieldSelector='
+search unread '/apis/apiextensions.k8s.io/v1/customresourcedefinitions?limit=500&labelSelector=&fieldSelector=' > "$d/custom"
+grep -v '^/' "$d/custom"
+set --
+for path in $(grep -Ev '^[^/]|/cilium.io/.*/cilium(nodes|endpoints|endpointslices|identities)$|projectcalico.org/.*/(blockaffinities|ipamblocks|ipamhandles|caliconodestatuses)$|/kubeovn.io/.*/ips$|/crd.antrea.io/.*/antrea(agent|controller)infos$|/(wgpolicyk8s.io|reports.kyverno.io|aquasecurity.github.io)/.*reports$' "$d/custom"); do
+  set -- "$@" "$path"'?limit=500&labelSelector=projectcalico.org%2Fcreated-by!%3Dcalico-kube-controllers&fieldSelector='
+done
+search unread "$@"
+echo end
+} | awk -F '\t' '
+$1 == "hit" && ++hits[$2, $5 ~ /^(kube-system|calico-system|calico-apiserver|tigera-operator|cilium|cilium-system|kube-flannel)?$/] > 1000 { more[$2]++; next }
+{ print }
+END { for (address in more) print "more\t" address "\t" more[address] }'

@@ -1,0 +1,167 @@
+export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+umask 077; [ -d /run/kubewright ] || mkdir -p /run/kubewright; d=/run/kubewright/read.$$
+for left in /run/kubewright/read.*; do
+  case ${left##*.} in
+    '*') ;;
+    *[!0-9]*) find "$left" -maxdepth 0 -mmin +60 -exec rm -rf {} + ;;
+    *) [ "$left" != "$d" ] && [ -d "/proc/${left##*.}/cwd" ] || rm -rf "$left" ;;
+  esac
+done
+kw_forget() { rm -rf "$d" 2> /dev/null || { mv "$d" "$d.$$" && rm -rf "$d.$$"; }; }
+trap 'trap "" HUP INT TERM PIPE; kw_forget' EXIT; trap 'trap "" HUP INT TERM PIPE; exit 1' HUP INT TERM PIPE; mkdir "$d" || exit 1
+own=$(exec sed -n '/^ *server: *https:../ { s///p; q; }' /etc/kubernetes/controller-manager.conf /etc/kubernetes/admin.conf 2> /dev/null)
+for part in certificate key; do sed -n "/^ *client-$part-data: */ { s///p; q; }" /etc/kubernetes/admin.conf 2> /dev/null | base64 -d; done > "$d/admin"
+api() {
+  [ -s "$d/admin" ] || { echo 'there is no /etc/kubernetes/admin.conf' >&2; return 1; }
+  curl -sS -g -A kubewright --noproxy '*' --max-time $((8 * ${KW_FACTOR:-1})) --cacert /etc/kubernetes/pki/ca.crt --cert "$d/admin" --connect-to "kubernetes:443:$own" "$@"
+}
+SORT_ANSWERS='function encoded(text,   out, at, one) {
+  if (!("%" in hex)) for (at = 1; at < 256; at++) hex[sprintf("%c", at)] = sprintf("%%%02X", at)
+  for (at = 1; at <= length(text); at++) {
+    one = substr(text, at, 1)
+    out = out (one ~ /[A-Za-z0-9._~-]/ ? one : hex[one])
+  }
+  return out
+}
+function joined(a, b) { return a (a == "" || b == "" ? "" : " ") b }
+function cell(column,   at, part, test, entry, out) {
+  if (column ~ /^%/) return encoded(cell(substr(column, 2)))
+  if ((at = index(column, "+")) > 0) return joined(cell(substr(column, 1, at - 1)), cell(substr(column, at + 1)))
+  if (split(column, part, /\[|\]/) == 1) return value[column]
+  split(part[2], test, "=")
+  for (at = 0; (entry = part[1] "." at) in value; at++)
+    if (part[2] == "" || value[entry "." test[1]] == test[2]) out = joined(out, value[entry part[3]])
+  return out
+}
+function row(columns,   count, each, at, text, out) {
+  count = split(columns, each, "|")
+  for (at = 1; at <= count; at++) {
+    text = cell(each[at]); gsub(/[|]/, " ", text); gsub(/\\u003e/, ">", text); gsub(/\\u003c/, "<", text)
+    out = out (at > 1 ? "|" : "") text
+  }
+  split("", value)
+  return out
+}
+function rows(file, columns, out,   piece, text, depth, key, path, isList, at, size, sign) {
+  RS = "\""; depth = 0; split("", head); split("", value)
+  while ((getline piece < file) > 0) {
+    if (piece ~ /^:/) key[depth] = text
+    else if (depth > 2) value[path[depth] "." key[depth]] = text
+    else if (depth == 2) head[key[2]] = text
+    size = piece == ":" || piece == ":{}," ? 0 : length(piece)
+    for (at = 1; at <= size; at++) {
+      sign = substr(piece, at, 1)
+      if (sign == ",") { if (isList[depth]) key[depth]++ }
+      else if (sign == "{" || sign == "[") {
+        path[depth + 1] = depth < 3 ? "" : path[depth] "." key[depth]
+        if (isList[depth]) value[path[depth + 1]] = ""
+        depth++; key[depth] = 0; isList[depth] = sign == "["
+      } else if ((sign == "}" || sign == "]") && --depth == 2 && key[1] == "items") print row(columns) >> out
+    }
+    text = ""
+    while ((getline piece < file) > 0 && index(piece, "\\") && match(piece, /\\+$/) && RLENGTH % 2)
+      if (length(text) < 4096) text = text substr(piece, 1, length(piece) - 1) "\""
+    text = text piece
+  }
+  close(file)
+  return depth == 0 && (1 in key)
+}
+function chooseRepeats(   n) {
+  if (retries == 0 || (failed && (failed != timedOut || answered < 2))) return
+  for (n = 1; n <= requests; n++) {
+    if (status[n] == 429) isBusy = 1
+    if (status[n] == 429 || (failed && n > answered)) again[asked[n * 3 - 2]] = 1
+  }
+  if (failed) delete again[asked[answered * 3 + 1]]
+}
+function copy(file, out,   piece, comma) {
+  RS = ","
+  while ((getline piece < file) > 0) { printf "%s%s", comma, piece >> out; comma = "," }
+  close(file)
+}
+function fail(out, code, why) { exits[out] = code; print why > (out ".error") }
+function refused(out, code) { fail(out, 22, "curl: (22) The requested URL returned error: " code) }
+BEGIN {
+  while ((getline line) > 0) status[++answered] = line
+  while ((getline line < failure) > 0) if (complaint !~ /^curl: /) complaint = line
+  if (failed) answered--
+  requests = split(ENVIRON["asked"], asked, " ") / 3
+  chooseRepeats()
+  for (n = 1; n <= requests; n++) {
+    name = asked[n * 3 - 2]; form = asked[n * 3 - 1]; url = asked[n * 3]; out = d "/" name; body = out "." n
+    if (name in again) { print name, form, url; continue }
+    if (!(out in exits)) { exits[out] = 0; if (form == "list") printf "{\"items\":[" >> out }
+    if (n > answered) fail(out, failed ? failed : 1, complaint)
+    else if (status[n] ~ / /) fail(out, 1, substr(status[n], 5))
+    else if (status[n] == 429) refused(out, 429)
+    else if (form == "lines") { copy(body, out); print "" >> out }
+    else if (form == "list") { copy(body, out); printf "%s", (asked[n * 3 + 1] == name ? "," : "]}") >> out }
+    else if (status[n] != 200) refused(out, status[n])
+    else if (form != "object") {
+      if (!rows(body, form, out)) { fail(out, 1, "the API server sent an incomplete list"); continue }
+      printf "" > body
+      print encoded(head["resourceVersion"]) > (out ".version")
+      if (head["continue"] == "") continue
+      delete exits[out]
+      sub(/[?&]continue=.*/, "", url)
+      print name, form, url (url ~ /[?]/ ? "&" : "?") "continue=" encoded(head["continue"])
+    }
+  }
+  for (out in exits) print exits[out] > (out ".exit")
+  if (isBusy) exit busyExit
+}'
+API_URL=https://kubernetes
+CURL_TIMED_OUT=28
+RETRIES=3
+BUSY_EXIT=75
+PAGE=500
+
+kw_ask() {
+  set -f; asked=$*; batch=$d/$1; retries="$RETRIES"
+  while [ -n "$asked" ]; do
+    set -- $asked; requests=$(($# / 3)); request=0
+    while [ "$request" -lt "$requests" ]; do
+      request=$((request + 1)); body=$d/$1.$request; url=$API_URL$3
+      case $2:$3 in
+        object:*) body=$d/$1 ;;
+        list:* | lines:*) ;;
+        *'?'*) url="$url&limit=$PAGE" ;;
+        *) url="$url?limit=$PAGE" ;;
+      esac
+      shift 3; set -- "$@" -o "$body" "$url"
+    done
+    api --fail-early -w '%{http_code}\n' "$@" > "$batch.statuses" 2> "$batch.failure" < /dev/null; failed=$?
+    asked=$(export asked; exec awk -v d="$d" -v failed="$failed" -v failure="$batch.failure" -v retries="$retries" \
+      -v timedOut="$CURL_TIMED_OUT" -v busyExit="$BUSY_EXIT" "$SORT_ANSWERS" < "$batch.statuses")
+    [ "$?" != "$BUSY_EXIT" ] || { retries=$((retries - 1)); sleep 1; }
+    [ "$failed" = 0 ] || retries=0
+  done
+  set +f
+}
+{ for f in version nodes slices; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done
+kw_ask version object /version nodes object /api/v1/nodes slices object '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes'
+} &
+( ( etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key --dial-timeout=$((2 * ${KW_FACTOR:-1}))s --command-timeout=$((4 * ${KW_FACTOR:-1}))s --command-timeout=$((5 * ${KW_FACTOR:-1}))s -w json member list
+) > "$d/members" 2> "$d/members.error" </dev/null; echo $? > "$d/members.exit" ) &
+( ( etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key --dial-timeout=$((2 * ${KW_FACTOR:-1}))s --command-timeout=$((4 * ${KW_FACTOR:-1}))s --command-timeout=$((5 * ${KW_FACTOR:-1}))s -w json endpoint health --cluster
+) > "$d/health" 2> "$d/health.error" </dev/null; echo $? > "$d/health.exit" ) &
+( ( etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key --dial-timeout=$((2 * ${KW_FACTOR:-1}))s --command-timeout=$((4 * ${KW_FACTOR:-1}))s --command-timeout=$((5 * ${KW_FACTOR:-1}))s -w json endpoint status --cluster
+) > "$d/status" 2> "$d/status.error" </dev/null; echo $? > "$d/status.exit" ) &
+wait
+
+wait
+printf '{'
+for f in version nodes slices members health status; do
+  { read -r x < "$d/$f.exit"; } 2>/dev/null && printf '"%s.exit":%s,' "$f" "$x"
+  [ ! -s "$d/$f.error" ] || { printf '"%s.error":"' "$f"; tail -c 2000 "$d/$f.error" | base64 -w0; printf '",'; }
+done
+printf '"packed":"'
+{
+read -r kw_mark < /proc/sys/kernel/random/uuid || exit 1
+echo "$kw_mark"
+set --
+for f in version nodes slices members health status; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
+exec cat "$@"
+} 2>/dev/null </dev/null | base64 -w0
+printf '"'
+printf '}\n'
