@@ -189,7 +189,11 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     awaitTruth(work, deadlineSeconds, (cluster) => nodes.every((name) => cluster.nodes[name]?.isReady === true)),
   'node-initialized': ({ node, deadlineSeconds }, work) =>
     awaitTruth(work, deadlineSeconds, ({ nodes }) => nodes[node] !== undefined && !isUninitialized(nodes[node])),
-  'kubelet-settings': (action, work) => rewrite(action, work, () => work.machine.start(KUBELET_UNIT)),
+  'kubelet-settings': async (action, work) => {
+    await rewrite(action, work, () => work.machine.start(KUBELET_UNIT));
+    if (!work.machine.isRunning(KUBELET_UNIT))
+      throw new ScriptFailed(`${action.node} did not become Ready with the new settings of its kubelet`);
+  },
   'component-settings': (action, work) => {
     const { component } = action;
     const write = async (): Promise<void> => {
