@@ -218,3 +218,15 @@ it('plan lists what --until leaves for later', async () => {
     })),
   );
 });
+
+it('a retry needs a test pod also on a canary whose kubelet has crashed since', async () => {
+  const ill = new DamagedCluster(edits['a kubelet setting'].file);
+  const has = (machine: SimMachine): boolean => machine.text(KUBELET_CONFIG).includes('maxPods: 200');
+  const reached = watch(ill, has);
+  ill.world.obstacleToPods = (machine) => (has(machine) ? 'no sandbox' : undefined);
+  await ill.apply();
+  // The repair fails, but the restart with the new settings brings the kubelet back.
+  crash(ill);
+  await ill.apply();
+  expect([reached(), has(ill.world.machine('w-1'))]).toEqual([['w-1'], false]);
+});

@@ -139,12 +139,15 @@ function restartWith(
   const actions = [...changes, goal(unit)];
   const keys = change?.fields.map((field) => `kubelet.config.${field}`) ?? [];
   if (flags !== undefined) keys.push('kubelet.extraArgs');
-  const proven = runsKubelet(planning, context)
-    ? provingPods(planning, context, { actions, keys })
-    : withStepRollback(planning, context, actions);
   const settings = [...(change?.settings ?? []), ...(flags === undefined ? [] : flagsChanged(planning, context))];
   const node = context.node.name;
-  return { title, changes: [{ node, topic: 'kubelet', settings }], actions: keepingPods(node, proven) };
+  const ofNode = { node, topic: 'kubelet', settings } as const;
+  // The success of a retry lets the change go on, so it needs a test pod even if the kubelet is down.
+  const proven =
+    runsKubelet(planning, context) || planning.board.rule.isRetry(ofNode)
+      ? provingPods(planning, context, { actions, keys })
+      : withStepRollback(planning, context, actions);
+  return { title, changes: [ofNode], actions: keepingPods(node, proven) };
 }
 
 interface KubeletChange {
