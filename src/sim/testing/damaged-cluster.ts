@@ -184,7 +184,8 @@ export class DamagedCluster implements SimDamage {
       throw error;
     });
     const done = records.flatMap((event) => (event.type === 'step.finished' ? event.step : []));
-    if (end instanceof AppError) return { exitCode: end.exitCode, done, plans, next: end.hint, skipped: [], error: end };
+    if (end instanceof AppError)
+      return { exitCode: end.exitCode, done, plans, next: end.hint, skipped: [], error: end };
     const [fault] = end.planned.json.faults ?? [];
     return {
       exitCode: end.kind === 'ran' ? end.outcome.exitCode : -1,
