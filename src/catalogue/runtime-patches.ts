@@ -1,16 +1,18 @@
 import { compareVersions } from '../model/kubernetes-version.ts';
 import { runtimeVersionsBy, type RuntimeComponent, type RuntimeVersions } from '../model/runtime-versions.ts';
-import { components } from './components.ts';
 import type { Release } from './release.ts';
 
 const PATCH = /\.(0|[1-9]\d{0,2})$/;
 
-/** The minor version for which kubewright writes its configuration, such as `2.3`. */
-export const runtimeMinor = (component: RuntimeComponent): string => components[component].replace(PATCH, '');
+/** The minor versions that have run with kubewright's configuration. Never remove one, because locks may have it. */
+export const runtimeMinors: Readonly<Record<RuntimeComponent, readonly string[]>> = {
+  containerd: ['2.3', '2.4'],
+  runc: ['1.4', '1.5'],
+};
 
 /** Whether kubewright can install this version. */
 export const isRuntimePatch = (component: RuntimeComponent, version = ''): boolean =>
-  PATCH.test(version) && version.replace(PATCH, '.') === `${runtimeMinor(component)}.`;
+  PATCH.test(version) && runtimeMinors[component].includes(version.replace(PATCH, ''));
 
 export const isNewerPatch = (component: RuntimeComponent, version: string | undefined, than: string): boolean =>
   isRuntimePatch(component, version) && compareVersions(version ?? '', than) > 0;

@@ -1,4 +1,4 @@
-import { runtimeMinor } from '../catalogue/runtime-patches.ts';
+import { runtimeMinors } from '../catalogue/runtime-patches.ts';
 import { error, form, warning } from './problem-code-entry.ts';
 
 /** The part of `problemCodes` for the operating system and the runtime. */
@@ -94,9 +94,9 @@ export const systemProblemCodes = {
     'lower-case letters, digits and "-", like nvidia',
   ),
   'runtime-version-invalid': form(
-    'is not a patch release of the supported minor version',
-    'kubewright configures and tests one minor version of containerd and of runc, and each Kubernetes needs one of etcd',
-    `${runtimeMinor('containerd')}.N for containerd and ${runtimeMinor('runc')}.N for runc, without "v"`,
+    'is not a patch release of a supported minor version',
+    'kubewright configures and tests only some minor versions of containerd and of runc, and each Kubernetes needs one of etcd',
+    `${runtimeMinors.containerd.join('.N or ')}.N for containerd, and ${runtimeMinors.runc.join('.N or ')}.N for runc, without "v"`,
   ),
   'containerd-config-invalid': error(
     'the settings of containerd are not TOML',

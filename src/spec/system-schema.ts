@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { isRuntimePatch, runtimeMinor } from '../catalogue/runtime-patches.ts';
+import { isRuntimePatch, runtimeMinors } from '../catalogue/runtime-patches.ts';
 import { UNIT_NAME, USER_FILE_PATH } from '../model/node-system.ts';
 import { certificatesIn } from '../model/pem.ts';
 import { isLabelValue } from '../model/object-names.ts';
@@ -123,7 +123,7 @@ const patchOf = (component: RuntimeComponent) =>
     .refine((text) => isRuntimePatch(component, text), NO_PATCH)
     .optional()
     .describe(
-      `a patch release of ${component} ${runtimeMinor(component)}. Without it: the one in the lock file or the bundle, else the one that runs, else kubewright's default`,
+      `a patch release of ${component} ${runtimeMinors[component].join(' or ')}. Without it: the one in the lock file or the bundle, else the one that runs, else kubewright's default`,
     );
 
 /** `spec.containerd`. Locks and bundles have one version of each program, so pools and nodes cannot name any. */

@@ -120,7 +120,7 @@ it('releases behind the defaults stay and get notices, with and without a lock',
 
 it("an administrator's newer patch release stays on its node, until the file lowers it", async () => {
   const { apply, versions, world, lockFile } = await clusterWith('');
-  for (const [node, version] of Object.entries({ 'cp-1': '1.4.50', 'w-1': '1.4.0', 'w-2': '1.5.0' }))
+  for (const [node, version] of Object.entries({ 'cp-1': '1.4.50', 'w-1': '1.4.0', 'w-2': '1.9.0' }))
     world.machine(node).write(programPath('runc'), version);
   rmSync(lockFile);
   expect((await apply('')).notices).toEqual([expect.stringContaining('cp-1: runc is newer')]);

@@ -11,7 +11,7 @@ const HETZNER = 'addons: { charts: { ¦hetzner: { chart: ./hcloud-cloud-controll
 
 /** Files with problems of cloud controllers, and of files, flags and commands for nodes, by code. */
 export const nodeCases = {
-  'runtime-version-invalid': ['version: ¦2.4.0', 'version: ¦"2.3"', 'runcVersion: ¦v1.4.4', 'runcVersion: ¦1.4.04'].map(
+  'runtime-version-invalid': ['version: ¦2.5.0', 'version: ¦"2.3"', 'runcVersion: ¦v1.4.4', 'runcVersion: ¦1.4.04'].map(
     (key) => spec(`containerd: { ${key} }`),
   ),
   'cloud-provider-invalid': [spec('cloudProvider: ¦aws')],
