@@ -91,6 +91,8 @@ Installation:
     note: One node, outside the image, with imitations of both APIs. They follow GitHub's OpenAPI description and GitLab's source, not recorded answers.
   - what: The example workflows on GitHub and GitLab
     note: actionlint accepts those for GitHub.
+  - what: '`make defaults RAISE=all`'
+    simulated: [scripts/catalogue/defaults.test.ts]
   - what: The repository's workflows for tests, releases and nightly runs
     note: actionlint accepts them.
 
@@ -113,6 +115,8 @@ Releases and sizes:
     note: 1.37, which the test hides from the catalogue.
   - what: Clusters that kubewright 0.1.0 made
     long: [releases/first-release]
+  - what: Clusters and bundles that kubewright 0.5.0 made, and their way to newer defaults
+    long: [releases/raised-defaults]
   - what: Up to five nodes
     long: [lives/nodes]
   - what: Up to eight nodes, or five control planes
@@ -250,10 +254,11 @@ Build and change a cluster:
     note: Skipped on a host that would have to build the second release.
   - what: Minor upgrade
     long: [lives/nodes, upgrade/two-minors]
-  - what: Another patch release of runc
-    long: [upgrade/runtime]
+  - what: Other releases of containerd and runc
+    long: [releases/raised-defaults, upgrade/runtime]
     simulated: [src/app/deploy/choose-runtime.test.ts]
-  - what: Another patch release of containerd, or one that you have installed
+    note: containerd 2.3.6, 2.3.8 and 2.4.3, and runc 1.4.3, 1.4.5 and 1.5.4.
+  - what: A containerd or runc that you have installed
     simulated: [src/app/deploy/choose-runtime.test.ts]
   - what: Another patch release of etcd, and a broken image of it
     long: [upgrade/etcd-patch]

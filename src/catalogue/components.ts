@@ -9,13 +9,13 @@ export const componentsToolchain = '1.26.8';
  */
 export const components = {
   'etcd-bridge': '3.6.16',
-  containerd: '2.3.6',
-  runc: '1.4.3',
+  containerd: '2.3.8',
+  runc: '1.4.5',
   'cni-plugins': '1.9.1',
   crictl: '1.36.0',
   age: '1.3.1',
   helm: '4.2.4',
-  flannel: '0.28.4',
+  flannel: '0.28.10',
   'flannel-cni-plugin': '0.9.1',
   // For source `go`. Source `upstream` has a newer one (`upstreamPolicy`).
   'kube-router': '2.1.0',

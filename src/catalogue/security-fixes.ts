@@ -1,8 +1,11 @@
 import { compareVersions, isRelease } from '../model/kubernetes-version.ts';
+import { RUNTIME_KEYS } from '../model/runtime-versions.ts';
+import { components } from './components.ts';
+import { isRuntimePatch } from './runtime-patches.ts';
 
 export type FixedComponent = 'containerd' | 'runc' | 'etcd';
 
-export interface SecurityFix {
+interface SecurityFix {
   readonly component: FixedComponent;
   readonly advisory: string;
   /** The oldest release with the fault, if earlier ones are safe. */
@@ -28,7 +31,7 @@ const securityFixes: readonly SecurityFix[] = [
   { component: 'runc', advisory: 'CVE-2026-119101', since: '1.1.0', fixedIn: ['1.3.7', '1.4.4', '1.5.3'] },
 ];
 
-export interface MissingFixes {
+interface MissingFixes {
   readonly advisories: readonly string[];
   /** The oldest later release that has them all. It has the same minor version, if that got the fixes. */
   readonly fixedIn: string;
@@ -44,6 +47,18 @@ export function missingFixes(component: FixedComponent, version: string): Missin
     .find((later) => compareVersions(later, version) > 0 && missingIn(later).length === 0);
   const advisories = missingIn(version).map(({ advisory }) => advisory);
   return advisories.length === 0 || fixedIn === undefined ? undefined : { advisories, fixedIn };
+}
+
+/** Such as `runc 1.4.3 lacks the fix for CVE-2026-119101`. */
+export const lackWords = (component: FixedComponent, version: string, { advisories }: MissingFixes): string =>
+  `${component} ${version} lacks the ${advisories.length === 1 ? 'fix' : 'fixes'} for ${advisories.join(', ')}`;
+
+/** The line of the cluster file that brings the fixes. Undefined if no key takes the fixed release. */
+export function curingLine(component: FixedComponent, { fixedIn }: MissingFixes): string | undefined {
+  if (component === 'etcd' || !isRuntimePatch(component, fixedIn)) return undefined;
+  const usual = components[component];
+  const isUsualBetter = minorPart(usual) === minorPart(fixedIn) && compareVersions(usual, fixedIn) > 0;
+  return `spec.containerd.${RUNTIME_KEYS[component]}: ${isUsualBetter ? usual : fixedIn}`;
 }
 
 const minorPart = (version: string): string => version.split('.', 2).join('.');

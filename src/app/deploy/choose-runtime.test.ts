@@ -2,11 +2,12 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import { releaseFrom } from '../../artifacts/maker.ts';
-import { publish } from '../../artifacts/testing/published-release.ts';
+import { digestsOf, publish } from '../../artifacts/testing/published-release.ts';
 import { startUpstream } from '../../artifacts/testing/upstream-server.ts';
 import { useAsMirror } from '../../artifacts/testing/use-as-mirror.ts';
 import { release } from '../../catalogue/catalogue.ts';
-import { components } from '../../catalogue/components.ts';
+import { components, firstComponents } from '../../catalogue/components.ts';
+import { withKept } from '../../catalogue/kept-components.ts';
 import { runtimeIn, withRuntime } from '../../catalogue/runtime-patches.ts';
 import { VirtualClock } from '../../engine/virtual-clock.ts';
 import { PREFERRED_RUNC, programPath } from '../../facts/runtime-program.ts';
@@ -22,6 +23,7 @@ import { readClusterFile } from '../files/cluster-file.ts';
 import type { SourceWish } from '../releases/artifact-source.ts';
 import { lockedSources } from './locked-sources.ts';
 import { planWithSources } from './plan-cluster.ts';
+import type { PlannedCluster } from './plan-context.ts';
 import { firstMode } from './plan-mode.ts';
 
 const OLD = { containerd: '2.3.1', runc: '1.4.1' };
@@ -32,6 +34,7 @@ const runcAt = (version: string): string => `/github.com/opencontainers/runc/rel
 
 const server = await startUpstream();
 afterAll(() => server.close());
+publish(withKept(releaseFrom('upstream', release('1.36.3')), firstComponents), server, 'amd64');
 for (const versions of [OLD, NEW, USUAL]) {
   publish(withRuntime(releaseFrom('upstream', release('1.36.3')), versions), server, 'amd64');
   server.files.set(runcAt(versions.runc), Buffer.from(versions.runc));
@@ -49,9 +52,16 @@ async function drive<T>({ clock }: SimWorld, work: Promise<T>): Promise<T> {
   return work;
 }
 
+function useDigests(folder: string, isListed: (name: string) => boolean): void {
+  const lines = [...digestsOf(server)].flatMap(([name, sha256]) => (isListed(name) ? `${sha256}  ${name}\n` : []));
+  writeFileSync(join(folder, 'digests'), lines.join(''));
+}
+
 /** Simulated machines, with real downloads, locks and bundles. */
-async function clusterWith(firstKeys: string) {
+async function clusterWith(firstKeys: string, hasFirstFlannel = false) {
   const folder = useAsMirror(server);
+  // Without its digest, the mirror's newer flannel is not taken.
+  if (hasFirstFlannel) useDigests(folder, (name) => name !== release('1.36.3').images.flannel);
   const [file, lockFile] = [join(folder, 'cluster.yaml'), join(folder, 'cluster.lock')];
   const write = (keys: string) => {
     const nodes = [controlPlane(1), ...[1, 2].map((n) => `{ name: w-${n}, address: 10.0.0.2${n}, role: worker }`)];
@@ -59,6 +69,7 @@ async function clusterWith(firstKeys: string) {
     return readClusterFile(file);
   };
   const world = new SimWorld((await write(firstKeys)).cluster, new VirtualClock());
+  const plans: PlannedCluster['plan'][] = [];
   const apply = async (keys: string, source: SourceWish = { source: 'upstream' }) => {
     const [loaded, said] = [await write(keys), [] as string[]];
     const { planned, records } = await carryOut(world, async ({ fleet }) => {
@@ -70,6 +81,7 @@ async function clusterWith(firstKeys: string) {
       if (made.newLock !== undefined) await writeLock(lockFile, made.newLock.lock);
       return made;
     });
+    plans.push(planned.plan);
     return {
       steps: planned.plan.steps.map(({ id }) => id).filter((id) => !/^cluster\/(authors|end-rollout)/.test(id)),
       errors: records.flatMap((record) => (record.type === 'step.failed' ? record.message : [])),
@@ -78,7 +90,7 @@ async function clusterWith(firstKeys: string) {
   };
   expect((await apply(firstKeys)).errors).toEqual([]);
   return {
-    ...{ folder, file, lockFile, world, write, apply },
+    ...{ folder, file, lockFile, world, write, apply, plans },
     versions: (name: string) => [...world.machines.values()].map((machine) => versionOn(machine, name)),
     locked: async () => runtimeIn((await readLock(file))!.lock!.artifacts),
   };
@@ -110,12 +122,31 @@ it('a release with which no pod starts stops at one worker, and goes back there'
 it('releases behind the defaults stay and get notices, with and without a lock', async () => {
   const { apply, locked, lockFile } = await clusterWith(keysOf(OLD));
   const notices = [
-    expect.stringContaining('containerd 2.3.1 is older'),
-    expect.stringContaining('runc 1.4.1 is older'),
+    expect.stringContaining(
+      'containerd 2.3.1 lacks the fixes for CVE-2026-53488, CVE-2026-95839. Set spec.containerd.version: 2.3.',
+    ),
+    expect.stringContaining('runc 1.4.1 lacks the fix for CVE-2026-119101. Set spec.containerd.runcVersion: 1.4.'),
   ];
   expect(await apply('')).toEqual({ ...NOTHING, notices });
   rmSync(lockFile);
   expect([await apply(''), await locked()]).toEqual([{ ...NOTHING, notices }, OLD]);
+});
+
+it('a cluster with an earlier flannel keeps it, with and without a lock, until the lock is updated', async () => {
+  const { apply, lockFile, folder, file, plans } = await clusterWith('', true);
+  const lock = readFileSync(lockFile, 'utf8');
+  expect(lock).not.toContain('+flannel');
+  useDigests(folder, () => true);
+  expect(await apply('')).toEqual(NOTHING);
+  for (const path of [lockFile, join(folder, 'cache')]) rmSync(path, { recursive: true });
+  expect([await apply(''), readFileSync(lockFile, 'utf8')]).toEqual([NOTHING, lock]);
+  await lockArtifacts({ file, isUpdate: true, source: { source: 'upstream' } }, quietly);
+  expect(readFileSync(lockFile, 'utf8')).toContain(`+flannel-${components.flannel}`);
+  const images = ['cp-1/images', 'w-1/images', 'w-2/images'];
+  expect((await apply('')).steps).toEqual([...images, 'cluster/network', 'cluster/ready']);
+  const { needs } = plans.at(-1)!.steps.find(({ id }) => id === 'cluster/network')!;
+  expect(needs.map(({ step }) => step)).toEqual(expect.arrayContaining(images));
+  expect(await apply('')).toEqual(NOTHING);
 });
 
 it("an administrator's newer patch release stays on its node, until the file lowers it", async () => {

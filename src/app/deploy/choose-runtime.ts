@@ -1,12 +1,18 @@
 import { components } from '../../catalogue/components.ts';
 import { keptInImages } from '../../catalogue/kept-components.ts';
 import { isNewerPatch, isRuntimePatch } from '../../catalogue/runtime-patches.ts';
+import { curingLine, lackWords, missingFixes } from '../../catalogue/security-fixes.ts';
 import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { isFromStore, PREFERRED_RUNC, programPath } from '../../facts/runtime-program.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
-import { RUNTIME_COMPONENTS, RUNTIME_KEYS, runtimeVersionsBy } from '../../model/runtime-versions.ts';
+import {
+  RUNTIME_COMPONENTS,
+  RUNTIME_KEYS,
+  runtimeVersionsBy,
+  type RuntimeComponent,
+} from '../../model/runtime-versions.ts';
 import { unknown } from '../../plan/fact.ts';
 import { isTakenOver } from '../../planners/machine/foreign-runtime.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
@@ -48,7 +54,25 @@ export function followRuntime(sources: Sources, look: Look): { readonly sources:
   return { sources: { ...sources, last, ...onTheWay }, look: withSource(look, last) };
 }
 
-/** Reports versions that are behind the defaults, and members that do not get the cluster's versions. */
+/** Says that a release lacks a known security fix, and how to get it. */
+function fixNotice(name: RuntimeComponent, version: string, isForeign = false): string | undefined {
+  const missing = missingFixes(name, version);
+  if (missing === undefined) return undefined;
+  const line = isForeign ? undefined : curingLine(name, missing);
+  const cure = line === undefined ? `Update it to ${missing.fixedIn}, or upgrade Kubernetes` : `Set ${line}`;
+  return `${lackWords(name, version, missing)}. ${cure}`;
+}
+
+function behindNotices(name: RuntimeComponent, version: string): readonly string[] {
+  const [usual, unfixed] = [components[name], fixNotice(name, version)];
+  if (unfixed !== undefined) return [unfixed];
+  if (!isNewerPatch(name, usual, version)) return [];
+  return [
+    `${name} ${version} is older than kubewright's default, and may lack security fixes. Set spec.containerd.${RUNTIME_KEYS[name]} to ${usual}`,
+  ];
+}
+
+/** Reports versions that lack security fixes or are behind the defaults, and members that do not get the cluster's versions. */
 export function runtimeNotices(input: Look['input']): readonly string[] {
   const { cluster } = input.snapshot;
   const members = seenNodes(input).filter(({ name }) => cluster.state === 'known' && name in cluster.value.nodes);
@@ -58,14 +82,22 @@ export function runtimeNotices(input: Look['input']): readonly string[] {
     const names = members.flatMap(({ name, host }) => (holds(host) ? name : []));
     return names.length === 0 ? [] : [`${nameRanges(names)}: ${words}`];
   };
+  const isForeign = (host: HostFacts): boolean => isAdopted && !isOwn(host, 'containerd') && !isTakenOver(host);
   return RUNTIME_COMPONENTS.flatMap((name) => {
-    const [version, usual] = [input.release.versions[name], components[name]];
+    const version = input.release.versions[name];
     const key = `spec.containerd.${RUNTIME_KEYS[name]}`;
-    const behind = isNewerPatch(name, usual, version)
-      ? [`${name} ${version} is older than kubewright's default, and may lack security fixes. Set ${key} to ${usual}`]
-      : [];
-    if (input.cluster.wide.runtimeVersions?.[name] === undefined) {
-      const isNewer = (host: HostFacts): boolean => isNewerPatch(name, host.runtimeVersions?.[name], version);
+    const isNamed = input.cluster.wide.runtimeVersions?.[name] !== undefined;
+    const isNewer = (host: HostFacts): boolean => isNewerPatch(name, host.runtimeVersions?.[name], version);
+    const ofNode = (host: HostFacts): string | undefined =>
+      isForeign(host) || (!isNamed && isNewer(host))
+        ? fixNotice(name, host.runtimeVersions?.[name] ?? '', isForeign(host))
+        : undefined;
+    const ofNodes = new Set(members.flatMap(({ host }) => ofNode(host) ?? []));
+    const behind = [
+      ...behindNotices(name, version),
+      ...[...ofNodes].flatMap((words) => about((host) => ofNode(host) === words, words)),
+    ];
+    if (!isNamed) {
       // Whoever removes the key after a bad release expects the earlier one, but the lock file has kept the new one.
       const isRaised = (host: HostFacts): boolean => {
         const running = host.runtimeVersions?.[name] ?? '';
@@ -77,7 +109,6 @@ export function runtimeNotices(input: Look['input']): readonly string[] {
         ...about(isRaised, `${name} is updated to ${version}. To keep the release that runs, write it as ${key}`),
       ];
     }
-    const isForeign = (host: HostFacts): boolean => isAdopted && !isOwn(host, 'containerd') && !isTakenOver(host);
     const isHidden = (host: HostFacts): boolean =>
       name === 'runc' && !isForeign(host) && (host.files[PREFERRED_RUNC]?.type ?? 'absent') !== 'absent';
     return [

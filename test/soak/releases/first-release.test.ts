@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
 import { statusSchema } from '../../../src/contract/status.ts';
+import { checkOutRelease } from '../../lab-support/earlier-release.ts';
 import { listingChanges } from '../../lab-support/file-listing.ts';
-import { checkOutFirstRelease } from '../../lab-support/first-release.ts';
 import { plantForeignThings } from '../../lab-support/foreign-things.ts';
 import { mustKubewright } from '../../lab-support/kubewright.ts';
 import { LEFT_BY_RESET, machineContents } from '../../lab-support/machine-contents.ts';
@@ -51,7 +51,7 @@ describe('a lab and a cluster that kubewright 0.1.0 made', () => {
 
   beforeAll(async () => {
     await clearLab(LAB);
-    const old = await checkOutFirstRelease(join(directory, 'first-release'));
+    const old = await checkOutRelease('0.1.0', join(directory, 'first-release'));
     try {
       await old.run(
         'lab',

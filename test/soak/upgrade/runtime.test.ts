@@ -10,7 +10,7 @@ import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { writeClusterFile } from '../../lab-support/test-lab.ts';
 
 /** The first plan builds it. */
-const OTHER = '1.4.5';
+const OTHER = '1.5.4';
 /** A container that restarts gets another ID. */
 const RUNNING = 'systemctl show -p InvocationID containerd kubelet; crictl ps -q';
 
@@ -18,7 +18,7 @@ const directory = scratchDirectory();
 const file = join(directory, 'cluster.yaml');
 afterAll(stopSavedCluster);
 
-it('runc goes to another patch release and back, and no pod restarts', async () => {
+it('runc goes to another release and back, and no pod restarts', async () => {
   const machines = await startSavedCluster(file);
   const onAll = async (shell: string): Promise<string[]> =>
     (await Promise.all(machines.map((machine) => read(machine, shell)))).join('').trim().split('\n');

@@ -20,6 +20,8 @@ export interface AuditFacts extends MachineFacts {
   readonly units: Readonly<Record<string, UnitSettings>>;
   /** Directories and files that show which deployment tool was used. */
   readonly marks: readonly string[];
+  /** Absent if the machine has no runc, or if its version has the suffix of a distribution. */
+  readonly runcVersion?: string;
   readonly files: Readonly<Record<string, PathFact>>;
   /** Names of the files in the directories of certificates. */
   readonly directories: Readonly<Record<string, readonly string[]>>;

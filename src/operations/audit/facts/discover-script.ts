@@ -56,6 +56,10 @@ const UNITS = String.raw`systemctl show --no-pager -p Id,EnvironmentFiles,IPAddr
   exec sed -En 's#.*/((kubelet|etcd|containerd|crio|docker)[^/]*\.service)$#\1#p' /proc/[0-9]*/cgroup
 } | sort -u)`;
 
+/** containerd finds runc in the PATH of units. */
+const RUNC_VERSION =
+  'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin timeout -s KILL 20 runc --version';
+
 /** The first look at a machine: its identity, its processes and their arguments. It changes nothing. */
 export function discoverScript(): string {
   return packedScript([
@@ -67,6 +71,7 @@ export function discoverScript(): string {
     ['kubelet', `${KUBELET}\n${PRINT_CONFIG}`],
     ['manifests', PRINT_MANIFESTS],
     ['units', UNITS],
+    ['runc', RUNC_VERSION],
     ['marks', `for f in ${MARKS.join(' ')}; do [ -e "$f" ] && echo "$f"; done`],
   ]);
 }

@@ -7,17 +7,22 @@ import { parseManifests, utf8Of } from '../../../facts/probes/manifests.ts';
 import type { AuditFacts, UnitSettings } from './audit-facts.ts';
 
 /** Facts from the first look at a machine. The second look adds the rest. */
-export type Discovered = Pick<AuditFacts, keyof RunningMachine | 'manifests' | 'kubeletConfig' | 'units' | 'marks'>;
+export type Discovered = Pick<
+  AuditFacts,
+  keyof RunningMachine | 'manifests' | 'kubeletConfig' | 'units' | 'marks' | 'runcVersion'
+>;
 
 /** Facts from the answer to `discoverScript`. Throws a plain error if the text is not such an answer. */
 export function parseDiscovered(answer: string): Discovered {
   const of = sectionReader(answer);
+  const runcVersion = /^runc version (\d{1,3}\.\d{1,3}\.\d{1,3})$/m.exec(of('runc'))?.[1];
   return {
     ...parseRunningMachine(of, of('container').trim() || 'none'),
     manifests: parseManifests(of('manifests')),
     kubeletConfig: kubeletConfigOf(of('kubelet')),
     units: Object.fromEntries(unitBlocks(of('units')).map(({ id, values }) => [id, unitSettings(values)])),
     marks: linesOf(of('marks')),
+    ...(runcVersion !== undefined && { runcVersion }),
   };
 }
 

@@ -67,7 +67,7 @@ import {
   manifestTwice,
 } from './manifests.ts';
 import { halfJoinedNode, nodeIpForeign, nodeNotReady } from './nodes.ts';
-import { kubeadmConfigVersion, makerUnproven, versionSkew } from './releases.ts';
+import { kubeadmConfigVersion, makerUnproven, securityFixMissing, versionSkew } from './releases.ts';
 import {
   certSansStale,
   hostPathMissing,
@@ -192,6 +192,7 @@ export const auditRules: readonly AuditRule[] = [
   etcdMayStartEmpty,
   etcdMembersByPosition,
   joinFileLeft,
+  securityFixMissing,
   makerUnproven,
 ];
 

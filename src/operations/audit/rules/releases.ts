@@ -1,8 +1,13 @@
+import { curingLine, lackWords, missingFixes, type FixedComponent } from '../../../catalogue/security-fixes.ts';
+import { OWN_CONFIG_MAP } from '../../../facts/adoption/adoption-state.ts';
+import { imageVersion } from '../../../facts/node-versions.ts';
 import { KUBEADM } from '../../../facts/shared-names.ts';
 import { compareVersions } from '../../../model/kubernetes-version.ts';
 import type { Severity } from '../../../rules/finding.ts';
 import { complainOf, type Complaint } from '../../../rules/rule.ts';
+import { nameRanges } from '../../../util/name-ranges.ts';
 import { defineAuditRule, type AuditView } from './audit-view.ts';
+import { componentOn, type Machine } from './evidence/machine.ts';
 import { makerOf } from './evidence/maker.ts';
 import { sharedValueAt } from './evidence/shared-documents.ts';
 import { minorsBehind, plainVersion, versionOfApiServer } from './evidence/versions.ts';
@@ -81,6 +86,40 @@ export const kubeadmConfigVersion = defineAuditRule({
       : complainOf([`${said.where} is ${said.value}; the API servers run ${running.join(', ')}`]);
   },
 });
+
+/** A version with a suffix, such as `1.7.24~ds1`, is not judged, because distributions backport fixes. */
+const VERSION_ON: Readonly<Record<FixedComponent, (machine: Machine) => string | undefined>> = {
+  etcd: (machine) => imageVersion(componentOn(machine, 'etcd')?.manifest?.image ?? ''),
+  containerd: ({ node }) => /^containerd:\/\/(\d+\.\d+\.\d+)$/.exec(node?.runtimeVersion ?? '')?.[1],
+  runc: ({ facts }) => facts?.runcVersion,
+};
+
+export const securityFixMissing = defineAuditRule({
+  code: 'security-fix-missing',
+  severity: 'notice',
+  title: 'etcd, containerd or runc lacks a security fix of high severity',
+  why: 'the fault is published. The advisory says what an attacker needs, and what the attacker can do',
+  fix: 'update the component. If kubewright manages the cluster, write the fixed release into the cluster file',
+  judge: (view) => (Object.keys(VERSION_ON) as FixedComponent[]).flatMap((component) => unfixed(view, component)),
+});
+
+function unfixed(view: AuditView, component: FixedComponent): readonly Complaint[] {
+  const found = view.machines.map((machine) => ({ name: machine.name, version: VERSION_ON[component](machine) ?? '' }));
+  return [...new Set(found.map(({ version }) => version))].flatMap((version) => {
+    const missing = missingFixes(component, version);
+    if (missing === undefined) return [];
+    const names = nameRanges(found.flatMap((each) => (each.version === version ? each.name : [])));
+    const line = view.cluster?.configMaps[OWN_CONFIG_MAP] && curingLine(component, missing);
+    return {
+      title: `${component} lacks a security fix of high severity`,
+      evidence: [`${names}: ${lackWords(component, version, missing)}`],
+      fix:
+        line === undefined
+          ? `update ${component} to ${missing.fixedIn} or newer`
+          : `set ${line} in the cluster file, and run kubewright apply`,
+    };
+  });
+}
 
 export const makerUnproven = defineAuditRule({
   code: 'maker-unproven',

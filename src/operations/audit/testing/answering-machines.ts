@@ -60,6 +60,7 @@ function discovered({ hostname, address, isControlPlane, isBare }: Fake): string
     kubelet: '',
     manifests: '',
     units: '',
+    runc: '',
     marks: '',
   });
 }

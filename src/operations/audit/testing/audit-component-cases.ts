@@ -249,6 +249,16 @@ export const componentCases: readonly AuditCase[] = [
     'cp-1 has the key of the CA of etcd',
   ],
   [
+    'a containerd without a security fix',
+    broken((draft) => {
+      cluster(draft).nodes['w-1']!.runtimeVersion = 'containerd://2.3.6';
+      cluster(draft).nodes['cp-1']!.runtimeVersion = 'containerd://2.3.7';
+    }),
+    'security-fix-missing',
+    'notice',
+    'w-1: containerd 2.3.6 lacks the fix for CVE-2026-95839',
+  ],
+  [
     'a cluster that another deployer made',
     broken((draft) => {
       for (const { name } of draft.machines) on(draft, name).marks = ['/etc/kubeone'];

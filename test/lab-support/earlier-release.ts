@@ -2,18 +2,18 @@ import { mkdir, readdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ROOT, start } from './kubewright.ts';
 
-/** The commit of kubewright 0.1.0. A shallow clone does not have it. */
-const COMMIT = '5601b6c';
+/** A shallow clone does not have these commits. */
+const COMMITS = { '0.1.0': '5601b6c', '0.5.0': 'b5d599df' } as const;
 
-export interface FirstRelease {
-  /** Runs kubewright 0.1.0 and returns its output. Throws if it does not end with 0. */
+export interface EarlierRelease {
+  /** Runs that kubewright and returns its output. Throws if it does not end with 0. */
   readonly run: (...words: readonly string[]) => Promise<string>;
   readonly remove: () => Promise<unknown>;
 }
 
-/** Makes a git worktree of kubewright 0.1.0 in a new directory. It uses the npm packages of this checkout. */
-export async function checkOutFirstRelease(directory: string): Promise<FirstRelease> {
-  await outputOf('git', ['-C', ROOT, 'worktree', 'add', '--detach', directory, COMMIT]);
+/** Makes a git worktree of an earlier kubewright in a new directory. It uses the npm packages of this checkout. */
+export async function checkOutRelease(version: keyof typeof COMMITS, directory: string): Promise<EarlierRelease> {
+  await outputOf('git', ['-C', ROOT, 'worktree', 'add', '--detach', directory, COMMITS[version]]);
   // With one link to all of node_modules, both versions would share `.cache`,
   // and the old one would find the current assets.
   const packages = (await readdir(join(ROOT, 'node_modules'))).filter((name) => !name.startsWith('.'));
