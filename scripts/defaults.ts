@@ -13,7 +13,7 @@ const EXIT_USAGE = 2;
 const root = join(import.meta.dirname, '..');
 const { signal } = new AbortController();
 const wanted = parseArgs({ options: { raise: { type: 'string' } } }).values.raise?.split(',') ?? [];
-const names = defaults.flatMap(({ name, raising }) => (raising === undefined ? [] : name));
+const names = [...new Set(defaults.flatMap(({ name, raising }) => (raising === undefined ? [] : name)))];
 if (wanted.some((name) => name !== 'all' && !names.includes(name))) {
   console.error(`RAISE takes all, or some of ${names.join(',')}`);
   process.exit(EXIT_USAGE);

@@ -74,8 +74,24 @@ it.each(['containerd', 'runc', 'cni-plugins', 'crictl', 'age', 'flannel', 'metri
   },
 );
 
+it('raises one minor version of etcd, if the registry has its image', async () => {
+  const entry = defaults.find(({ name, version }) => name === 'etcd' && version.startsWith('3.6.'))!;
+  publish(entry.raising!.releaseWith('3.6.97'), server);
+  const { bench, pathOf } = workbench();
+  expect(await raise(entry, ['3.6.99', '3.6.97'], bench)).toBe('3.6.97');
+  const later = (await import(pathOf('components.ts'))) as typeof today;
+  expect(later.etcdPatches).toEqual(today.etcdPatches.map((each) => (each === entry.version ? '3.6.97' : each)));
+  expect(later.components).toEqual(today.components);
+});
+
 it('changes nothing if no release fits', async () => {
   const { bench } = workbench();
   const edit = (): never => expect.unreachable();
-  expect(await raise(defaults[0]!, ['2.3.999'], { ...bench, edit })).toBeUndefined();
+  expect(
+    await raise(
+      defaults.find(({ name }) => name === 'containerd')!,
+      ['2.3.999'],
+      { ...bench, edit },
+    ),
+  ).toBeUndefined();
 });

@@ -7,8 +7,9 @@ import { publishedFiles, publishedHelm } from '../../src/artifacts/upstream/publ
 import { RegistryClient } from '../../src/artifacts/upstream/registry-client.ts';
 import { addressAt, publicSites, type UpstreamSites } from '../../src/artifacts/upstream/sites.ts';
 import { architectures } from '../../src/catalogue/architectures.ts';
-import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
-import { upstreamPolicy } from '../../src/catalogue/components.ts';
+import { defaultVersion, everyRelease, release } from '../../src/catalogue/catalogue.ts';
+import { etcdPatches, upstreamPolicy } from '../../src/catalogue/components.ts';
+import { isEtcdPatch, withEtcdPatch } from '../../src/catalogue/etcd-patches.ts';
 import { withKept, type KeptComponent } from '../../src/catalogue/kept-components.ts';
 import type { PublishedName } from '../../src/catalogue/published-digests.ts';
 import type { Release } from '../../src/catalogue/release.ts';
@@ -44,8 +45,16 @@ function kept(name: KeptComponent, module: typeof modules.runcModule, how: Omit<
   };
 }
 
+function etcd(version: string): Default {
+  const base = everyRelease.findLast((each) => isEtcdPatch(each, version)) ?? usual;
+  const releaseWith = (patch: string): Release => withEtcdPatch(base, patch);
+  const module = modules.etcdModule(base).requires[0].path;
+  return { name: 'etcd', version, module, raising: { releaseWith, program: 'etcd-patch', image: 'etcd-patch' } };
+}
+
 /** The versions that kubewright chooses. kubeadm chooses CoreDNS and pause, and `init` asks for Kubernetes. */
 export const defaults: readonly Default[] = [
+  ...etcdPatches.map(etcd),
   kept('containerd', modules.containerdModule, { program: 'containerd', file: 'containerd-static' }),
   kept('runc', modules.runcModule, { program: 'runc', file: 'runc' }),
   kept('cni-plugins', modules.cniPluginsModule, { program: 'cni-bridge', file: 'cni-plugins' }),
@@ -108,7 +117,10 @@ export async function raise(
         const start = new RegExp(`^  '?${raising.file}'?: \\{\n`, 'm');
         bench.edit('published-digests.ts', (text) => replaced(text, start, `$&${row}\n`));
       }
-      const line = new RegExp(`^(  '?${name}'?: )'${version.replaceAll('.', '\\.')}'`, 'm');
+      const line = new RegExp(
+        `^(${name === 'etcd' ? '.* etcdPatches\\b.*' : `  '?${name}'?: `})'${version.replaceAll('.', '\\.')}'`,
+        'm',
+      );
       bench.edit('components.ts', (text) => replaced(text, line, `$1'${patch}'`));
       return patch;
     } catch (cause) {

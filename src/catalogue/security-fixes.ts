@@ -1,6 +1,7 @@
+import { ETCD_KEY } from '../model/etcd.ts';
 import { compareVersions, isRelease } from '../model/kubernetes-version.ts';
 import { RUNTIME_KEYS } from '../model/runtime-versions.ts';
-import { components } from './components.ts';
+import { components, etcdPatches } from './components.ts';
 import { isRuntimePatch } from './runtime-patches.ts';
 
 export type FixedComponent = 'containerd' | 'runc' | 'etcd';
@@ -16,6 +17,8 @@ interface SecurityFix {
 
 /** Fixes of faults whose published advisory has a severity of high or more. */
 const securityFixes: readonly SecurityFix[] = [
+  // Unfinished TLS handshakes exhaust its memory (GHSA-6vch-q96h-7gc3).
+  { component: 'etcd', advisory: 'CVE-2026-73500', since: '3.0.0', fixedIn: ['3.5.33', '3.6.14', '3.7.1'] },
   // An image's labels run a command on the node (GHSA-xhf5-7wjv-pqxp).
   {
     component: 'containerd',
@@ -55,10 +58,11 @@ export const lackWords = (component: FixedComponent, version: string, { advisori
 
 /** The line of the cluster file that brings the fixes. Undefined if no key takes the fixed release. */
 export function curingLine(component: FixedComponent, { fixedIn }: MissingFixes): string | undefined {
-  if (component === 'etcd' || !isRuntimePatch(component, fixedIn)) return undefined;
-  const usual = components[component];
-  const isUsualBetter = minorPart(usual) === minorPart(fixedIn) && compareVersions(usual, fixedIn) > 0;
-  return `spec.containerd.${RUNTIME_KEYS[component]}: ${isUsualBetter ? usual : fixedIn}`;
+  const isEtcd = component === 'etcd';
+  const usual = (isEtcd ? etcdPatches : [components[component]]).find((each) => minorPart(each) === minorPart(fixedIn));
+  if (isEtcd ? usual === undefined : !isRuntimePatch(component, fixedIn)) return undefined;
+  const key = isEtcd ? ETCD_KEY : `spec.containerd.${RUNTIME_KEYS[component]}`;
+  return `${key}: ${usual !== undefined && compareVersions(usual, fixedIn) > 0 ? usual : fixedIn}`;
 }
 
 const minorPart = (version: string): string => version.split('.', 2).join('.');

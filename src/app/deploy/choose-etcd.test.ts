@@ -137,8 +137,13 @@ it("a lock of an earlier kubewright creates a cluster with kubeadm's etcd, and s
   const { lock } = await lockArtifacts({ file, isUpdate: false, source: { source: 'upstream' } }, quietly);
   await writeLock(lockFile, { ...lock, artifacts: lock.artifacts.filter(({ name }) => name !== 'images-etcd-patch') });
   const before = await readLock(file);
-  await apply();
+  const notices = [
+    `notice: etcd ${KUBEADMS} lacks the fix for CVE-2026-73500. Set spec.controlPlane.etcd.version: ${USUAL}`,
+  ];
+  expect((await apply()).notices).toEqual(notices);
   expect([members(), await readLock(file)]).toEqual([[KUBEADMS], before]);
+  expect(await apply()).toEqual({ steps: [], notices });
+  expect([(await apply({ etcd: USUAL })).notices, members()]).toEqual([[], [USUAL]]);
 });
 
 it('upgrades never lower etcd, and its next minor version and a rollback get the defaults', async () => {

@@ -1,4 +1,5 @@
 import { etcdOf, isEtcdPatch, latestEtcd } from '../../catalogue/etcd-patches.ts';
+import { curingLine, lackWords, missingFixes } from '../../catalogue/security-fixes.ts';
 import { appliedCopyOn, textOfFile } from '../../facts/applied-copy.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { configuredVersion, imageIn, imageVersion } from '../../facts/node-versions.ts';
@@ -25,6 +26,9 @@ function membersOf({ cluster, snapshot }: Seen) {
   });
 }
 
+const isUpgraded = ({ cluster }: Seen['snapshot'], release: ArtifactSource['release']): boolean =>
+  cluster.state === 'known' && configuredVersion(cluster.value) !== `v${release.kubernetes}`;
+
 /** The release for members that join or are upgraded, if the file names none. It is never older than kubeadm's. */
 function wantedEtcd({ release, newEtcd }: ArtifactSource, seen: Seen): string {
   const { snapshot, restoration } = seen;
@@ -38,9 +42,8 @@ function wantedEtcd({ release, newEtcd }: ArtifactSource, seen: Seen): string {
       release,
       running === newEtcd || members.some(({ lacksImage }) => lacksImage) ? running : undefined,
     );
-  const isUpgraded =
-    snapshot.cluster.state === 'known' && configuredVersion(snapshot.cluster.value) !== `v${release.kubernetes}`;
-  const staysBehind = !isUpgraded && versions.some((version) => minorsBetween(version, release.versions.etcd) > 0);
+  const staysBehind =
+    !isUpgraded(snapshot, release) && versions.some((version) => minorsBetween(version, release.versions.etcd) > 0);
   return latestEtcd(release, staysBehind ? undefined : newEtcd);
 }
 
@@ -61,8 +64,28 @@ export function followEtcd({ sources, look }: { readonly sources: Sources; reado
   return { sources: { ...sources, last, ...onTheWay }, look: withSource(look, last) };
 }
 
+export const etcdNotices = (input: Look['input']): readonly string[] => [
+  ...unfixedEtcd(input),
+  ...olderNewMembers(input),
+];
+
+/** Reports the oldest etcd that members have after the plan, if it lacks a security fix. */
+function unfixedEtcd(input: Look['input']): readonly string[] {
+  const { release, cluster, snapshot, restoration } = input;
+  const [running] = membersOf(input)
+    .flatMap(({ version }) => (isEtcdPatch(release, version) ? version : []))
+    .toSorted(compareVersions);
+  const stays = restoration === undefined && cluster.wide.etcdVersion === undefined;
+  const planned = etcdOf(release).version;
+  const isRaised = isUpgraded(snapshot, release) && compareVersions(planned, running ?? '') > 0;
+  const version = stays && running !== undefined && !isRaised ? running : planned;
+  const missing = missingFixes('etcd', version);
+  const line = missing && curingLine('etcd', missing);
+  return missing === undefined || line === undefined ? [] : [`${lackWords('etcd', version, missing)}. Set ${line}`];
+}
+
 /** Reports new members that get an older etcd than their data has had. */
-export function etcdNotices(input: Look['input']): readonly string[] {
+function olderNewMembers(input: Look['input']): readonly string[] {
   const { release, restoration, cluster } = input;
   const members = membersOf(input);
   const isJoining = members.some(({ version }) => version === '');

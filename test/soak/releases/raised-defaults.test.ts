@@ -55,6 +55,7 @@ describe('a cluster and a bundle that kubewright 0.5.0 made', () => {
   it('has an empty plan, with the lines that bring the security fixes', async () => {
     const { stderr } = await run('plan', '--details', '--exit-code');
     expect(stderr).toMatch(/notice: containerd 2\.3\.6 lacks the fix.* Set spec.containerd.version: /);
+    expect(stderr).toMatch(/notice: etcd 3\.6\.8 lacks the fix.* Set spec.controlPlane.etcd.version: /);
     expect(stderr).toMatch(/notice: runc 1\.4\.3 lacks the fix.* Set spec.containerd.runcVersion: /);
   });
 
@@ -73,6 +74,7 @@ describe('a cluster and a bundle that kubewright 0.5.0 made', () => {
     expect(audit.exitCode).toBe(0);
     expect(findingsOf(audit, 'security-fix-missing').map(({ fix }) => fix)).toEqual(
       expect.arrayContaining([
+        expect.stringContaining('spec.controlPlane.etcd.version: 3.6.'),
         expect.stringContaining(`spec.containerd.version: ${components.containerd}`),
         expect.stringContaining(`spec.containerd.runcVersion: ${components.runc}`),
       ]),
