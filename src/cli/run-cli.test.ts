@@ -296,8 +296,8 @@ describe('a wrong command line', () => {
     ],
     [
       'plan --allow remove=w-1',
-      'unknown flag --allow',
-      'plan changes nothing and needs no confirmation. Pass --allow to kubewright apply',
+      '--allow remove is only for apply',
+      'use one of failed-change, unavailable',
     ],
     [
       'tunnel kubectl get pods -A',

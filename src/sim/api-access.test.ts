@@ -73,8 +73,9 @@ describe('a cluster with a virtual address and files', () => {
       expect(failed).toEqual([]);
       const actions =
         plan.steps.find(({ id }) => id === 'cp-1/kube-apiserver')?.actions.map(({ action }) => action) ?? [];
-      expect(actions.slice(0, 4)).toMatchObject([
+      expect(actions.slice(0, 5)).toMatchObject([
         { kind: 'address-handed-over' },
+        { kind: 'attempt-noted' },
         { kind: 'file', replaces: policy('Metadata') },
         { kind: 'way-back-armed' },
         { kind: 'component-settings' },

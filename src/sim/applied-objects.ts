@@ -36,7 +36,7 @@ export function appliedObjects(cluster: SimCluster, text: string): void {
     const name = `${object.metadata.namespace}/${object.kind}/${object.metadata.name}`;
     const [workload, { spec }] = [cluster.workloads[name], object as Partial<WorkloadJson>];
     const images = spec?.template?.spec?.containers?.flatMap(({ image }) => image ?? []);
-    if (workload && images) cluster.workloads = { ...cluster.workloads, [name]: { ...workload, images } };
+    if (workload && images?.length) cluster.workloads = { ...cluster.workloads, [name]: { ...workload, images } };
   }
   const maps = objects.filter(({ kind }) => kind === 'ConfigMap');
   // A server-side apply keeps the entries that were patched, because they have another manager.

@@ -22,7 +22,11 @@ const world = await runningWorld();
 
 /** Changes of a plan on other machines than the hostile one. */
 function elsewhere({ steps }: DeployPlan): Readonly<Record<string, string>> {
-  const others = steps.filter(({ on }) => !('hostId' in on) || on.hostId !== HOSTILE);
+  const others = steps.filter(({ on, actions }) =>
+    'hostId' in on
+      ? on.hostId !== HOSTILE
+      : !actions.every(({ action }) => action.kind === 'attempts-closed' && action.nodes.join() === HOSTILE),
+  );
   return Object.fromEntries(others.map(({ id, actions }) => [id, JSON.stringify(actions)]));
 }
 

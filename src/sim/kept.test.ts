@@ -49,6 +49,7 @@ describe('settings of kubelets', () => {
     const steps = await stepsOf(running(), changed({ kubelet: { maxPods: 50 } }));
     const [first, ...others] = steps.filter(({ id }) => /^w-\d\/kubelet$/.test(id));
     expect(kindsOf(first)).toEqual([
+      'attempt-noted',
       'pods-noted',
       'pod-tried',
       'way-back-armed',
@@ -56,6 +57,7 @@ describe('settings of kubelets', () => {
       'pod-starts',
       'change-kept',
       'pods-kept',
+      'attempt-noted',
     ]);
     expect(steps.find(({ id }) => id.endsWith('/kubelet'))).toBe(first);
     const last = steps.findLast(({ id }) => /^cp-\d\/kubelet$/.test(id))?.id;
@@ -71,9 +73,10 @@ describe('settings of kubelets', () => {
       'w-1/drain-for-kubelet',
       'w-1/kubelet',
       'w-1/return-after-kubelet',
+      'cluster/end-rollout',
       'cluster/authors',
     ]);
-    expect(kindOf(steps[2]!.actions[3]!.action).script().shell).toMatch(
+    expect(kindOf(steps[2]!.actions[4]!.action).script().shell).toMatch(
       /systemctl stop kubelet.service\nrm -f \S*cpu_manager_state[^]*kw_rewrite /,
     );
     expect(outcome?.failed).toEqual([]);
@@ -99,12 +102,12 @@ describe('settings of kubelets', () => {
       await applyOn(world, changed({ version: '1.36.77' }));
       world.until = undefined;
       const { plan } = await planOn(world, withW1(STATIC, { version: '1.36.77', kubelet: { maxPods: 50 } }));
-      const settings = plan.steps.find(({ id }) => id === 'w-1/kubelet')?.actions[3]
+      const settings = plan.steps.find(({ id }) => id === 'w-1/kubelet')?.actions[4]
         ?.action as Action<'kubelet-settings'>;
       expect(settings.states).toEqual(['cpu_manager_state']);
       expect(parse(plan.texts[settings.content.text]!)).toMatchObject(STATIC.kubelet.config);
       expect(plan.texts[settings.content.text]).not.toContain('maxPods');
-      expect(kindsOf(plan.steps.find(({ id }) => id === 'w-2/upgrade-kubelet'))?.at(-1)).toBe('pods-kept');
+      expect(kindsOf(plan.steps.find(({ id }) => id === 'w-2/upgrade-kubelet'))?.at(-2)).toBe('pods-kept');
     },
   );
 });

@@ -114,7 +114,7 @@ it('names a drop-in that turns the cgroups of systemd off, unless a later one tu
   expect(world.said.splice(0).join('\n')).toContain('preflight has 1 notice');
   world.machine('w-1').write('/etc/containerd/conf.d/60.toml', `${table}\nSystemdCgroup = true\n`);
   await planOn(world, plain);
-  expect(world.said.join('\n')).not.toContain('notice');
+  expect(world.said.join('\n')).not.toContain('preflight has');
 });
 
 it('warns of a default runtime that neither the file nor a drop-in defines', async () => {
@@ -173,6 +173,9 @@ it('writes a file, does not lose a failed restart, and gives the earlier text ba
   const [again] = (await planOn(world, wanted)).plan.steps;
   expect(again?.actions.map(({ action }) => action.kind)).toContain('units-restarted');
   world.obstacleTo = () => undefined;
+  // Nothing shows that the first attempts are not the cause.
+  expect((await applyOn(world, wanted)).outcome?.failed.map(({ step }) => step)).toEqual(['w-1/prepare']);
+  world.obstacleToPods = () => undefined;
   expect(await goOn(world, wanted)).toEqual([]);
   expect(worker.text(CHRONY)).toBe('server ${new}');
   expect(await goOn(world, plain)).toEqual([]);

@@ -32,6 +32,7 @@ it('a cluster gets a patch release of its minor version while all pods stay', as
     'cluster/upgrade-addons',
     'w-1/upgrade-kubelet',
     'cluster/ready',
+    'cluster/end-rollout',
   ]);
   expect(leftBehind(world, PATCH)).toEqual([]);
   expect((await planOn(world, loadedOf(wanted))).plan.steps).toEqual([]);

@@ -135,7 +135,7 @@ describe('a changed flag of a control plane component', () => {
       `${node}/applied`,
     ]);
     expect(steps).toEqual([...turns, 'cluster/control-plane-settings', 'cluster/end-rollout', 'cluster/authors']);
-    expect(started.filter((id) => id !== 'cluster/authors')).toEqual(steps.slice(0, -1));
+    expect(started.filter((id) => !steps.slice(-2).includes(id))).toEqual(steps.slice(0, -2));
     for (const node of ['cp-1', 'cp-2', 'cp-3']) expect(command(world, node)).toContain('--kube-api-qps=60');
     expect(world.cluster?.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration']).toContain('kube-api-qps');
     expect((await planOn(world, loadedOf(wanted))).plan.steps).toEqual([]);

@@ -5,6 +5,7 @@ import type { Kind, MeansKind } from '../kind.ts';
 import { withFile } from '../predict.ts';
 import { TEST_POD_MANIFEST, TEST_POD_SECONDS, testPodShell } from './test-pod-shell.ts';
 import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
+import { FAILED_CHANGE } from '../../facts/decisions/rollout-stops.ts';
 
 export interface TestPod {
   readonly node: string;
@@ -76,9 +77,12 @@ export const podStartsKind: Kind<PodStartsAction> = {
   lasts: () => LASTS,
   script: ({ node, image, isUpgrade, isRetry }) => {
     const mark = markOf(isUpgrade);
+    const way = `${OWN_WARNING}${node} has failed with this change before, so a pod must start now. To skip this test, add --allow ${FAILED_CHANGE}=${node}`;
+    const withoutMark = isRetry ? `printf '%s\\n' ${quote(way)}` : 'exit 0';
     // A kubelet of another version may restart the network plugin.
     return {
-      shell: `${isRetry ? '' : `[ -e ${mark} ] || exit 0\n`}${testPodShell(node, image)}
+      shell: `[ -e ${mark} ] || ${withoutMark}
+${testPodShell(node, image)}
 is_patient=${isUpgrade === true ? 'yes' : ''}
 fail() { ${say(`no new pod starts on ${node}`)}; exit 1; }
 ${takesPods(TEST_POD_SECONDS)} || fail

@@ -102,7 +102,7 @@ describe('consent', () => {
   it('is not asked by plan, which changes nothing', async () => {
     const { verbs, given } = warned();
     expect(await runOnBench(['plan'], { verbs })).toMatchObject({ exitCode: 0 });
-    expect(given[0]?.purpose).toEqual({ kind: 'preview' });
+    expect(given[0]?.purpose).toEqual({ kind: 'preview', allowed: [] });
   });
 });
 

@@ -10,13 +10,16 @@ import { END_OF_ROLLOUT } from '../board/rollout-rule.ts';
  */
 export function endRollouts(board: DraftBoard, isOwn: (topic: Topic) => boolean, needs: readonly DraftNeed[]): void {
   const cluster = board.peek();
+  const isEnding = (name: string): boolean =>
+    cluster.state === 'known' && name in cluster.value.nodes && board.account.standingOf(name).is !== 'aside';
   const actions = [...board.rule.closable()].flatMap(([topic, all]) => {
-    const nodes = all.filter((name) => cluster.state === 'known' && name in cluster.value.nodes);
+    const nodes = all.filter(isEnding);
     return isOwn(topic) && nodes.length > 0 ? means({ kind: 'attempts-closed', topic, nodes }) : [];
   });
   if (actions.length === 0) return;
   board.addMeans({
     id: END_OF_ROLLOUT,
+    reach: 'joining',
     title: 'record the end of the rollout',
     on: { anyOf: CONTROL_PLANES },
     needs: [...needs, ...after(...unrefused(board.rule.turns()))],

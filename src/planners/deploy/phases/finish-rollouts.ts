@@ -5,7 +5,7 @@ import type { Reached } from '../milestones.ts';
 
 /** A rollout ends without the nodes that are on hold, broken or unreachable, because some always are. */
 export function finishRollouts({ planning: { board } }: Deployment, { api, ready }: Reached<'api' | 'ready'>): object {
-  if (board.account.named('deferred', 'aside').length === 0)
+  if (board.account.named('deferred').length === 0)
     endRollouts(board, (topic) => topic !== 'reboot' && topic !== 'os-update', [
       ...api,
       ...after(...unrefused([ready])),
