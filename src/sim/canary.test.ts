@@ -230,3 +230,23 @@ it('a retry needs a test pod also on a canary whose kubelet has crashed since', 
   await ill.apply();
   expect([reached(), has(ill.world.machine('w-1'))]).toEqual([['w-1'], false]);
 });
+
+it.each(['its revert', '--allow'])('an upgrade cannot spread a failed kubelet setting, and needs %s', async (way) => {
+  const ill = new DamagedCluster(edits['a kubelet setting'].file);
+  ill.world.until = 'w-1';
+  await ill.apply();
+  ill.world.until = undefined;
+  ill.world.machine('w-1').cut();
+  ill.edit(edits['a patch release'].file);
+  expect(await ill.apply()).toMatchObject({
+    exitCode: 5,
+    done: [],
+    error: { details: [expect.stringContaining('--allow failed-change=w-1')] },
+  });
+  if (way === 'its revert') {
+    ill.edit((entry) => ({ ...entry, kubelet: {}, version: '1.36.3' }));
+    await ill.apply();
+    ill.edit(edits['a patch release'].file);
+  }
+  expect((await ill.apply(way === '--allow' ? ['failed-change=w-1'] : [])).done).toContain('w-3/upgrade-kubelet');
+});

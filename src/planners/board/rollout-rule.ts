@@ -59,6 +59,17 @@ export class RolloutRule {
     );
   }
 
+  /** The nodes that stop a change which other work brings along, because this plan does not retry it there. */
+  failedWith(topic: Topic, changes: () => readonly NodeChange[]): readonly string[] {
+    const open = this.#suspects.filter(
+      (each) => each.topic === topic && this.#turns.get(each.node)?.get(topic)?.state !== 'planned',
+    );
+    const attempts = open.length === 0 ? [] : changes().flatMap((change) => this.#attemptOf(change) ?? []);
+    return open
+      .filter((suspect) => attempts.some((each) => each.node !== suspect.node && isSameChange(each, suspect)))
+      .map(({ node }) => node);
+  }
+
   /** Whether the change takes a node back from one that it has not passed. Its failure must not stop the revert. */
   revertsFailure(change: NodeChange): boolean {
     const entry = this.#account.of(change.node);

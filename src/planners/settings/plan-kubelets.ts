@@ -1,5 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import { holdsCredential } from '../../facts/machine/credentials.ts';
+import { failedChangeWords } from '../../facts/decisions/rollout-stops.ts';
 import { fileKey, unitKey } from '../../facts/keys.ts';
 import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
@@ -155,6 +156,18 @@ interface KubeletChange {
   readonly settings: readonly Setting[];
   readonly action: Planned<Action>;
   readonly drain: DrainNeed | undefined;
+}
+
+/** An upgrade writes all settings of a kubelet again. Returns why that must not happen on these nodes. */
+export function whyNoRewrite(planning: Planning, contexts: readonly NodeContext[]): string | undefined {
+  const failed = planning.board.rule.failedWith('kubelet', () => {
+    const changeOf = changeReader(planning, { isUpgraded: true });
+    return contexts
+      .filter((context) => planning.board.account.takesTurns(context.node.name) && runsOtherKubelet(planning, context))
+      .map((context) => ({ node: context.node.name, topic: 'kubelet', settings: changeOf(context)?.settings ?? [] }));
+  });
+  if (failed.length === 0) return undefined;
+  return `the upgrade would also bring a change of kubelet settings to more nodes. ${failedChangeWords(failed)}`;
 }
 
 /** The action that gives a kubelet its settings, if it has others. */
