@@ -1,7 +1,9 @@
+import { compareVersions } from '../../model/kubernetes-version.ts';
+import type { SimWorld } from '../sim-world.ts';
+import { apiServerVersion } from '../versions.ts';
 import { EDGE, WORKERS, type History, type Key, type Worker } from './any-history.ts';
 import type { Applied } from './damaged-cluster.ts';
 import { KEYS, valueOn, type BadValue, type HarmedWorkers, type Values } from './harmed-workers.ts';
-import type { SimWorld } from '../sim-world.ts';
 
 export const PROPERTIES = {
   spread: 'a bad change breaks no more workers than the canaries',
@@ -64,8 +66,13 @@ export class HistoryJudge {
     const { file, allow } = command;
     this.#command = command;
     this.#remember();
+    const isRollback = this.#controlPlanes().some(
+      (name) => compareVersions(apiServerVersion(this.#world.machine(name)), `v${file.values.version}`) > 0,
+    );
     for (const trial of this.#trials.values()) {
       const { bad, victims } = trial;
+      // No canary stops a rollback, even if the earlier version has failed too.
+      if (isRollback && bad.key === 'version') victims.clear();
       const hasRecovered = (node: Worker): boolean =>
         file.values[bad.key] !== bad.value && this.#workers.startsPods(node) && !this.#workers.on(node).includes(bad);
       for (const node of victims)
