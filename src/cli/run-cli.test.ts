@@ -294,11 +294,7 @@ describe('a wrong command line', () => {
       'unknown flag --control-plane',
       'did you mean --control-planes? see kubewright lab up --help',
     ],
-    [
-      'plan --allow remove=w-1',
-      '--allow remove is only for apply',
-      'use one of failed-change, unavailable',
-    ],
+    ['plan --allow remove=w-1', '--allow remove is only for apply', 'use one of failed-change, unavailable'],
     [
       'tunnel kubectl get pods -A',
       'unknown flag -A',

@@ -159,7 +159,10 @@ it.each([
   ['node drain 10.0.0.21', 'write the name of the node with that address: w-1'],
   ['node drain --pool w-1', 'w-1 is a node. Name it without --pool'],
   ['node drain w-1 --dry-run --allow podloss=w-1', 'did you mean --allow pod-loss=w-1?'],
-  ['node drain w-1 --allow all', 'use one of blocked-drain, pod-loss, data-loss, failed-change, unavailable, dead-package-source'],
+  [
+    'node drain w-1 --allow all',
+    'use one of blocked-drain, pod-loss, data-loss, failed-change, unavailable, dead-package-source',
+  ],
   ['node reboot w-1 --dry-run --allow pod-loss=w-9', 'its nodes are cp-1, cp-2, cp-3, w-1, w-2'],
   ['os update --allow dead-package-sorce', 'did you mean --allow dead-package-source?'],
   ['os update --all w-1', 'name nodes, or pools with --pool POOL, or use only --all'],

@@ -23,6 +23,7 @@ import { sourceToCheck } from '../releases/source-for-version.ts';
 import { HostKeyPins } from './host-key-pins.ts';
 import { codeOfRefusal, howToGoOn, judgePreflight, type PreflightContext } from './preflight.ts';
 import { heldNodes } from '../../facts/decisions/held-nodes.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
 
 export interface Checked {
   readonly report: ReportJson;
@@ -62,8 +63,7 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   refuseDisputed(loaded.cluster.nodes, snapshot);
   refuseForeignCluster(loaded.cluster.nodes, snapshot);
   for (const line of doubtLines(loaded.cluster.nodes, snapshot)) context.onProgress(line);
-  const needsImages = loaded.cluster.wide.kubeProxyMode === 'nftables' && showsFatalSets(snapshot);
-  const hasFragileNft = needsImages && proxyHasFragileNft((source ?? (await chosenSource(loaded, context))).release);
+  const hasFragileNft = await meetsFragileNft(loaded, snapshot, async () => source ?? chosenSource(loaded, context));
   const judged = await judgePreflight(
     loaded,
     snapshot,
@@ -77,6 +77,16 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   // If members are unreachable, apply runs the steps of the other nodes and ends with this exit code.
   const isWhole = Object.entries(snapshot.hosts).every(([name, { state }]) => state === 'known' || held.has(name));
   return { report, exitCode: isWhole ? exitCodes.ok : exitCodes.unreachable, next: undefined };
+}
+
+/** Chooses a source only if its images matter. */
+async function meetsFragileNft(
+  { cluster }: LoadedCluster,
+  snapshot: Snapshot,
+  sourceOf: () => Promise<ArtifactSource>,
+): Promise<boolean> {
+  const needsImages = cluster.wide.kubeProxyMode === 'nftables' && showsFatalSets(snapshot);
+  return needsImages && proxyHasFragileNft((await sourceOf()).release);
 }
 
 function checkProbes({ cluster }: LoadedCluster): readonly ProbeRequest[] {

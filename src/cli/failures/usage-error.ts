@@ -14,8 +14,6 @@ import { errorCodes } from '../../errors/codes.ts';
 import { kebab } from '../flags/flag-words.ts';
 
 const LEAST_LETTERS = 3;
-/** Flags of `apply` that people also pass to `plan`. */
-const CONSENTS = new Set(['allow', 'yes']);
 
 /**
  * The error for a wrong command line, in kubewright's own words.
@@ -24,7 +22,7 @@ const CONSENTS = new Set(['allow', 'yes']);
 export function usageError(error: unknown, command: string): AppError {
   // stricli does not wrap the error of an asynchronous parser.
   if (error instanceof AppError) return error;
-  if (error instanceof FlagNotFoundError && command.endsWith(' plan') && CONSENTS.has(error.input))
+  if (error instanceof FlagNotFoundError && command.endsWith(' plan') && error.input === 'yes')
     return new AppError('usage', `unknown flag --${error.input}`, {
       hint: `plan changes nothing and needs no confirmation. Pass --${error.input} to kubewright apply`,
       cause: error,

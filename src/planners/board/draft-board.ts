@@ -11,7 +11,7 @@ import { waitsFor } from '../../plan/waits-for.ts';
 import { guardOf } from './disruption-guard.ts';
 import { isPlanned, type DraftNeed, type StepHandle } from './step-handle.ts';
 import type { DeployPlan, DeployStep, Draft, Reach } from './step-types.ts';
-import { FREE, NodeAccount } from './node-account.ts';
+import { FREE, NodeAccount, type NodeEntry, type Standing } from './node-account.ts';
 import { END_OF_ROLLOUT, RolloutRule, type Passed } from './rollout-rule.ts';
 import { DoubtfulSteps, nodesOf, onceEach } from './step-needs.ts';
 
@@ -279,13 +279,9 @@ export class DraftBoard {
 
   /** Decides whether a draft with this work may become a step. Otherwise returns what has become of it. */
   #admit(draft: Draft, pending: readonly Planned<Action>[]): Passed | StepHandle {
-    const { changes = [], keepsConnected, takesOut } = draft;
-    const hostId = hostIdOf(draft);
-    const node = hostId ?? changes[0]?.node;
-    const { standing = FREE, role } = (node === undefined ? undefined : this.#account.of(node)) ?? {};
-    const isWaiting =
-      standing.is === 'held' || standing.is === 'aside' || (standing.is === 'deferred' && changes.length > 0);
-    if (isWaiting && keepsConnected !== true) return handle(draft.id, 'met');
+    const { changes = [], takesOut } = draft;
+    const { standing, role } = this.#nodeOf(draft);
+    if (waitsForLater(draft, standing)) return handle(draft.id, 'met');
     const blocked = this.#refuseBlocked(draft);
     if (blocked !== undefined) return blocked;
     const actions = pending.map(({ action }) => action);
@@ -295,6 +291,11 @@ export class DraftBoard {
     if (withheld !== undefined) return this.#skip(draft, withheld, { stops: true });
     const verdict = this.#rule.judge(changes, takesOut ?? takenOutBy(actions), this.#cluster);
     return 'why' in verdict ? this.#skip(draft, verdict.why, verdict) : verdict;
+  }
+
+  #nodeOf(draft: Draft): Pick<NodeEntry, 'standing'> & Partial<NodeEntry> {
+    const node = hostIdOf(draft) ?? draft.changes?.[0]?.node;
+    return (node === undefined ? undefined : this.#account.of(node)) ?? { standing: FREE };
   }
 
   #skip(draft: Draft, why: string, { stops, isImplied = false }: { stops: boolean; isImplied?: boolean }): StepHandle {
@@ -475,4 +476,8 @@ interface Judged {
 
 function predicted(actions: readonly Planned<Action>[], view: View): View {
   return actions.reduce((facts, { action }) => kindOf(action).predict(facts), view);
+}
+
+function waitsForLater({ changes = [], keepsConnected }: Draft, { is }: Standing): boolean {
+  return keepsConnected !== true && (is === 'held' || is === 'aside' || (is === 'deferred' && changes.length > 0));
 }

@@ -131,6 +131,11 @@ export class NodeAccount {
   }
 }
 
+const OWED = [
+  ['uncordon', DRAINED_ANNOTATION],
+  ['commands', COMMANDS_DUE_ANNOTATION],
+] as const;
+
 function entryOf(node: Cluster['nodes'][number], input: AccountInput): NodeEntry {
   const { snapshot, standingOf, damaged, moreAttempts } = input;
   const { name, role } = node;
@@ -142,7 +147,6 @@ function entryOf(node: Cluster['nodes'][number], input: AccountInput): NodeEntry
     standing.is === 'held' || standing.is === 'left-out' || (standing.is === 'aside' && node.isHeld === true);
   const recorded = fact === undefined ? [] : attemptsOn(fact);
   const more = moreAttempts?.(name).filter(({ topic }) => recorded.every((each) => each.topic !== topic)) ?? [];
-  const { annotations = {} } = fact ?? {};
   return {
     name,
     role,
@@ -150,9 +154,6 @@ function entryOf(node: Cluster['nodes'][number], input: AccountInput): NodeEntry
     isUp: fact !== undefined && !isIll,
     isDown: fact === undefined ? isKeptOut : isIll,
     attempts: [...recorded, ...more],
-    owed: [
-      ...(DRAINED_ANNOTATION in annotations ? (['uncordon'] as const) : []),
-      ...(COMMANDS_DUE_ANNOTATION in annotations ? (['commands'] as const) : []),
-    ],
+    owed: OWED.flatMap(([what, annotation]) => (fact?.annotations?.[annotation] === undefined ? [] : what)),
   };
 }
