@@ -1,7 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
+import { VirtualClock } from '../engine/virtual-clock.ts';
 import { KUBELET_CONFIG, manifestPath } from '../facts/kubernetes-paths.ts';
-import type { ClusterEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
+import { applyOn, loadedOf } from './deployment.ts';
 import type { SimMachine } from './sim-machine.ts';
+import { SimWorld } from './sim-world.ts';
 import { DamagedCluster } from './testing/damaged-cluster.ts';
 import { edits } from './testing/edits.ts';
 
@@ -249,4 +252,53 @@ it.each(['its revert', '--allow'])('an upgrade cannot spread a failed kubelet se
     ill.edit(edits['a patch release'].file);
   }
   expect((await ill.apply(way === '--allow' ? ['failed-change=w-1'] : [])).done).toContain('w-3/upgrade-kubelet');
+});
+
+it('an upgrade cannot spread a failed setting of containerd', async () => {
+  const ill = new DamagedCluster((entry) => ({ ...entry, containerd: { runtimes: { other: {} } } }));
+  ill.world.until = 'w-1';
+  await ill.apply();
+  ill.world.until = undefined;
+  ill.world.machine('w-1').cut();
+  ill.edit(edits['a patch release'].file);
+  expect(await ill.apply()).toMatchObject({ exitCode: 5, done: [] });
+  expect((await ill.apply(['failed-change=w-1'])).done).toContain('w-3/upgrade-runtime');
+});
+
+it('--until another worker leaves a canary drained that starts no pod', async () => {
+  const ill = new DamagedCluster(edits['a minor release'].file);
+  ill.world.obstacleToPods = ({ name, versions }) =>
+    name === 'w-1' && versions['/usr/local/bin/kubelet'] === '1.37.3' ? 'no sandbox' : undefined;
+  await ill.apply();
+  ill.world.until = 'w-2';
+  await ill.apply();
+  expect(ill.world.cluster!.nodes['w-1']!.isCordoned).toBe(true);
+});
+
+it('an upgrade over two minor versions stays at the one that has broken its canary', async () => {
+  const [worker] = plainEntry.nodes.slice(-1);
+  const nodes = [plainEntry.nodes[0]!, worker!, { ...worker!, name: 'w-2', address: '10.0.0.22' }];
+  const entry = { ...plainEntry, nodes, version: '1.35.12' };
+  const old = new SimWorld(clusterOf(entry), new VirtualClock());
+  await applyOn(old, loadedOf(clusterOf(entry)));
+  const ill = new DamagedCluster(() => ({ ...entry, version: '1.37.3' }), old);
+  const kubeletOn = (name: string) => ill.world.machine(name).versions['/usr/local/bin/kubelet'];
+  ill.world.obstacleToPods = ({ name }) => (name === 'w-1' && kubeletOn(name) !== '1.35.12' ? 'no sandbox' : undefined);
+  expect((await ill.apply()).exitCode).toBe(6);
+  crash(ill);
+  expect((await ill.apply()).exitCode).not.toBe(0);
+  expect(kubeletOn('w-2')).toBe('1.35.12');
+});
+
+it('a second try on the canary does not end the first', async () => {
+  const ill = new DamagedCluster(edits['a kubelet setting'].file);
+  ill.world.until = 'w-1';
+  await ill.apply();
+  ill.edit((entry) => ({ ...entry, kubelet: { ...entry.kubelet, podPidsLimit: 999 } }));
+  await ill.apply();
+  ill.world.until = undefined;
+  ill.world.machine('w-1').cut();
+  ill.edit(edits['a kubelet setting'].file);
+  await ill.apply();
+  expect(ill.world.machine('w-2').text(KUBELET_CONFIG)).not.toContain('maxPods: 200');
 });

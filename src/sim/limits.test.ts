@@ -112,3 +112,16 @@ it("a node's own commands run at its return while another node is out, and the p
   cluster.put(back);
   expect(ofW1(await ill.apply())).toEqual(['w-1/command-2-after-return']);
 });
+
+it('an upgrade does not bring a setting whose drain the limit has skipped', async () => {
+  const ill = pooled(1, 'w-3');
+  cordon(ill, 'w-3');
+  expect((await ill.apply()).exitCode).toBe(4);
+  ill.edit(edits['a patch release'].file);
+  expect(await ill.apply()).toMatchObject({
+    exitCode: 5,
+    error: { details: [expect.stringContaining('--allow unavailable=w-3')] },
+  });
+  expect(changedIn(ill)).toEqual([]);
+  expect((await ill.apply(['unavailable=w-3'])).exitCode).toBe(0);
+});

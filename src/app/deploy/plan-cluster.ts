@@ -117,7 +117,8 @@ async function planChanges(start: Start, context: PlanContext): Promise<PlannedC
   if (stage !== undefined) {
     if (context.purpose.kind === 'run') await obtainLastVersion(stage, start, context);
     const planned = await planStage(stage, start, context);
-    if (hasWork(planned) || !stage.isOptional) return withConsentsAndFaults(planned, ofMinor, left);
+    if (hasWork(planned) || planned.isStopped || !stage.isOptional)
+      return withConsentsAndFaults(planned, ofMinor, left);
   }
   return withConsentsAndFaults(
     await planVersion({ loaded, source: sources.last }, look, start, context),
@@ -192,6 +193,7 @@ async function planVersion(
     obtained,
     given: addons.given,
     refused: answer.refused,
+    ...(answer.isStopped && { isStopped: true }),
     addonPins: addons.pins,
     artifacts: filesOf(addons.obtained),
   };

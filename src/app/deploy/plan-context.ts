@@ -33,6 +33,8 @@ export interface PlanContext extends PlanRequest {
 
 /** A plan for a cluster file. */
 export interface PlannedCluster extends RunnablePlan {
+  /** The rollout rule has skipped steps. */
+  readonly isStopped?: true;
   readonly loaded: LoadedCluster;
   readonly obtained: ObtainedArtifacts;
   /** The consents that `apply` needs for this plan. Empty if the plan will run, because they were given. */

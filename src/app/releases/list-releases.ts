@@ -1,7 +1,7 @@
 import { releaseListJson, type ReleaseJson, type ReleaseListJson } from '../../contract/release-list.ts';
 import type { StatusJson } from '../../contract/status.ts';
 import { isForNewClusters, minorOf, minors } from '../../catalogue/catalogue.ts';
-import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
+import { compareVersions, isCandidate, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
 import { allowFlags } from '../consents/consent-words.ts';
 import { isCached, type AvailableReleases } from './available-releases.ts';
 import { nextMinorConsent } from '../consents/next-minor-consent.ts';
@@ -19,7 +19,7 @@ export async function listReleases(
   root?: string,
 ): Promise<ReleaseListJson> {
   const running = runningVersions(status);
-  const newest = versions.at(-1) ?? '';
+  const newest = versions.findLast((version) => !isCandidate(version)) ?? '';
   const newestOfMinor = new Set(
     versions.filter((version, index) => minorsBetween(version, versions[index + 1] ?? '0.0.0') !== 0),
   );

@@ -40,6 +40,7 @@ export class RolloutRule {
   readonly #turns = new Map<string, Map<Topic, StepHandle>>();
   readonly #noted = new Map<Topic, Set<string>>();
   #hasStopped = false;
+  #whyLimited: string | undefined;
 
   constructor(account: NodeAccount) {
     this.#account = account;
@@ -49,6 +50,15 @@ export class RolloutRule {
     );
     for (const { topic, to } of counted.flatMap(({ attempts }) => attempts))
       for (const mark of to) this.#begun.add(`${topic} ${mark}`);
+  }
+
+  get hasStopped(): boolean {
+    return this.#hasStopped;
+  }
+
+  /** Why a limit has skipped a drain so far. */
+  get whyLimited(): string | undefined {
+    return this.#whyLimited;
   }
 
   /** Whether the node has failed with this change before. It must then go first. */
@@ -97,6 +107,7 @@ export class RolloutRule {
     const cured = out.filter((name) => !isCordoned(name, cluster) && this.#lastTurnOf(name) !== undefined);
     const stillOut = out.filter((name) => !cured.includes(name));
     const why = whyOverLimit(group, stillOut, serving);
+    this.#whyLimited ??= why;
     if (why !== undefined) return this.#stop({ why, stops: false });
     const reliesOnCures = whyOverLimit(group, out, serving) !== undefined;
     return {
@@ -115,13 +126,14 @@ export class RolloutRule {
     const { changes: [change] = [], part, on } = draft;
     const attempt = change && part !== 'before' ? this.#attemptOf(change) : undefined;
     if (attempt === undefined) return actions;
-    const { node, ...noted } = attempt;
+    const { node } = attempt;
+    const noted = withEarlier(attempt, this.#account.of(node)?.attempts ?? []);
     const [isUp, isRetry] = [this.#account.of(node)?.isUp === true, this.isRetry(change)];
     // A node that was down before cannot fail because of the change.
     if (!isUp && !isRetry) return actions;
     const note = (hasPassed: boolean): Planned<Action> =>
       means({ kind: 'attempt-noted', node, attempt: { ...noted, hasPassed }, ...('anyOf' in on && { asAdmin: true }) });
-    for (const mark of noted.to) this.#begun.add(`${noted.topic} ${mark}`);
+    for (const mark of attempt.to) this.#begun.add(`${noted.topic} ${mark}`);
     this.#noted.set(noted.topic, (this.#noted.get(noted.topic) ?? new Set()).add(node));
     // A step may first wait for other nodes.
     const start = Math.max(
@@ -225,6 +237,17 @@ function revertedIn({ attempts }: NodeEntry, { topic, settings }: NodeChange): C
   const marks = settings.flatMap(({ subject, to, from }) => (from === undefined ? [] : markOf(subject, to)));
   if (marks.length === 0) return undefined;
   return attempts.find((attempt) => attempt.topic === topic && marks.every((mark) => attempt.from.includes(mark)));
+}
+
+/** A Node has one record for each topic. It keeps the values of an unfinished rollout, unless they are replaced. */
+function withEarlier({ topic, to, from }: ChangeAttempt, attempts: readonly ChangeAttempt[]): ChangeAttempt {
+  const earlier = attempts.find((each) => each.topic === topic && each.hasPassed)?.to ?? [];
+  return {
+    topic,
+    hasPassed: false,
+    to: [...new Set([...to, ...earlier.filter((mark) => !from.includes(mark))])],
+    from,
+  };
 }
 
 /** The first attempt may be why no pod starts before the second. */

@@ -82,6 +82,8 @@ export interface DeployAnswer {
   readonly commands: readonly WaitingCommands[];
   /** Steps that are left out, because something that they rely on could not be observed. */
   readonly refused: readonly RefusedStep[];
+  /** The rollout rule has refused some of them. */
+  readonly isStopped: boolean;
   /** What the steps are about, besides their own machines. */
   readonly reaches: readonly Reach[];
   /** Changes that this version does not support. Nothing may run while there are any. */
@@ -116,6 +118,7 @@ export function planDeploy(input: DeployInput): DeployAnswer {
     // After a damage that stays, it would wait in vain.
     plan: board.plan(input.desired, { withoutWaits: left.damages.length > 0 }),
     refused: [...skippedRepairs(left, (node) => account.isLeftOut(node), board.onlyWaits()), ...board.refused()],
+    isStopped: board.rule.hasStopped,
     reaches: board.reaches(),
     commands: waitingCommands({ board, wide: input.cluster.wide }),
   };
@@ -164,7 +167,7 @@ function twoOfEachSort(nodes: Cluster['nodes']): Cluster['nodes'] {
   });
 }
 
-interface Drafted extends Omit<DeployAnswer, 'plan' | 'account' | 'commands' | 'refused' | 'reaches'> {
+interface Drafted extends Omit<DeployAnswer, 'plan' | 'account' | 'commands' | 'refused' | 'isStopped' | 'reaches'> {
   readonly board: DraftBoard;
 }
 

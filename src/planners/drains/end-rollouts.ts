@@ -11,7 +11,9 @@ import { END_OF_ROLLOUT } from '../board/rollout-rule.ts';
 export function endRollouts(board: DraftBoard, isOwn: (topic: Topic) => boolean, needs: readonly DraftNeed[]): void {
   const cluster = board.peek();
   const isEnding = (name: string): boolean =>
-    cluster.state === 'known' && name in cluster.value.nodes && board.account.standingOf(name).is !== 'aside';
+    cluster.state === 'known' &&
+    name in cluster.value.nodes &&
+    (board.account.standingOf(name).is !== 'aside' || board.account.excused.includes(name));
   const actions = [...board.rule.closable()].flatMap(([topic, all]) => {
     const nodes = all.filter(isEnding);
     return isOwn(topic) && nodes.length > 0 ? means({ kind: 'attempts-closed', topic, nodes }) : [];

@@ -122,7 +122,8 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
   const files = fileActions(planning, context, component);
   const change = [...files, ...settings];
   const values = [...flagSettings(found, command), ...settingsOf(planning, context, files)];
-  const changes = [{ node: context.node.name, topic: program, settings: values }];
+  // A full etcd takes no record of an attempt.
+  const changes = [{ node: context.node.name, topic: program, settings: turn.isEtcdFull ? [] : values }];
   const step = { id, title: `change the settings of ${program}`, on: { hostId }, changes };
   if (component !== 'apiServer') return turns.add({ ...step, actions: [...change, ...reconnected] });
   const proofsOfEarlier = earlier.flatMap((other) => podsProof(board, other));

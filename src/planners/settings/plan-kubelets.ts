@@ -1,6 +1,5 @@
 import type { Action } from '../../actions/action.ts';
 import { holdsCredential } from '../../facts/machine/credentials.ts';
-import { failedChangeWords } from '../../facts/decisions/rollout-stops.ts';
 import { fileKey, unitKey } from '../../facts/keys.ts';
 import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
@@ -158,16 +157,10 @@ interface KubeletChange {
   readonly drain: DrainNeed | undefined;
 }
 
-/** An upgrade writes all settings of a kubelet again. Returns why that must not happen on these nodes. */
-export function whyNoRewrite(planning: Planning, contexts: readonly NodeContext[]): string | undefined {
-  const failed = planning.board.rule.failedWith('kubelet', () => {
-    const changeOf = changeReader(planning, { isUpgraded: true });
-    return contexts
-      .filter((context) => planning.board.account.takesTurns(context.node.name) && runsOtherKubelet(planning, context))
-      .map((context) => ({ node: context.node.name, topic: 'kubelet', settings: changeOf(context)?.settings ?? [] }));
-  });
-  if (failed.length === 0) return undefined;
-  return `the upgrade would also bring a change of kubelet settings to more nodes. ${failedChangeWords(failed)}`;
+/** The settings and flags that a kubelet gets with its upgrade. */
+export function upgradeSettingsReader(planning: Planning): (context: NodeContext) => readonly Setting[] {
+  const changeOf = changeReader(planning, { isUpgraded: true });
+  return (context) => [...(changeOf(context)?.settings ?? []), ...flagsChanged(planning, context)];
 }
 
 /** The action that gives a kubelet its settings, if it has others. */

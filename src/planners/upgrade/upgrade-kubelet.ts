@@ -21,6 +21,9 @@ import { flagsOfUpgrade } from '../machine/kubelet-flags.ts';
 import { isOpenOn, withStepRollback, type Actions } from '../machine/step-rollback.ts';
 import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
 import { hasOneNode } from '../drains/drain-drafts.ts';
+import { STARTED_LATER } from '../../facts/unit-inputs.ts';
+import { unitKey } from '../../facts/keys.ts';
+import type { Action } from '../../actions/action.ts';
 
 /**
  * The upgrade of kubelets as a rollout. A kubelet with another minor version may start the containers of all pods
@@ -131,9 +134,12 @@ function kubeletActions(planning: Planning, context: NodeContext, version: strin
   const change = [...programs, ...flags, ...settings];
   const inputs = kubeletInputs(planning.wide);
   const staysUp = flags.length > 0 && { staysUp: true as const };
+  const unit: Action = { kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs, onChange: 'restart', ...staysUp };
+  // After a restart by an earlier step, the board cannot predict that the unit has other inputs.
+  const wasRestarted = planning.board.read(hostIdOfNode(context), unitKey(KUBELET_UNIT))?.startedWith === STARTED_LATER;
   const started = [
     ...change,
-    goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs, onChange: 'restart', ...staysUp }),
+    wasRestarted ? means(unit) : goal(unit),
     goal({ kind: 'kubelet-version', node: name, version }),
   ];
   const proof = role === 'control-plane' ? [upgradeProof(planning, context)] : [];

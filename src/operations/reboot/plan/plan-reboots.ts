@@ -27,7 +27,9 @@ import type { Action } from '../../../actions/action.ts';
 import { agentNames } from '../../../planners/nodes/await-joined.ts';
 import { FREE, NodeAccount, type AccountInput, type Standing } from '../../../planners/board/node-account.ts';
 import { endRollouts } from '../../../planners/drains/end-rollouts.ts';
-import { markOf, type ChangeAttempt, type Topic } from '../../../facts/attempts.ts';
+import { attemptsOn, markOf, type ChangeAttempt, type Topic } from '../../../facts/attempts.ts';
+import { isNodeDown } from '../../../facts/decisions/down-nodes.ts';
+import { FAILED_CHANGE } from '../../../facts/decisions/rollout-stops.ts';
 
 export interface RebootsInput extends Pick<AccountInput, 'allowed'> {
   readonly cluster: Cluster;
@@ -147,7 +149,19 @@ function accountOf(input: RebootsInput, topic: Topic, unseen: readonly RefusedSt
     if (whyUnseen(name) === undefined || annotations?.[DRAINED_ANNOTATION] === undefined) return [];
     return [{ topic, hasPassed: false, to: [markOf(topic, ALL)], from: [] }];
   };
-  return new NodeAccount({ ...input, standingOf, moreAttempts });
+  const allowed = [
+    ...(input.allowed ?? []),
+    ...repairedNodes(input, topic).map((node) => ({ code: FAILED_CHANGE, node })),
+  ];
+  return new NodeAccount({ ...input, allowed, standingOf, moreAttempts });
+}
+
+/** A node cannot undo a reboot or an update. So if it serves again after a failed turn, it works with the change. */
+function repairedNodes({ snapshot }: RebootsInput, topic: Topic): readonly string[] {
+  return Object.values(snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {})
+    .filter((fact) => !isNodeDown(snapshot, fact.name) && !(DRAINED_ANNOTATION in fact.annotations))
+    .filter((fact) => attemptsOn(fact).some((each) => each.topic === topic && !each.hasPassed))
+    .map(({ name }) => name);
 }
 
 const ANY = { anyOf: CONTROL_PLANES } as const;

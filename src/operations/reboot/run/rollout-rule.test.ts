@@ -8,6 +8,7 @@ import { SimWorld } from '../../../sim/sim-world.ts';
 import { fileWith, holding } from '../../../sim/testing/small-file.ts';
 import { MIRROR } from '../testing/reboot-effects.ts';
 import { cordonsOn, rebootsOn } from '../testing/simulated-commands.ts';
+import { markOf } from '../../../facts/attempts.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -69,4 +70,14 @@ it('updates that have killed a worker reach no other, although it is on hold', a
   expect(await reboot(['w-2'])(copyWorld(world, plain.cluster), held)).toMatchObject(SUCCEEDED);
   expect(await update([], 'failed-change=w-1')(world, held)).toMatchObject(SUCCEEDED);
   expect(JSON.stringify(world.cluster!.nodes)).not.toContain('/attempt-');
+});
+
+it('a worker that serves again after its failed update stops no other', async () => {
+  const world = copyWorld(deployed, plain.cluster);
+  world.machine('w-2').write(MIRROR, 'linux-image-amd64 2');
+  const annotations = { 'kubewright.dev/attempt-os-update': `begun to=${markOf('os-update', 'all')} from=` };
+  world.cluster!.put({ ...world.cluster!.nodes['w-1']!, annotations });
+  const update = rebootsOn({ choice: choose('w-2'), reboots: 'needed', updates: true, purpose: allowing() });
+  expect(await update(world, plain)).toMatchObject(SUCCEEDED);
+  expect(world.cluster!.nodes['w-1']!.annotations).toEqual({});
 });

@@ -65,9 +65,10 @@ export function finishNodes(
   );
   const returns = concerned.flatMap((context) => {
     const { name } = context.node;
-    const hasFailed = planning.board.account.of(name)?.attempts.some(({ hasPassed }) => !hasPassed) === true;
+    const { account } = planning.board;
+    const hasFailed = account.of(name)?.attempts.some(({ hasPassed }) => !hasPassed) === true;
     // Nothing shows that it can run pods again.
-    if (hasFailed && isRefused(reached.prepared.get(name)?.machine)) return [];
+    if (hasFailed && (!account.takesTurns(name) || isRefused(reached.prepared.get(name)?.machine))) return [];
     // These steps may be what lets the node start pods again.
     const repairs = [reached.prepared.get(name)?.machine, ...builtIns.all, ...reached.settings.restarts];
     const podTest =

@@ -1,6 +1,6 @@
 import { after, isPlanned, type StepHandle, type SomeStep } from '../../board/step-handle.ts';
 import { planRemovals, type RemovalSteps } from '../../removal/remove-node.ts';
-import { whyNoRewrite } from '../../settings/plan-kubelets.ts';
+import { whyNoRewrite } from '../../upgrade/carried-changes.ts';
 import { planUpgrade } from '../../upgrade/plan-upgrade.ts';
 import type { Deployment } from '../deployment.ts';
 import { arrivalsOf, proxiesOf, type Reached } from '../milestones.ts';
@@ -52,13 +52,13 @@ export function upgrade(
   const refuse = (why: string | undefined): void => {
     if (why !== undefined) notes.refused.push({ where: 'spec.kubernetes.version', why });
   };
+  refuse(whyNoRewrite(planning, staying));
   if (choices.backFrom !== undefined) {
     const repaired = [...before, ...after(...[...reached.repairs.values()].flat().filter(isPlanned))];
     const { last, why } = planRollback(planning, staying, { ...choices, held, before: repaired, prepared });
     refuse(why);
     return { upgraded: last, removed: reached.removed };
   }
-  refuse(whyNoRewrite(planning, staying));
   const allowed = [...before, ...after(forgetRollback(planning, api))];
   const upgraded = planUpgrade(planning, staying, { ...choices, held, before: allowed, prepared, retire });
   // If the upgrade is refused, those that would leave for good stay.
