@@ -52,6 +52,18 @@ const SITUATIONS = [
   ...['a kill', 'an older file', '--allow failed-change'],
 ];
 
+it('a rollback passes a canary that has undone the upgrade, and is down since', async () => {
+  const { faults } = await liveHistory({
+    controlPlanes: 1,
+    events: [
+      { is: 'upgrade', by: 'minor', harm: { atOnce: 'crash loop' } },
+      { is: 'break', node: 'canary', how: 'crash loop' },
+      { is: 'revert' },
+    ],
+  });
+  expect(faults).toEqual([]);
+});
+
 type Apply = DamagedCluster['apply'];
 const applying =
   (defective: (apply: Apply, allow: readonly string[], ill: DamagedCluster) => ReturnType<Apply>): Mutant =>

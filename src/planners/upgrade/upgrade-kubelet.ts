@@ -37,7 +37,9 @@ export function kubeletUpgrade(
   const isBroken = (context: NodeContext): boolean => planning.isRollback === true && !isReady(planning, context);
   return {
     purpose: 'upgrade',
-    isDue: (context) => runsOtherKubelet(planning, context) || hasTrace(planning, context, UPGRADE_UNPROVEN),
+    // The pod test of a broken node that has the earlier kubelet again would only stop the rollback.
+    isDue: (context) =>
+      runsOtherKubelet(planning, context) || (hasTrace(planning, context, UPGRADE_UNPROVEN) && !isBroken(context)),
     drains: (context) =>
       hasForeignRuntime(planning, context) || (canMove && changesMinor(planning, context) && !isBroken(context)),
     changeOf: (context) => versionChange(planning, context),
