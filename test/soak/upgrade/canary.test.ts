@@ -133,7 +133,7 @@ describe('rollouts count the workers that are on hold, down or broken', () => {
     await run([0], 'node drain w-2 --yes');
 
     edit('w-2.hold', true);
-    edit('w-1.kubelet', { config: { topologyManagerScope: 'pod' } });
+    edit('w-1.kubelet', { config: { topologyManagerPolicy: 'best-effort' } });
     await apply([0]);
     expect((await stateOf('w-1'))[0]).not.toBe(pod);
     expect(await on('w-1', 'systemctl show -p InvocationID storage')).not.toBe(started);
@@ -164,7 +164,7 @@ describe('rollouts count the workers that are on hold, down or broken', () => {
     await awaitLoss(cluster.machine('w-2'), cluster.operator);
     edit('pools', { storage: { maxUnavailable: 1 } });
     for (const node of ['w-1', 'w-2']) edit(`${node}.pool`, 'storage');
-    edit('w-1.kubelet.config.topologyManagerPolicy', 'best-effort');
+    edit('w-1.kubelet.config.topologyManagerScope', 'pod');
     const before = await stateOf('w-1');
 
     expect.soft(await apply([4])).toContain('--allow unavailable=w-2');
