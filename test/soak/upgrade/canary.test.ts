@@ -142,11 +142,10 @@ describe('rollouts count the workers that are on hold, down or broken', () => {
 
     await run([0], 'node uncordon w-2 --yes');
     expect([await daemonOn('w-2'), await returned()]).toEqual(['active', 'w-1 w-2']);
-    edit('rollout', undefined);
+    for (const key of ['rollout', 'w-2.hold']) edit(key, undefined);
   });
 
   it('a setting goes no further if its canary has passed, and is down later', async () => {
-    edit('w-2.hold', undefined);
     edit('w-1.kubelet.config.maxPods', 77);
     edit('w-2.kubelet', { config: { maxPods: 77 } });
     const before = await stateOf('w-1');
