@@ -122,6 +122,9 @@ systemctl show --no-pager -p Id,EnvironmentFiles,IPAddressAllow $({
   exec sed -En 's#.*/((kubelet|etcd|containerd|crio|docker)[^/]*\.service)$#\1#p' /proc/[0-9]*/cgroup
 } | sort -u)
 printf '\n%s %s\n' "$kw_mark" units
+# runc
+PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin timeout -s KILL 20 runc --version
+printf '\n%s %s\n' "$kw_mark" runc
 # marks
 for f in /etc/kubewright /etc/kubernetes/kubeadm-config.yaml /etc/kubernetes/kubescheduler-config.yaml /etc/kubeone /etc/kubernetes/kubeone /etc/kubekey /etc/rancher/k3s /etc/rancher/rke2; do [ -e "$f" ] && echo "$f"; done
 printf '\n%s %s\n' "$kw_mark" marks
