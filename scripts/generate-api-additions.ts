@@ -1,7 +1,8 @@
-// Writes what each minor version has added to the API into the catalogue.
-// It builds a release of each, and asks its API server with all APIs turned on. Arguments name other patch releases.
+// Writes what the newest minor version has added to the API into the catalogue. It builds a release of that version and
+// of the one before, and asks their API servers with all APIs turned on. Arguments name other patch releases.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { apiAdditionsAfter } from '../src/catalogue/api-additions.ts';
 import { minorsForNewClusters, presumedRelease, releases } from '../src/catalogue/catalogue.ts';
 import { runProgram } from '../src/process/run-program.ts';
 import { serveAsControlPlane } from '../test/artifacts/local-control-plane.ts';
@@ -23,7 +24,9 @@ async function apiOf(minor: string): Promise<OpenApi> {
   }
 }
 
-const apis = await Promise.all(minorsForNewClusters.map(async ({ minor }) => ({ minor, api: await apiOf(minor) })));
+const apis = await Promise.all(
+  minorsForNewClusters.slice(-2).map(async ({ minor }) => ({ minor, api: await apiOf(minor) })),
+);
 const additions = apis.flatMap(({ minor, api }, index) => {
   const next = apis[index + 1];
   return next === undefined ? [] : [[minor, apiDifferences(api, next.api)] as const];
@@ -35,7 +38,7 @@ import type { ApiAddition } from '../model/api-addition.ts';
 
 /** For each minor version to which a cluster can roll back: what the next one has added. */
 export const apiAdditionsAfter: Readonly<Record<string, readonly ApiAddition[]>> =
-${JSON.stringify(Object.fromEntries(additions))};
+${JSON.stringify({ ...apiAdditionsAfter, ...Object.fromEntries(additions) })};
 `,
 );
 await runProgram(join(ROOT, 'node_modules/.bin/oxfmt'), [TARGET]);

@@ -27,7 +27,7 @@ export function clusterFilePage(): string {
       '`src/spec/problem-codes.ts` and the flag tables of `src/model` by `make generate`: do not edit.',
     INTRODUCTION,
     `## Keys\n\n${keys()}\n\nThis version supports every patch release of Kubernetes ${namesOf(false)}. ` +
-      '`kubewright versions` lists them. New files have the newest one. ' +
+      '`kubewright versions` lists them. New files have the newest one of a minor version whose final release is tested. ' +
       `[Adopted clusters](older-releases.md) may also have ${namesOf(true)}.`,
     settingScopes(),
     '## Problems\n\nAn error ends the command with exit code 3. ' +

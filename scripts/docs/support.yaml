@@ -103,6 +103,10 @@ Releases and sizes:
   - what: Kubernetes 1.35 and 1.37
     long: [lives/nodes, upgrade/two-minors]
     note: 1.35.12 and 1.37.3.
+  - what: Kubernetes 1.38, and the rollback to 1.37
+    long: [upgrade/newest-minor]
+    simulated: [src/sim/next-minor.test.ts]
+    note: Only 1.38.0-rc.0. Flags, fields and API additions come from its programs.
   - what: Kubernetes 1.33 and 1.34, adopted
     long: [adopt/kubeadm, adopt/older-kubespray]
     note: 1.33.4 and 1.34.3 from conda-forge, with a newer CoreDNS, etcd 3.5 and containerd 1.6.
@@ -289,8 +293,8 @@ Build and change a cluster:
     simulated: [src/sim/rollback.test.ts]
   - what: The report of what a rollback loses
     long: [upgrade/rollback-small]
-    simulated: [test/artifacts/rollback-losses.test.ts, test/artifacts/rollback-losses-137.test.ts]
-    note: For 1.37 only on a real API server without a cluster.
+    simulated: [test/artifacts/rollback-losses.test.ts, test/artifacts/rollback-losses-newer.test.ts]
+    note: For 1.37 and 1.38 only on a real API server without a cluster.
   - what: Drains with budgets and local volumes
     long: [upgrade/workloads]
     note: With stand-ins for operators such as Longhorn and CloudNativePG.

@@ -30,7 +30,7 @@ describe.each(knownVersions())('release %s', (version) => {
   });
 
   it('names every component with a plain version', () => {
-    for (const value of Object.values(found.versions)) expect(value).toMatch(/^\d+\.\d+(\.\d+)?$/);
+    for (const value of Object.values(found.versions)) expect(value).toMatch(/^\d+\.\d+(\.\d+)?(-rc\.\d+)?$/);
   });
 
   it.each(Object.entries(found.images))('image %s carries the version of what is inside: %s', (role, name) => {

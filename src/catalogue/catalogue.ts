@@ -2,13 +2,14 @@ import { isCandidate, isRelease } from '../model/kubernetes-version.ts';
 import { kubernetes135 } from './kubernetes-1.35.ts';
 import { kubernetes136 } from './kubernetes-1.36.ts';
 import { kubernetes137 } from './kubernetes-1.37.ts';
+import { kubernetes138 } from './kubernetes-1.38.ts';
 import { olderMinors } from './older-minors.ts';
 import { releaseOf } from './release-of.ts';
 import type { KubeadmTags, Minor, Release } from './release.ts';
 import { withNextMinor } from './with-next-minor.ts';
 
 /** All supported minor versions, newest last. */
-export const minors: readonly Minor[] = [...olderMinors, kubernetes135, kubernetes136, kubernetes137];
+export const minors: readonly Minor[] = [...olderMinors, kubernetes135, kubernetes136, kubernetes137, kubernetes138];
 
 /** Also the next minor version. */
 export const acceptedMinors: readonly Minor[] = withNextMinor(minors);
@@ -26,6 +27,7 @@ const recorded = {
   '1.35.12': { etcd: '3.6.6-0', coredns: 'v1.13.1', pause: '3.10.1' },
   '1.36.3': { etcd: '3.6.8-0', coredns: 'v1.14.2', pause: '3.10.2' },
   '1.37.2': { etcd: '3.7.0-0', coredns: 'v1.14.6', pause: '3.10.2' },
+  '1.38.0-rc.0': { etcd: '3.7.3-0', coredns: 'v1.15.0', pause: '3.10.2' },
 } as const satisfies Readonly<Record<string, KubeadmTags>>;
 
 /** The same for the minor versions that are only for adoption. */
@@ -77,6 +79,11 @@ export function minorOf(version: string): Minor | undefined {
 /** Whether kubewright creates clusters with this release, and needs no `--allow` for it. */
 export function isForNewClusters(version: string): boolean {
   return minorsForNewClusters.some((minor) => minor === minorOf(version));
+}
+
+/** Whether `init` may choose this release. The catalogue must have a final release of its minor version. */
+export function isForNewFiles(version: string): boolean {
+  return releases.some(({ minor, kubernetes }) => minor === minorOf(version)?.minor && !isCandidate(kubernetes));
 }
 
 /** Any patch release of a supported minor version, with the tags that its kubeadm names. */

@@ -91,6 +91,7 @@ export const kubeApiserverFlags: FlagRules = {
     'kubelet-certificate-authority',
     'oidc-ca-file',
     'peer-ca-file',
+    'storage-compression-config',
     'token-auth-file',
     'tracing-config-file',
   ]),
@@ -115,6 +116,7 @@ export const kubeApiserverFlags: FlagRules = {
   ]),
   'cors-allowed-origins': cluster('origins of web pages, not machines of the cluster'),
   'enable-aggregator-routing': cluster('a way of routing, not an address'),
+  'enable-endpoint-load-metrics': cluster('a switch, not an address'),
   'kubelet-preferred-address-types': cluster('kinds of addresses, not addresses'),
   'watch-cache-sizes': cluster('names of resources'),
 };

@@ -75,6 +75,10 @@ export const kubeletConfigurationFields: FlagRules = {
   ...each(managed('a node that does not register is not in the cluster'), ['registerNode', 'runOnce']),
   ...each(managed('kubewright names the kind itself'), ['apiVersion', 'kind']),
 
+  ...each(cluster('the kind of key that each kubelet makes for itself'), [
+    'clientCertificateKeyAlgorithm',
+    'serverCertificateKeyAlgorithm',
+  ]),
   podLogsDir: cluster('a directory that the kubelet creates, the same on each node'),
   makeIPTablesUtilChains: cluster('firewall rules that every kubelet creates in the same way'),
   tracing: cluster('the collector for traces. By default, each machine has its own'),

@@ -31,7 +31,7 @@ const status = {
   unknown: [{ node: 'w-3', what: 'the machine', why: 'no route to host' }],
 } as unknown as StatusJson;
 const available = {
-  versions: ['1.33.1', '1.35.12', '1.36.3', '1.36.8', '1.37.3', '1.38.0', '1.38.1'],
+  versions: ['1.33.1', '1.35.12', '1.36.3', '1.36.8', '1.37.2', '1.37.3', '1.38.1', '1.39.0', '1.39.1'],
   isComplete: true,
   failures: [],
 };
@@ -41,10 +41,12 @@ it('marks the newest releases, the unsupported ones, and what each node runs', a
   expect(releaseListSchema.parse(JSON.parse(JSON.stringify(list)))).toEqual(list);
   expect(renderReleases(list, paintFor(false))).toMatchInlineSnapshot(`
     "KUBERNETES  STATE                                                        NODES OF DEMO
-    1.38.1      unsupported: needs --allow next-minor=1.38
+    1.39.1      unsupported: needs --allow next-minor=1.39
+    1.38.1      newest 1.38
     1.37.3      newest 1.37
-    1.36.8      newest 1.36                                                  cp-1
-    1.36.3                                                                   cp-1, w-1
+    1.37.2
+    1.36.8      unsupported: it is older than the 3 newest minor versions    cp-1
+    1.36.3      unsupported: it is older than the 3 newest minor versions    cp-1, w-1
     1.35.12     unsupported: it is older than the 3 newest minor versions
     1.34.9      unsupported: kubewright only adopts and upgrades it          w-2
     1.30.9      unsupported: kubewright does not support this minor version  w-4

@@ -65,6 +65,15 @@ it('upgrades to a candidate with the word, and then adds a node and gets the rel
   });
 });
 
+it('needs no word for the newest known minor version, and rolls back from it', async () => {
+  const [older, newest] = [at(releases.at(-2)!.kubernetes), at(releases.at(-1)!.kubernetes)];
+  const old = await applied(undefined, older);
+  expect((await planToRun(copyWorld(old, newest), newest)).consentsNeeded).toEqual([]);
+  const upgraded = await applied(old, newest);
+  expect((await planOn(copyWorld(upgraded, older), loadedOf(older))).consentsNeeded).toEqual([{ code: 'downgrade' }]);
+  await applied(await applied(upgraded, older), newest);
+});
+
 it('asks for the word before the first of several upgrades', async () => {
   const world = copyWorld(await applied(undefined, at(releases.at(-2)!.kubernetes)), at(CANDIDATE));
   await expect(planToRun(world, at(CANDIDATE))).rejects.toThrow('not tested');

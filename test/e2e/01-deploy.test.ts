@@ -9,6 +9,7 @@ import { RegistryClient, tagOf } from '../../src/artifacts/upstream/registry-cli
 import { endpointsOf, publicSites } from '../../src/artifacts/upstream/sites.ts';
 import { architectures } from '../../src/catalogue/architectures.ts';
 import { releases } from '../../src/catalogue/catalogue.ts';
+import { isCandidate } from '../../src/model/kubernetes-version.ts';
 import { imageDigests } from '../../src/catalogue/image-digests.ts';
 import { artifactLockSchema } from '../../src/contract/artifact-lock.ts';
 import { pollUntil } from '../../src/util/poll.ts';
@@ -185,10 +186,13 @@ describe.each(FROM_PUBLISHERS ? [publicSites] : [])('the catalogue has the diges
     expect((await registry.tagged(tagOf(name))).digest).toBe(digest);
   });
 
-  it.each(releases)('for etcd $versions.etcd', async ({ versions }) => {
-    for (const architecture of architectures) {
-      const file = publishedEtcd(versions.etcd, { os: 'linux', architecture }, sites);
-      expect(await digestFrom(file.sumsUrl, file, asking)).toBe(file.sha256);
-    }
-  });
+  it.each(releases.filter(({ kubernetes }) => !isCandidate(kubernetes)))(
+    'for etcd $versions.etcd',
+    async ({ versions }) => {
+      for (const architecture of architectures) {
+        const file = publishedEtcd(versions.etcd, { os: 'linux', architecture }, sites);
+        expect(await digestFrom(file.sumsUrl, file, asking)).toBe(file.sha256);
+      }
+    },
+  );
 });

@@ -40,7 +40,7 @@ describe('the available releases', () => {
 });
 
 describe('the release of a new cluster file', () => {
-  it('is the newest patch of the newest minor version that kubewright supports', async () => {
+  it('is the newest patch of the newest minor version of which a final release is tested', async () => {
     expect(await newestRelease({ signal, root, ask: async () => ['1.36.11', '1.37.10', '1.37.9', '1.38.0'] })).toEqual({
       version: '1.37.10',
     });

@@ -1,9 +1,9 @@
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { makerNames, type MakerName } from '../../artifacts/maker.ts';
 import { publishedReleases, type PublishedQuery } from '../../artifacts/published-releases.ts';
-import { defaultVersion, isForNewClusters, knownVersions, minorOf, minors } from '../../catalogue/catalogue.ts';
+import { defaultVersion, isForNewFiles, knownVersions, minorOf, minors } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { compareVersions } from '../../model/kubernetes-version.ts';
+import { compareVersions, isCandidate } from '../../model/kubernetes-version.ts';
 import { makerInCache } from './choose-maker.ts';
 import { rememberedReleases } from './remembered-tags.ts';
 import { knownRelease } from './settle-release.ts';
@@ -39,7 +39,8 @@ export async function availableReleases({
   const answers = await Promise.all(
     (source === undefined ? makerNames : [source]).map((maker) =>
       ask(maker, {
-        minors: minors.map(({ minor }) => minor).filter((minor) => isForNewClusters(`${minor}.0`)),
+        // Upstream may have no channel yet for the others. The newest release of all is always in the answer.
+        minors: minors.map(({ minor }) => minor).filter((minor) => isForNewFiles(`${minor}.0`)),
         signal,
       }).catch((cause: unknown) => {
         signal.throwIfAborted();
@@ -49,7 +50,10 @@ export async function availableReleases({
       }),
     ),
   );
-  const known = [...knownVersions(), ...(await rememberedReleases(root)).map(({ version }) => version)];
+  const known = [
+    ...knownVersions().filter((version) => !isCandidate(version)),
+    ...(await rememberedReleases(root)).map(({ version }) => version),
+  ];
   const versions = [...new Set([...known, ...answers.flatMap((answer) => answer ?? [])])].toSorted(compareVersions);
   return { versions, isComplete: answers.some((answer) => answer !== undefined), failures };
 }
@@ -61,12 +65,12 @@ export interface NewestRelease {
 }
 
 /**
- * The newest patch release of the newest supported minor version.
+ * The newest patch release of the newest minor version whose final release has been tested.
  * If no source answers, the newest one that can be deployed without any.
  */
 export async function newestRelease(query: ReleasesQuery): Promise<NewestRelease> {
   const { versions, isComplete } = await availableReleases(query);
-  const supported = versions.filter(isForNewClusters);
+  const supported = versions.filter(isForNewFiles);
   if (isComplete) return { version: supported.at(-1) ?? defaultVersion };
   for (const version of supported.toReversed())
     if (await isCached(version, query.root))

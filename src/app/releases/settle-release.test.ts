@@ -140,7 +140,7 @@ it('knows the releases of the catalogue without any work, and changes nothing fo
   expect({ asked, remembered: await rememberedReleases(root) }).toEqual({ asked: [], remembered: [] });
 });
 
-it.each(['1.30.9', '1.39.0', '1.36.3-rc.0', '1.36', '2.36.1'])('rejects %s', (version) =>
+it.each(['1.30.9', '1.40.0', '1.36.3-rc.0', '1.36', '2.36.1'])('rejects %s', (version) =>
   expect(settle(version)).rejects.toMatchObject({
     code: 'usage',
     message: `this version of kubewright does not support Kubernetes ${version}`,

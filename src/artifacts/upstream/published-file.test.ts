@@ -18,12 +18,15 @@ it.each([
   ['nothing', '', undefined],
 ])('the digest of a file is found in %s', (_what, sums, expected) => expect(digestIn(sums, 'a.tgz')).toBe(expected));
 
-it.each(everyRelease)('every file and image of $kubernetes from a mirror has a proof', (release) => {
-  const digests = new Map(Object.entries(imageDigests));
-  for (const architecture of architectures) {
-    expect(
-      restingOnTls(releaseFrom('upstream', forMirror(release, mirrorSites(''))), architecture, { digests }),
-    ).toEqual([]);
-    expect(publishedHelm(release.versions.helm, { os: 'linux', architecture }).sha256).toBeDefined();
-  }
-});
+it.each(everyRelease.filter(({ kubernetes }) => !kubernetes.includes('-rc.')))(
+  'every file and image of $kubernetes from a mirror has a proof',
+  (release) => {
+    const digests = new Map(Object.entries(imageDigests));
+    for (const architecture of architectures) {
+      expect(
+        restingOnTls(releaseFrom('upstream', forMirror(release, mirrorSites(''))), architecture, { digests }),
+      ).toEqual([]);
+      expect(publishedHelm(release.versions.helm, { os: 'linux', architecture }).sha256).toBeDefined();
+    }
+  },
+);

@@ -113,7 +113,7 @@ const flags: Readonly<Record<ControlPlaneComponent, (source: FlagSource) => Read
 };
 
 /**
- * The flags that kubeadm 1.31 to 1.37 set for a component by themselves, sorted (kubeadm
+ * The flags that kubeadm 1.31 to 1.38 set for a component by themselves, sorted (kubeadm
  * phases/controlplane/manifests.go, phases/etcd/local.go). Flags that etcd needed only to join are left out.
  */
 export function kubeadmFlags(component: ControlPlaneComponent, source: FlagSource): readonly ComponentArg<string>[] {

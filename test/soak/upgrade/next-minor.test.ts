@@ -28,8 +28,8 @@ function copyWithout137(copy: string): void {
     expect(text).toMatch(old);
     writeFileSync(path, text.replace(old, wanted));
   };
-  edit('catalogue.ts', /, kubernetes137\]/, ']');
-  edit('catalogue.ts', /^ {2}'1\.37\.\d+': .*\n/m, '');
+  edit('catalogue.ts', /,\s*kubernetes137,[^\]]*\]/, ']');
+  edit('catalogue.ts', /^ {2}'1\.37\.\d+': [^]*?(?=^\} as const)/m, '');
   // Later entries keep the agnhost of the version before. That of 1.37 is older than this rule.
   edit('with-next-minor.ts', /presumedFrom:/, `agnhost: '${release('1.37.2').versions.agnhost}', $&`);
 }

@@ -105,7 +105,11 @@ async function versionsOf(cluster: LivingCluster): Promise<readonly string[]> {
     `get nodes -o 'jsonpath={..kubeletVersion} '`,
     `-n kube-system get pods -o 'jsonpath={.items[*].spec.containers[*].image}'`,
   );
-  return [...new Set([...said.matchAll(/(?:^| |\/kube-[a-z-]+:)v(1\.\d+\.\d+)/g)].map(([, version]) => version!))];
+  return [
+    ...new Set(
+      [...said.matchAll(/(?:^| |\/kube-[a-z-]+:)v(1\.\d+\.\d+(?:-rc\.\d+)?)/g)].map(([, version]) => version!),
+    ),
+  ];
 }
 
 /** Somebody has changed CoreDNS by hand, which must stay. `etcd`: its version afterwards. */
