@@ -286,14 +286,14 @@ describe('what programs take is that of the release', () => {
       '1.36.3',
       NEW_FLAG,
       'flag-unknown',
-      'kube-controller-manager of Kubernetes 1.36 has no flag --concurrent-disruption-syncs; that of 1.37 has it',
+      'kube-controller-manager of Kubernetes 1.36 has no flag --concurrent-disruption-syncs; that of 1.37, 1.38 has it',
       '7:53',
     ],
     [
       '1.36.3',
       NEW_FIELD,
       'field-unknown',
-      'KubeletConfiguration of Kubernetes 1.36 has no field "defaultPodSysctls"; that of 1.37 has it',
+      'KubeletConfiguration of Kubernetes 1.36 has no field "defaultPodSysctls"; that of 1.37, 1.38 has it',
       '7:24',
     ],
   ])('and not of %s: %s', (version, spec, ...[code, message, place]) =>
