@@ -2,7 +2,7 @@
 // With --check it writes nothing, and fails if a page is out of date.
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { knownVersions } from '../src/catalogue/catalogue.ts';
+import { isForNewFiles, knownVersions } from '../src/catalogue/catalogue.ts';
 import { allowPage } from './docs/allow-page.ts';
 import { clusterFilePage } from './docs/cluster-file-page.ts';
 import { commandsPage } from './docs/commands-page.ts';
@@ -51,7 +51,7 @@ for (const path of RULE_FOLDERS.flatMap(pagesIn).filter((page) => page.endsWith(
 
 /** The README's cluster file has the release that `init` writes if the sources offer no newer one. */
 function withNewestRelease(readme: string): string {
-  return readme.replace(/(?<=^ {2}kubernetes:\n {4}version: ).+/m, knownVersions().at(-1) ?? '');
+  return readme.replace(/(?<=^ {2}kubernetes:\n {4}version: ).+/m, knownVersions().findLast(isForNewFiles) ?? '');
 }
 
 function complain(what: string): void {

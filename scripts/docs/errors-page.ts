@@ -13,7 +13,7 @@ const meanings: Readonly<Record<keyof typeof exitCodes, string>> = {
   invalidClusterFile:
     'the cluster file or inventory is invalid, missing or not readable. kubewright opened no connection',
   unreachable:
-    'a machine or the cluster is unreachable, or rejected the login or sudo. Also if a repair has failed or needs --allow',
+    'a machine or the cluster is unreachable, or rejected the login or sudo. Also if a repair has failed or needs --allow, or a rollout has stopped',
   refused:
     'preflight found problems, or the request is not safe or not possible. Nothing was changed, except by a repair before',
   failedResumable: 'failed. To continue, run the command again',

@@ -10,7 +10,8 @@ export function heldLines({ held = [], waiting = [] }: Pick<PlanJson, 'held' | '
       ...(titles.length === 0 ? [] : [`Waiting: ${titleWords(node, titles)}`]),
       ...(unknown === undefined ? [] : [`Not checked: ${unknown}`]),
     ];
-    add(node, ` on hold. ${parts.join('. ') || 'No change waits'}`);
+    if (parts.length === 0 && !waiting.some((each) => each.node === node)) parts.push('No change waits');
+    add(node, [' on hold', ...parts].join('. '));
   }
   for (const { node, why, waiting: titles } of waiting) add(node, `, waiting for ${why}: ${titleWords(node, titles)}`);
   return [...groups].map(([words, nodes]) => `${nameRanges(nodes)}${words}`);

@@ -160,7 +160,7 @@ export const rollout = z.strictObject({
         .optional()
         .meta({ default: 1 })
         .describe(
-          'how many workers an upgrade, a reboot, os update or a change with drains may make unavailable at the same time: a number or a percentage like 25%. Each batch takes them from different zones if possible. If you set it, workers that are down or cordoned count too',
+          'how many workers an upgrade, a reboot, os update or a change with drains may make unavailable at the same time: a number or a percentage like 25%. Each batch takes them from different zones if possible. Without it, they take turns one at a time. If you set it, even to 1, workers that are down or cordoned count too',
         ),
     })
     .prefault({})

@@ -160,7 +160,8 @@ function wrongType(path: DocumentPath, value: unknown, expected: string): SpecFi
 
 function stringNeeded(path: DocumentPath, value: number | boolean | null): SpecFinding {
   const read = value === null ? 'has no value' : `is the ${typeof value} ${String(value)}, not text`;
-  const ofVersion = problemCodes[path[1] === 'addons' ? 'chart-version-invalid' : 'version-invalid'].fix;
+  const ofProgram = path[1] === 'kubernetes' ? problemCodes['version-invalid'].fix : 'write major.minor.patch';
+  const ofVersion = path[1] === 'addons' ? problemCodes['chart-version-invalid'].fix : ofProgram;
   const fix =
     lastKey(path) === 'version' ? ofVersion : value === null ? 'write the value' : problemCodes['string-needed'].fix;
   return {

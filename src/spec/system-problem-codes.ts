@@ -95,7 +95,7 @@ export const systemProblemCodes = {
   ),
   'runtime-version-invalid': form(
     'is not a patch release of a supported minor version',
-    'kubewright configures and tests only some minor versions of containerd and of runc, and each Kubernetes needs one of etcd',
+    'the key takes major.minor.patch, and only the minor versions that work with kubewright and your Kubernetes',
     `${runtimeMinors.containerd.join('.N or ')}.N for containerd, and ${runtimeMinors.runc.join('.N or ')}.N for runc, without "v"`,
   ),
   'containerd-config-invalid': error(
