@@ -24,7 +24,12 @@ export function planWithArtifacts(
 ): Promise<PlannedCluster> {
   const sourceOf = (version: string, etcd?: string): ArtifactSource => {
     const { release, artifacts } = madeFor(version, etcd);
-    return { ...sourceAtHand(release, artifacts), withEtcd: (other) => sourceOf(version, other) };
+    // As from a real source, a plan gets only what it has asked for.
+    const obtain: ArtifactSource['obtain'] = async (wanted) => {
+      const names = new Set([...wanted.values()].flat());
+      return new Map([['amd64', new Map([...artifacts].filter(([, { name }]) => names.has(name)))]]);
+    };
+    return { ...sourceAtHand(release, artifacts), obtain, withEtcd: (other) => sourceOf(version, other) };
   };
   const choose: Between['choose'] = async (minor) => {
     const version = everyRelease.findLast((each) => each.minor === minor)?.kubernetes;

@@ -69,9 +69,10 @@ export function neededArtifacts(
 export function artifactsForPlan(
   source: ArtifactSource,
   input: Pick<DeployInput, 'cluster' | 'snapshot' | 'release' | 'restoration'>,
+  parts: Parts = plannedParts(input),
 ): readonly ArtifactName[] {
   const names = neededArtifacts(source, {
-    parts: plannedParts(input),
+    parts,
     etcdBridge: plansEtcdBridge(input),
     uploads: input.cluster.wide.backup?.upload !== undefined,
   });

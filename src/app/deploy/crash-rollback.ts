@@ -14,6 +14,7 @@ import { adviceForCrashedEtcd } from '../../rules/damage/crashed-etcd.ts';
 import { faultsOf } from '../../rules/damage/damage-findings.ts';
 import { runAdvice, type Damage } from '../../rules/damage/damage.ts';
 import { quote } from '../../shell/quote.ts';
+import { repairedParts } from '../../planners/repair/repair-content.ts';
 import { artifactsForPlan, gettingWords } from '../artifacts/needed-artifacts.ts';
 import { artifactRefsOf, filesOf } from '../artifacts/planned-artifact-refs.ts';
 import { wantedBy } from '../artifacts/wanted-artifacts.ts';
@@ -121,7 +122,7 @@ async function plannedOf(
   { purpose, mode, onProgress }: PlanContext,
 ): Promise<PlannedCluster | undefined> {
   const { cluster, snapshot, isContent = () => false } = look.input;
-  const wanted = wantedBy(look.input, artifactsForPlan(source, look.input), source);
+  const wanted = wantedBy(look.input, artifactsForPlan(source, look.input, repairedParts(look.input)), source);
   const missing = await source.countMissing(wanted);
   if (missing > 0) onProgress(gettingWords(missing, source, wanted));
   const obtained = await source.obtain(wanted);

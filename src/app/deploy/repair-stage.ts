@@ -2,6 +2,7 @@ import { whyFileDiffers } from '../../planners/repair/file-fits.ts';
 import { planRepairs, type RepairInput, withContentCosts, type Repairs } from '../../planners/repair/plan-repairs.ts';
 import { faultsOf } from '../../rules/damage/damage-findings.ts';
 import type { Damage, Remedy } from '../../rules/damage/damage.ts';
+import { repairedParts } from '../../planners/repair/repair-content.ts';
 import { artifactsForPlan } from '../artifacts/needed-artifacts.ts';
 import { artifactRefsOf, filesOf } from '../artifacts/planned-artifact-refs.ts';
 import { wantedBy } from '../artifacts/wanted-artifacts.ts';
@@ -158,7 +159,7 @@ async function inputFor(
   const needsFiles = ({ cure, link }: Damage): boolean =>
     cure.by === 'files' ? Object.keys(cure.ownFlaws).length > 0 : cure.by === 'rebuild' && link === 'containerd';
   const obtained = damages.some(needsFiles)
-    ? await source.obtain(wantedBy(look.input, artifactsForPlan(source, look.input), source))
+    ? await source.obtain(wantedBy(look.input, artifactsForPlan(source, look.input, repairedParts(look.input)), source))
     : new Map<never, never>();
   const artifacts = obtained.size === 0 ? look.input.artifacts : artifactRefsOf(obtained, look.published);
   const { isContent = () => false } = look.input;

@@ -68,11 +68,27 @@ export const isOtherFile = ({ cluster, snapshot, memberNode }: Recipient): boole
   whyFileDiffers(cluster, snapshot, memberNode.name) !== undefined;
 
 export function planningOf({ cluster, snapshot, artifacts, release, isContent }: ContentInput): Planning {
-  const { wide } = cluster;
   const board = new DraftBoard(snapshot);
+  return {
+    wide: cluster.wide,
+    board,
+    artifacts,
+    release,
+    ...contentOf(cluster, snapshot, board),
+    isContent,
+    ca: undefined,
+  };
+}
+
+/** Without the API, these differ from the parts of the usual plan, which cannot read the defaults. */
+export function repairedParts({ cluster, snapshot }: Pick<ContentInput, 'cluster' | 'snapshot'>): Planning['parts'] {
+  return contentOf(cluster, snapshot, new DraftBoard(snapshot)).parts;
+}
+
+function contentOf(cluster: Cluster, snapshot: Snapshot, board: DraftBoard): Pick<Planning, 'defaults' | 'parts'> {
+  const { wide } = cluster;
   const defaults = snapshot.cluster.state === 'known' ? keptDefaults(board, wide) : defaultsOnNodes(cluster, snapshot);
-  const parts = partsOf({ wide, defaults, found: foundNetworkOf(snapshot.cluster) });
-  return { wide, board, artifacts, release, defaults, parts, isContent, ca: undefined };
+  return { defaults, parts: partsOf({ wide, defaults, found: foundNetworkOf(snapshot.cluster) }) };
 }
 
 /** Without a copy, finds only the defaults without which a component would do harm or fail. */
