@@ -27,7 +27,7 @@ import { encodeCluster, encodeLiveAddons, encodeNoCluster } from './encode-clust
 import { askedBy, encodeHost } from './encode-host.ts';
 import { encodeMembersAt, encodeSurvey } from './encode-survey.ts';
 import { encodeLosses, encodeUpgrade, upgradeScripts } from './encode-upgrade.ts';
-import { encodeWorkloads } from './encode-workloads.ts';
+import { encodePodSecurity, encodeWorkloads } from './encode-workloads.ts';
 import { startScript } from './run-script.ts';
 import { useSecrets } from './secrets-in-use.ts';
 import type { SimMember } from './sim-cluster.ts';
@@ -36,6 +36,7 @@ import { ledgerAnswer } from './sim-ledger.ts';
 import type { SimMachine } from './sim-machine.ts';
 import { ownEtcdOf } from './sim-own-etcd.ts';
 import type { SimWorld } from './sim-world.ts';
+import { VIOLATED } from '../facts/workloads/pod-security.ts';
 import { FIND_LOSSES } from '../facts/upgrade/rollback-losses.ts';
 
 /** Higher than every process id of Linux, so its process counts as dead. */
@@ -187,6 +188,7 @@ export class SimOperator {
       return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);
     }
     if (script.startsWith(SURVEY_MARK)) return encodeSurvey(world, machine, script);
+    if (script.includes(VIOLATED)) return encodePodSecurity(world.podSecurity);
     const ofUpgrade = upgradeAnswer(world, machine, script);
     if (ofUpgrade !== undefined) return ofUpgrade;
     const fixed = FIXED_ANSWERS.get(script);

@@ -79,6 +79,8 @@ export class SimWorld {
   conditions: () => string = () => '';
   /** The lines of the search for what a rollback loses. Undefined if it fails. */
   losses: readonly string[] | undefined = [];
+  /** The output of the dry runs of a Pod Security level. Undefined if they fail. */
+  podSecurity: string | undefined = '';
   /** What every node shows before an upgrade. */
   beforeUpgrade: BeforeUpgrade = { freeMebibytes: 20_480, apis: [] };
   /**

@@ -82,6 +82,7 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   installedObjectsScript: [['/api/v1/services']],
   listenScript: ['0123abcd', ADDRESS, [PORT, { ...PORT, protocol: 'udp' }]],
   liveAddonsScript: [{}, { withImages: true, more: [OBJECT] }],
+  podSecurityScript: ['baseline', ['kube-system']],
   lossesScript: [apiAdditionsAfter['1.36']],
   podViewScript: [
     {

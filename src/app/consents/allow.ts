@@ -83,6 +83,7 @@ export const applyAllows: AllowList = {
     { code: 'upgrade-again', takes: '=VERSION', meaning: 'upgrade to a release that was rolled back' },
     { code: 'next-minor', takes: '=VERSION', meaning: 'install a minor version that kubewright does not know yet' },
     newerRecordWord,
+    { code: 'pod-security', takes: '=NAME', meaning: 'enforce a level that rejects the next pods in this namespace' },
     {
       code: 'dependents',
       takes: '[=NODE]',

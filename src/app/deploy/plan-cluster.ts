@@ -43,6 +43,7 @@ import { oldPluginNotice } from './old-plugin-notice.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import { repairedIn } from './plan-mode.ts';
 import { withAddons } from './plan-with-addons.ts';
+import { checkPodSecurity } from './pod-security-consents.ts';
 import { preflight, type Passed } from './preflight.ts';
 import { explainByFaults, faultsLeft } from './left-faults.ts';
 import { checkRecordConsents } from './record-consents.ts';
@@ -157,6 +158,7 @@ async function planVersion(
   // 7. Find the harm that needs `--allow`.
   const ofRollback = await checkRollbackConsent(answer.changes, look, context);
   const ofRecord = checkRecordConsents(answer, addons.input, context);
+  const ofPods = await checkPodSecurity(answer.keys, look, context);
   const ofAddons = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
   const notice = oldPluginNotice(addons.input, lastVersion);
   if (notice !== undefined) context.onProgress(notice);
@@ -167,7 +169,7 @@ async function planVersion(
   const consentsNeeded =
     context.purpose.kind === 'run'
       ? []
-      : [...ofRollback, ...ofRecord, ...ofWarnings, ...ofMembers, ...ofAddons, ...judged.consents];
+      : [...ofRollback, ...ofRecord, ...ofPods, ...ofWarnings, ...ofMembers, ...ofAddons, ...judged.consents];
 
   const addonChanges = [...builtInChanges(answer.plan, snapshot), ...addons.changes];
   const { held, others: waiting } = waitingWork(input, answer);

@@ -25,7 +25,7 @@ export function apiServerFiles(
 /**
  * Pods in these namespaces need access that the standards forbid: the network, directories and devices of their node.
  */
-const CLUSTER_NAMESPACES = ['kube-system', 'kube-flannel', PROBE_NAMESPACE];
+export const CLUSTER_NAMESPACES = ['kube-system', 'kube-flannel', PROBE_NAMESPACE];
 
 /**
  * Configuration of the admission plugins of each API server. Labels for Pod Security on a namespace take precedence.

@@ -1,0 +1,53 @@
+import { ENFORCE_LABEL, parsePodSecurity, podSecurityScript } from '../../facts/workloads/pod-security.ts';
+import { CLUSTER_NAMESPACES } from '../../planners/files/api-server.ts';
+import type { ChangedKey } from '../../planners/settings/changed-keys.ts';
+import { allowFlags } from '../consents/consent-words.ts';
+import { allowedIn, type Consent } from '../consents/consents.ts';
+import { requireFlags } from '../consents/missing-consents.ts';
+import { unseenFact } from '../look/unseen-fact.ts';
+import type { Look } from './look-for-plan.ts';
+import type { PlanContext } from './plan-context.ts';
+
+/** The API server takes up to a second for each namespace. */
+const TIMEOUT_MS = 600_000;
+
+/**
+ * Reports the workloads whose next pod a new Pod Security level would reject. Returns the consents that the plan
+ * needs, and rejects a run without them.
+ */
+export async function checkPodSecurity(
+  keys: readonly ChangedKey[],
+  { input: { cluster, snapshot }, fleet }: Look,
+  { purpose, mode, signal, onProgress }: PlanContext,
+): Promise<readonly Consent[]> {
+  const level = cluster.wide.podSecurity;
+  const host = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
+  const isNew = keys.some(({ key }) => key === 'spec.podSecurity');
+  if (level === undefined || !isNew || host === undefined || mode.kind === 'restore') return [];
+
+  const answer = await host
+    .read(podSecurityScript(level, CLUSTER_NAMESPACES), { signal, timeoutMs: TIMEOUT_MS })
+    .then(parsePodSecurity)
+    .catch((error: unknown) => unseenFact(error, signal));
+  if (answer.state !== 'known') {
+    onProgress(`not checked: which pods the level ${level} rejects (${answer.why})`);
+    return [];
+  }
+  for (const { namespace, unchecked } of answer.value)
+    if (unchecked !== undefined)
+      onProgress(`not checked: which pods in ${namespace} the level ${level} rejects (${unchecked})`);
+
+  const harmed = answer.value.filter(({ rejected }) => rejected.length > 0);
+  const consentOf = (namespace: string): Consent => ({ code: 'pod-security', node: namespace });
+  for (const { namespace, rejected } of harmed) {
+    const what = `spec.podSecurity: ${level} rejects the next pods of workloads in the namespace ${namespace}`;
+    const flag = allowFlags(consentOf(namespace));
+    const isAllowed = allowedIn(purpose).some(({ code, node }) => code === 'pod-security' && node === namespace);
+    const details = rejected.map((line) => `${namespace}: ${line}`);
+    const hint = `change them, or run kubectl label namespace ${namespace} ${ENFORCE_LABEL}=privileged. To continue anyway, add ${flag}`;
+    if (purpose.kind === 'run' && !isAllowed)
+      requireFlags(purpose, { what, details, consents: [consentOf(namespace)], hint });
+    else for (const line of [isAllowed ? what : `${what}; apply needs ${flag}`, ...details]) onProgress(line);
+  }
+  return harmed.map(({ namespace }) => consentOf(namespace));
+}

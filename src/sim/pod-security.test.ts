@@ -1,0 +1,71 @@
+import { expect, it, vi } from 'vitest';
+import { parseConsent } from '../app/consents/consent-words.ts';
+import { VirtualClock } from '../engine/virtual-clock.ts';
+import { controlPlane } from '../spec/testing/cluster-texts.ts';
+import { applyOn, madeFor, never, planOn } from './deployment.ts';
+import { copyWorld } from './grow-world.ts';
+import { planWithArtifacts } from './plan-with-artifacts.ts';
+import { SimOperator } from './sim-operator.ts';
+import { SimWorld } from './sim-world.ts';
+import { fileWith } from './testing/small-file.ts';
+
+vi.setConfig({ testTimeout: 120_000 });
+
+const [open, strict] = [fileWith(undefined, [controlPlane(1)]), fileWith('podSecurity: baseline', [controlPlane(1)])];
+const deployed = new SimWorld(open.cluster, new VirtualClock());
+await applyOn(deployed, open);
+
+const HARMED = `#/agents
+status 200
+warning existing pods in namespace \\"agents\\" violate the new PodSecurity enforce level \\"baseline:latest\\"
+warning agent-x: host namespaces
+pod agent-x|DaemonSet|agent|
+#/web
+status 200
+`;
+
+function answering(output: string | undefined): SimWorld {
+  const world = copyWorld(deployed, open.cluster);
+  world.podSecurity = output;
+  return world;
+}
+
+function planRun(world: SimWorld, file: typeof open, ...allow: readonly string[]) {
+  const purpose = { kind: 'run', consents: { allowed: allow.map(parseConsent) } } as const;
+  const { fleet } = new SimOperator(world);
+  return world.clock.drive(planWithArtifacts(file, madeFor, { fleet, purpose, signal: never(), onProgress: () => 0 }));
+}
+
+it('a level that rejects the next pod of a workload needs --allow with its namespace', async () => {
+  const world = answering(HARMED);
+  expect((await planOn(world, strict)).json.allow).toEqual(['pod-security=agents']);
+  expect(world.said).toContain('agents: DaemonSet agent: host namespaces');
+  await expect(planRun(world, strict, 'pod-security=web')).rejects.toMatchObject({
+    code: 'refused',
+    details: ['agents: DaemonSet agent: host namespaces'],
+    hint: expect.stringContaining('--allow pod-security=agents'),
+  });
+  await expect(planRun(world, strict, 'pod-security=agents')).resolves.toBeDefined();
+});
+
+it('a level that is in effect, or that goes, needs nothing', async () => {
+  const world = answering('');
+  expect((await applyOn(world, strict)).outcome).toMatchObject({ result: 'succeeded' });
+  world.podSecurity = HARMED;
+  const other = fileWith('podSecurity: baseline\nkubelet: { config: { maxPods: 50 } }', [controlPlane(1)]);
+  for (const file of [strict, other, open]) expect((await planOn(world, file)).json.allow).toEqual([]);
+});
+
+it.each([
+  [undefined, /^not checked: which pods the level baseline rejects/],
+  ['#/web\nstatus 403\n', /^not checked: which pods in web .*status 403/],
+  ['#/web\nstatus 000\n', /^not checked: which pods in web .*no answer/],
+  [
+    '#/web\nstatus 200\nwarning new PodSecurity enforce level only checked against the first 3000 of 3001 existing pods\n',
+    /^not checked: which pods in web .*first 3000/,
+  ],
+])('says what it could not check, and goes on: %j', async (output, line) => {
+  const world = answering(output);
+  expect((await planOn(world, strict)).json.allow).toEqual([]);
+  expect(world.said).toContainEqual(expect.stringMatching(line));
+});
