@@ -117,6 +117,13 @@ export function plainLines(event: EventFields, paint: Paint): readonly string[] 
   return lastingLines(event, paint).map((text) => (left === undefined ? text : `${text}  (${left})`));
 }
 
+export type ActionStarted = Extract<EventFields, { readonly type: 'action.started' }>;
+
+export function slowActionLine(started: ActionStarted, paint: Paint): string {
+  const limit = started.mostMs === undefined ? '' : ` (up to ${formatDuration(started.mostMs)})`;
+  return line(paint.cyan, 'running', started, `${started.what ?? ''}${limit}`);
+}
+
 function line(
   color: (text: string) => string,
   mark: string,

@@ -136,6 +136,26 @@ it('writes plain lines without a terminal', () => {
   `);
 });
 
+it('names an action in a log once it has been silent for ten seconds', () => {
+  const { writes, options, tick } = screen({});
+  const progress = showProgress(options);
+  const own = { step: 'w-2/drain', title: 'Drain', node: 'w-2' };
+  const timed = eventsOf(
+    [0, { type: 'action.started', ...prepare, action: 0, what: 'install packages', mostMs: 300_000 }],
+    [0, { type: 'action.started', ...join, action: 0, what: 'write a file' }],
+    [0, { type: 'action.started', ...own, action: 0, what: 'drain w-2' }],
+    [1000, { type: 'action.output', ...prepare, action: 0, line: 'unpacking' }],
+    [1000, { type: 'action.finished', ...join, action: 0 }],
+    [1000, { type: 'action.output', ...own, action: 0, line: 'kubewright: waiting for pod web/a' }],
+  );
+  for (const event of timed) progress.accept(event);
+  tick(9000);
+  expect(writes).toEqual(['waiting w-2  Drain  pod web/a\n']);
+  tick(10_000);
+  tick(30_000);
+  expect(writes.slice(1)).toEqual(['running cp-1  Prepare the machine  install packages (up to 5m 00s)\n']);
+});
+
 it('says the cause of a failure and what to do about it before the output', () => {
   const { writes, options } = screen({});
   const cause = { code: 'disk-full', node: 'worker-1' };

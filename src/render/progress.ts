@@ -1,8 +1,9 @@
 import { eventJson, type EventFields } from '../contract/event.ts';
 import { visibleJson } from '../util/hidden-characters.ts';
+import { SILENT_SECONDS } from '../util/own-words.ts';
 import { harmless, harmlessValue } from './harmless.ts';
 import { paintFor, wantsColor } from './paint.ts';
-import { lastingLines, liveLines, plainLines } from './progress-lines.ts';
+import { lastingLines, liveLines, plainLines, slowActionLine, type ActionStarted } from './progress-lines.ts';
 import { initialProgress, reduceProgress } from './progress-state.ts';
 
 /** A stream for progress, such as `process.stdout` or `process.stderr`. */
@@ -35,24 +36,44 @@ export interface ProgressDisplay {
 }
 
 const REDRAW_MS = 200;
+const LOG_EVERY_MS = 1000;
 const DEFAULT_SCREEN = { columns: 80, rows: 24 };
 const HIDE_CURSOR = '\u001B[?25l';
 const SHOW_CURSOR = '\u001B[?25h';
 
 /** Live lines on a terminal, plain lines elsewhere, or one JSON value per line if requested. */
 export function showProgress(options: ProgressOptions): ProgressDisplay {
-  if (options.format === 'json')
-    return { ...writeEach(options.stream, (event) => [visibleJson(eventJson(event))]), say: () => undefined };
-  const paint = paintFor(wantsColor(options.stream, options.env));
+  if (options.format === 'json') {
+    const accept = (event: EventFields): void => void options.stream.write(`${visibleJson(eventJson(event))}\n`);
+    return { accept, say: () => undefined, end: () => undefined };
+  }
   const canRedraw = options.stream.isTTY === true && options.env['TERM'] !== 'dumb';
-  return canRedraw ? drawLive(options) : writeEach(options.stream, (event) => plainLines(harmlessValue(event), paint));
+  return canRedraw ? drawLive(options) : writeLog(options);
 }
 
-function writeEach(stream: ProgressStream, linesOf: (event: EventFields) => readonly string[]): ProgressDisplay {
+/** A log has no line for each action. It names an action that has reported nothing for a while. */
+function writeLog({ stream, env, now = Date.now, repeat = everyInterval }: ProgressOptions): ProgressDisplay {
+  const paint = paintFor(wantsColor(stream, env));
+  const write = (line: string): void => void stream.write(`${line}\n`);
+  const silent = new Map<string, ActionStarted>();
+  const stop = repeat(() => {
+    for (const [step, started] of silent) {
+      if (now() - Date.parse(started.time) < SILENT_SECONDS * 1000) continue;
+      silent.delete(step);
+      write(slowActionLine(started, paint));
+    }
+  }, LOG_EVERY_MS);
   return {
-    accept: (event) => linesOf(event).forEach((line) => stream.write(`${line}\n`)),
-    say: (line) => stream.write(`${harmless(line)}\n`),
-    end: () => undefined,
+    accept: (given) => {
+      const event = harmlessValue(given);
+      const lines = plainLines(event, paint);
+      if (event.type === 'action.started') silent.set(event.step, event);
+      else if ('step' in event && (lines.length > 0 || event.type === 'action.finished')) silent.delete(event.step);
+      else if (event.type === 'run.finished') silent.clear();
+      lines.forEach(write);
+    },
+    say: (line) => write(harmless(line)),
+    end: stop,
   };
 }
 

@@ -4,6 +4,9 @@
  */
 export const OWN_WORDS = 'kubewright: ';
 
+/** After this time, every wait says what it waits for. */
+export const SILENT_SECONDS = 10;
+
 /** Prefix of script output about a problem that does not stop the step. Such lines stay on the terminal. */
 export const OWN_WARNING = `${OWN_WORDS}warning: `;
 
