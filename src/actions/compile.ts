@@ -4,8 +4,10 @@ import { markerFunctions } from '../shell/markers.ts';
 import { LEDGER_SHELL } from '../shell/ledger-shell.ts';
 import { PIDS_SHELL } from '../shell/pod-processes.ts';
 import { quote } from '../shell/quote.ts';
-import { limit, UNTIL_SHELL } from '../shell/time-limit.ts';
+import { limit } from '../shell/time-limit.ts';
+import { OWN_WORDS, SILENT_SECONDS } from '../util/own-words.ts';
 import type { Action } from './action.ts';
+import { FINALIZER_SECONDS } from './deleting.ts';
 import { DRIFTED_EXIT, inputName } from './kind.ts';
 import { FETCH_SHELL } from './fetch-shell.ts';
 import { kindOf } from './kinds.ts';
@@ -15,8 +17,8 @@ import { shellFile } from '../shell/shell-file.ts';
 import { batchShells, isDrainBatch } from './kinds/drain-batch.ts';
 
 const PRELUDE = shellFile('actions/prelude.sh', {
-  values: { DRIFTED_EXIT },
-  shell: { LEDGER_SHELL, FETCH_SHELL, LABEL_SHELL, PIDS_SHELL, UNTIL_SHELL },
+  values: { DRIFTED_EXIT, OWN_WORDS, SILENT_SECONDS, FINALIZER_SECONDS },
+  shell: { LEDGER_SHELL, FETCH_SHELL, LABEL_SHELL, PIDS_SHELL },
 });
 
 /** A run that has lost its connection tries this long to get it back (`hosts/patience.ts`). */

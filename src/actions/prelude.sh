@@ -8,12 +8,16 @@
 # - `kw_rewrite PATH`: like `kw_replace`, and keeps the mode and the owner. For files of kubeadm.
 # - `kw_program BLOB SHA256 STORED LINK`: moves a blob into the store and points the link to it.
 # - `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds. The user's factor applies.
-#   `$kw_pause` sets the seconds between tries.
+#   `$kw_pause` sets the seconds between tries. A longer wait says WHAT it waits for.
+# - `kw_deleting kubectl ... delete ...`: runs the command, and names the finalizers that keep its objects.
 # - `kw_fetch URL ARCHIVE_SHA256 [MEMBER SHA256]...`: makes blobs of a published file (`fetch-published.sh`).
 # - `kw_unmount DIRECTORY`: unmounts everything below the directory.
 # - `kw_pids NAME`: see `shell/pod-processes.ts`.
 
 DRIFTED_EXIT=
+OWN_WORDS=
+SILENT_SECONDS=
+FINALIZER_SECONDS=
 
 kw_hash() { kw_hashed=$(exec sha256sum < "$1") || :; kw_hashed=${kw_hashed%% *}; }
 kw_sha() { kw_hash "$1"; printf '%s\n' "$kw_hashed"; }
@@ -63,4 +67,36 @@ kw_unmount() {
     umount "$mount" 2>/dev/null || umount -l "$mount"
   done
 }
-. "$UNTIL_SHELL"
+kw_until() {
+  kw_began=$(date +%s); end=$((kw_began + $1 * ${KW_FACTOR:-1})); awaited=$2; shift 2
+  until "$@"; do
+    kw_now=$(date +%s)
+    [ "$kw_now" -lt "$end" ] || { printf 'timed out waiting for: %s\n' "$awaited"; return 1; }
+    # A command that has used `tell` knows better.
+    if [ -z "${told:-}" ] && [ "$kw_now" -ge $((kw_began + SILENT_SECONDS)) ]; then
+      printf '%swaiting for %s\n' "$OWN_WORDS" "$awaited"; kw_began=$end
+    fi
+    sleep "${kw_pause:-0.5}"
+  done
+}
+kw_finalizers() {
+  kw_verb=delete
+  for kw_word; do
+    shift
+    if [ "$kw_word" = "$kw_verb" ]; then kw_word=get kw_verb=; fi
+    set -- "$@" "$kw_word"
+  done
+  "$@" --no-headers -o 'custom-columns=:.metadata.deletionTimestamp,:.kind,:.metadata.name,:.metadata.finalizers[*]' |
+    awk '$1 != "<none>" && $4 != "<none>" { printf "%sthe finalizer %s of %s %s", n++ ? ", " : "", $4, $2, $3 }'
+}
+kw_deleting() {
+  kw_last=$(($(date +%s) + FINALIZER_SECONDS * ${KW_FACTOR:-1})) kw_told=
+  until "$@" "--timeout=${SILENT_SECONDS}s" 2> "$KW_IN/deleting"; do
+    kw_held=$(kw_finalizers "$@")
+    # The objects may have gone a moment ago. Otherwise the error has another cause.
+    [ -n "$kw_held" ] || { "$@" "--timeout=$((SILENT_SECONDS * ${KW_FACTOR:-1}))s"; return; }
+    [ "$(date +%s)" -lt "$kw_last" ] || { printf 'timed out waiting for: %s\n' "$kw_held"; return 1; }
+    [ "$kw_held" = "$kw_told" ] || printf '%swaiting for %s\n' "$OWN_WORDS" "$kw_held"
+    kw_told=$kw_held; sleep 1
+  done
+}

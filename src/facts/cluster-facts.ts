@@ -53,6 +53,8 @@ export interface NodeFact {
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
   readonly taints: readonly { readonly key: string; readonly value: string; readonly effect: string }[];
+  /** Absent if there are none. */
+  readonly finalizers?: readonly string[];
   /** Labels and taints that kubewright has set on it. Absent if there are none. */
   readonly record?: NodeRecord;
   /** Absent if its kubelet does not wait for a serving certificate. */

@@ -22,7 +22,7 @@ export function timeFlag(flag: `--${string}`, seconds: number): Expansion {
   return { shell: `${flag}=${limit(seconds)}s` };
 }
 
-/** `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds. */
+/** `kw_until SECONDS WHAT COMMAND...` for scripts that stay on a node. Steps have their own, which reports progress. */
 export const UNTIL_SHELL = `kw_until() {
   end=$(($(date +%s) + ${limit('$1')})); awaited=$2; shift 2
   until "$@"; do [ "$(date +%s)" -lt "$end" ] \

@@ -119,6 +119,7 @@ function node({
   name,
   isReady,
   isCordoned,
+  finalizers,
   pressures = [],
   isControlPlane,
   internalIPs,
@@ -130,7 +131,12 @@ function node({
   kubeletVersion,
 }: NodeFact): object {
   return {
-    metadata: { name, labels: { ...labels, ...(isControlPlane && { [CONTROL_PLANE_LABEL]: '' }) }, annotations },
+    metadata: {
+      name,
+      labels: { ...labels, ...(isControlPlane && { [CONTROL_PLANE_LABEL]: '' }) },
+      annotations,
+      finalizers,
+    },
     spec: { podCIDR, taints, unschedulable: isCordoned },
     status: {
       conditions: [

@@ -295,3 +295,15 @@ describe('the plan', () => {
     );
   });
 });
+
+it('the plan of a removal names the finalizers of that Node only', async () => {
+  const world = running();
+  edit(world, 'cp-3', { finalizers: ['example.com/storage', '\u001B[2J'] });
+  const titleOf = async (node: string) =>
+    (await planOn(world, without(node))).plan.steps.find(({ id }) => id === `${node}/forget`)?.title;
+  expect(await titleOf('cp-2')).toBe('delete the Node object of cp-2');
+  expect(await titleOf('cp-3')).toBe('delete the Node object of cp-3, and wait for the finalizer example.com/storage');
+  expect(world.said.filter((line) => line.includes('finalizer'))).toEqual([
+    expect.stringContaining('the Node cp-3 has the finalizer example.com/storage'),
+  ]);
+});

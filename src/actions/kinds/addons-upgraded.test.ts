@@ -63,5 +63,8 @@ it('stops at the first node on which the earlier kube-proxy does not get ready',
   expect(rollBack(WITH_DOWN, { becomes: 'False' })).toMatchObject({
     exitCode: 1,
     newer: ['w-1', 'w-2'],
-    output: ['timed out waiting for: kube-proxy v1.36.3 to be ready on cp-1'],
+    output: [
+      'kubewright: waiting for kube-proxy v1.36.3 to be ready on cp-1',
+      'timed out waiting for: kube-proxy v1.36.3 to be ready on cp-1',
+    ],
   }));

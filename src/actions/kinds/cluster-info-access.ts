@@ -3,6 +3,7 @@ import { ANONYMOUS_BINDING } from '../../facts/probes/cluster-info-access.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { doneIf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
+import { deleting } from '../deleting.ts';
 
 /** Whether the ConfigMap cluster-info can be read without a login. */
 export interface ClusterInfoAccessAction {
@@ -39,6 +40,6 @@ export const clusterInfoAccessKind: Kind<ClusterInfoAccessAction> = {
   words: ({ isPrivate }) => `let ${isPrivate ? 'nobody' : 'everybody'} read cluster-info without a login`,
   details: ({ isPrivate }) => ({ command: isPrivate ? HIDE_CLUSTER_INFO : PUBLISH }),
   progress: ({ isPrivate }, reading) => doneIf(reading.read(privateInfoKey), (value) => value === isPrivate),
-  script: ({ isPrivate }) => ({ shell: [HIDE_CLUSTER_INFO, ...(isPrivate ? [] : [PUBLISH])].join('\n') }),
+  script: ({ isPrivate }) => ({ shell: [deleting(HIDE_CLUSTER_INFO), ...(isPrivate ? [] : [PUBLISH])].join('\n') }),
   predict: ({ isPrivate }, view) => withCluster(view, () => ({ isClusterInfoPrivate: isPrivate })),
 };

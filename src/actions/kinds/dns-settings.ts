@@ -17,6 +17,7 @@ import { sha256 } from '../../util/sha256.ts';
 import { doneIf, DRIFTED_EXIT, inputsOf, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { createMissingCoreDns } from './coredns-shell.ts';
+import { deleting } from '../deleting.ts';
 
 /**
  * CoreDNS runs with the settings of `spec.dns`. It reads a changed Corefile by itself, but ignores a broken one until
@@ -228,7 +229,7 @@ export const dnsAddressKind: Kind<DnsAddressAction> = {
   script: ({ address, config }) => ({
     shell: `now=$(${kubectl('get', ...SERVICE, '-o', 'jsonpath={.spec.clusterIP}')})
 if [ "$now" != ${quote(address)} ]; then
-${kubectl('delete', ...SERVICE)}
+${deleting(kubectl('delete', ...SERVICE, '--ignore-not-found'))}
 ${createMissingCoreDns(config, address)}
 fi`,
     inputs: inputsOf(config),

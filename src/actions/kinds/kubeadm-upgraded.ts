@@ -25,6 +25,7 @@ import { wakePodShell } from './wake-pod-shell.ts';
 import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 import { AWAIT_LEADERS } from './await-leaders.ts';
 import { kubectl } from '../../shell/kubectl.ts';
+import { deleting } from '../deleting.ts';
 
 /** The static pods of this control plane have the version, and work. */
 export interface KubeadmUpgradedAction {
@@ -214,8 +215,8 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       'kw_works || kw_restore',
       // What all nodes share changes only now. So the version that does not work reaches no other node.
       kubeadmShell(action, [...OF_PODS, ...(action.isRollback ? ['kubelet-config'] : [])]),
-      ...(action.hidesClusterInfo === true ? [HIDE_CLUSTER_INFO] : []),
-      ...(action.deletes === undefined ? [] : [kubectl('delete', '--ignore-not-found', ...action.deletes)]),
+      ...(action.hidesClusterInfo === true ? [deleting(HIDE_CLUSTER_INFO)] : []),
+      ...(action.deletes === undefined ? [] : [deleting(kubectl('delete', '--ignore-not-found', ...action.deletes))]),
       'kw_end_renewal',
       `${REMOVE_COPIES} ${MEMBER_PATCHES} ${UPGRADE_DIR}`,
     ].join('\n'),

@@ -67,7 +67,7 @@ function readerRestart(reader: KubeconfigReader): readonly string[] {
       `stays() { p=$(main_pid); case $p in ''|0|"$old") return 1;; esac; ` +
         `${healthShell(reader.healthz)} && [ "$(main_pid)" = "$p" ]; }`,
       `old=$(main_pid); ${command('systemctl', 'restart', reader.unit)}`,
-      `kw_until ${RESTART_SECONDS} ${quote(`the new process of ${reader.unit} stays and is well`)} stays || ` +
+      `kw_until ${RESTART_SECONDS} ${quote(`the new process of ${reader.unit} to stay healthy`)} stays || ` +
         `{ journalctl -u ${quote(reader.unit)} --no-pager -n 10 2>&1; exit 1; }`,
     ];
   return [

@@ -2,6 +2,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import { etcdctl, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { recordWithout } from '../../util/record-with.ts';
+import { deleting, FINALIZER_SECONDS } from '../deleting.ts';
 import { doneUnless, DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
@@ -76,6 +77,9 @@ export const nodeAbsentKind: Kind<NodeAbsentAction> = {
   words: ({ node }) => `delete the Node object of ${node}`,
   details: ({ node }) => ({ command: kubectl('delete', 'node', node, '--ignore-not-found') }),
   progress: ({ node }, reading) => doneUnless(reading.read(registeredKey(node))),
-  script: ({ node }) => ({ shell: kubectl('delete', 'node', node, '--ignore-not-found') }),
+  lasts: () => ({ mostSeconds: FINALIZER_SECONDS }),
+  advice: () =>
+    'if a finalizer keeps the Node, start its controller. If that software is gone, remove the finalizer with kubectl edit node',
+  script: ({ node }) => ({ shell: deleting(kubectl('delete', 'node', node, '--ignore-not-found')) }),
   predict: ({ node }, view) => withCluster(view, ({ nodes }) => ({ nodes: recordWithout(nodes, node) })),
 };

@@ -70,7 +70,7 @@ export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
       'systemctl stop kubelet.service',
       ...(hasFlannel ? ['[ ! -e /sys/class/net/cni0 ] || ip link delete cni0', 'rm -f /run/flannel/subnet.env'] : []),
       'systemctl start kubelet.service',
-      `kw_until ${REGISTERED_SECONDS} ${quote(`${node} has registered`)} is_registered || ` +
+      `kw_until ${REGISTERED_SECONDS} ${quote(`${node} to register`)} is_registered || ` +
         '{ journalctl -u kubelet --no-pager -n 10 2>&1; exit 1; }',
       'fi',
     ].join('\n'),

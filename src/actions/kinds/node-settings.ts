@@ -179,7 +179,9 @@ const UID_MARK = 'UID-OF-THE-NODE';
 function recordCommands(action: NodeSettingsAction): readonly string[] {
   const { node } = action;
   const [name, record] = [recordName(node), recordOfAction(action)];
-  if (record === undefined) return [kubectl('-n', RECORD_NAMESPACE, 'delete', 'configmap', name, '--ignore-not-found')];
+  // Nothing depends on its end, so a finalizer must not hold the step.
+  if (record === undefined)
+    return [kubectl('-n', RECORD_NAMESPACE, 'delete', 'configmap', name, '--ignore-not-found', '--wait=false')];
   const metadata = {
     ...{
       name,

@@ -6,6 +6,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { doneUnless, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { resourceOf } from './wait.ts';
+import { deleting } from '../deleting.ts';
 
 /** Annotation with the digest of what was applied. kubewright recognises applied objects by it. */
 export const APPLIED_ANNOTATION = 'kubewright.dev/applied';
@@ -143,7 +144,7 @@ export const objectsAbsentKind: Kind<ObjectsAbsentAction> = {
   rewritesPodsOf: ({ workload }) => [workload],
   progress: ({ workload }, reading) =>
     doneUnless(reading.read(clusterKey(`presence of ${workload}`, ({ workloads }) => workload in workloads, String))),
-  script: (action) => ({ shell: deletion(action) }),
+  script: (action) => ({ shell: deleting(deletion(action)) }),
   predict: ({ workload }, view) =>
     withCluster(view, ({ workloads }) => {
       const { [workload]: _gone, ...left } = workloads;

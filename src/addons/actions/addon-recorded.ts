@@ -8,6 +8,7 @@ import { command } from '../../shell/quote.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import type { Kind, MeansKind } from '../../actions/kind.ts';
 import { withCluster } from '../../actions/predict.ts';
+import { deleting } from '../../actions/deleting.ts';
 
 /**
  * Marks an add-on as unfinished, and lists every object that the step may make.
@@ -83,9 +84,8 @@ export const addonBegunKind: MeansKind<AddonBegunAction> = {
 
 function recordedShell({ addon, state, about, digest }: AddonRecordedAction): string {
   if (state === 'gone')
-    return (
-      `${kubectl('-n', RECORD_NAMESPACE, 'delete', '--ignore-not-found', 'configmap', addonRecordName(addon))} ` +
-      '> /dev/null'
+    return deleting(
+      kubectl('-n', RECORD_NAMESPACE, 'delete', '--ignore-not-found', 'configmap', addonRecordName(addon)),
     );
   const text = recordText(addon, about, { digest, pending: '' });
   if (state === 'noted') return `${command('printf', '%s', text)} | ${write('kubewright.notes')}`;

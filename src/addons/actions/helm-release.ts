@@ -1,3 +1,4 @@
+import { deleting } from '../../actions/deleting.ts';
 import { inputWords, type MeansKind } from '../../actions/kind.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import type { Slot } from '../../plan/plan.ts';
@@ -43,7 +44,7 @@ function recoverShell({ release, namespace, takesOver }: HelmReleaseAction): str
     'jsonpath={range .items[*].metadata.labels}{.version} {.status} ' +
     String.raw`{.${REVISION_LABEL.replaceAll('.', String.raw`\.`)}}{"\n"}{end}`;
   const drop = (more: string): string =>
-    `${kubectl('-n', namespace, 'delete', 'secrets', '-l')} ${quote(selector)}${more} || return`;
+    `${deleting(kubectl('-n', namespace, 'delete', 'secrets', '-l'))} ${quote(selector)}${more} || return`;
   const onPending = takesOver
     ? ':'
     : `[ "$1" = "\${3:-}" ] || { echo "somebody else has begun revision $1 since the plan" >&2; return 1; }`;
@@ -149,7 +150,7 @@ function oldJobShell({ kind, name, namespace = 'default' }: ObjectRef, runsHooks
     kubectl(`--namespace=${namespace}`, verb, `${kind.toLowerCase()}/${name}`, '--ignore-not-found', ...words);
   return (
     `state=$(${of('get', '-o', HOOK_STATE)})\n` +
-    `case $state in ${runsHooks ? "?*'|Failed' | ?*'|True'" : "?*'|'*"}) ${of('delete')} > /dev/null ;; esac`
+    `case $state in ${runsHooks ? "?*'|Failed' | ?*'|True'" : "?*'|'*"}) ${deleting(of('delete'))} ;; esac`
   );
 }
 

@@ -21,6 +21,7 @@ interface NodeJson {
     readonly creationTimestamp?: string;
     readonly labels?: Record<string, string>;
     readonly annotations?: Record<string, string>;
+    readonly finalizers?: readonly string[];
   };
   readonly spec: {
     readonly podCIDR?: string;
@@ -72,8 +73,13 @@ function nodesOf(nodes: readonly NodeJson[]): Readonly<Record<string, NodeFact>>
   );
 }
 
+/** A qualified name. A kubelet can add any number of them to its Node. */
+const FINALIZER = /^[\w./-]{1,317}$/;
+const MOST_FINALIZERS = 10;
+
 function nodeFact(node: NodeJson): NodeFact {
   const labels = node.metadata.labels ?? {};
+  const finalizers = (node.metadata.finalizers ?? []).filter((name) => FINALIZER.test(name)).slice(0, MOST_FINALIZERS);
   const runtimeVersion = node.status.nodeInfo?.containerRuntimeVersion;
   return {
     name: node.metadata.name,
@@ -85,6 +91,7 @@ function nodeFact(node: NodeJson): NodeFact {
     labels,
     annotations: node.metadata.annotations ?? {},
     taints: (node.spec.taints ?? []).map(({ key, value, effect }) => ({ key, value: value ?? '', effect })),
+    ...(finalizers.length > 0 && { finalizers }),
     podCIDR: node.spec.podCIDR ?? '',
     kubeletVersion: node.status.nodeInfo?.kubeletVersion ?? '',
     ...(runtimeVersion !== undefined && { runtimeVersion }),

@@ -208,7 +208,8 @@ export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalO
   const recorded = removal.abandoned === undefined ? undefined : order.departed;
   const turns = new Turns(board, { needs: [...stopped, ...after(freed, recorded)] });
   commandsOfLeavingNode({ board, wide: order.rules }, { node, purpose: 'removal', turns, pool: others.anyOf });
-  const forgotten = board.add({ ...forgetDraft(node), on: others, needs: turns.needs() });
+  notes.risks.push(...finalizersOf(board, node).map((name) => finalizerRisk(node, name)));
+  const forgotten = board.add({ ...forgetDraft(board, node), on: others, needs: turns.needs() });
   return { removal, drain, member, reset, forgotten };
 }
 
@@ -223,10 +224,21 @@ export function freeDraft(node: string, deadlineMs: number): Omit<Draft, 'on'> {
   };
 }
 
-export function forgetDraft(node: string): Omit<Draft, 'on'> {
+/** Not a part of the plan's basis, because controllers add and remove them at any time. */
+function finalizersOf(board: DraftBoard, node: string): readonly string[] {
+  const cluster = board.peek();
+  return (cluster.state === 'known' && cluster.value.nodes[node]?.finalizers) || [];
+}
+
+const finalizerRisk = (node: string, name: string): string =>
+  `the Node ${node} has the finalizer ${name}. Its controller must be running, and may delete volumes or the machine`;
+
+export function forgetDraft(board: DraftBoard, node: string): Omit<Draft, 'on'> {
+  const finalizers = finalizersOf(board, node);
+  const wait = finalizers.length === 0 ? '' : `, and wait for the finalizer ${finalizers.join(', ')}`;
   return {
     id: `${node}/forget`,
-    title: `delete the Node object of ${node}`,
+    title: `delete the Node object of ${node}${wait}`,
     actions: [goal({ kind: 'node-absent', node })],
   };
 }

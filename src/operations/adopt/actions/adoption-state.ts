@@ -1,3 +1,4 @@
+import { deleting } from '../../../actions/deleting.ts';
 import { doneUnless, inputWords, type Kind } from '../../../actions/kind.ts';
 import { withCluster, withFile } from '../../../actions/predict.ts';
 import {
@@ -86,7 +87,10 @@ export const adoptionStateKind: Kind<AdoptionStateAction> = {
     if (fact.state !== 'known') return 'unknown';
     return (state === 'begun' ? fact.value !== 'none' : fact.value === state) ? 'done' : 'absent';
   },
-  script: (action) => ({ shell: action.state === 'begun' ? BEGIN : commandOf(action) }),
+  script: (action) => {
+    if (action.state === 'begun') return { shell: BEGIN };
+    return { shell: action.state === 'none' ? deleting(commandOf(action)) : commandOf(action) };
+  },
   predict: ({ state }, view) => withCluster(view, ({ configMaps }) => ({ configMaps: mapsAfter(state, configMaps) })),
 };
 

@@ -3,6 +3,7 @@ import { resourceOf } from '../../../actions/kinds/wait.ts';
 import { withCluster } from '../../../actions/predict.ts';
 import { clusterKey } from '../../../facts/keys.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
+import { deleting } from '../../../actions/deleting.ts';
 
 /** No bootstrap tokens with these IDs, no matter who made them. */
 export interface TokensAbsentAction {
@@ -28,7 +29,7 @@ export const tokensAbsentKind: Kind<TokensAbsentAction> = {
       ),
       (value) => value === 0,
     ),
-  script: (action) => ({ shell: tokenRemoval(action) }),
+  script: (action) => ({ shell: deleting(tokenRemoval(action)) }),
   predict: ({ ids }, view) =>
     withCluster(view, ({ bootstrapTokens }) => ({
       bootstrapTokens: bootstrapTokens.filter(({ id }) => !ids.includes(id)),

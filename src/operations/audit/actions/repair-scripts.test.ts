@@ -188,7 +188,7 @@ describe('the server of a kubeconfig', () => {
       const { exitCode, output } = root.run([led('127.0.0.1:10248')]);
       expect(exitCode).toBe(1);
       expect(output.slice(-2)).toEqual([
-        'timed out waiting for: the new process of kubelet.service stays and is well',
+        'timed out waiting for: the new process of kubelet.service to stay healthy',
         'the kubelet ended',
       ]);
     });

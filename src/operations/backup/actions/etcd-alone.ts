@@ -65,7 +65,7 @@ is_alone() {
   kill -0 "$etcd" 2>/dev/null || { tail -n 12 log; exit 1; }
   members=$(${ask('member', 'list')} 2>/dev/null) && [ "$(printf '%s\\n' "$members" | wc -l)" = 1 ]
 }
-kw_until ${ALONE_SECONDS} 'etcd is the only member of its cluster' is_alone || { tail -n 12 log; exit 1; }
+kw_until ${ALONE_SECONDS} 'etcd to be the only member of its cluster' is_alone || { tail -n 12 log; exit 1; }
 curl -fsS --noproxy '*' --unix-socket client:1 'http://localhost/v3/kv/put?[1-${SKIPPED_REVISIONS}]' \
 -d '{"key":"${KEY.toString('base64')}"}' > /dev/null
 ${ask('del', KEY.toString())} > /dev/null

@@ -194,7 +194,7 @@ interface Forgotten {
  */
 function planForgetting(board: DraftBoard, { node, hostId, needs }: Forgotten): void {
   const freed = board.add({ ...freeDraft(node, SILENT_DEADLINE_MS), on: { hostId }, needs });
-  board.add({ ...forgetDraft(node), on: { hostId }, needs: [...needs, ...after(freed)] });
+  board.add({ ...forgetDraft(board, node), on: { hostId }, needs: [...needs, ...after(freed)] });
 }
 
 /** Without its manifest, the kubelet would not start etcd again. Without space, there would be no copy of the data. */

@@ -282,7 +282,10 @@ describe('the certificate that a port shows', () => {
     standIn('date', `n=$(cat ${at('now')} 2>/dev/null || echo 0); echo $((n + 60)) | tee ${at('now')}`);
     expect(await checked('old')).toMatchObject({
       exitCode: 1,
-      lines: [expect.stringContaining('timed out waiting for: 127.0.0.1:')],
+      lines: [
+        expect.stringContaining('kubewright: waiting for 127.0.0.1:'),
+        expect.stringContaining('timed out waiting for: 127.0.0.1:'),
+      ],
     });
   });
 });
