@@ -188,9 +188,8 @@ export class SimOperator {
       return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);
     }
     if (script.startsWith(SURVEY_MARK)) return encodeSurvey(world, machine, script);
-    if (script.includes(VIOLATED)) return encodePodSecurity(world.podSecurity);
-    const ofUpgrade = upgradeAnswer(world, machine, script);
-    if (ofUpgrade !== undefined) return ofUpgrade;
+    const ofChange = answerBeforeChange(world, machine, script);
+    if (ofChange !== undefined) return ofChange;
     const fixed = FIXED_ANSWERS.get(script);
     if (fixed !== undefined) return fixed;
     if (script === liveAddonsScript({})) return encodeLiveAddons();
@@ -289,7 +288,8 @@ interface Connection {
   fail: (error: Error) => void;
 }
 
-function upgradeAnswer(world: SimWorld, machine: SimMachine, script: string): string | undefined {
+function answerBeforeChange(world: SimWorld, machine: SimMachine, script: string): string | undefined {
+  if (script.includes(VIOLATED)) return encodePodSecurity(world.podSecurity);
   if (script.includes(FIND_LOSSES)) return encodeLosses(world.isServing(machine) ? world.losses : undefined);
   return upgradeScripts.has(script) ? encodeUpgrade(world.beforeUpgrade, listedOn(world, machine)) : undefined;
 }
