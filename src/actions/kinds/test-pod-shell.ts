@@ -1,4 +1,5 @@
 import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
+import { OWN_CONTAINER, OWN_POD } from '../../model/own-pods.ts';
 import { type Word } from '../../shell/quote.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
 import { shellFile } from '../../shell/shell-file.ts';
@@ -11,35 +12,22 @@ export const TEST_POD_SECONDS = 120;
 const [MOST_ERRORS, LEAST_SECONDS] = [3, 30];
 /** One place for the pod, and one for a pod that the scheduler sends meanwhile. */
 const FREE_PLACES = 2;
-const NOBODY = 65_534;
 
 /**
  * A static pod, so that a worker needs no credentials for it, and no admission plugin makes it pull its image.
- * Calico and Cilium read its mirror pod, which therefore meets the restricted Pod Security Standard.
+ * Calico and Cilium read its mirror pod, which therefore has to pass the cluster's policies.
  */
 const manifestOf = (node: string): object => ({
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { name: '@NAME@', namespace: 'kube-system', labels: { 'app.kubernetes.io/managed-by': 'kubewright' } },
   spec: {
+    ...OWN_POD,
     nodeName: node,
     hostname: NAME,
     tolerations: [{ operator: 'Exists' }],
-    enableServiceLinks: false,
     terminationGracePeriodSeconds: 1,
-    securityContext: { runAsNonRoot: true, runAsUser: NOBODY, seccompProfile: { type: 'RuntimeDefault' } },
-    containers: [
-      {
-        name: '@NAME@',
-        image: '@IMAGE@',
-        imagePullPolicy: 'IfNotPresent',
-        securityContext: {
-          allowPrivilegeEscalation: false,
-          readOnlyRootFilesystem: true,
-          capabilities: { drop: ['ALL'] },
-        },
-      },
-    ],
+    containers: [{ ...OWN_CONTAINER, name: '@NAME@', image: '@IMAGE@' }],
   },
 });
 

@@ -1,9 +1,11 @@
 import type { PresetKey } from '../../model/addon-spec.ts';
+import { OWN_CONTAINER, OWN_POD } from '../../model/own-pods.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { markerFunctions } from '../../shell/markers.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { sectionsOf } from '../../facts/observe/sections.ts';
+import { OF_ADMISSION, WITHOUT_WARNINGS } from '../../facts/pod-view/rejection.ts';
 import { OWN_DIRECTORY, sectionAnswer, sectionsShell } from '../../facts/section-script.ts';
 
 export const PROOF_SLOT = 'proofs';
@@ -21,6 +23,10 @@ export interface ProofRequest {
   readonly seconds: number;
 }
 
+export const PROOF_NAMESPACE = 'kubewright-proof';
+/** Starts the reason if the proof's own objects were not accepted. */
+export const NOT_CREATED = 'its test objects were not created: ';
+
 const LABEL = 'kubewright.dev/proof';
 const HOST = 'proof.kubewright.invalid';
 const PORT = 9376;
@@ -31,21 +37,11 @@ function pod(
   args: readonly string[],
   more: { readonly spec?: object; readonly container?: object } = {},
 ): object {
-  const securityContext = { runAsNonRoot: true, runAsUser: 65_534, seccompProfile: { type: 'RuntimeDefault' } };
-  const container = {
-    name,
-    image,
-    args,
-    imagePullPolicy: 'IfNotPresent',
-    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
-    ...more.container,
-  };
   const spec = {
+    ...OWN_POD,
     restartPolicy: 'Never',
     terminationGracePeriodSeconds: 0,
-    automountServiceAccountToken: false,
-    securityContext,
-    containers: [container],
+    containers: [{ ...OWN_CONTAINER, name, image, args, ...more.container }],
     ...more.spec,
   };
   return { apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { app: name } }, spec };
@@ -98,7 +94,7 @@ function objectsOf({
  */
 export function presetProofScript(request: ProofRequest): string {
   const { presets, id, gateway, seconds } = request;
-  const namespace = `kubewright-proof-${id}`;
+  const namespace = `${PROOF_NAMESPACE}-${id}`;
   const own = (...words: readonly string[]): string => kubectl('-n', namespace, ...words);
   const objects = objectsOf(request);
   const create = (some: readonly object[]): string =>
@@ -128,6 +124,10 @@ within served || fail "a new service of the type LoadBalancer did not answer at 
   };
   const remove = `${kubectl('delete', 'namespaces', '--wait=false', '-l', LABEL)} > /dev/null 2>&1`;
   const manifest = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels: { [LABEL]: 'true' } } };
+  const sections = presets.map((name) => ({
+    name,
+    shell: `[ -z "$no_namespace" ] || fail "$no_namespace"\n${shells[name]}`,
+  }));
   const listWarnings = own(
     'get',
     'events',
@@ -141,15 +141,16 @@ ${markerFunctions}
 end=$(($(date +%s) + ${limit(seconds)}))
 within() { until "$@"; do [ "$(date +%s)" -lt "$end" ] || return 1; sleep 1; done; }
 fail() { printf '%s\\n' "$1"; exit 1; }
-create() { said=$(printf %s "$1" | ${own('create', '-f', '-')} 2>&1 > /dev/null) || fail "$said"; }
+create() { said=$(printf %s "$1" | ${own('create', '-f', '-')} 2>&1 > /dev/null) || fail "${NOT_CREATED}$(printf %s "$said" | ${WITHOUT_WARNINGS})"; }
 warning() { ${listWarnings} | tail -n 1; }
 answers() { case $address in *:*) address="[$address]" ;; esac
   [ "$(curl -sg --noproxy '*' --max-time ${limit(3)} -H 'Host: ${HOST}' "http://$address/")" = web ]; }
 clean() { ${remove}; rm -rf "$d"; }
 ${remove}; trap clean EXIT
-printf %s ${quote(JSON.stringify(manifest))} | ${kubectl('create', '-f', '-')} > /dev/null || exit 1
+no_namespace=$(create ${quote(JSON.stringify(manifest))}) ||
+  printf %s "$no_namespace" | grep -qE ${quote(OF_ADMISSION)} || exit 1
 ${own('create', 'serviceaccount', 'default')} > /dev/null 2>&1
-{ ${sectionsShell(presets.map((name) => ({ name, shell: shells[name] })))}
+{ ${sectionsShell(sections)}
 } | kw_slot ${PROOF_SLOT}`;
 }
 

@@ -31,6 +31,7 @@ all_ready() {
   [ "$missing" = 0 ]
 }
 is_rejected() {
+  [ ! -s "$d/rejected" ] || return 0
   [ $((now - begun)) -ge "$SECONDS_BEFORE_EVENTS" ] && [ ! -s "$d/probes" ] || return 1
   . "$EVENTS" | grep -v 'error looking up service account' | tail -n 1 > "$d/rejected"
   [ -s "$d/rejected" ]

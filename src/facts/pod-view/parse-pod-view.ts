@@ -1,4 +1,5 @@
 import { known, unknown, type Fact } from '../../plan/fact.ts';
+import { plainLine } from '../diagnosis/plain-line.ts';
 import { decodeBase64, fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
 import { countDnsAnswers } from './dns-query.ts';
 import type { PodAnswer, PodViewFacts, PodQuestion, MetricsFact, PodFact } from './pod-view-facts.ts';
@@ -19,13 +20,14 @@ interface DialReply {
 /** Reads the control plane's answer to `podViewScript`. Unknown if the probe could not be set up. */
 export function parsePodView(answer: string): Fact<PodViewFacts> {
   const sections = sectionsOf(answer);
-  const failed = ['create', ...NEEDED_LISTS].find((name) => sectionAnswer(sections, name)?.exitCode !== 0);
+  const rejection = plainLine(sections.get('rejection') ?? '');
+  const needed = rejection === '' ? ['create', ...NEEDED_LISTS] : NEEDED_LISTS;
+  const failed = needed.find((name) => sectionAnswer(sections, name)?.exitCode !== 0);
   if (failed !== undefined)
     return unknown(
       `the probe pods could not be created or found: ${sectionAnswer(sections, failed)?.complaint ?? failed}`,
     );
   const probePods = withObstacles(parsePods(sections.get('probes')), sections.get('warnings'));
-  const rejection = sections.get('rejection')?.trim() ?? '';
   return known({
     probePods,
     ...(rejection !== '' && { rejection }),

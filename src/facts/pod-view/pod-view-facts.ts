@@ -45,7 +45,7 @@ export interface MetricsFact {
 /** The cluster as seen from pods on its nodes. */
 export interface PodViewFacts {
   readonly probePods: readonly PodFact[];
-  /** The reason why the cluster rejects probe pods, in its own words. Absent if it does not. */
+  /** The reason why the cluster rejects the probe pods, their DaemonSet or their namespace, in its own words. */
   readonly rejection?: string;
   readonly dnsPods: readonly PodFact[];
   /** By node. Unknown if the probe pod of the node could not be reached. */

@@ -15,6 +15,7 @@ import { PROBE_NAMESPACE, PROBE_PORT, PROBE_SELECTOR, RUN_LABEL, type ProbeRun }
 import { OWN_NAMESPACE, createFrom, deleteNamespaceOf, takeNamespace, IN_TIME } from './take-namespace.ts';
 import { OWN_DIRECTORY, printSections, runSection } from '../section-script.ts';
 import { createIPv6Service, ipv6Lists, ipv6Questions } from './ipv6-questions.ts';
+import { OF_ADMISSION, WITHOUT_WARNINGS } from './rejection.ts';
 import { SICKNESS_SECTIONS } from './sickness.ts';
 import { API_ACCESS, USE_ENDPOINT, urlOf } from '../../shell/api-requests.ts';
 import { ASK_FUNCTION, askShell, type ApiQuestion } from '../api/api-questions.ts';
@@ -150,15 +151,18 @@ const PROBES: ApiQuestion = {
   form: POD_COLUMNS,
   filter: "sort -t'|' -k1,1",
 };
-/** Errors that the controller of the probe got when it created pods. */
-const REJECTIONS = inNamespace(
+/** Errors that the controller of the probe got when it created pods, each as one line. */
+const REJECTIONS = `${inNamespace(
   'get',
   'events',
   '--field-selector',
   'involvedObject.kind=DaemonSet,reason=FailedCreate',
   '--output',
-  'jsonpath={range .items[*]}{.message}{"\\n"}{end}',
-);
+  'jsonpath={range .items[*]}{.message}{"\\r"}{end}',
+)} | tr '\\n\\r' ' \\n'`;
+/** If admission has rejected the namespace or the DaemonSet, the checks that need no pod still run. */
+const IS_NOT_ADMITTED = `{ ${WITHOUT_WARNINGS}; } < "$d/create.error" > "$d/rejected"
+grep -qE ${quote(OF_ADMISSION)} "$d/rejected"`;
 /** Why pods do not start, as `POD|MESSAGE`. The newest comes last. */
 const WARNINGS = inNamespace(
   ...['get', 'events', '--field-selector', 'involvedObject.kind=Pod,type=Warning', '--sort-by', '.lastTimestamp'],
@@ -241,7 +245,7 @@ export function podViewScript(request: PodViewRequest, run: ProbeRun): string {
       shell: `${takeNamespace(run)}\necho "$ns" > "$d/namespace"\n${createFrom(PROBE_MANIFEST_INPUT)}${service}`,
     }),
     READ_NAMESPACE,
-    `if [ "$(cat "$d/create.exit")" -ne 0 ]; then ${give(['create'])}; exit 0; fi`,
+    `if [ "$(cat "$d/create.exit")" -ne 0 ]; then ${IS_NOT_ADMITTED} || { ${give(['create'])}; exit 0; }; fi`,
     'wait "$silent"',
     withMetrics ? `${runSection({ name: 'top', shell: awaitMetrics(nodesWithMetrics) })} & top=$!` : 'top=',
     `${runSection({ name: 'rollout', shell: ROLLOUT })} 7>&1`,

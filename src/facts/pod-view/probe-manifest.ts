@@ -1,3 +1,5 @@
+import { OWN_CONTAINER, OWN_POD } from '../../model/own-pods.ts';
+
 /** Namespace of everything that tests a cluster from inside. All objects in it are removed after a verification. */
 export const PROBE_NAMESPACE = 'kubewright-verify';
 const PROBE_NAME = 'probe';
@@ -9,40 +11,25 @@ export const RUN_LABEL = 'kubewright.dev/run';
 export const THROUGH_ANNOTATION = 'kubewright.dev/through';
 export const PROBE_SELECTOR = `app.kubernetes.io/name=${PROBE_NAME}`;
 
-/** Any user except root works, because the probe needs no files of its own. */
-const NOBODY = 65_534;
-
-const CONTAINER_SECURITY = {
-  allowPrivilegeEscalation: false,
-  readOnlyRootFilesystem: true,
-  capabilities: { drop: ['ALL'] },
-};
+/** Policies ask for a liveness probe. It begins after the end of any verification, so it restarts no slow pod. */
+const LIVENESS = { tcpSocket: { port: PROBE_PORT }, initialDelaySeconds: 3600 };
 
 function podSpec(image: string): object {
   return {
+    ...OWN_POD,
     // Every node gets a probe, whatever its taints, even without a network or while it is not Ready.
     tolerations: [{ operator: 'Exists' }],
-    automountServiceAccountToken: false,
-    enableServiceLinks: false,
     terminationGracePeriodSeconds: 0,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: NOBODY,
-      runAsGroup: NOBODY,
-      seccompProfile: { type: 'RuntimeDefault' },
-    },
     containers: [
       {
+        ...OWN_CONTAINER,
         name: PROBE_NAME,
         image,
-        imagePullPolicy: 'IfNotPresent',
         // Its server connects to any given address (`/dial`).
         args: ['netexec', `--http-port=${PROBE_PORT}`, `--udp-port=${PROBE_PORT}`],
         ports: [{ containerPort: PROBE_PORT }],
         readinessProbe: { tcpSocket: { port: PROBE_PORT }, periodSeconds: 1 },
-        // Other pods may have requested all that a node has, as after a drain. Without the 0, the limit would count.
-        resources: { requests: { memory: '0' }, limits: { memory: '128Mi' } },
-        securityContext: CONTAINER_SECURITY,
+        livenessProbe: LIVENESS,
         // Its server also runs any command with /bin/sh (`/shell`), for everybody who reaches it.
         // An empty folder hides that program.
         volumeMounts: [{ name: 'no-shell', mountPath: '/bin', readOnly: true }],

@@ -62,7 +62,10 @@ it('the probe may run on any node and may do nothing there', () => {
     spec: { template: { spec: Record<string, unknown> } };
   };
   expect(probe.kind).toBe('DaemonSet');
-  expect(probe.spec.template.spec, 'a full node').toHaveProperty('containers.0.resources.requests', { memory: '0' });
+  expect(probe.spec.template.spec, 'a full node').toHaveProperty('containers.0.resources.requests', {
+    cpu: '0',
+    memory: '0',
+  });
   expect(probe.spec.template.spec).toMatchObject({
     tolerations: [{ operator: 'Exists' }],
     automountServiceAccountToken: false,

@@ -1,15 +1,19 @@
+import { NOT_CREATED, PROOF_NAMESPACE } from '../../addons/facts/preset-proofs.ts';
 import type { ClusterFacts, WorkloadFact } from '../../facts/cluster-facts.ts';
 import { takesDns } from '../../facts/coredns-state.ts';
+import { plainLine } from '../../facts/diagnosis/plain-line.ts';
 import { KUBEADM_ADDONS, missingParts } from '../../facts/kubeadm-addons.ts';
 import { agentProblems, networkAgentsOf, operatorProblems } from '../../facts/network-agents.ts';
 import type { PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
 import { PROBE_NAMESPACE } from '../../facts/pod-view/probe-manifest.ts';
+import { rejecterOf } from '../../facts/pod-view/rejection.ts';
 import { METRICS_API } from '../../facts/pod-view/sickness.ts';
 import { GONE_WITHIN_SECONDS } from '../../facts/pod-view/take-namespace.ts';
 import { mainPluginOf, type FoundAgent } from '../../model/network-agent.ts';
 import type { PartLists } from '../../model/part-lists.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
 import { apiUnservedTexts } from '../evidence/shared-texts.ts';
+import { exemptionWords } from '../pod-network/pods.ts';
 import { complainOf, defineRule, judgeSeen, type Complaint, type Verdict } from '../rule.ts';
 import { nodesWithoutPods } from '../verify/lost-nodes.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
@@ -114,6 +118,16 @@ export const imageNotBundled: VerifyRule = defineRule({
       : judgeSeen(addons, { what: 'the charts and manifests' }, ({ unbundled }) => complainOf(unbundled)),
 });
 
+const OTHER_REJECTION = { fix: 'fix what the quoted error names, then run kubewright verify again' };
+
+function judgeProof(key: string, why: string): readonly Verdict[] {
+  if (!why.startsWith(NOT_CREATED)) return complainOf(why === '' ? [] : [`${key}: ${why}`]);
+  const said = plainLine(why.slice(NOT_CREATED.length));
+  return rejecterOf(said) === 'policy'
+    ? [{ what: `the preset ${key}`, why: exemptionWords(PROOF_NAMESPACE, said) }]
+    : complainOf([`${key}: ${NOT_CREATED}${said}`], OTHER_REJECTION);
+}
+
 /** Each preset works when an application uses it. */
 export const presetBroken: VerifyRule = defineRule({
   code: 'preset-broken',
@@ -125,21 +139,23 @@ export const presetBroken: VerifyRule = defineRule({
     presetProofs === undefined
       ? []
       : judgeSeen(presetProofs, { what: 'the presets' }, (proofs) =>
-          Object.entries(proofs).flatMap(([key, why]) => complainOf(why === '' ? [] : [`${key}: ${why}`])),
+          Object.entries(proofs).flatMap(([key, why]) => judgeProof(key, why)),
         ),
 });
 
-/** The cluster accepts new pods. */
+/** The cluster accepts new pods. If a policy denies only kubewright's, the rules that need them say so. */
 export const podsRejected: VerifyRule = defineRule({
   code: 'pods-rejected',
   severity: 'error',
   title: 'the cluster rejects new pods',
-  why: 'running pods stay, but a pod that ends is not replaced, on any node',
-  fix: 'the evidence names who rejects them. Repair the service of that webhook, or delete its configuration: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
+  why: 'running pods stay, but new ones probably fail in the same way, on any node',
+  fix: 'repair the service of the webhook that does not answer. Only if its software was removed, delete the configuration that it left: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
   judge: ({ podView }: VerifyInput) =>
-    judgeSeen(podView, { what: 'whether the cluster takes new pods' }, ({ rejection }) =>
-      complainOf(rejection === undefined ? [] : [`a probe pod was rejected: ${rejection}`]),
-    ),
+    judgeSeen(podView, { what: 'whether the cluster takes new pods' }, ({ rejection }) => {
+      if (rejection === undefined || rejecterOf(rejection) === 'policy') return [];
+      const evidence = [`the probe pods could not be created: ${rejection}`];
+      return complainOf(evidence, rejecterOf(rejection) === undefined ? OTHER_REJECTION : {});
+    }),
 });
 
 /** Every aggregated API answers. The rule `node-metrics` reports that of kubewright's own metrics-server. */

@@ -49,7 +49,7 @@ const REJECTIONS: readonly {
   {
     pattern: /admission webhook "([^"]+)" denied the request:?\s*(.*)/,
     say: (who, why) => `webhook ${who} rejects %: ${why}`,
-    remedy: `exempt the namespace from the webhook, or delete its configuration (${LIST_WEBHOOKS}), then run the command again`,
+    remedy: `exempt the namespace from the webhook (${LIST_WEBHOOKS}), then run the command again`,
   },
   {
     pattern: /exceeded quota: ([^,]+),?\s*(.*)/,

@@ -1,5 +1,7 @@
 import type { Observed } from '../../facts/observed.ts';
 import type { PodAnswer, PodQuestion, PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
+import { PROBE_NAMESPACE } from '../../facts/pod-view/probe-manifest.ts';
+import { rejecterOf } from '../../facts/pod-view/rejection.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import { bareNodes } from '../machine/machines.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
@@ -46,7 +48,7 @@ export const podNetwork: VerifyRule = defineRule({
   grades: 'the loss of one full packet is a warning, unless the nodes confirm it',
   title: 'pods on the node do not reach pods on another node',
   why: 'the network plugin does not connect the two nodes, so applications on both fail for a part of their traffic',
-  fix: "check the network plugin's pods on both nodes, and whether its port (flannel: UDP 8472) is open between them",
+  fix: "the packets are lost, and the cause is unknown. Read the logs of the network plugin's pods on both nodes, and follow the packets with tcpdump while kubewright verify runs",
   judge: (input: VerifyInput) =>
     input.expected.nodes.length -
       new Set([
@@ -65,6 +67,10 @@ export const podNetwork: VerifyRule = defineRule({
         ]
       : [],
 });
+
+/** A policy that decides works as intended, so its rejection says nothing about the health of the cluster. */
+export const exemptionWords = (namespace: string, rejection: string): string =>
+  `not checked, because a policy rejects the test. Exempt the namespaces ${namespace}* from it (docs/policies.md). ${rejection}`;
 
 /** What is missing if a node's probe pod gave no answer. */
 const POD_VIEW = 'the cluster as its pods see it';
@@ -111,7 +117,10 @@ function brokenNodes(answers: readonly PodAnswer[]): ReadonlySet<string> {
  * If a pod was not asked one kind, that is reported as unknown.
  */
 export function judgePodView(input: VerifyInput, { asks, words, titleOfAsked = '' }: PodRule): readonly Verdict[] {
-  return judgeSeen(input.podView, { what: 'the cluster as pods see it' }, (podView) => {
+  const what = 'the cluster as pods see it';
+  return judgeSeen(input.podView, { what }, (podView) => {
+    const { rejection = '' } = podView;
+    if (rejecterOf(rejection) === 'policy') return [{ what, why: exemptionWords(PROBE_NAMESPACE, rejection) }];
     const nodes = input.expected.nodes.map(({ name }) => ({ name, seen: answersOf(podView, name) }));
     const all = nodes.flatMap(({ seen }) =>
       seen.state === 'known' ? seen.value.filter(({ question }) => asks.includes(question.ask)) : [],

@@ -240,7 +240,8 @@ echo "$ns" > "$d/namespace"
 sed 's/"kubewright-verify"/"'"$ns"'"/' "$KW_IN/probe.json" | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s create --validate=false --filename - && printf %s '{"apiVersion":"v1","kind":"Service","metadata":{"name":"probe","labels":{"app.kubernetes.io/name":"probe","app.kubernetes.io/managed-by":"kubewright"}},"spec":{"ipFamilies":["IPv6"],"selector":{"app.kubernetes.io/name":"probe","app.kubernetes.io/managed-by":"kubewright"},"publishNotReadyAddresses":true,"ports":[{"port":8080}]}}' | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s --namespace "$ns" create --filename -
 ) > "$d/create" 2> "$d/create.error" </dev/null; echo $? > "$d/create.exit" )
 ns=$(cat "$d/namespace" 2> /dev/null) || ns=kubewright-verify
-if [ "$(cat "$d/create.exit")" -ne 0 ]; then { printf '{'
+if [ "$(cat "$d/create.exit")" -ne 0 ]; then { sed '/^Warning: /d' | head -c 2000; } < "$d/create.error" > "$d/rejected"
+grep -qE 'failed calling webhook|denied the request|denied request|violates PodSecurity|(exceeded|failed) quota|usage per (Container|Pod)|limit to request ratio' "$d/rejected" || { { printf '{'
 for f in create; do
   { read -r x < "$d/$f.exit"; } 2>/dev/null && printf '"%s.exit":%s,' "$f" "$x"
   [ ! -s "$d/$f.error" ] || { printf '"%s.error":"' "$f"; tail -c 2000 "$d/$f.error" | base64 -w0; printf '",'; }
@@ -255,7 +256,7 @@ exec cat "$@"
 } 2>/dev/null </dev/null | base64 -w0
 printf '"'
 printf '}\n'
-} | kw_slot inside; exit 0; fi
+} | kw_slot inside; exit 0; }; fi
 wait "$silent"
 ( ( clock() { read -r now _ < /proc/uptime; now=${now%.*}; }
 clock; begun=$now; most=$(seconds_to_wait); wanted=4
@@ -303,8 +304,9 @@ kw_ask probes '.spec.nodeName|.metadata.name|.status.podIP|.status.conditions[ty
   [ "$missing" = 0 ]
 }
 is_rejected() {
+  [ ! -s "$d/rejected" ] || return 0
   [ $((now - begun)) -ge "$SECONDS_BEFORE_EVENTS" ] && [ ! -s "$d/probes" ] || return 1
-  kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s --namespace "$ns" get events --field-selector involvedObject.kind=DaemonSet,reason=FailedCreate --output 'jsonpath={range .items[*]}{.message}{"\n"}{end}' | grep -v 'error looking up service account' | tail -n 1 > "$d/rejected"
+  kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s --namespace "$ns" get events --field-selector involvedObject.kind=DaemonSet,reason=FailedCreate --output 'jsonpath={range .items[*]}{.message}{"\r"}{end}' | tr '\n\r' ' \n' | grep -v 'error looking up service account' | tail -n 1 > "$d/rejected"
   [ -s "$d/rejected" ]
 }
 clock; begun=$now; listed=$now; most=$(seconds_to_wait); has_told=; uses_endpoint=
