@@ -41,6 +41,8 @@ export interface NodeFact {
   readonly wasNeverReady?: true;
   /** Absent if there are none. */
   readonly pressures?: readonly NodePressure[];
+  /** Who has set NetworkUnavailable, when and why, as far as the Node says it. */
+  readonly networkUnavailable?: string;
   /** No new pods are scheduled there, because of `kubectl cordon` or a drain. */
   readonly isCordoned?: true;
   readonly isControlPlane: boolean;

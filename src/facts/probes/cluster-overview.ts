@@ -2,6 +2,7 @@ import { PROVIDED_ADDRESSES } from '../../model/cloud-provider.ts';
 import { canonicalIPv6 } from '../../model/ipv6.ts';
 import { parseReported, reportedIn } from '../../model/reported.ts';
 import { NO_NETWORK, NODE_PRESSURES, type ClusterFacts, type NodeFact } from '../cluster-facts.ts';
+import { plainLine } from '../diagnosis/plain-line.ts';
 import { withServingRequests } from '../serving-requests.ts';
 import { parseEtcdMembers } from './etcd-members.ts';
 import type { ApiQuestion } from '../api/api-questions.ts';
@@ -22,6 +23,7 @@ interface NodeJson {
     readonly labels?: Record<string, string>;
     readonly annotations?: Record<string, string>;
     readonly finalizers?: readonly string[];
+    readonly managedFields?: readonly { readonly manager?: string; readonly fieldsV1?: StatusFields }[];
   };
   readonly spec: {
     readonly podCIDR?: string;
@@ -33,6 +35,9 @@ interface NodeJson {
     readonly addresses?: readonly { type: string; address: string }[];
     readonly nodeInfo?: { readonly kubeletVersion: string; readonly containerRuntimeVersion?: string };
   };
+}
+interface StatusFields {
+  readonly 'f:status'?: { readonly 'f:conditions'?: Readonly<Record<string, { readonly 'f:status'?: object }>> };
 }
 export interface SliceJson {
   readonly endpoints?: readonly {
@@ -84,6 +89,7 @@ function nodeFact(node: NodeJson): NodeFact {
   return {
     name: node.metadata.name,
     ...conditionsOf(node.status.conditions ?? []),
+    ...networkUnavailableOf(node),
     ...(wasNeverReady(node) && { wasNeverReady: true }),
     ...(node.spec.unschedulable === true && { isCordoned: true }),
     isControlPlane: CONTROL_PLANE_LABEL in labels,
@@ -129,6 +135,7 @@ function addressFacts({
 interface Condition {
   readonly type: string;
   readonly status: string;
+  readonly reason?: string;
   readonly message?: string;
   readonly lastTransitionTime?: string;
 }
@@ -157,6 +164,21 @@ function conditionsOf(
     ...(ready === 'False' && message.includes(NO_NETWORK) && { lacksNetwork: true }),
     ...(pressures.length > 0 && { pressures }),
   };
+}
+
+/** Network plugins and cloud controllers set this condition. It stays when they are removed. */
+function networkUnavailableOf({ metadata, status }: NodeJson): Pick<NodeFact, 'networkUnavailable'> {
+  const condition = status.conditions?.find(({ type }) => type === 'NetworkUnavailable');
+  if (condition?.status !== 'True') return {};
+  const { manager } =
+    metadata.managedFields?.find(
+      ({ fieldsV1 }) => fieldsV1?.['f:status']?.['f:conditions']?.['k:{"type":"NetworkUnavailable"}']?.['f:status'],
+    ) ?? {};
+  const { reason, message, lastTransitionTime: since } = condition;
+  const words = Object.entries({ 'set by': manager, reason, message, since }).flatMap(([label, text]) =>
+    text ? `${label} ${JSON.stringify(text)}` : [],
+  );
+  return words.length === 0 ? {} : { networkUnavailable: plainLine(words.join(', ')) };
 }
 
 function readyAddresses(slice: SliceJson): readonly string[] {

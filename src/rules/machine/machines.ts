@@ -1,9 +1,10 @@
-import type { NodePressure } from '../../facts/cluster-facts.ts';
+import { NODE_PRESSURES, type NodeFact, type NodePressure } from '../../facts/cluster-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { KUBELET_CONF, KUBEADM_TRACES } from '../../facts/kubernetes-paths.ts';
 import type { DiskFact } from '../../facts/machine/resources.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { hostOfNode } from '../../facts/observed.ts';
+import { quote } from '../../shell/quote.ts';
 import { megabytes } from '../../util/megabytes.ts';
 import { complainOf, defineRule, judgeSeen, type Complaint, type Verdict } from '../rule.ts';
 import type { ExpectedNode } from '../verify/expected-cluster.ts';
@@ -99,35 +100,60 @@ export const serviceStopped: VerifyRule = defineRule({
     input.expected.nodes.flatMap((node) => onHost(node, input, 'services', (host) => judgeServices(node, host))),
 });
 
-const WORDS: Readonly<Record<NodePressure, string>> = {
-  DiskPressure: 'the disk of the node is nearly full',
-  MemoryPressure: 'the node has hardly any memory left',
-  PIDPressure: 'the node has hardly any process numbers left',
-  NetworkUnavailable: 'the network of the node is not set up',
+const MOST_NAMED = 8;
+/** The node controller then removes the taint. */
+const CLEARING = quote(JSON.stringify({ status: { conditions: [{ type: 'NetworkUnavailable', $patch: 'delete' }] } }));
+
+const afterwards = (nodes: string): string =>
+  `kubectl describe node ${nodes} has the times. The condition ends up to five minutes later`;
+
+/** `nodes`: all that have the condition, so that they share one advice. */
+const PRESSURES: Readonly<Record<NodePressure, { title: string; fix: (nodes: string) => string }>> = {
+  DiskPressure: {
+    title: 'the disk of the node is nearly full',
+    fix: (nodes) =>
+      `run df -h /var/lib/kubelet /var/lib/containerd /var/log on the node, then free or add space. ${afterwards(nodes)}`,
+  },
+  MemoryPressure: {
+    title: 'the node has hardly any memory left',
+    fix: (nodes) =>
+      `find what uses the memory with ps -eo rss,comm --sort=-rss on the node. Limit or move it, or add memory. ${afterwards(nodes)}`,
+  },
+  PIDPressure: {
+    title: 'the node has hardly any process numbers left',
+    fix: (nodes) =>
+      `find what has the most threads with ps -eo nlwp,comm --sort=-nlwp on the node. Stop it, or raise kernel.pid_max. ${afterwards(nodes)}`,
+  },
+  NetworkUnavailable: {
+    title: 'a network plugin or a cloud controller has marked the network of the node as down',
+    fix: (nodes) =>
+      `if the program that set the condition still runs in the cluster, read its log. If it was removed, nothing clears the condition, so run kubectl patch node ${nodes} --subresource=status -p ${CLEARING}`,
+  },
 };
 
-const fixFor = (node: string): string =>
-  `for DiskPressure: df -h /var/lib/kubelet /var/lib/containerd /var/log on the node, then free or add space. kubectl describe node ${node} has the times. The condition ends up to five minutes later`;
+function judgePressure(pressure: NodePressure, nodes: readonly NodeFact[]): readonly Complaint[] {
+  const { title, fix } = PRESSURES[pressure];
+  const affected = nodes.filter(({ pressures }) => pressures?.includes(pressure));
+  const names = affected.length > MOST_NAMED ? 'NODE' : affected.map(({ name }) => name).join(' ');
+  return affected.map(({ name, networkUnavailable }) => {
+    const origin = pressure === 'NetworkUnavailable' && networkUnavailable ? `: ${networkUnavailable}` : '';
+    const evidence = [`its condition ${pressure} is True${origin}`];
+    return { node: name, title: `${title} (${pressure})`, evidence, fix: fix(names) };
+  });
+}
 
 /** No node has a condition that keeps pods away. A node with such a condition can still be Ready. */
 export const nodePressure: VerifyRule = defineRule({
   code: 'node-pressure',
   severity: 'error',
   title: 'the node accepts no pods',
-  why: 'the kubelet ends pods there and starts no new ones, although the node is Ready',
-  fix: fixFor('NODE'),
+  why: 'the node gets no ordinary pods, although it is Ready. If it lacks a resource, the kubelet also ends pods there',
+  fix: 'free disk space, memory or processes, as the finding says. For NetworkUnavailable, repair the program that set the condition, or clear it if that program was removed',
   judge: ({ snapshot, expected }: VerifyInput) =>
-    judgeSeen(snapshot.cluster, { what: 'conditions of the nodes' }, ({ nodes }) =>
-      expected.nodes.flatMap(({ name }) =>
-        (nodes[name]?.pressures ?? []).flatMap((pressure) =>
-          complainOf([`its condition ${pressure} is True`], {
-            node: name,
-            title: `${WORDS[pressure]} (${pressure})`,
-            fix: fixFor(name),
-          }),
-        ),
-      ),
-    ),
+    judgeSeen(snapshot.cluster, { what: 'conditions of the nodes' }, ({ nodes }) => {
+      const own = expected.nodes.flatMap(({ name }) => nodes[name] ?? []);
+      return NODE_PRESSURES.flatMap((pressure) => judgePressure(pressure, own));
+    }),
 });
 
 function lineOf({ mountPoint, paths, sizeBytes, freeBytes, lacks }: DiskFact): string {
