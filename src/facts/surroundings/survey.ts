@@ -7,6 +7,7 @@ import type { PreflightFacts } from '../preflight/preflight-facts.ts';
 import { OF_ANY_MACHINE } from '../preflight/preflight-script.ts';
 import { POD_RESOLVER } from '../probes/resolver.ts';
 import { sectionScript } from '../section-script.ts';
+import { nextHopsShell, parseNextHops, type NextHop } from './next-hops.ts';
 import { parseSurroundings, SURROUNDINGS } from './surroundings.ts';
 
 /** `KIND:ADDRESS:DETAIL`: one packet or connection that a member tries. */
@@ -37,6 +38,8 @@ export const paths = {
 export interface Survey {
   /** A path that could not be tried has no entry. */
   readonly outcomes: ReadonlyMap<Path, 'yes' | 'no' | 'refused'>;
+  /** For each address to which it has tried to connect. Only a full survey has them. */
+  readonly nextHops?: ReadonlyMap<string, NextHop>;
   /** All facts of preflight. Only a full survey has them. */
   readonly surroundings?: PreflightFacts;
 }
@@ -60,6 +63,7 @@ export function surveyScript(tried: readonly Path[], isFull: boolean): string {
   return sectionScript([
     { name: 'pings', shell: pings },
     { name: 'dials', shell: dialScript(0, targets) },
+    { name: 'hops', shell: inTime(nextHopsShell([...new Set(targets.map(({ address }) => address))])) },
     { name: 'surroundings', shell: inTime(SURROUNDINGS) },
     { name: 'machine', shell: inTime(`${OF_ANY_MACHINE}\n{ ${POD_RESOLVER}\n} | grep '^wildcard|'\n:`) },
   ]);
@@ -76,7 +80,11 @@ export function parseSurvey(answer: string, tried: readonly Path[], isFull: bool
     for (const [said, outcome] of Object.entries(DIALLED))
       if (lines.has(`port|${index}|${said}`)) outcomes.set(path, outcome);
   const isComplete = sections.get('machine.exit')?.trim() === '0';
-  return { outcomes, ...(isComplete && parseSurroundings(sections.get('surroundings'), sections.get('machine'))) };
+  return {
+    outcomes,
+    ...(isFull && { nextHops: parseNextHops(sections.get('hops')) }),
+    ...(isComplete && parseSurroundings(sections.get('surroundings'), sections.get('machine'))),
+  };
 }
 
 const DIALLED = { open: 'yes', refused: 'refused', silent: 'no', unreachable: 'no' } as const;

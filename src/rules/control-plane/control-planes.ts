@@ -50,7 +50,7 @@ interface Answer {
 
 const OF_ASKER = {
   title: 'the node does not reach the API server of a control plane that others reach',
-  fix: 'check the network and the firewall between the two nodes, and compare /etc/kubernetes/pki/ca.crt of the node with that of a control plane',
+  fix: 'check the network between the two nodes, and compare /etc/kubernetes/pki/ca.crt of the node with that of a control plane',
 };
 
 const NEEDS_LOGIN = {

@@ -7,15 +7,16 @@ import type { FreshMachine, PreflightView } from '../preflight/preflight-input.t
 import type { Complaint } from '../rule.ts';
 import type { Subject } from '../subjects.ts';
 import {
+  isLinked,
   isOverlayCut,
   outcomeOf,
   overlayOf,
-  pingsBetween,
   surveyedPairs,
   underlayOf,
   type Pair,
   suspectOf,
 } from './member-paths.ts';
+import { isWayKnown, turnBetweenNodes, turnInOverlay, type WrongTurn } from './wrong-turns.ts';
 
 /** Without a survey, the rules of each node are read for the packets of this many others. */
 const MOST_SENDERS = 8;
@@ -72,10 +73,7 @@ function isUdpClosed({ pair, rules, port }: Closed, view: PreflightView): boolea
   if (!isTunnel(port) || pair.some((end) => overlayOf(end, view) === undefined)) return rules.length > 0;
   const hasArrived = outcomeOf(to, paths.heard(overlayOf(from, view)?.address ?? ''), view) === 'yes';
   if (hasArrived || !isOverlayCut(pair, view)) return false;
-  const isLinked =
-    pingsBetween(pair, underlayOf, view)[0] === 'yes' ||
-    outcomeOf(from, paths.tcp(to.node.address, KUBELET_PORT), view) === 'yes';
-  return rules.length > 0 || (isLinked && isOverlaySetUp(pair, view) && isOverlaySetUp([to, from], view));
+  return rules.length > 0 || (isLinked(pair, view) && isOverlaySetUp(pair, view) && isOverlaySetUp([to, from], view));
 }
 
 /** Whether nothing on this node but the port can keep the other one's pings away. */
@@ -117,6 +115,38 @@ export function closedOnMembers(view: PreflightView): readonly Complaint[] {
       if (tried.length === 0) return each.rules.length > 0;
       return (each.port.protocol === 'tcp' ? isTcpClosed : isUdpClosed)(each, view);
     });
+  const turns = closed.map((each) => wrongTurnOf(each, view));
+  const sentRight = closed.filter((_, index) => turns[index] === undefined);
+  return [...ofWrongTurns(closed, turns), ...ofPorts(sentRight, view)];
+}
+
+/** A rule or a route that rejects the packets must go in any case, so it comes first. */
+function wrongTurnOf(closed: Closed, view: PreflightView): WrongTurn | undefined {
+  const { pair, port, rules } = closed;
+  if (rules.length > 0 || pair.some((end) => routesAgainst(closed, end).length > 0)) return undefined;
+  return isTunnel(port) ? turnInOverlay(pair, view) : turnBetweenNodes(pair, view);
+}
+
+/** One complaint for each node and title. `turns` has an entry for each of `closed`. */
+function ofWrongTurns(closed: readonly Closed[], turns: readonly (WrongTurn | undefined)[]): readonly Complaint[] {
+  const complaints = new Map<string, Complaint>();
+  for (const [index, each] of closed.entries()) {
+    const turn = turns[index];
+    if (turn === undefined) continue;
+    const { on, title, fix, evidence } = turn;
+    const key = `${on.node.name} ${title}`;
+    const before = complaints.get(key);
+    complaints.set(key, {
+      ...{ node: on.node.name, title, fix, isProven: true },
+      evidence: [...new Set([...(before?.evidence ?? []), ...evidence])],
+      peers: [...(before?.peers ?? []), ...each.pair.map(({ node }) => node.name)],
+      breaks: [...(before?.breaks ?? []), ...subjectsOf(each)],
+    });
+  }
+  return [...complaints.values()];
+}
+
+function ofPorts(closed: readonly Closed[], view: PreflightView): readonly Complaint[] {
   const pairs = closed.map(({ pair }) => pair);
   const blamed = closed.map(
     (each) =>
@@ -124,7 +154,9 @@ export function closedOnMembers(view: PreflightView): readonly Complaint[] {
   );
   return [...new Set(blamed)].map((machine) => {
     const own = closed.filter((_, index) => blamed[index] === machine);
-    return { ...complaintOf(machine, own), ...damagedPackets(own, view) };
+    const complaint = complaintOf(machine, own);
+    if (complaint.isProven === true || own.some((each) => isRefused(each, view))) return complaint;
+    return { ...complaint, ...(damagedPackets(own, view) ?? unknownCause(own, view)) };
   });
 }
 
@@ -132,6 +164,21 @@ function subjectsOf({ pair: [from], port }: Closed): readonly Subject[] {
   if (port.on === 'control-plane') return ['network'];
   if (port.port === KUBELET_PORT) return from.node.role === 'control-plane' ? ['kubelet', 'add-ons'] : [];
   return isTunnel(port) || port.owner.includes('Calico') ? ['pod network'] : [];
+}
+
+const isRefused = ({ pair: [from, to], port }: Closed, view: PreflightView): boolean =>
+  port.protocol === 'tcp' && outcomeOf(from, paths.tcp(to.node.address, port.port), view) === 'refused';
+
+/** Silence alone is no evidence of a firewall. */
+function unknownCause(closed: readonly Closed[], view: PreflightView): Pick<Complaint, 'title' | 'fix'> {
+  const ports = [...new Set(closed.map(({ port }) => `port ${port.port}`))].join(' or ');
+  const checked = closed.every(({ pair, port }) => isWayKnown(pair, isTunnel(port), view))
+    ? 'kubewright found no wrong route, and no rule that drops them'
+    : 'kubewright could not ask the kernel where it sends them';
+  return {
+    title: 'packets between the node and others are lost, and the cause is unknown',
+    fix: `${checked}. Run tcpdump -ni any ${ports} on both nodes while kubewright verify runs. If the packets leave one node and do not reach the other, check the network between them, and its filters`,
+  };
 }
 
 /** The port is open, but the receiver's counter shows that its kernel drops the packets. */

@@ -110,6 +110,11 @@ export function isOverlayCut(pair: Pair, view: PreflightView): boolean {
   return pingsBetween(pair, overlayOf, view)[0] === 'no' && (connection ?? 'no') === 'no';
 }
 
+/** Whether anything gets through between the nodes' own addresses. */
+export const isLinked = (pair: Pair, view: PreflightView): boolean =>
+  pingsBetween(pair, underlayOf, view)[0] === 'yes' ||
+  outcomeOf(pair[0], paths.tcp(pair[1].node.address, KUBELET_PORT), view) === 'yes';
+
 /** The end that has failed with more others. One node is not believed about another, so a tie is the sender's. */
 export function suspectOf([from, to]: Pair, failed: readonly Pair[]): FreshMachine {
   const weightOf = (machine: FreshMachine): number =>

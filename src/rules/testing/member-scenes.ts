@@ -1,4 +1,5 @@
 import { hostOfNode } from '../../facts/observed.ts';
+import type { NextHop } from '../../facts/surroundings/next-hops.ts';
 import { parseSurroundings } from '../../facts/surroundings/surroundings.ts';
 import { paths, type Path, type Survey } from '../../facts/surroundings/survey.ts';
 import { known } from '../../plan/fact.ts';
@@ -23,6 +24,10 @@ export interface Scene {
   readonly fails?: (node: string, path: Path) => boolean;
   /** The nodes that count UDP packets with a wrong checksum. */
   readonly damaged?: readonly string[];
+  /** What the kernel of each node answers about its routes. */
+  readonly hops?: Readonly<Record<string, ReadonlyMap<string, NextHop>>>;
+  /** More annotations of w-1. */
+  readonly annotations?: Readonly<Record<string, string>>;
   readonly damages?: readonly Damage[];
   readonly symptoms?: readonly Symptom[];
   readonly upstream?: string;
@@ -41,6 +46,7 @@ export function inputOf({
   bridge = '10.244.3.1',
   isYoung = false,
   host: more,
+  annotations: published,
 }: Scene): MemberInput {
   const hosts = nodes.map(({ name, address }) => {
     const host = hostOfNode(healthyInput.snapshot, name);
@@ -60,7 +66,10 @@ export function inputOf({
   });
   const configMaps = { 'kube-system/coredns': { Corefile: `.:53 {\n    forward . ${upstream} {\n    }\n}\n` } };
   const flannel = { isRolledOut: true, ready: 4, podNodes: [] };
-  const annotations = { 'flannel.alpha.coreos.com/backend-data': '{"VNI":1,"VtepMAC":"6a:31:9c:52:e4:01"}' };
+  const annotations = {
+    'flannel.alpha.coreos.com/backend-data': '{"VNI":1,"VtepMAC":"6a:31:9c:52:e4:01"}',
+    ...published,
+  };
   const worker = { ...healthyClusterFacts.nodes['w-1'], annotations };
   const cache = { ...flannel, agent: { role: 'dns-cache', addresses: ['169.254.25.10'] } };
   const workloads = {
@@ -99,7 +108,8 @@ export function judge(scene: Scene): Judged {
     const outcomes = new Map(
       tried.map((path) => [path, scene.fails?.(machine.node.name, path) ? 'no' : 'yes'] as const),
     );
-    return [machine.node.name, { outcomes, surroundings: machine.preflight }];
+    const nextHops = scene.hops?.[machine.node.name];
+    return [machine.node.name, { outcomes, surroundings: machine.preflight, ...(nextHops && { nextHops }) }];
   });
   return withConditions(scene.damages ?? [], memberView(input, new Map(surveys)), scene.symptoms);
 }

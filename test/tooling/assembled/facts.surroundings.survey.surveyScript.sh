@@ -108,6 +108,24 @@ for my $i (sort { $a <=> $b } keys %outcome) {
 }
 print "complete\n";' $((4 * ${KW_FACTOR:-1})) 0 tcp:10.0.0.11:443
 ) > "$d/dials" 2> "$d/dials.error" </dev/null; echo $? > "$d/dials.exit" ) &
+( ( timeout -k 1 $((20 * ${KW_FACTOR:-1})) sh -c 'set -- 10.0.0.11
+after() { awk -v key="$1" '\''{ for (i = 1; i < NF; i++) if ($i == key) { print $(i + 1); exit } }'\''; }
+for address; do
+  if ! route=$(ip -4 -o route get "$address" 2>&1); then
+    case $route in *'\''is unreachable'\'' | *'\''No route to host'\'' | *'\''Permission denied'\'' | *'\''Invalid argument'\'')
+      echo "$address|none" ;;
+    esac
+    continue
+  fi
+  case $route in '\''local '\''*) echo "$address|local"; continue ;; esac
+  link=$(echo "$route" | after dev); gateway=$(echo "$route" | after via); remote=
+  if ip -d -o link show dev "$link" | grep -q '\'' vxlan id '\'' && entries=$(bridge fdb show dev "$link"); then
+    mac=$(ip -4 neigh show to "${gateway:-$address}" dev "$link" | after lladdr)
+    remote=$(echo "$entries" | grep "^${mac:-none} " | after dst); remote=${remote:-none}
+  fi
+  echo "$address|link|$link|$gateway|$remote"
+done'
+) > "$d/hops" 2> "$d/hops.error" </dev/null; echo $? > "$d/hops.exit" ) &
 ( ( timeout -k 1 $((20 * ${KW_FACTOR:-1})) sh -c 'if [ -e /etc/kubernetes/kubelet.conf ]; then
 KUBELET_CONFIG=/var/lib/kubelet/config.yaml
 KUBELET_DROP_IN=/etc/systemd/system/kubelet.service.d/10-kubeadm.conf
@@ -302,7 +320,7 @@ wait
 
 wait
 printf '{'
-for f in pings dials surroundings machine; do
+for f in pings dials hops surroundings machine; do
   { read -r x < "$d/$f.exit"; } 2>/dev/null && printf '"%s.exit":%s,' "$f" "$x"
   [ ! -s "$d/$f.error" ] || { printf '"%s.error":"' "$f"; tail -c 2000 "$d/$f.error" | base64 -w0; printf '",'; }
 done
@@ -311,7 +329,7 @@ printf '"packed":"'
 read -r kw_mark < /proc/sys/kernel/random/uuid || exit 1
 echo "$kw_mark"
 set --
-for f in pings dials surroundings machine; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
+for f in pings dials hops surroundings machine; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
 exec cat "$@"
 } 2>/dev/null </dev/null | base64 -w0
 printf '"'
