@@ -35,10 +35,6 @@ describe.each<[string, Scene]>([
     { edit: swap('proxy|rules', ''), fails: (node, path) => node === 'w-1' && path.includes('10.96.0.1') },
   ],
   ['pod-dns', { edit: swap('| 10.0.0.254', '| 10.0.0.253'), fails: (_, path) => path.startsWith('relay') }],
-  [
-    'sysctl-overridden',
-    { edit: (text) => `${text}off|net.ipv4.ip_forward\n`, symptoms: [{ subject: 'dns', node: 'w-1' }] },
-  ],
 ])('%s', (code, scene) => {
   it('is the only cause of its symptom', () => expect(judge(scene).damages).toMatchObject([{ code, node: 'w-1' }]));
 
@@ -87,7 +83,7 @@ describe('the port of the overlay', () => {
 
   it('is open if the receiver counts damaged packets', () => {
     expect(judge({ fails, damaged: ['w-1'] }).damages[0]?.fix.text).toMatch(/^on cp-2, cp-3, turn off the checksum/);
-    expect(judge({ fails, damaged: ['cp-2'] }).damages[0]?.title).toContain('closed');
+    expect(judge({ fails, damaged: ['cp-2'] }).damages[0]?.title).toContain('the cause is unknown');
   });
 
   it('says nothing about the port of MetalLB', () =>
@@ -214,7 +210,26 @@ it('blames no port for the packets that another MAC address loses', () => {
 it('reports forwarding that was off, although a probe pod has turned it on since', () => {
   const input = inputOf({ edit: (text) => `${text}off|net.ipv4.ip_forward\n` });
   const surveys = new Map([['w-1', { outcomes: new Map(), ...parseSurroundings(`${WELL}member|yes`) }]]);
-  expect(withConditions([], memberView(input, surveys)).notices).toMatchObject([{ code: 'sysctl-overridden' }]);
+  expect(withConditions([], memberView(input, surveys)).damages).toMatchObject([{ code: 'sysctl-overridden' }]);
+});
+
+describe('forwarding', () => {
+  const [OFF, LINE] = ['off|net.ipv4.ip_forward\n', 'sysctl|/etc/sysctl.d/99-cis.conf:net.ipv4.ip_forward = 0\n'];
+  const judged = (lines: string) => judge({ edit: (text) => `${text}${lines}` });
+
+  it('that a file has turned off is an error, with the line to remove', () => {
+    const [damage] = judged(OFF + LINE).damages;
+    expect(damage?.evidence).toContain('/etc/sysctl.d/99-cis.conf: net.ipv4.ip_forward = 0');
+    expect(damage?.fix).toEqual({
+      text: 'on the node, remove the line from /etc/sysctl.d/99-cis.conf, and run sysctl -w net.ipv4.ip_forward=1',
+    });
+  });
+
+  it('that is off without such a file has advice that needs no plan', () =>
+    expect(judged(OFF).damages[0]?.fix).toEqual({ text: expect.stringContaining('run sysctl -w') as unknown }));
+
+  it('that is on makes the line a notice', () =>
+    expect(judged(LINE)).toMatchObject({ damages: [], notices: [{ code: 'sysctl-overridden' }] }));
 });
 
 it.each([

@@ -5,6 +5,7 @@ import { missingFeatures } from '../../facts/preflight/kernel-features.ts';
 import type { SettingLine } from '../../facts/preflight/leftover-facts.ts';
 import { isSysctlPattern } from '../../model/kernel-settings.ts';
 import { systemOn, type NodeSystem } from '../../model/node-system.ts';
+import { command } from '../../shell/quote.ts';
 import { complainOf, type Complaint } from '../rule.ts';
 import { defineMachineRule, definePreflightRule } from '../preflight/preflight-rule.ts';
 import { from } from '../subjects.ts';
@@ -144,21 +145,29 @@ export const sysctlOverridden = defineMachineRule({
     const off = [...last.values()].filter(({ line }) => /=\s*0\s*$/.test(line));
     const lines = off.map(({ path, line }) => `${path}: ${line}`);
     const now = member?.settingsOff.filter((name) => name.includes('ipv4') || parts.network.name === 'flannel') ?? [];
-    if (now.length > 0)
-      return complainOf([...now.map((name) => `${name} is 0`), ...lines], {
-        title: 'a kernel setting that pods need is off',
-        fix: 'run kubewright apply, which sets it again. Then remove the line or the program that turns it off',
-        ...{ command: 'kubewright apply', breaks: from('pod network') },
-        // Replies between two pods of the bridge then bypass the NAT of their service. A node has only one probe pod.
-        ...(now.some((name) => name.includes('bridge')) && { isFailure: true }),
-      });
-    return complainOf(lines, {
-      fix:
-        `remove ${off.length === 1 ? 'the line' : 'the lines'} from ` +
-        [...new Set(off.map(({ path }) => path))].join(', '),
+    const files = [...new Set(off.map(({ path }) => path))].join(', ');
+    const removal = `remove ${off.length === 1 ? 'the line' : 'the lines'} from ${files}`;
+    if (now.length === 0) return complainOf(lines, { fix: removal });
+    return complainOf([...now.map((name) => `${name} is 0`), ...lines], {
+      title: 'a kernel setting that pods need is off',
+      ...adviceFor(now, off.length === 0 ? undefined : removal),
+      breaks: from('pod network'),
+      // No probe pod shows it. The CNI plugin turns forwarding on for each new pod. Without the other setting, only
+      // replies between two pods of the bridge bypass the NAT of their service, and a node has one probe pod.
+      isFailure: true,
     });
   },
 });
+
+/** `apply` removes no line. It also has no step for forwarding, once a new pod has turned that on. */
+function adviceFor(off: readonly string[], removal: string | undefined): Pick<Complaint, 'fix' | 'command'> {
+  const setting = command('sysctl', '-w', ...off.map((name) => `${name}=1`));
+  if (removal !== undefined) return { fix: `on the node, ${removal}, and run ${setting}` };
+  const search = 'Then find the program or the file that turns it off';
+  return off.some((name) => name.includes('ipv4'))
+    ? { fix: `on the node, run ${setting}. ${search}` }
+    : { fix: `run kubewright apply, which sets it again. ${search}`, command: 'kubewright apply' };
+}
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 const isAfterOwn = ({ path }: SettingLine): boolean => nameOf(path) > OWN_NAME;
