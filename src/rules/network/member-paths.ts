@@ -96,11 +96,7 @@ export function surveyedPairs({ fresh, surveys }: PreflightView): readonly Pair[
 }
 
 /** The results of the small and the full ping on one layer. */
-export function pingsBetween(
-  [from, to]: Pair,
-  endOf: typeof overlayOf,
-  view: PreflightView,
-): readonly (string | undefined)[] {
+function pingsBetween([from, to]: Pair, endOf: typeof overlayOf, view: PreflightView): readonly (string | undefined)[] {
   return pingsOf(endOf(from, view), endOf(to, view)).map((path) => outcomeOf(from, path, view));
 }
 
