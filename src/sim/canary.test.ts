@@ -75,6 +75,14 @@ describe('a new kubelet with which no pod starts on w-1', () => {
     expect(ill.world.cluster!.nodes['w-2']!.labels['a']).toBe('b');
   });
 
+  it('names the flag also if it retries that node', async () => {
+    const { ill } = await stopped();
+    const lines = () => ill.world.said.filter((line) => line.includes('--allow failed-change=w-1'));
+    expect(lines()).toEqual([]);
+    crash(ill);
+    expect([(await ill.apply()).exitCode, lines()[0]]).toEqual([6, expect.stringContaining('if the retry there')]);
+  });
+
   it('goes on once the retry there succeeds, and leaves no record', async () => {
     const { ill, reached } = await stopped();
     ill.world.obstacleToPods = () => undefined;

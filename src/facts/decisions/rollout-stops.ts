@@ -14,6 +14,9 @@ export function failedChangeWords(nodes: readonly string[]): string {
   return `${nameRanges(nodes)} got this change, and ${have} not been seen healthy since. Repair ${them}, revert the change, or add ${flagsOf(FAILED_CHANGE, nodes)}`;
 }
 
+export const retryWords = (node: string): string =>
+  `${node} got this change, and has not been seen healthy since. The other nodes follow only if the retry there succeeds, or with ${flagsOf(FAILED_CHANGE, [node])}`;
+
 /** If more nodes than this are out, the advice has one flag for all. */
 const MOST_FLAGS = 3;
 

@@ -39,6 +39,7 @@ export class RolloutRule {
   /** The last step of each node's turn, by node and by topic. */
   readonly #turns = new Map<string, Map<Topic, StepHandle>>();
   readonly #noted = new Map<Topic, Set<string>>();
+  readonly #retried = new Set<string>();
   #hasStopped = false;
   #whyLimited: string | undefined;
 
@@ -54,6 +55,11 @@ export class RolloutRule {
 
   get hasStopped(): boolean {
     return this.#hasStopped;
+  }
+
+  /** The nodes that have failed with a change, and for whose retry other nodes wait. */
+  get retried(): readonly string[] {
+    return [...this.#retried];
   }
 
   /** Why a limit has skipped a drain so far. */
@@ -195,6 +201,7 @@ export class RolloutRule {
     });
     if (failed.length > 0) return { why: failedChangeWords(failed), stops: true };
     const proofs = suspects.flatMap((name) => this.#turns.get(name)?.get(topic) ?? []);
+    for (const name of suspects) if (this.#turns.get(name)?.has(topic) === true) this.#retried.add(name);
     const isChecked = attempts.every(({ node }) => this.#noted.get(topic)?.has(node));
     if (isChecked || !change.to.some((mark) => this.#begun.has(`${topic} ${mark}`))) return { proofs, gates: [] };
     const excused = [...this.#account.excused, ...changes.map(({ node }) => node)];

@@ -1,3 +1,4 @@
+import { retryWords } from '../../facts/decisions/rollout-stops.ts';
 import type { ByArchitecture } from '../../catalogue/architectures.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { bareSnapshot } from '../../facts/bare-host.ts';
@@ -232,7 +233,7 @@ function draftDeploy(input: DeployInput, hopeless: ReadonlyMap<string, string> =
     removals,
     unstarted,
     unsupported: [...unsupported, ...notes.refused],
-    risks: notes.risks,
+    risks: [...notes.risks, ...board.rule.retried.map(retryWords)],
     ...('unobserved' in start ? { unobserved: start.unobserved, wayToObserve: start.way } : { unobserved: undefined }),
   };
 }
