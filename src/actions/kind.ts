@@ -1,5 +1,7 @@
+import type { ClusterFacts } from '../facts/cluster-facts.ts';
 import type { ProbeRequest } from '../facts/probe-request.ts';
 import type { View } from '../facts/snapshot.ts';
+import type { ApiWrite, RejectionCause } from '../facts/writes/api-write.ts';
 import type { Fact, Reading } from '../plan/fact.ts';
 import type { ReportedKind } from '../model/reported.ts';
 import type { Content, Slot, TextRef } from '../plan/plan.ts';
@@ -72,6 +74,12 @@ export interface Subject {
   readonly advice: string;
 }
 
+/** The texts of the plan, and the nodes as they are before its first step. */
+export interface WriteContext {
+  readonly texts: Readonly<Record<string, string>>;
+  readonly nodes: ClusterFacts['nodes'];
+}
+
 /** A kind whose result no fact shows, so its actions are only means. */
 export interface MeansKind<A> {
   readonly words: (action: A) => string;
@@ -92,13 +100,19 @@ export interface MeansKind<A> {
    * Kinds that stop all of them on purpose, as in a reset, have none.
    */
   readonly disrupts?: (action: A) => readonly Disruption[];
-  /** The action needs new pods, or ends pods that are then replaced. */
-  readonly startsPods?: true;
   /**
-   * Workloads that must create pods because of the action, as `namespace/Kind/name`.
-   * `all` stands for every workload, and `daemons` for every DaemonSet.
+   * What the action writes through the API, and the pods that it needs. A run tries these before its first change.
+   * A test rejects a kind that writes without this, or without `untriedWrites`.
    */
-  readonly needsPodsOf?: (action: A) => readonly string[];
+  readonly writes?: (action: A, context: WriteContext) => readonly ApiWrite[];
+  /** Why a run does not try what the action writes. */
+  readonly untriedWrites?:
+    | 'the action goes on without them'
+    | 'the plan of add-ons tries them'
+    | 'only repairs have the action'
+    | 'the cluster does not run yet';
+  /** The action may end rejections with these causes. They are no reason to refuse the writes that follow it. */
+  readonly cures?: (action: A, context: WriteContext) => readonly RejectionCause[];
   /** Workloads whose present pod template does not matter, because the action replaces or deletes it. */
   readonly rewritesPodsOf?: (action: A) => readonly string[];
   /** The action changes nothing. A step that has only such actions ends with its run. */

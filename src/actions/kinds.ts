@@ -1,6 +1,7 @@
 import type { Action, ActionByKind, ActionKind } from './action.ts';
 import type { ProbeRequest } from '../facts/probe-request.ts';
 import type { View } from '../facts/snapshot.ts';
+import type { ApiWrite, RejectionCause } from '../facts/writes/api-write.ts';
 import type { Reading } from '../plan/fact.ts';
 import type { Disruption } from './disruption.ts';
 import type {
@@ -13,6 +14,7 @@ import type {
   Progress,
   ProvidedSlot,
   Subject,
+  WriteContext,
 } from './kind.ts';
 import { registry } from './registry.ts';
 
@@ -83,12 +85,12 @@ export class BoundKind {
     return this.#kind.advice?.(this.#action);
   }
 
-  startsPods(): boolean {
-    return this.#kind.startsPods === true;
+  writes(context: WriteContext): readonly ApiWrite[] {
+    return this.#kind.writes?.(this.#action, context) ?? [];
   }
 
-  needsPodsOf(): readonly string[] {
-    return this.#kind.needsPodsOf?.(this.#action) ?? [];
+  cures(context: WriteContext): readonly RejectionCause[] {
+    return this.#kind.cures?.(this.#action, context) ?? [];
   }
 
   rewritesPodsOf(): readonly string[] {

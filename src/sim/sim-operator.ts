@@ -38,6 +38,9 @@ import { ownEtcdOf } from './sim-own-etcd.ts';
 import type { SimWorld } from './sim-world.ts';
 import { VIOLATED } from '../facts/workloads/pod-security.ts';
 import { FIND_LOSSES } from '../facts/upgrade/rollback-losses.ts';
+import { REQUESTS_MARK } from '../facts/writes/requests-script.ts';
+import { SAMPLES_MARK } from '../facts/writes/samples-script.ts';
+import { encodeAnswers } from './encode-answers.ts';
 
 /** Higher than every process id of Linux, so its process counts as dead. */
 const DEAD_PID = 'pid 4194305';
@@ -187,6 +190,8 @@ export class SimOperator {
       const seen = world.clusterVia(machine);
       return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);
     }
+    if (script.startsWith(SAMPLES_MARK)) return '';
+    if (script.startsWith(REQUESTS_MARK)) return encodeAnswers(script, world.admission);
     if (script.startsWith(SURVEY_MARK)) return encodeSurvey(world, machine, script);
     const ofChange = answerBeforeChange(world, machine, script);
     if (ofChange !== undefined) return ofChange;

@@ -13,6 +13,7 @@ import type { DeployStep } from '../planners/board/step-types.ts';
 import { API_PROXY_UNIT } from '../planners/files/api-proxy.ts';
 import { ETCD_UNIT } from '../shell/adoption-paths.ts';
 import type { BeforeUpgrade } from './encode-upgrade.ts';
+import type { Admission } from './encode-answers.ts';
 import type { ListedWorkloads } from './encode-workloads.ts';
 import type { SimCluster, SimMember } from './sim-cluster.ts';
 import { SimMachine } from './sim-machine.ts';
@@ -77,6 +78,8 @@ export class SimWorld {
   addressSearch = 'end';
   /** Answers the script that checks `spec.rollout.conditions`. */
   conditions: () => string = () => '';
+  /** Judges dry runs. */
+  admission: Admission = () => undefined;
   /** The lines of the search for what a rollback loses. Undefined if it fails. */
   losses: readonly string[] | undefined = [];
   /** The output of the dry runs of a Pod Security level. Undefined if they fail. */

@@ -4,7 +4,6 @@ import { beforeAll, expect, it } from 'vitest';
 import { findingsIn } from '../../src/actions/testing/shellcheck.ts';
 import { issueScript } from '../../src/app/kubeconfigs/issue-login.ts';
 import { adminConfScript } from '../../src/app/kubeconfigs/kubeconfig.ts';
-import { templatesScript, triedPodScript } from '../../src/app/refusals/refuse-rejected-pods.ts';
 import { apiAdditionsAfter } from '../../src/catalogue/api-additions.ts';
 import { mergeProbes, type ProbeRequest } from '../../src/facts/probe-request.ts';
 import { runsShell } from '../../src/facts/probes/runs.ts';
@@ -113,6 +112,8 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   ],
   readinessScript: [SERVER],
   releaseManifestsScript: [[OBJECT]],
+  requestsScript: [[{ method: 'PATCH', path: '/api/v1/nodes/w-1?dryRun=All', headers: ['Accept: */*'], body: {} }]],
+  samplesScript: [['evict', 'patch'].map((verb) => ({ verb, object: { apiVersion: 'v1', kind: 'Pod', name: '' } }))],
   searchScript: [[ADDRESS], SERVER],
   stopListeningScript: ['0123abcd'],
   stopPodViewScript: [RUN],
@@ -135,8 +136,6 @@ function textsOf(path: string, name: string, exported: unknown): readonly string
 const scripts: Record<string, string> = {
   adminConf: adminConfScript(SERVER, 'api.example.com', 'shared.example.com'),
   issue: issueScript('request', 3600, SERVER),
-  templates: templatesScript(['kube-system/Deployment/coredns']),
-  triedPod: triedPodScript(OBJECT),
   keyFiles: keyFilesShell(['ca.key']),
   member: MEMBER_SHELL,
   revision: revisionShell(7),

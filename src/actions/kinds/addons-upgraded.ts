@@ -15,6 +15,7 @@ import {
   awaitEarlierKubeProxy,
   PATIENCE_SECONDS,
 } from '../../addons/actions/addon-rollouts-shell.ts';
+import { entriesPatch, newPodOf, patchOf, workloadRef } from '../../facts/writes/api-write.ts';
 
 /** kubeadm's add-ons, CoreDNS and kube-proxy, have the images of this release. */
 export interface AddonsUpgradedAction {
@@ -61,7 +62,6 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
           command: `kubectl -n kube-system set image deployment/coredns; ${PHASE} kube-proxy --config kubeadm.yaml`,
           file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
         },
-  needsPodsOf: () => [COREDNS],
   rewritesPodsOf: () => [KUBE_PROXY],
   progress: ({ images }, reading) =>
     doneIf(
@@ -78,6 +78,11 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
       (value) => value.length === 0,
     ),
   lasts: ({ nodeCount }) => ({ mostSeconds: (nodeCount + 2) * PATIENCE_SECONDS }),
+  writes: ({ images }) => [
+    ...Object.keys(images).map((workload) => patchOf(workloadRef(workload))),
+    entriesPatch(KUBEADM_ADDONS['kube-proxy'].configMap),
+    newPodOf(COREDNS),
+  ],
   script: ({ images, config, dnsConfig, kubeProxyPatch, isRollback }) => ({
     shell: [
       kubeadmConfigShell(config),

@@ -5,6 +5,8 @@ import { timeFlag } from '../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import type { MeansKind } from '../kind.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
+import { nodeAnnotation } from '../../facts/writes/api-write.ts';
+import { ADMITTED } from './admitted-shell.ts';
 
 /**
  * Writes an attempt to the Node, if that is Ready. A node that is not was broken before the change.
@@ -31,6 +33,7 @@ const [REQUEST_SECONDS, NOTED_SECONDS] = [5, 15];
 export const attemptNotedKind: MeansKind<AttemptNotedAction> = {
   words: ({ node, attempt }) => `note that ${node} ${attempt.hasPassed ? 'works with' : 'gets'} the change`,
   details: () => ({}),
+  untriedWrites: 'the action goes on without them',
   script: ({ node, attempt, asAdmin }) => {
     const ask = (...words: readonly Word[]): string =>
       asAdmin
@@ -53,7 +56,8 @@ kw_pause=1 kw_until ${NOTED_SECONDS} 'the API' note > /dev/null ||
 export const attemptsClosedKind: MeansKind<AttemptsClosedAction> = {
   words: ({ topic }) => `delete the annotation ${attemptAnnotation(topic)} from the nodes`,
   details: () => ({}),
+  writes: ({ topic, nodes }) => nodes.map((node) => nodeAnnotation(node, attemptAnnotation(topic), null)),
   script: ({ topic, nodes }) => ({
-    shell: `${kubectl('annotate', 'node', ...nodes, `${attemptAnnotation(topic)}-`)} > /dev/null`,
+    shell: `${ADMITTED}\nadmitted ${kubectl('annotate', 'node', ...nodes, `${attemptAnnotation(topic)}-`)}`,
   }),
 };

@@ -4,6 +4,8 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { doneIf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { deleting } from '../deleting.ts';
+import { applyOf, deletionOf } from '../../facts/writes/api-write.ts';
+import { refOf } from '../../model/api-object.ts';
 
 /** Whether the ConfigMap cluster-info can be read without a login. */
 export interface ClusterInfoAccessAction {
@@ -36,10 +38,20 @@ const PUBLISH = kubectl(
   '--user=system:anonymous',
 );
 
+const RBAC = 'rbac.authorization.k8s.io';
+const PUBLIC_BINDING = {
+  apiVersion: `${RBAC}/v1`,
+  kind: 'RoleBinding',
+  metadata: { namespace: 'kube-public', name: ANONYMOUS_BINDING },
+  roleRef: { apiGroup: RBAC, kind: 'Role', name: ANONYMOUS_BINDING },
+  subjects: [{ apiGroup: RBAC, kind: 'User', name: 'system:anonymous' }],
+};
+
 export const clusterInfoAccessKind: Kind<ClusterInfoAccessAction> = {
   words: ({ isPrivate }) => `let ${isPrivate ? 'nobody' : 'everybody'} read cluster-info without a login`,
   details: ({ isPrivate }) => ({ command: isPrivate ? HIDE_CLUSTER_INFO : PUBLISH }),
   progress: ({ isPrivate }, reading) => doneIf(reading.read(privateInfoKey), (value) => value === isPrivate),
+  writes: ({ isPrivate }) => [deletionOf(refOf(PUBLIC_BINDING)), ...(isPrivate ? [] : [applyOf(PUBLIC_BINDING)])],
   script: ({ isPrivate }) => ({ shell: [deleting(HIDE_CLUSTER_INFO), ...(isPrivate ? [] : [PUBLISH])].join('\n') }),
   predict: ({ isPrivate }, view) => withCluster(view, () => ({ isClusterInfoPrivate: isPrivate })),
 };

@@ -90,6 +90,8 @@ export const componentSettingsKind: Kind<ComponentSettingsAction> = {
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
   progress: ({ path, content }, reading) =>
     doneIf(reading.read(fileKey(path)), (value) => value.type === 'file' && value.sha256 === content.text),
+  untriedWrites: 'the action goes on without them',
+  cures: ({ component }) => (component === 'kube-apiserver' ? ['no-answer', 'plugin'] : []),
   script: (action) => ({ shell: changeShell(action), inputs: [action.content] }),
   predict: ({ component, path, content, command: args }, view) => {
     const now = view.host.state === 'known' ? view.host.value.files[path] : undefined;

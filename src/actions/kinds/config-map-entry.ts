@@ -12,6 +12,7 @@ import { doneIf, DRIFTED_EXIT, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { resourceOf } from './wait.ts';
 import { copyNameOf } from '../../model/config-map-copy.ts';
+import { applyOf, entriesPatch, objectsIn, patchOf, workloadRef, type ApiWrite } from '../../facts/writes/api-write.ts';
 
 /** Changes one entry of a ConfigMap. Another ConfigMap keeps the old text. */
 export interface ConfigMapEntryAction {
@@ -95,6 +96,12 @@ export function restartDueShell({ restartDue }: Pick<ConfigMapEntryAction, 'rest
   ];
 }
 
+export function restartDueWrites({ restartDue }: Pick<ConfigMapEntryAction, 'restartDue'>): readonly ApiWrite[] {
+  if (restartDue === undefined) return [];
+  const annotations = { [RESTART_DUE_ANNOTATION]: restartDue.digest };
+  return [patchOf(workloadRef(restartDue.workload), { metadata: { annotations } })];
+}
+
 /** The cluster with this text in the entry, and with the workload that reads it marked for a restart. */
 export function withEntry(
   { configMap, key, text, restartDue }: Pick<ConfigMapEntryAction, 'configMap' | 'key' | 'text' | 'restartDue'>,
@@ -116,6 +123,11 @@ export const configMapEntryKind: Kind<ConfigMapEntryAction> = {
   }),
   progress: ({ configMap, key, text }, reading) =>
     doneIf(reading.read(configMapEntryKey(configMap, key)), (value) => value === foreign(text)),
+  writes: (action, { texts }) => [
+    ...objectsIn(texts[action.kept.text]).map(applyOf),
+    ...restartDueWrites(action),
+    entriesPatch(action.configMap, { [action.key]: action.text }),
+  ],
   script: (action) => ({
     shell: [
       `${kubectl('get', ...namesOf(action), '-o', `go-template={{index .data ${JSON.stringify(action.key)}}}`)} ` +

@@ -10,6 +10,7 @@ import {
 import { kubectl } from '../../shell/kubectl.ts';
 import { doneIf, type Kind } from '../kind.ts';
 import { withNode } from '../predict.ts';
+import { nodePatch } from '../../facts/writes/api-write.ts';
 
 /** Whether a control plane takes applications and traffic of load balancers. Pods that run there stay in both cases. */
 export interface ControlPlaneSchedulableAction {
@@ -63,6 +64,13 @@ export const controlPlaneSchedulableKind: Kind<ControlPlaneSchedulableAction> = 
     const key = `${action.node} is ${action.isSchedulable ? 'open' : 'closed'} for applications`;
     return doneIf(reading.read(clusterKey(key, ({ nodes }) => isAsWanted(action, nodes[action.node]), String)));
   },
+  writes: (action, { nodes }) => {
+    const now = nodes[action.node];
+    if (now === undefined) return [nodePatch(action.node)];
+    const labels = { [NO_BALANCER_LABEL]: action.isSchedulable ? null : '' };
+    return [nodePatch(action.node, { metadata: { labels }, spec: { taints: changed(action, now).taints } })];
+  },
+  cures: ({ isSchedulable }) => (isSchedulable ? ['no-answer'] : []),
   script: (action) => ({ shell: commands(action).join('\n') }),
   predict: (action, view) =>
     withNode(view, action.node, (now) => (isAsWanted(action, now) ? now : changed(action, now))),

@@ -6,7 +6,7 @@ import {
   type Resources,
 } from '../../facts/coredns-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
-import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
+import { KUBEADM_ADDONS, DNS_SERVICE } from '../../facts/kubeadm-addons.ts';
 import type { DnsPlacement } from '../../model/dns.ts';
 import { foreign } from '../../model/foreign.ts';
 import type { Content, TextRef } from '../../plan/plan.ts';
@@ -18,6 +18,8 @@ import { doneIf, DRIFTED_EXIT, inputsOf, inputWords, type Kind } from '../kind.t
 import { withCluster } from '../predict.ts';
 import { createMissingCoreDns } from './coredns-shell.ts';
 import { deleting } from '../deleting.ts';
+import { entriesPatch, newPodOf, patchOf, workloadRef, coreRef, deletionOf } from '../../facts/writes/api-write.ts';
+import { readYaml } from '../../facts/read-yaml.ts';
 
 /**
  * CoreDNS runs with the settings of `spec.dns`. It reads a changed Corefile by itself, but ignores a broken one until
@@ -161,6 +163,11 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
     return doneIf(reading.read(isMet));
   },
   lasts: ({ isProven }) => (isProven ? { usualSeconds: 15 } : {}),
+  writes: ({ corefile, patch }, { texts }) => [
+    ...(corefile === undefined ? [] : [entriesPatch(CONFIG_MAP, { Corefile: corefile.text })]),
+    patchOf(workloadRef(WORKLOAD), readYaml(texts[patch.text] ?? '{}')),
+    newPodOf(WORKLOAD),
+  ],
   script: ({ corefile, patch, isProven }) => ({
     shell: [
       ...(isProven
@@ -179,8 +186,6 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
     ].join('\n'),
     inputs: [patch, ...(corefile === undefined ? [] : [corefile.content])],
   }),
-  startsPods: true,
-  needsPodsOf: () => [WORKLOAD],
   rewritesPodsOf: ({ resources, placement }) => ((resources ?? placement) === undefined ? [] : [WORKLOAD]),
   predict: ({ corefile, replicas, fields }, view) =>
     withCluster(view, ({ workloads, configMaps, objects }) => {
@@ -226,6 +231,7 @@ export const dnsAddressKind: Kind<DnsAddressAction> = {
   words: ({ address }) => `create the service kube-dns again, with the address ${address}`,
   details: () => ({ command: `${kubectl('delete', ...SERVICE)}; ${kubectl('create', '-f', 'kube-dns.yaml')}` }),
   progress: ({ address }, reading) => doneIf(reading.read(dnsAddressKey), (value) => value === address),
+  writes: () => [deletionOf(coreRef('Service', DNS_SERVICE))],
   script: ({ address, config }) => ({
     shell: `now=$(${kubectl('get', ...SERVICE, '-o', 'jsonpath={.spec.clusterIP}')})
 if [ "$now" != ${quote(address)} ]; then

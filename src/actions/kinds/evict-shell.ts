@@ -32,6 +32,9 @@ export const DELETE_SECONDS = 120;
 
 const OTHER_PODS = `${SYSTEM_LABEL} notin (${SYSTEM_APPS.join(',')})`;
 
+/** The label selector for the pods that a drain evicts. Undefined for all. */
+export const evictedPods = ({ keepsSystemPods }: Eviction): string | undefined => keepsSystemPods && OTHER_PODS;
+
 export const drainCommand = (
   { node, isCutOff, ends, keepsSystemPods, policy }: Eviction,
   ...more: readonly Word[]

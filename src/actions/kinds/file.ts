@@ -7,6 +7,7 @@ import type { Content } from '../../plan/plan.ts';
 import { command, quote, type Word } from '../../shell/quote.ts';
 import { doneIf, inputWords, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { withFile } from '../predict.ts';
+import { ADMISSION_CONFIG } from '../../shell/remote-paths.ts';
 
 /** The state of the path as the plan saw it. If the host has something else, the action fails as drifted. */
 export type FileWas =
@@ -116,6 +117,7 @@ export const fileKind: Kind<FileAction> = {
       ? 'done'
       : 'absent';
   },
+  cures: ({ path }) => (path === ADMISSION_CONFIG ? ['plugin'] : []),
   script: (action) => {
     const { path, content, was, followsPackages } = action;
     const [mode, owner] = [wordOf(action, 'mode', '%a'), wordOf(action, 'owner', '%u:%g')];

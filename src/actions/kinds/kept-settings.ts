@@ -7,6 +7,7 @@ import { doneIf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { taintId, taintWord } from './node-settings.ts';
 import { recordWith } from '../../util/record-with.ts';
+import { entriesApply, entriesPatch, nodePatch } from '../../facts/writes/api-write.ts';
 
 /**
  * The cluster records these labels and taints for a node that will join under this name.
@@ -58,6 +59,7 @@ export const settingsKeptKind: Kind<SettingsKeptAction> = {
         ),
       ),
     ),
+  writes: (action) => [entriesApply(KEPT_SETTINGS_NAME, { [action.node]: textOf(action) })],
   script: (action) => ({
     shell:
       `found=$(${found})\n[ -n "$found" ] || ${kubectl('-n', namespace, 'create', 'configmap', name)}\n` +
@@ -99,6 +101,10 @@ export const settingsBackKind: Kind<SettingsBackAction> = {
         clusterKey(`${action.node} has its labels and taints back`, (cluster) => isBack(action, cluster), String),
       ),
     ),
+  writes: ({ node, labels }) => [
+    nodePatch(node, { metadata: { labels } }),
+    entriesPatch(KEPT_SETTINGS_NAME, { [node]: null }),
+  ],
   script: (action) => ({
     shell: [...backCommands(action), `found=$(${found})`, `[ -z "$found" ] || ${patch(action.node, null)}`].join('\n'),
   }),

@@ -10,6 +10,8 @@ import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { doneIf, doneUnless, type Kind, type MeansKind } from '../kind.ts';
 import { withCluster, withNode } from '../predict.ts';
+import { coreRef, deletionOf, MANY, newPodOf, nodeAnnotation } from '../../facts/writes/api-write.ts';
+import { ADMITTED } from './admitted-shell.ts';
 
 /** Deletes the pod of kube-proxy on one node. The next one starts with the current configuration. */
 export interface KubeProxyReplacedAction {
@@ -45,9 +47,14 @@ export const kubeProxyReplacedKind: MeansKind<KubeProxyReplacedAction> = {
   words: ({ node }) => `replace the pod of kube-proxy on ${node}`,
   details: (action) => ({ command: deletion(action), restarts: `kube-proxy on ${action.node}` }),
   lasts: () => ({ mostSeconds: WAIT_SECONDS }),
+  writes: ({ node }) => [
+    {
+      ...deletionOf(coreRef('Pod', MANY)),
+      among: ['-l', 'k8s-app=kube-proxy', `--field-selector=spec.nodeName=${node}`],
+    },
+    newPodOf(KUBEADM_ADDONS['kube-proxy'].workload),
+  ],
   script: (action) => ({ shell: `${deletion(action)} --timeout=${limit(WAIT_SECONDS)}s` }),
-  startsPods: true,
-  needsPodsOf: () => [KUBEADM_ADDONS['kube-proxy'].workload],
 };
 
 const CLEANUP = '/usr/local/bin/kube-proxy --cleanup';
@@ -197,6 +204,7 @@ export const kubeProxyDueKind: Kind<KubeProxyDueAction> = {
         ),
       ),
     ),
+  writes: ({ mode }, { nodes }) => Object.keys(nodes).map((node) => nodeAnnotation(node, SWITCH_DUE_ANNOTATION, mode)),
   script: (action) => ({ shell: `${mark(action)} > /dev/null` }),
   predict: ({ mode }, view) =>
     withCluster(view, ({ nodes }) => ({
@@ -217,7 +225,8 @@ export const kubeProxySwitchedKind: Kind<KubeProxySwitchedAction> = {
         ),
       ),
     ),
-  script: (action) => ({ shell: unmark(action) }),
+  writes: ({ node }) => [nodeAnnotation(node, SWITCH_DUE_ANNOTATION, null)],
+  script: (action) => ({ shell: `${ADMITTED}\nadmitted ${unmark(action)}` }),
   predict: ({ node }, view) =>
     withNode(view, node, (now) => {
       const { [SWITCH_DUE_ANNOTATION]: _mark, ...annotations } = now.annotations;

@@ -9,6 +9,7 @@ import { createMissingCoreDns } from './coredns-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { MANIFEST_PHASES } from '../../facts/damage/kubeadm-files.ts';
+import { entriesApply, patchOf, workloadRef } from '../../facts/writes/api-write.ts';
 
 type Component = (typeof CONTROL_PLANE_COMPONENTS)[number];
 
@@ -54,11 +55,16 @@ export const kubeadmAddonKind: Kind<KubeadmAddonAction> = {
       ),
       (value) => value.length === 0,
     ),
+  // kubeadm makes the objects on the node.
+  writes: ({ addon }) => [
+    { ...entriesApply(KUBEADM_ADDONS[addon].configMap), isRough: true },
+    patchOf(workloadRef(KUBEADM_ADDONS[addon].workload)),
+  ],
+  cures: () => ['no-answer'],
   script: ({ addon, config, dnsAddress }) => ({
     shell: addon === 'coredns' ? createMissingCoreDns(config, dnsAddress) : phaseScript(`addon ${addon}`, config),
     inputs: inputsOf(config),
   }),
-  startsPods: true,
   // A Deployment of CoreDNS that exists stays as it is.
   rewritesPodsOf: ({ addon }) => (addon === 'coredns' ? [] : [KUBEADM_ADDONS[addon].workload]),
   predict: ({ addon }, view) =>

@@ -26,6 +26,7 @@ import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 import { AWAIT_LEADERS } from './await-leaders.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { deleting } from '../deleting.ts';
+import { entriesPatch, nodePatch, coreRef, patchOf } from '../../facts/writes/api-write.ts';
 
 /** The static pods of this control plane have the version, and work. */
 export interface KubeadmUpgradedAction {
@@ -200,6 +201,11 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
     return areNew && (!isFirst || configured.value === version) ? 'done' : 'absent';
   },
   lasts: () => ({ mostSeconds: MOST_SECONDS }),
+  writes: ({ node, isFirst }) => [
+    nodePatch(node),
+    { ...patchOf(coreRef('Pod', `kube-system/kube-apiserver-${node}`)), isRough: true },
+    ...(isFirst ? ['kube-system/kubeadm-config', 'kube-system/kubelet-config'].map((map) => entriesPatch(map)) : []),
+  ],
   script: (action) => ({
     shell: [
       ...(action.isFirst ? [AWAIT_LEADERS] : []),

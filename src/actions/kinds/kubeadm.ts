@@ -33,6 +33,7 @@ import { timeFlag } from '../../shell/time-limit.ts';
 import { CALICO_ROUTES_AWAY } from './plugin-leftovers.ts';
 import { unpackImagesShell } from './unpack-images-shell.ts';
 import { recordWith } from '../../util/record-with.ts';
+import { applyOf, newBuiltInPods, nodePatch } from '../../facts/writes/api-write.ts';
 
 /** Shell that unpacks images next to `kubeadm join`, which mostly waits. The action waits for the end. */
 function unpackMeanwhile(images: readonly string[]): string {
@@ -265,6 +266,7 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
   }),
   probes: () => [...joinProbes, { probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   progress: ({ node }, reading) => progressOf[initState(node, reading)],
+  untriedWrites: 'the cluster does not run yet',
   script: ({ config, keepsDns, dnsImage, etcdImage }) =>
     kubeadmScript(keepsDns === true ? 'init without DNS' : 'init', config, {
       meanwhile: [memberPatchesShell(etcdImage)],
@@ -287,9 +289,16 @@ export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
   disrupts: ({ role }) => (role === 'control-plane' ? ['membership'] : []),
   probes: () => joinProbes,
   progress: ({ node, role }, reading) => progressOf[joinState(node, role, reading)],
+  writes: ({ node }, { nodes }) => [
+    // The kubelet creates the Node, and controllers update it. Only a Node that exists can show an update.
+    { ...applyOf({ apiVersion: 'v1', kind: 'Node', metadata: { name: node } }), isRough: true },
+    ...Object.keys(nodes)
+      .slice(0, 1)
+      .map((other) => ({ ...nodePatch(other), isRough: true as const })),
+    newBuiltInPods('DaemonSet'),
+  ],
+  cures: () => ['no-answer'],
   script: (action) => kubeadmScript('join', action.config, { meanwhile: [...nextToJoin(action), AWAIT_SIGNATURE] }),
-  startsPods: true,
-  needsPodsOf: () => ['daemons'],
   predict: ({ node, role }, view) => ({
     ...withHost(view, (facts) => joinedHost(facts, role)),
     cluster: view.cluster.state === 'known' ? known(joinedCluster(view.cluster.value, node, role)) : view.cluster,

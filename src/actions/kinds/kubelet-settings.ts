@@ -12,6 +12,7 @@ import { doneIf, rewriteShell, type Kind } from '../kind.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
 import { withCluster, withHost } from '../predict.ts';
 import { shellFile } from '../../shell/shell-file.ts';
+import { entriesApply } from '../../facts/writes/api-write.ts';
 
 /** A file in which the kubelet records what it has assigned to pods. */
 export type KubeletState = 'cpu_manager_state' | 'memory_manager_state';
@@ -128,6 +129,7 @@ export const kubeletAddressesKind: Kind<KubeletAddressesAction> = {
         ),
       ),
     ),
+  writes: ({ addresses }) => [entriesApply(FULL_NAME, addresses)],
   script: ({ addresses, approver }) => {
     const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: addresses };
     return {

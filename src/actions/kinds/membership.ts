@@ -5,6 +5,7 @@ import { recordWithout } from '../../util/record-with.ts';
 import { deleting, FINALIZER_SECONDS } from '../deleting.ts';
 import { doneUnless, DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
+import { coreRef, deletionOf } from '../../facts/writes/api-write.ts';
 
 /** Removes this node's etcd member through another member, and checks that it is gone. */
 export interface MemberAbsentAction {
@@ -77,6 +78,7 @@ export const nodeAbsentKind: Kind<NodeAbsentAction> = {
   words: ({ node }) => `delete the Node object of ${node}`,
   details: ({ node }) => ({ command: kubectl('delete', 'node', node, '--ignore-not-found') }),
   progress: ({ node }, reading) => doneUnless(reading.read(registeredKey(node))),
+  writes: ({ node }) => [deletionOf(coreRef('Node', node))],
   lasts: () => ({ mostSeconds: FINALIZER_SECONDS }),
   advice: () =>
     'if a finalizer keeps the Node, start its controller. If that software is gone, remove the finalizer with kubectl edit node',

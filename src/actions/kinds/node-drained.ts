@@ -8,9 +8,11 @@ import { doneUnless, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { AWAIT_COREDNS } from '../../addons/actions/addon-rollouts-shell.ts';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
-import { DELETE_SECONDS, drainCommand, evictShell, type Eviction } from './evict-shell.ts';
+import { DELETE_SECONDS, drainCommand, evictShell, type Eviction, evictedPods } from './evict-shell.ts';
 import { TELL, awaitDetached } from './node-pods-shell.ts';
 import { recordWith } from '../../util/record-with.ts';
+import { nodePatch, coreRef, MANY, newBuiltInPods, type ApiWrite } from '../../facts/writes/api-write.ts';
+import { ADMITTED } from './admitted-shell.ts';
 
 /** Evicts the pods of workloads from a node within their disruption budgets, and waits for their volumes to detach. */
 export interface NodeDrainedAction extends Eviction {
@@ -84,16 +86,27 @@ export function drainShell(action: NodeDrainedAction): string {
   const { node, isCutOff, stays, policy = DEFAULT_DRAIN } = action;
   return [
     TELL,
+    ADMITTED,
     `is_cordoned() { [ "$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.unschedulable}')})" = true ]; }`,
     evictShell(action, policy),
-    `evict || { [ "$end" = cordoned-before ] || { ${kubectl('uncordon', node)}; ` +
-      `${markShell(node, '')}; } > /dev/null; echo ${quote(`${node} could not be drained`)}; exit 1; }`,
+    `evict || { [ "$end" = cordoned-before ] || { admitted ${kubectl('uncordon', node)}; ` +
+      `admitted ${markShell(node, '')}; }; echo ${quote(`${node} could not be drained`)}; exit 1; }`,
     // A kubelet that is cut off confirms no unmounts. The volumes are released after its machine has stopped.
     ...(isCutOff === true ? [] : [awaitDetached(node, policy.volumeTimeoutSeconds)]),
     stays === true
-      ? markShell(node, '')
-      : `if [ "$end" = true ]; then ${markShell(node, 'true')}; else ${markShell(node, 'cordoned-before')}; fi`,
+      ? `admitted ${markShell(node, '')}`
+      : `if [ "$end" = true ]; then admitted ${markShell(node, 'true')}; ` +
+        `else admitted ${markShell(node, 'cordoned-before')}; fi`,
   ].join('\n');
+}
+
+function podWrites(action: NodeDrainedAction): readonly ApiWrite[] {
+  const selector = evictedPods(action);
+  const among = [`--field-selector=spec.nodeName=${action.node}`, ...(selector === undefined ? [] : ['-l', selector])];
+  return [
+    { verb: 'evict', object: coreRef('Pod', MANY), among },
+    ...(action.keepsSystemPods === true ? [] : [newBuiltInPods('Deployment')]),
+  ];
 }
 
 export const nodeDrainedKind: Kind<NodeDrainedAction> = {
@@ -109,11 +122,17 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
   lasts: ({ policy: { timeoutSeconds, volumeTimeoutSeconds, podsThatStay } = DEFAULT_DRAIN }) => ({
     mostSeconds: timeoutSeconds + volumeTimeoutSeconds + (podsThatStay === 'delete' ? DELETE_SECONDS : 0),
   }),
+  writes: (action, { nodes }) => [
+    nodePatch(action.node, {
+      metadata: { annotations: { [DRAINED_ANNOTATION]: 'begun' } },
+      spec: { unschedulable: true },
+    }),
+    // After an earlier drain, a webhook may have no pod until the plan uncordons this node.
+    ...(nodes[action.node]?.isCordoned === true ? [] : podWrites(action)),
+  ],
   script: (action) => ({
     shell: [...(action.keepsSystemPods ? [] : [AWAIT_COREDNS]), beginShell(action.node), drainShell(action)].join('\n'),
   }),
-  startsPods: true,
-  needsPodsOf: () => ['all'],
   predict: (action, view) =>
     withDrained(view, action.node, (now) => ({ isCordoned: true, annotations: annotationsAfter(action, now) })),
 };

@@ -6,6 +6,8 @@ import { limit } from '../../shell/time-limit.ts';
 import { doneUnless, type Kind } from '../kind.ts';
 import { markShell, withDrained } from './node-drained.ts';
 import { HAS_ENDED, READ_POD, TELL, WARN_OF_FINALIZERS, awaitDetached, listPods } from './node-pods-shell.ts';
+import { ADMITTED, WEBHOOK_SECONDS } from './admitted-shell.ts';
+import { OWN_WARNING } from '../../util/own-words.ts';
 
 /**
  * Lets the pods and volumes of a dead node start elsewhere. Kubernetes would wait forever for its kubelet, unless the
@@ -35,6 +37,28 @@ const HOLDING = `holding() {
   done
 }`;
 
+/** The removal deletes the Node next. A webhook for that may have had its pod on the node. */
+const awaitDeletable = (node: string): string => `admitted ${kubectl('delete', 'node', node, '--dry-run=server')} || :`;
+
+/**
+ * A webhook for Nodes whose only pod was on this node rejects the taint, and Kubernetes cannot taint the node either.
+ * So the script deletes the pods that the taint would delete, and the webhook starts elsewhere. If it cannot,
+ * the deletion of the Node releases what is left.
+ */
+function taintShell(node: string): string {
+  const forced = kubectl('delete', 'pod', '--force', '--grace-period=0', '--wait=false', '--ignore-not-found');
+  const warning = `${OWN_WARNING}the cluster rejects the taint of ${node}, so its volumes may stay attached for some minutes`;
+  return `if ! said=$(${taint(node)} 2>&1); then
+  case $said in *webhook* | *ValidatingAdmissionPolicy*) ;; *) printf '%s\\n' "$said"; exit 1 ;; esac
+  pods=$(${listPods(node)})
+  printf '%s\\n' "$pods" | while ${READ_POD}; do
+    [ "$taint" != obeys ] || [ "$sort" = static ] \
+|| ${forced} -n "\${pod%/*}" "\${pod#*/}" < /dev/null > /dev/null 2>&1 || :
+  done
+  admitted ${taint(node)} || { echo ${quote(warning)}; exit 0; }
+fi`;
+}
+
 export const nodeOutOfServiceKind: Kind<NodeOutOfServiceAction> = {
   words: ({ node }) => `let the pods and volumes of ${node}, which is down, start elsewhere`,
   details: ({ node }) => ({ command: taint(node) }),
@@ -42,7 +66,7 @@ export const nodeOutOfServiceKind: Kind<NodeOutOfServiceAction> = {
     node,
     advice: 'check the controller manager, or delete these pods with kubectl delete pod --force',
   }),
-  lasts: () => ({ mostSeconds: 2 * FREE_WITHIN_SECONDS }),
+  lasts: () => ({ mostSeconds: 2 * FREE_WITHIN_SECONDS + WEBHOOK_SECONDS }),
   progress: ({ node }, reading) =>
     doneUnless(
       reading.read(
@@ -53,10 +77,12 @@ export const nodeOutOfServiceKind: Kind<NodeOutOfServiceAction> = {
         ),
       ),
     ),
+  untriedWrites: 'the action goes on without them',
   script: ({ node }) => ({
     // An earlier run may have deleted the node without knowing its end.
     shell: `[ -n "$(${kubectl('get', 'node', node, '--ignore-not-found', '-o', 'name')})" ] || exit 0
-${taint(node)}
+${ADMITTED}
+${taintShell(node)}
 ${TELL}
 ${HOLDING}
 until=$(($(date +%s) + ${limit(FREE_WITHIN_SECONDS)}))
@@ -67,7 +93,8 @@ while pods=$(${listPods(node)}) && held=$(holding) || held=' pods that the API s
 done
 ${WARN_OF_FINALIZERS}
 ${awaitDetached(node, FREE_WITHIN_SECONDS)}
-${markShell(node, 'true')}`,
+admitted ${markShell(node, 'true')}
+${awaitDeletable(node)}`,
   }),
   predict: ({ node }, view) =>
     withDrained(view, node, ({ taints }) => ({

@@ -5,6 +5,7 @@ import { recordWith } from '../../util/record-with.ts';
 import { doneIf, type Kind } from '../kind.ts';
 import { predictedNode, withCluster, withNode } from '../predict.ts';
 import { kubeletKubectl } from '../kubelet-kubectl.ts';
+import { nodePatch } from '../../facts/writes/api-write.ts';
 
 /** The node has its Node object again. A kubelet registers only when it starts (kubernetes 71398). */
 export interface NodeRegisteredAction {
@@ -62,6 +63,7 @@ export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
   }),
   progress: ({ node }, reading) =>
     doneIf(reading.read(clusterKey(`Node object ${node}`, ({ nodes }) => node in nodes, String))),
+  untriedWrites: 'only repairs have the action',
   script: ({ node, hasFlannel }) => ({
     shell: [
       `is_registered() { ${kubeletKubectl('get', 'node', node)} > /dev/null 2>&1; }`,
@@ -75,7 +77,6 @@ export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
       'fi',
     ].join('\n'),
   }),
-  startsPods: true,
   predict: ({ node }, view) =>
     withCluster(view, ({ nodes }) => ({
       nodes: recordWith(nodes, node, nodes[node] ?? predictedNode(node, { isControlPlane: false })),
@@ -100,6 +101,7 @@ export const controlPlaneMarkedKind: Kind<ControlPlaneMarkedAction> = {
         clusterKey(`${node} is marked as a control plane`, ({ nodes }) => nodes[node]?.isControlPlane ?? false, String),
       ),
     ),
+  writes: ({ node }) => [nodePatch(node, { metadata: { labels: { [CONTROL_PLANE]: '', [NO_BALANCER]: '' } } })],
   script: ({ node }) => ({ shell: markCommands(node) }),
   predict: ({ node }, view) =>
     withNode(view, node, (now) => {

@@ -15,8 +15,10 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { count } from '../../util/count.ts';
-import { doneIf, type Kind } from '../kind.ts';
+import { doneIf, type Kind, type WriteContext } from '../kind.ts';
 import { withNode } from '../predict.ts';
+import { applyOf, coreRef, deletionOf, nodePatch, type ApiWrite } from '../../facts/writes/api-write.ts';
+import type { ApiObject } from '../../model/api-object.ts';
 
 export interface NodeTaint {
   readonly key: string;
@@ -135,6 +137,9 @@ export const nodeSettingsKind: Kind<NodeSettingsAction> = {
       ),
     );
   },
+  writes: writesOf,
+  // The node may then take the pod of a webhook.
+  cures: () => ['no-answer'],
   script: (action) => ({ shell: commands(action).join('\n') }),
   predict: (action, view) =>
     withNode(view, action.node, (now) => {
@@ -173,27 +178,48 @@ function commands(action: NodeSettingsAction): readonly string[] {
   ];
 }
 
+function writesOf(action: NodeSettingsAction, { nodes }: WriteContext): readonly ApiWrite[] {
+  const { node, labels, taints, dropLabels, dropTaints } = action;
+  const replaced = new Set([...taints.map(taintId), ...dropTaints]);
+  const kept = (nodes[node]?.taints ?? []).filter((taint) => !replaced.has(taintId(taint)));
+  const metadata = { labels: { ...labels, ...Object.fromEntries(dropLabels.map((key) => [key, null])) } };
+  const record = recordObject(action);
+  return [
+    nodePatch(node, { metadata, spec: { taints: [...kept, ...taints] } }),
+    record === undefined
+      ? deletionOf(coreRef('ConfigMap', `${RECORD_NAMESPACE}/${recordName(node)}`))
+      : applyOf(record),
+  ];
+}
+
 const UID_MARK = 'UID-OF-THE-NODE';
 
 /** The record is owned by the Node object and is deleted with it. */
-function recordCommands(action: NodeSettingsAction): readonly string[] {
+function recordObject(action: NodeSettingsAction): ApiObject | undefined {
   const { node } = action;
-  const [name, record] = [recordName(node), recordOfAction(action)];
-  // Nothing depends on its end, so a finalizer must not hold the step.
-  if (record === undefined)
-    return [kubectl('-n', RECORD_NAMESPACE, 'delete', 'configmap', name, '--ignore-not-found', '--wait=false')];
+  const record = recordOfAction(action);
+  if (record === undefined) return undefined;
   const metadata = {
-    ...{
-      name,
-      namespace: RECORD_NAMESPACE,
-      labels: { 'app.kubernetes.io/managed-by': 'kubewright', [RECORD_LABEL.key]: RECORD_LABEL.value },
-    },
+    name: recordName(node),
+    namespace: RECORD_NAMESPACE,
+    labels: { 'app.kubernetes.io/managed-by': 'kubewright', [RECORD_LABEL.key]: RECORD_LABEL.value },
     ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: node, uid: UID_MARK }],
   };
   const data = { labels: record.labels.join(','), taints: record.taints.join(',') };
+  return { apiVersion: 'v1', kind: 'ConfigMap', metadata, data };
+}
+
+function recordCommands(action: NodeSettingsAction): readonly string[] {
+  const { node } = action;
+  const record = recordObject(action);
+  // Nothing depends on its end, so a finalizer must not hold the step.
+  if (record === undefined)
+    return [
+      kubectl('-n', RECORD_NAMESPACE, 'delete', 'configmap', recordName(node), '--ignore-not-found', '--wait=false'),
+    ];
   return [
     `uid=$(${kubectl('get', 'node', node, '-o', 'jsonpath={.metadata.uid}')})`,
-    `${command('printf', '%s', JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data }))} | ` +
+    `${command('printf', '%s', JSON.stringify(record))} | ` +
       `sed "s/${UID_MARK}/$uid/" | ` +
       kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
   ];

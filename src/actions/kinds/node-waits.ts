@@ -9,6 +9,8 @@ import { doneIf, doneUnless, type Kind, type MeansKind } from '../kind.ts';
 import { withNode } from '../predict.ts';
 import { markShell, readMarkShell } from './node-drained.ts';
 import { nodeWorksShell, podsOn } from './node-works-shell.ts';
+import { nodePatch } from '../../facts/writes/api-write.ts';
+import { ADMITTED } from './admitted-shell.ts';
 
 /** The cloud controller has initialised the Node. Until then, it is Ready, but takes no ordinary pods. */
 export interface NodeInitializedAction {
@@ -102,13 +104,18 @@ export const nodeReturnedKind: Kind<NodeReturnedAction> = {
         ),
       ),
     ),
+  writes: ({ node }) => [
+    nodePatch(node, { metadata: { annotations: { [DRAINED_ANNOTATION]: null } }, spec: { unschedulable: null } }),
+  ],
+  cures: ({ node }, { nodes }) => (nodes[node]?.isCordoned === true ? ['no-answer'] : []),
   script: ({ node }) => ({
     shell: [
+      ADMITTED,
       `mark=$(${readMarkShell(node)})`,
-      `[ "$mark" = cordoned-before ] || ${kubectl('uncordon', node)}`,
+      `[ "$mark" = cordoned-before ] || admitted ${kubectl('uncordon', node)}`,
       `taints=$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.taints[*].key}')})`,
       `case " $taints " in *" ${OUT_OF_SERVICE} "*) ${kubectl('taint', 'node', node, `${OUT_OF_SERVICE}-`)} ;; esac`,
-      markShell(node, ''),
+      `admitted ${markShell(node, '')}`,
     ].join('\n'),
   }),
   predict: ({ node }, view) =>

@@ -69,6 +69,7 @@ export const objectRepairedKind: MeansKind<ObjectRepairedAction> = {
     command: `${repairCommand(action)} object.json`,
     file: { mode: '0600', owner: 'root:root', ...shownOf(action) },
   }),
+  untriedWrites: 'only repairs have the action',
   script: (action) => ({
     shell: `${action.how === 'create' ? '' : keepShell(action)}
 ${repairCommand(action)} ${inputWords([action.content])}`,
@@ -113,7 +114,7 @@ export const podsReplacedKind: MeansKind<PodsReplacedAction> = {
       ...(woken.length === 0 ? [] : ['pods of add-ons that are not ready']),
     ].join(', '),
   }),
-  startsPods: true,
+  untriedWrites: 'only repairs have the action',
   script: ({ restarted, woken, node }) => ({
     shell: [
       ':',
@@ -159,5 +160,6 @@ export const adminBindingKind: MeansKind<AdminBindingAction> = {
     command: 'kubectl replace --force -f binding.json',
     file: { path: 'binding.json', mode: '0600', owner: 'root:root', content: [binding] },
   }),
+  untriedWrites: 'only repairs have the action',
   script: (action) => ({ shell: emergencyShell(action), inputs: [action.binding] }),
 };

@@ -7,6 +7,8 @@ import { doneUnless, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { resourceOf } from './wait.ts';
 import { deleting } from '../deleting.ts';
+import { applyOf, objectsIn, type ApiWrite, deletionOf, workloadRef } from '../../facts/writes/api-write.ts';
+import { isWorkload } from '../../model/api-object.ts';
 
 /** Annotation with the digest of what was applied. kubewright recognises applied objects by it. */
 export const APPLIED_ANNOTATION = 'kubewright.dev/applied';
@@ -87,13 +89,19 @@ export const objectsKind: Kind<ObjectsAction> = {
       ? 'done'
       : 'absent';
   },
+  writes: ({ objects }, { texts }) => {
+    const applied = objectsIn(texts[objects.text]).map(applyOf);
+    const workloads = applied.filter(({ object }) => isWorkload(object));
+    return [...applied, ...workloads.map((write): ApiWrite => ({ ...write, verb: 'start' }))];
+  },
+  // Webhooks need the network plugin.
+  cures: ({ digestHolder }) => (digestHolder.includes('/DaemonSet/') ? ['no-answer'] : []),
   script: ({ objects: content, digestHolder }) => ({
     shell:
       `${withItsReplicas(digestHolder)} ${inputWords([content])} | ` +
       kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
     inputs: [content],
   }),
-  startsPods: true,
   rewritesPodsOf: ({ digestHolder }) => [digestHolder],
   predict: ({ digestHolder, digest, changed = [] }, view) =>
     withCluster(view, ({ workloads, configMaps, objects: seen }) => {
@@ -144,6 +152,7 @@ export const objectsAbsentKind: Kind<ObjectsAbsentAction> = {
   rewritesPodsOf: ({ workload }) => [workload],
   progress: ({ workload }, reading) =>
     doneUnless(reading.read(clusterKey(`presence of ${workload}`, ({ workloads }) => workload in workloads, String))),
+  writes: ({ workload }) => [deletionOf(workloadRef(workload))],
   script: (action) => ({ shell: deleting(deletion(action)) }),
   predict: ({ workload }, view) =>
     withCluster(view, ({ workloads }) => {

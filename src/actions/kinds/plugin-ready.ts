@@ -86,5 +86,4 @@ export const pluginReadyKind: MeansKind<PluginReadyAction> = {
   advice: () => "correct the network plugin's settings, or read kubectl logs for its pods. Then run the command again",
   onlyWaits: true,
   script: (action) => ({ shell: readyShell(action) }),
-  startsPods: true,
 };

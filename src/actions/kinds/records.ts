@@ -9,6 +9,7 @@ import { canonicalJson } from '../../util/canonical-json.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import { doneIf, type Kind, type MeansKind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
+import { entriesPatch, entriesApply } from '../../facts/writes/api-write.ts';
 
 /** Records who applies these settings, and when. The host knows both, so the plan is the same for everybody. */
 export interface AuthorsRecordedAction {
@@ -24,6 +25,7 @@ const RECORDED_SECONDS = 30;
 export const authorsRecordedKind: MeansKind<AuthorsRecordedAction> = {
   words: () => `write your user name, your workstation's name and the time to ConfigMap ${OWN_CONFIG_MAP}`,
   details: () => ({}),
+  untriedWrites: 'the action goes on without them',
   script: ({ entries }) => {
     const patch = JSON.stringify({ data: Object.fromEntries(entries.map((entry) => [entry, '@AUTHOR@'])) });
     return {
@@ -55,6 +57,7 @@ export const entryRecordedKind: Kind<EntryRecordedAction> = {
       ),
       (found) => found === text,
     ),
+  writes: ({ entry, text }) => [entriesPatch(OWN_CONFIG_MAP, { [entry]: text === '' ? null : text })],
   script: ({ entry, text }) => ({
     shell: `${PATCH} -p ${quote(JSON.stringify({ data: { [entry]: text === '' ? null : text } }))}`,
   }),
@@ -89,6 +92,7 @@ export const departedNodesKind: Kind<DepartedNodesAction> = {
         ),
       ),
     ),
+  writes: ({ nodes }) => [entriesApply(FULL_NAME, nodes)],
   script: ({ nodes }) => {
     const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: nodes };
     return {

@@ -2,6 +2,7 @@ import { etcdctl, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
+import { coreRef, MANY, patchOf } from '../../facts/writes/api-write.ts';
 
 /**
  * A means: etcd holds no Secret that is encrypted with another key.
@@ -61,6 +62,7 @@ const PASS = `kw_pass() {
 export const secretsEncryptedKind: MeansKind<SecretsEncryptedAction> = {
   words: ({ key }) => `encrypt all other Secrets with ${key}`,
   details: () => ({ command: PATCH }),
+  writes: () => [patchOf(coreRef('Secret', MANY))],
   script: ({ key }) => ({
     shell: [
       READ_PAGE,

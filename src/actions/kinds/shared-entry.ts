@@ -4,8 +4,15 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { doneIf, DRIFTED_EXIT, inputWords, type Kind } from '../kind.ts';
-import { configMapEntryKey, restartDueShell, withEntry, type ConfigMapEntryAction } from './config-map-entry.ts';
+import {
+  configMapEntryKey,
+  restartDueShell,
+  withEntry,
+  type ConfigMapEntryAction,
+  restartDueWrites,
+} from './config-map-entry.ts';
 import { copyNameOf } from '../../model/config-map-copy.ts';
+import { entriesApply } from '../../facts/writes/api-write.ts';
 
 /**
  * One entry of a ConfigMap with a text that comes only from the cluster file. The control plane that writes it keeps
@@ -41,6 +48,11 @@ export const sharedEntryKind: Kind<SharedEntryAction> = {
   }),
   progress: ({ configMap, key, text }, reading) =>
     doneIf(reading.read(configMapEntryKey(configMap, key)), (value) => (value as string | undefined) === text),
+  writes: (action) => [
+    entriesApply(`${action.configMap.split('/')[0] ?? ''}/${keptAs(action)}`, { [action.key]: action.text }),
+    ...restartDueWrites(action),
+    entriesApply(action.configMap, { [action.key]: action.text }),
+  ],
   script: (action) => {
     const { configMap, key, content, was } = action;
     const [namespace = '', name = ''] = configMap.split('/');

@@ -7,6 +7,8 @@ import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
 import { doneIf, inputName, inputWords, type Kind, type MeansKind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
+import { refOf } from '../../model/api-object.ts';
+import { coreRef, deletionOf, MANY } from '../../facts/writes/api-write.ts';
 
 /** Description of every bootstrap token that kubewright makes. It identifies tokens of runs that died. */
 export const TOKEN_DESCRIPTION = 'kubewright';
@@ -40,12 +42,22 @@ export const tokenGenerateKind: MeansKind<TokenGenerateAction> = {
   provides: ({ slot }) => [{ slot, value: 'token' }],
 };
 
+/** The Secret of `kubeadm token create`, which draws the name and the token on the node. */
+const TRIED_TOKEN = {
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { namespace: 'kube-system', name: 'bootstrap-token-000000' },
+  type: 'bootstrap.kubernetes.io/token',
+  stringData: { description: TOKEN_DESCRIPTION, 'token-id': '000000' },
+};
+
 export const tokenCreateKind: MeansKind<TokenCreateAction> = {
   words: ({ minutes }) =>
     `make a bootstrap token for ${minutes % 60 === 0 ? count(minutes / 60, 'hour') : count(minutes, 'minute')}`,
   details: ({ minutes }) => ({
     command: command('kubeadm', 'token', 'create', '--ttl', `${minutes}m`, '--description', TOKEN_DESCRIPTION),
   }),
+  writes: () => [{ verb: 'create', object: refOf(TRIED_TOKEN), body: TRIED_TOKEN }],
   script: ({ slot, minutes }) => ({
     shell:
       'token=$(env -i PATH="$PATH" HOME=/root ' +
@@ -94,6 +106,9 @@ export const tokensRevokedKind: Kind<TokensRevokedAction> = {
       ),
       (value) => value.length === 0,
     ),
+  writes: () => [
+    { ...deletionOf(coreRef('Secret', MANY)), among: [`--field-selector=type=${TRIED_TOKEN.type}`], isRough: true },
+  ],
   script: () => ({ shell: REVOKE }),
   predict: (_action, view) =>
     withCluster(view, ({ bootstrapTokens }) => ({

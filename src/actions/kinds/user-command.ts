@@ -8,6 +8,8 @@ import { command } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { doneIf, type MeansKind, type Kind } from '../kind.ts';
 import { withNode } from '../predict.ts';
+import { nodeAnnotation } from '../../facts/writes/api-write.ts';
+import { ADMITTED } from './admitted-shell.ts';
 
 /** A command of `spec.rollout` for the turn of a node. */
 export interface UserCommandAction extends RolloutCommand {
@@ -90,7 +92,8 @@ export const commandsDueKind: Kind<CommandsDueAction> = {
     const due = doneIf(reading.read(commandsDueKey(node)), (value) => value === isDue);
     return due === 'done' && isDue ? doneIf(reading.read(partlyDueKey(node)), (value) => value === isPartly) : due;
   },
-  script: (action) => ({ shell: annotate(action) }),
+  writes: (action) => [nodeAnnotation(action.node, COMMANDS_DUE_ANNOTATION, valueOf(action) ?? null)],
+  script: (action) => ({ shell: `${ADMITTED}\nadmitted ${annotate(action)}` }),
   predict: (action, view) =>
     withNode(view, action.node, (now) => {
       const [{ [COMMANDS_DUE_ANNOTATION]: _mark, ...others }, value] = [now.annotations, valueOf(action)];

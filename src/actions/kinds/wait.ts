@@ -72,7 +72,6 @@ export const rolledOutKind: Kind<RolledOutAction> = {
         `${kubectl('-n', namespace, 'get', 'events', '--sort-by=.lastTimestamp')} | tail -n 15; exit 1; }`,
     };
   },
-  startsPods: true,
   predict: ({ workload }, view) =>
     withCluster(view, ({ workloads }) =>
       workloads[workload] === undefined

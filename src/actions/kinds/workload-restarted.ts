@@ -4,6 +4,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { doneIf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { resourceOf } from './wait.ts';
+import { newPodOf, patchOf, workloadRef, type ApiWrite } from '../../facts/writes/api-write.ts';
 
 /** Annotation of a workload with the digest for which its pods were last restarted. */
 const RESTARTED_ANNOTATION = 'kubewright.dev/restarted-for';
@@ -31,6 +32,11 @@ export function restartPatch(digest: string): string {
   return JSON.stringify({ metadata: noted, spec: { template: { metadata } } });
 }
 
+export const restartWrites = (workload: string, digest: string): readonly ApiWrite[] => [
+  patchOf(workloadRef(workload), JSON.parse(restartPatch(digest))),
+  newPodOf(workload),
+];
+
 function patchCommand(action: WorkloadRestartedAction): string {
   const [namespace, resource] = resourceOf(action.workload);
   return kubectl('-n', namespace, 'patch', resource, '--type=strategic', '-p', restartPatch(action.digest));
@@ -53,9 +59,8 @@ export const workloadRestartedKind: Kind<WorkloadRestartedAction> = {
       ),
       (value) => value === digest,
     ),
+  writes: ({ workload, digest }) => restartWrites(workload, digest),
   script: (action) => ({ shell: patchCommand(action) }),
-  startsPods: true,
-  needsPodsOf: ({ workload }) => [workload],
   predict: ({ workload, digest }, view) =>
     withCluster(view, ({ workloads }) => {
       const now = workloads[workload];

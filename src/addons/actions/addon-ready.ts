@@ -96,5 +96,4 @@ export const addonReadyKind: MeansKind<AddonReadyAction> = {
   advice: ({ addon }) => addonAdvice(addon),
   onlyWaits: true,
   script: (action) => ({ shell: readyShell(action) }),
-  startsPods: true,
 };

@@ -9,6 +9,7 @@ import { canonicalJson } from '../../util/canonical-json.ts';
 import type { Kind, MeansKind } from '../../actions/kind.ts';
 import { withCluster } from '../../actions/predict.ts';
 import { deleting } from '../../actions/deleting.ts';
+import { applyOf, deletionOf, objectsIn, type ApiWrite } from '../../facts/writes/api-write.ts';
 
 /**
  * Marks an add-on as unfinished, and lists every object that the step may make.
@@ -66,6 +67,12 @@ function namespaceShell(name: string, form: AddonBegunAction['namespace']): read
   ];
 }
 
+function namespaceWrite(name: string, form: 'plain' | 'privileged'): ApiWrite {
+  const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
+  if (form === 'plain') return { ...applyOf(body), verb: 'create' };
+  return applyOf({ ...body, metadata: { name, labels: { 'pod-security.kubernetes.io/enforce': form } } });
+}
+
 export const addonBegunKind: MeansKind<AddonBegunAction> = {
   words: ({ addon, about, namespace }) =>
     `record that ${addon} is changing` +
@@ -73,6 +80,12 @@ export const addonBegunKind: MeansKind<AddonBegunAction> = {
       ? ''
       : `, and ensure the ${namespace === 'plain' ? '' : 'privileged '}namespace ${about.namespace}`),
   details: () => ({}),
+  writes: ({ addon, about, pending, namespace }) => [
+    ...objectsIn(recordText(addon, about, { digest: '', pending: refLines(pending) })).map(applyOf),
+    ...(namespace === undefined || about.namespace === RECORD_NAMESPACE
+      ? []
+      : [namespaceWrite(about.namespace, namespace)]),
+  ],
   script: ({ addon, about, pending, namespace }) => ({
     shell: [
       `${command('printf', '%s', recordText(addon, about, { digest: '', pending: refLines(pending) }))} | ` +
@@ -120,6 +133,10 @@ export const addonRecordedKind: Kind<AddonRecordedAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value === (state === 'gone' ? undefined : digest) ? 'done' : 'absent';
   },
+  writes: ({ addon, state, about, digest }) =>
+    objectsIn(recordText(addon, about, { digest, pending: '' }))
+      .map(applyOf)
+      .map((applied) => (state === 'gone' ? deletionOf(applied.object) : applied)),
   script: (action) => ({ shell: recordedShell(action) }),
   predict: ({ addon, state, about, digest }, view) =>
     withCluster(view, ({ addonRecords = {} }) => {

@@ -8,6 +8,7 @@ import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { addonAdvice } from './addon-objects.ts';
 import { uninstallGuardShell, upgradeGuardShell, type Guarded } from './helm-guard-shell.ts';
+import { EVERY_CAUSE } from '../../facts/writes/api-write.ts';
 
 interface OfRelease extends Guarded {
   readonly deadlineSeconds: number;
@@ -99,6 +100,8 @@ export const helmReleaseKind: MeansKind<HelmReleaseAction> = {
   advice: ({ release }) => addonAdvice(release),
   // Hooks before, the objects and hooks after each have the limit.
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: 3 * deadlineSeconds }),
+  untriedWrites: 'the plan of add-ons tries them',
+  cures: () => EVERY_CAUSE,
   script: (action) => {
     const { release, namespace, chart, values, secretValues, takesOver, withoutIgnored, deadlineSeconds } = action;
     const flags = [
@@ -159,6 +162,8 @@ export const helmReleaseAbsentKind: MeansKind<HelmReleaseAbsentAction> = {
     `uninstall the release ${namespace}/${release}${hooks?.run === false ? ' without its hooks' : ''}`,
   details: (action) => ({ command: command(...uninstallWords(action)) }),
   lasts: ({ deadlineSeconds, crds }) => ({ mostSeconds: (crds.length === 0 ? 3 : 4) * deadlineSeconds }),
+  untriedWrites: 'the plan of add-ons tries them',
+  cures: () => EVERY_CAUSE,
   script: (action) => {
     const { release, namespace, crds, hooks, deadlineSeconds } = action;
     const timeout = timeFlag('--timeout', deadlineSeconds);

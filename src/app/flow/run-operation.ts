@@ -40,6 +40,7 @@ export async function runOperation<P extends RunnablePlan>(
   runner: Runner,
 ): Promise<OperationEnd<P>> {
   const { command, runsDuringAdoption = false } = operation;
+  const admitted = (planned: P): Promise<P> => ifAdmitted(planned, command, runner, requester.onProgress);
   const carryOut = async (planned: P, reached?: string, repair?: VerifiedOutcome): Promise<OperationEnd<P>> => {
     const hasSteps = planned.json.steps.length > 0;
     if (hasSteps && !runsDuringAdoption) refuseDuringAdoption(planned.snapshot);
@@ -66,9 +67,9 @@ export async function runOperation<P extends RunnablePlan>(
     const { planNext, planRest } = operation;
     if (planned.json.isRepair && planRest !== undefined) {
       requester.onProgress('the repair has ended. Planning the rest');
-      const rest = await planRest(planned, outcome, reached).catch(
-        stoppedAfter('a repair has run, and the rest stopped'),
-      );
+      const rest = await planRest(planned, outcome, reached)
+        .then(admitted)
+        .catch(stoppedAfter('a repair has run, and the rest stopped'));
       return carryOut(rest, reached, outcome);
     }
     const [version = '', next] = planned.json.stages ?? [];
@@ -76,9 +77,31 @@ export async function runOperation<P extends RunnablePlan>(
       return { kind: 'ran', planned, outcome };
     requester.onProgress(`the cluster has Kubernetes ${version} now. Planning the upgrade to ${next}`);
     const stopped = stoppedAfter(`the cluster has Kubernetes ${version}, and the upgrade stopped there`);
-    return carryOut(await planNext(version).catch(stopped), version);
+    return carryOut(await planNext(version).then(admitted).catch(stopped), version);
   };
-  return carryOut(await operation.plan());
+  return carryOut(await operation.plan().then(admitted));
+}
+
+/** Like repairs, they end an outage, and the webhooks may be down because of it. */
+const RESCUES = ['restore', 'recover'];
+
+/** Throws `refused` if the cluster would reject what the plan writes through its API. */
+async function ifAdmitted<P extends RunnablePlan>(
+  planned: P,
+  command: string,
+  { fleet, signal }: Runner,
+  onProgress: (line: string) => void,
+): Promise<P> {
+  const { json, plan, snapshot } = planned;
+  if (json.steps.length === 0 || json.isRepair === true || RESCUES.includes(command)) return planned;
+  if (snapshot.cluster.state !== 'known') return planned;
+  const { via, nodes } = snapshot.cluster.value;
+  const host = (planned.fleet ?? fleet).get(via);
+  if (host === undefined) return planned;
+  // It needs all kinds of actions, which the start of a command must not load.
+  const { refuseRejectedWrites } = await import('../refusals/refuse-rejected-writes.ts');
+  await refuseRejectedWrites({ plan, nodes, host, signal, onProgress });
+  return planned;
 }
 
 /** The message of an error says that nothing was changed. That is true only of the plan that could not be made. */

@@ -3,7 +3,6 @@ import { API_CLIENTS_SCRIPT, parseApiClients, type ApiClients } from '../../fact
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import type { Host } from '../../hosts/host.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { RotationObstacle } from '../../planners/encryption/rotation-obstacle.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
@@ -15,7 +14,6 @@ import { unseenLines } from '../look/unseen-fact.ts';
 import { runnableFor, type RunnablePlan } from './runnable-plan.ts';
 import { checkWellFormed, toJson } from './plan-json.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
-import { refuseRejectedPods } from '../refusals/refuse-rejected-pods.ts';
 import { judgeWorkloads } from '../workloads/judge-workloads.ts';
 import { refuseHeld } from '../refusals/refuse-held.ts';
 
@@ -24,10 +22,8 @@ const TIMEOUT_MS = 120_000;
 /** All nodes of a cluster whose API answers. */
 export interface WholeCluster {
   readonly snapshot: Snapshot;
-  /** The control plane that answered about the cluster. */
-  readonly asked: Host | undefined;
   readonly clients: ApiClients;
-  /** Runs a read-only script on that control plane. */
+  /** Runs a read-only script on the control plane that answered about the cluster. */
   readonly ask: (script: string) => Promise<string>;
 }
 
@@ -64,23 +60,19 @@ export async function lookAtWholeCluster(
   const asked = fleet.get(snapshot.cluster.value.via);
   const ask = async (script: string): Promise<string> =>
     asked === undefined ? '' : asked.read(script, { signal, timeoutMs: TIMEOUT_MS });
-  return { snapshot, asked, clients: parseApiClients(await ask(API_CLIENTS_SCRIPT)), ask };
+  return { snapshot, clients: parseApiClients(await ask(API_CLIENTS_SCRIPT)), ask };
 }
 
-/**
- * Returns the plan, ready to run. Throws `refused` if there is an obstacle,
- * or if the cluster rejects pods that the plan needs.
- */
+/** Returns the plan, ready to run. Throws `refused` if there is an obstacle. */
 export async function wholeClusterPlan(
   { cluster }: LoadedCluster,
-  { snapshot, asked }: WholeCluster,
+  { snapshot }: WholeCluster,
   drafted: DeployPlan,
   context: SettleContext,
 ): Promise<RunnablePlan> {
-  const { fleet, purpose, signal } = context;
+  const { fleet } = context;
   checkWellFormed(drafted);
   const { plan, workloads } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
-  if (asked !== undefined && purpose.kind !== 'preview') await refuseRejectedPods(plan, asked, signal);
   return {
     ...runnableFor(cluster, snapshot),
     // While the CAs are replaced, the files of control planes differ. All of them were checked.

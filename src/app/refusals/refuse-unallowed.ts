@@ -5,7 +5,6 @@ import { checkRemovalConsents } from '../consents/removal-consents.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { judgeWorkloads, type JudgedPlan } from '../workloads/judge-workloads.ts';
-import { refuseRejectedPods } from './refuse-rejected-pods.ts';
 import { judgeDependents, dependentConsents } from '../workloads/judge-dependents.ts';
 import type { DependentJson } from '../../contract/plan.ts';
 
@@ -16,15 +15,11 @@ export async function refuseUnallowed(
   snapshot: Snapshot,
   context: SettleContext,
 ): Promise<JudgedPlan & { readonly dependents: readonly DependentJson[] }> {
-  const { signal, purpose, fleet, onProgress } = context;
+  const { purpose, onProgress } = context;
   checkRemovalConsents(answer.removals, context);
   checkMemberConsents(answer.unstarted, context);
   for (const line of answer.risks) onProgress(line);
-  const asked = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
-  const [judged] = await Promise.all([
-    judgeWorkloads(answer.plan, { cluster, snapshot, removals: answer.removals }, context),
-    purpose.kind === 'run' && asked !== undefined ? refuseRejectedPods(answer.plan, asked, signal) : undefined,
-  ]);
+  const judged = await judgeWorkloads(answer.plan, { cluster, snapshot, removals: answer.removals }, context);
   const dependents = await judgeDependents({ cluster, snapshot, removals: answer.removals }, context);
   return {
     ...judged,

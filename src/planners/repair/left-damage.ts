@@ -8,6 +8,7 @@ import type { ObjectDamage } from '../../rules/damage/wanted.ts';
 import type { RefusedStep } from '../board/draft-board.ts';
 import type { WithheldObjects } from '../board/node-account.ts';
 import type { DeployStep } from '../board/step-types.ts';
+import { workloadName } from '../../facts/writes/api-write.ts';
 
 /** The damage that the repairs have left for the usual plan. */
 export interface LeftDamage {
@@ -83,7 +84,10 @@ function writes(action: Action, damage: ObjectDamage): boolean {
   const map = `${ref.namespace}/${ref.name}`;
   if (ref.kind === 'ConfigMap' && 'configMap' in action && action.configMap === map) return true;
   if (action.kind === 'kubeadm-addon') return workload.endsWith(`/${action.addon}`);
-  const touched = [...kindOf(action).rewritesPodsOf(), ...kindOf(action).needsPodsOf()];
+  const started = kindOf(action)
+    .writes({ texts: {}, nodes: {} })
+    .filter(({ verb }) => verb === 'start');
+  const touched = [...kindOf(action).rewritesPodsOf(), ...started.map(({ object }) => workloadName(object))];
   return touched.includes(workload) || touched.includes(`${ref.namespace}/${ref.kind}/${ref.name}`);
 }
 

@@ -19,6 +19,7 @@ import { kubectl } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { LEDGER } from '../../../shell/remote-paths.ts';
 import { configMapWords, printEntry } from './config-map-shell.ts';
+import { coreRef, deletionOf, entriesApply } from '../../../facts/writes/api-write.ts';
 
 /**
  * The state of an adoption, in kubewright's ConfigMap. `begun` creates it, with copies of the shared settings.
@@ -87,6 +88,11 @@ export const adoptionStateKind: Kind<AdoptionStateAction> = {
     if (fact.state !== 'known') return 'unknown';
     return (state === 'begun' ? fact.value !== 'none' : fact.value === state) ? 'done' : 'absent';
   },
+  writes: ({ state }) => [
+    state === 'none'
+      ? deletionOf(coreRef('ConfigMap', OWN_CONFIG_MAP))
+      : entriesApply(OWN_CONFIG_MAP, { [STATE_ENTRY]: state }),
+  ],
   script: (action) => {
     if (action.state === 'begun') return { shell: BEGIN };
     return { shell: action.state === 'none' ? deleting(commandOf(action)) : commandOf(action) };

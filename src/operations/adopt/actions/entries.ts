@@ -4,12 +4,14 @@ import {
   restartDueShell,
   withEntry,
   type ConfigMapEntryAction,
+  restartDueWrites,
 } from '../../../actions/kinds/config-map-entry.ts';
 import { keptKey, OWN_CONFIG_MAP, type EntryName } from '../../../facts/adoption/adoption-state.ts';
 import { clusterKey } from '../../../facts/keys.ts';
 import type { ClusterScoped } from '../../../model/scope.ts';
 import { quote } from '../../../shell/quote.ts';
 import { patchEntry, printEntry } from './config-map-shell.ts';
+import { entriesPatch } from '../../../facts/writes/api-write.ts';
 
 /** The server of a kubeconfig in a ConfigMap. The rest of the text stays, and does not pass through the plan. */
 export interface EntryServerAction extends EntryName, Pick<ConfigMapEntryAction, 'restartDue'> {
@@ -29,6 +31,7 @@ export const entryServerKind: Kind<EntryServerAction> = {
     const text: string = fact.value ?? '';
     return withServer(text, to) === text ? 'done' : 'absent';
   },
+  writes: (action) => [...restartDueWrites(action), entriesPatch(action.configMap)],
   script: (action) => ({
     shell: [
       `${printEntry(action)} > "$KW_IN/now"`,
@@ -67,6 +70,7 @@ export const entryRestoredKind: Kind<EntryRestoredAction> = {
     );
     return doneIf(reading.read(isRestored));
   },
+  writes: (action) => [...restartDueWrites(action), entriesPatch(action.configMap)],
   script: (action) => ({
     shell: [
       `${printEntry({ configMap: OWN_CONFIG_MAP, key: keptKey(action) })} > "$KW_IN/entry"`,

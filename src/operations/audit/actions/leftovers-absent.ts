@@ -4,6 +4,7 @@ import { withCluster } from '../../../actions/predict.ts';
 import { clusterKey } from '../../../facts/keys.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
 import { deleting } from '../../../actions/deleting.ts';
+import { coreRef, deletionOf, newPodOf, patchOf, workloadRef } from '../../../facts/writes/api-write.ts';
 
 /** No bootstrap tokens with these IDs, no matter who made them. */
 export interface TokensAbsentAction {
@@ -29,6 +30,7 @@ export const tokensAbsentKind: Kind<TokensAbsentAction> = {
       ),
       (value) => value === 0,
     ),
+  writes: ({ ids }) => ids.map((id) => deletionOf(coreRef('Secret', `kube-system/bootstrap-token-${id}`))),
   script: (action) => ({ shell: deleting(tokenRemoval(action)) }),
   predict: ({ ids }, view) =>
     withCluster(view, ({ bootstrapTokens }) => ({
@@ -66,8 +68,8 @@ export const workloadVariablesAbsentKind: Kind<WorkloadVariablesAbsentAction> = 
       ),
       (value) => value.length === 0,
     ),
+  writes: ({ workload }) => [patchOf(workloadRef(workload)), newPodOf(workload)],
   script: (action) => ({ shell: variableRemoval(action) }),
-  startsPods: true,
   predict: ({ workload, variables }, view) =>
     withCluster(view, ({ workloads }) => {
       const now = workloads[workload];

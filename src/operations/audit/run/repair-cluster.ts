@@ -4,7 +4,6 @@ import { sayWhatIsLeft } from '../../../app/journal/run-journal.ts';
 import { observeStarted } from '../../../app/look/observe-started.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
-import { refuseRejectedPods } from '../../../app/refusals/refuse-rejected-pods.ts';
 import type { ReportJson } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { KUBEADM } from '../../../facts/shared-names.ts';
@@ -67,8 +66,6 @@ export async function planClusterRepair(request: RepairRequest): Promise<Planned
       },
     );
   checkWellFormed(plan);
-  const asked = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
-  if (asked !== undefined) await refuseRejectedPods(plan, asked, signal);
   return {
     report: reportOf(chosen, audited),
     ...{ journalName, plan, json: toJson(cluster, plan), refused, snapshot, controlPlanes, fleet },

@@ -4,7 +4,7 @@ import { timeFlag } from '../../../shell/time-limit.ts';
 import { count } from '../../../util/count.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
 import { resourceOf } from '../../../actions/kinds/wait.ts';
-import { restartPatch } from '../../../actions/kinds/workload-restarted.ts';
+import { restartPatch, restartWrites } from '../../../actions/kinds/workload-restarted.ts';
 
 /** The pods of these workloads started after the cluster had published a new CA or had signed new tokens. */
 export interface ApiClientsRestartedAction {
@@ -62,8 +62,7 @@ export const apiClientsRestartedKind: MeansKind<ApiClientsRestartedAction> = {
     `restart the pods of ${count(workloads.length, 'workload')} that may use the API: ${workloads.join(', ')}`,
   details: ({ workloads }) => ({ restarts: `the pods of ${workloads.join(', ')}, one after another in each workload` }),
   lasts: ({ workloads }) => ({ mostSeconds: workloads.length * ROLLED_OUT_SECONDS }),
-  startsPods: true,
-  needsPodsOf: ({ workloads }) => workloads,
+  writes: ({ workloads, digest }) => workloads.flatMap((workload) => restartWrites(workload, digest)),
   script: ({ workloads, digest }) => ({
     shell: [
       RESTART_ONE,

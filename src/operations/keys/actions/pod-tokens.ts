@@ -8,6 +8,7 @@ import { timeFlag } from '../../../shell/time-limit.ts';
 import { count } from '../../../util/count.ts';
 import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
 import { shellFile } from '../../../shell/shell-file.ts';
+import { coreRef, MANY, patchOf } from '../../../facts/writes/api-write.ts';
 
 /**
  * The pods of a node have new tokens in their files.
@@ -116,5 +117,11 @@ export const secretTokensKind: MeansKind<SecretTokensAction> = {
   words: () => 'replace the tokens in Secrets',
   details: () => ({ command: 'kubectl patch secret' }),
   lasts: () => ({ mostSeconds: WRITTEN_SECONDS }),
+  writes: () => [
+    {
+      ...patchOf(coreRef('Secret', MANY), { data: { token: null } }),
+      among: ['--field-selector=type=kubernetes.io/service-account-token'],
+    },
+  ],
   script: ({ oldKeys }) => ({ shell: [TOKEN_KEY_SHELL, isOld(oldKeys), RENEW_SECRETS].join('\n') }),
 };

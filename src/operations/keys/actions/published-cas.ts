@@ -2,6 +2,7 @@ import type { MeansKind } from '../../../actions/kind.ts';
 import { CLUSTER_CA, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
 import { KUBELET_DATA_SHELL } from '../../../shell/remote-paths.ts';
+import { entriesPatch, MANY } from '../../../facts/writes/api-write.ts';
 
 /**
  * The objects of the cluster from which nodes, pods and other API servers read the CAs contain those
@@ -66,6 +67,12 @@ export const publishedCasKind: MeansKind<PublishedCasAction> = {
   words: ({ isLast }) => `publish ${isLast ? 'only the new CAs' : 'the old and the new CA'} in the cluster`,
   details: () => ({ command: 'kubectl patch -n kube-public configmap cluster-info' }),
   lasts: () => ({ mostSeconds: PUBLISHED_SECONDS }),
+  writes: () => [
+    entriesPatch(CLUSTER_INFO.join('/')),
+    entriesPatch('kube-system/extension-apiserver-authentication'),
+    // The controller manager writes these.
+    { ...entriesPatch(MANY), among: ['--field-selector=metadata.name=kube-root-ca.crt'], isRough: true },
+  ],
   script: ({ isLast }) => ({
     shell: [
       PUBLISH,

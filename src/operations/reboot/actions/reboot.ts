@@ -9,6 +9,8 @@ import { kubectl } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { nameRanges } from '../../../util/name-ranges.ts';
 import { OWN_WORDS } from '../../../util/own-words.ts';
+import { nodeAnnotation, nodePatch } from '../../../facts/writes/api-write.ts';
+import { ADMITTED } from '../../../actions/kinds/admitted-shell.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
@@ -113,13 +115,15 @@ export const rebootsNotedKind: MeansKind<RebootsNotedAction> = {
     nameRanges(nodes.map(({ node }) => node)),
   details: () => ({}),
   lasts: ({ nodes }) => ({ mostSeconds: nodes.length }),
+  writes: ({ nodes }) => nodes.map(({ node, bootId }) => nodeAnnotation(node, REBOOT_ANNOTATION, bootId ?? null)),
   script: ({ nodes }) => ({
     shell: [
+      ADMITTED,
       'now=$(date +%s)',
       ...nodes.map(({ node, bootId }) => {
         const change =
           bootId === undefined ? `${REBOOT_ANNOTATION}-` : `${quote(`${REBOOT_ANNOTATION}=${bootId} `)}"$now"`;
-        return `${kubectl('annotate', 'node', node, '--overwrite')} ${change} > /dev/null`;
+        return `admitted ${kubectl('annotate', 'node', node, '--overwrite')} ${change}`;
       }),
     ].join('\n'),
   }),
@@ -155,6 +159,8 @@ export const nodeCordonKind: Kind<NodeCordonAction> = {
       ),
       (value) => value === !isCordoned,
     ),
+  writes: ({ node, isCordoned }) => [nodePatch(node, { spec: { unschedulable: isCordoned } })],
+  cures: ({ isCordoned }) => (isCordoned ? [] : ['no-answer']),
   script: (action) => ({ shell: commandOf(action) }),
   predict: ({ node, isCordoned }, view) =>
     withNode(view, node, ({ isCordoned: _earlier, ...open }) => ({ ...open, ...(isCordoned && { isCordoned }) })),

@@ -8,7 +8,6 @@ import { observeStarted } from '../../../app/look/observe-started.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { refuseDisputed } from '../../../app/refusals/refuse-disputed.ts';
-import { refuseRejectedPods } from '../../../app/refusals/refuse-rejected-pods.ts';
 import { judgeWorkloads } from '../../../app/workloads/judge-workloads.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { DRAINED_ANNOTATION, type NodeFact } from '../../../facts/cluster-facts.ts';
@@ -188,14 +187,12 @@ async function runnable(
   drafted: DeployPlan,
   context: SettleContext,
 ): Promise<RunnablePlan> {
-  const { fleet, purpose, signal, onProgress } = context;
+  const { fleet, purpose, onProgress } = context;
   checkWellFormed(drafted);
   const { plan, workloads, consents } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
   const missing =
     purpose.kind === 'preview' ? workloadConsents(unallowedOf(workloads ?? [], purpose.allowed ?? [])) : consents;
   if (missing.length > 0) onProgress(`a run needs ${allowFlags(...missing)}`);
-  const asked = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
-  if (asked !== undefined && purpose.kind !== 'preview') await refuseRejectedPods(plan, asked, signal);
   const json = {
     ...toJson(cluster.wide.name, plan),
     ...(workloads !== undefined && { workloads }),

@@ -1,0 +1,128 @@
+// test/artifacts/webhooks.test.ts has the cases with a real API server.
+import { describe, expect, it } from 'vitest';
+import type { Action } from '../../actions/action.ts';
+import { predictedNode } from '../../actions/predict.ts';
+import type { AppError } from '../../errors/app-error.ts';
+import { REQUESTS_MARK } from '../../facts/writes/requests-script.ts';
+import { toHostId } from '../../plan/plan.ts';
+import { goal, type DeployStep } from '../../planners/board/step-types.ts';
+import { encodeAnswers, type Admission } from '../../sim/encode-answers.ts';
+import { readingHost } from '../testing/reading-host.ts';
+import { refuseRejectedWrites } from './refuse-rejected-writes.ts';
+
+const stepOf = (action: Action): DeployStep => ({
+  ...{ id: 'cluster/any', title: '', why: '', on: { hostId: toHostId('cp-1') }, needs: [], provides: [], gates: [] },
+  actions: [goal(action)],
+});
+const worker = (name: string) => ({ ...predictedNode(name, { isControlPlane: false }), isReady: true });
+const nodes = {
+  'w-1': worker('w-1'),
+  'w-2': { ...worker('w-2'), isCordoned: true as const },
+  'w-3': { ...worker('w-3'), isReady: false },
+};
+
+async function attempt(actions: readonly Action[], answer: (script: string) => string) {
+  const [scripts, said]: [string[], string[]] = [[], []];
+  const error = await refuseRejectedWrites({
+    plan: { steps: actions.map(stepOf), texts: {} },
+    nodes,
+    host: readingHost('cp-1', (script) => (scripts.push(script), answer(script))),
+    signal: new AbortController().signal,
+    onProgress: (line) => said.push(line),
+  }).then(
+    () => undefined,
+    (thrown: unknown) => thrown as AppError,
+  );
+  return { error, scripts, said };
+}
+
+const judging = (admission: Admission) => (script: string) =>
+  script.startsWith(REQUESTS_MARK) ? encodeAnswers(script, admission) : '';
+const record: Action = { kind: 'entry-recorded', entry: 'a', text: 'b' };
+const DOWN = 'Internal error occurred: failed calling webhook "maps.example.com": service "gone" not found';
+const DENIED = 'admission webhook "maps.example.com" denied the request: exceeded quota: own';
+const forMaps = (message: string) => judging((request) => (request.includes('/configmaps/') ? message : undefined));
+
+it.each([
+  [DOWN, 'repair the service of the webhook maps.example.com'],
+  [DENIED, 'exempt the namespace kube-system from the webhook maps.example.com'],
+  ["ValidatingAdmissionPolicy 'p' with binding 'b' denied request", 'edit validatingadmissionpolicybinding b'],
+  ['pods "c" is forbidden: maximum cpu usage per Container is 50m, but limit is 1', 'edit limitranges'],
+  ['pods "c" is forbidden: exceeded quota: small, requested: cpu=100m', 'kube-system edit resourcequota small'],
+  ['pods "c" is forbidden: failed quota: small: must specify limits.cpu', 'kube-system edit resourcequota small'],
+  ['pods "c" is forbidden: violates PodSecurity "baseline:latest"', 'label namespace kube-system'],
+  ['pods "c" is forbidden: no PriorityClass with name high was found', 'create the PriorityClass high'],
+])('refuses for %j', async (message, hint) => {
+  const { error } = await attempt([record], forMaps(message));
+  expect(error).toMatchObject({ code: 'refused', details: [`update ConfigMap kube-system/kubewright: ${message}`] });
+  expect(error?.hint).toContain(hint);
+});
+
+it.each([
+  'admission webhook "x" does not support dry run',
+  'configmaps "kubewright" is forbidden: User "admin" cannot patch resource "configmaps"',
+  'etcdserver: request timed out',
+])('only reports %j', async (message) => {
+  const { error, said } = await attempt([record], forMaps(message));
+  expect([error, said]).toEqual([undefined, [expect.stringMatching(/^notice: kubewright could not check .*1 change/)]]);
+});
+
+it.each([
+  ['an unreadable answer', () => 'sh: curl: not found'],
+  ['a lost connection', () => JSON.parse('') as string],
+])('only reports %s', async (_what, answer) => {
+  const { error, said } = await attempt([record], answer);
+  expect([error, said]).toEqual([undefined, [expect.stringContaining('could not check')]]);
+});
+
+it('quotes a rejection in one short line, without secrets', async () => {
+  const { error } = await attempt(
+    [record],
+    forMaps(`${DENIED}\nAuthorization: Bearer abcdefghijklmnop1234 ${'x '.repeat(900)}`),
+  );
+  expect(error?.details).toEqual([expect.stringMatching(/^[^\n]{1,700}$/)]);
+  expect(error?.details[0]).not.toContain('abcdefghijklmnop1234');
+});
+
+it('asks nothing for a plan that writes nothing', async () =>
+  expect((await attempt([{ kind: 'swap-off' }], forMaps(DOWN))).scripts).toEqual([]));
+
+it('sends as many requests for 1000 nodes as for 5', async () => {
+  const cordons = Array.from({ length: 1000 }, (_, n): Action => ({
+    kind: 'node-cordon',
+    node: `w-${n}`,
+    isCordoned: true,
+  }));
+  let requests = 0;
+  await attempt(
+    cordons,
+    judging(() => void (requests += 1)),
+  );
+  expect(requests).toBe(5);
+});
+
+describe('an earlier step', () => {
+  const uncordon = (node: string): Action => ({ kind: 'node-returned', node });
+  const join: Action = { kind: 'kubeadm-join', node: 'w-4', role: 'worker', config: [] };
+
+  it.each<readonly [string, readonly Action[], string, boolean]>([
+    ['gives the webhook its node back', [uncordon('w-2'), record], DOWN, false],
+    ['adds a node', [join, record], DOWN, false],
+    ['is in fact later', [record, uncordon('w-2'), record], DOWN, true],
+    ['uncordons a node that takes pods now', [uncordon('w-1'), record], DOWN, true],
+    ['cannot change a policy', [uncordon('w-2'), record], DENIED, true],
+  ])('that %s', async (_what, actions, message, isRefused) => {
+    const { error, said } = await attempt(actions, forMaps(message));
+    expect(error !== undefined).toBe(isRefused);
+    expect(said).toEqual(isRefused ? [] : [expect.stringContaining('an earlier step may fix that')]);
+  });
+});
+
+it.each<readonly [Action, boolean]>([
+  [{ kind: 'node-out-of-service', node: 'w-1' }, false],
+  [{ kind: 'node-absent', node: 'w-3' }, false],
+  [{ kind: 'member-absent', node: 'cp-9', peerURL: '' }, false],
+  [{ kind: 'node-absent', node: 'w-1' }, true],
+])('never refuses the removal of a dead node: %j', async (action, isRefused) =>
+  expect((await attempt([record, action], forMaps(DOWN))).error !== undefined).toBe(isRefused),
+);

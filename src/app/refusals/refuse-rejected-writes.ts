@@ -1,0 +1,196 @@
+import type { Action } from '../../actions/action.ts';
+import type { WriteContext } from '../../actions/kind.ts';
+import { kindOf } from '../../actions/kinds.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { plainLine } from '../../facts/diagnosis/plain-line.ts';
+import { MANY, workloadName, writeWords, type ApiWrite, type RejectionCause } from '../../facts/writes/api-write.ts';
+import { nextPodOf, podCounts } from '../../facts/writes/next-pod.ts';
+import { rejectionIn, type Rejection } from '../../facts/writes/rejection.ts';
+import {
+  dryRunRequest,
+  parseAnswers,
+  readRequest,
+  requestsScript,
+  type ApiAnswer,
+  type ApiRequest,
+} from '../../facts/writes/requests-script.ts';
+import { parseSamples, samplesScript } from '../../facts/writes/samples-script.ts';
+import type { Host } from '../../hosts/host.ts';
+import { below, identityOf, textOf } from '../../model/api-object.ts';
+import type { DeployPlan } from '../../planners/board/step-types.ts';
+import { count } from '../../util/count.ts';
+import { builtInWorkloads, writesIn } from '../workloads/planned-writes.ts';
+
+const TIMEOUT_MS = 90_000;
+/** Writes that differ only in the name of their object. So the work does not grow with the number of nodes. */
+const MOST_ALIKE = 5;
+const SHOWN = 10;
+
+export interface WriteQuestion {
+  readonly plan: Pick<DeployPlan, 'steps' | 'texts'>;
+  readonly nodes: WriteContext['nodes'];
+  /** A control plane. */
+  readonly host: Host;
+  readonly signal: AbortSignal;
+  readonly onProgress: (line: string) => void;
+}
+
+interface Trial {
+  readonly write: ApiWrite;
+  /** Earlier actions of the plan may end rejections with these causes. */
+  readonly cured: ReadonlySet<RejectionCause>;
+}
+
+interface Failure extends Trial {
+  readonly message: string;
+  /** Undefined if the answer says nothing about the write. */
+  readonly rejection?: Rejection | undefined;
+}
+
+type Ask = (script: string) => Promise<string>;
+
+/**
+ * Tries the writes of a plan with server-side dry runs, which change nothing. Throws `refused` if admission rejects
+ * one of them. If the question fails in another way, it only reports that.
+ */
+export async function refuseRejectedWrites({ plan, nodes, host, signal, onProgress }: WriteQuestion): Promise<void> {
+  const actions = plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
+  if (actions.some((action) => removesDeadNode(action, nodes))) return;
+  const ask: Ask = (script) => host.read(script, { signal, timeoutMs: TIMEOUT_MS });
+  const failures = await tryWrites(actions, { texts: plan.texts, nodes }, ask).catch((cause: unknown) => {
+    if (signal.aborted || !(cause instanceof Error)) throw cause;
+    onProgress(`notice: kubewright could not check whether the cluster admits this plan: ${plainLine(cause.message)}`);
+    return [];
+  });
+  const untried = failures.filter(({ rejection }) => rejection === undefined);
+  const rejected = failures.flatMap(({ rejection, ...rest }) => (rejection ? [{ ...rest, ...rejection }] : []));
+  const lasting = rejected.filter(({ cause, cured }) => !cured.has(cause));
+  if (lasting.length > 0) {
+    const lines = [...new Set(lasting.map(lineOf))];
+    const remedies = [...new Set(lasting.slice(0, SHOWN).map(({ remedy }) => remedy))];
+    throw new AppError('refused', 'the cluster rejects changes that this plan needs; nothing was changed', {
+      details: [...lines.slice(0, SHOWN), ...(lines.length > SHOWN ? [`and ${lines.length - SHOWN} more`] : [])],
+      hint: `${remedies.join(', and ')}. Then run the command again`,
+    });
+  }
+  if (rejected[0] !== undefined)
+    onProgress(`notice: the cluster rejects a change now, but an earlier step may fix that: ${lineOf(rejected[0])}`);
+  if (untried[0] !== undefined)
+    onProgress(
+      `notice: kubewright could not check whether the cluster admits ${count(untried.length, 'change')}: ${lineOf(untried[0])}`,
+    );
+}
+
+const lineOf = ({ write, message }: Failure): string => plainLine(`${writeWords(write)}: ${message}`);
+
+/** The only pod of a webhook may have been on that node. Then it is the removal that brings the webhook back. */
+const removesDeadNode = (action: Action, nodes: WriteContext['nodes']): boolean =>
+  action.kind === 'node-out-of-service' ||
+  ((action.kind === 'node-absent' || action.kind === 'member-absent') && nodes[action.node]?.isReady !== true);
+
+async function tryWrites(actions: readonly Action[], context: WriteContext, ask: Ask): Promise<readonly Failure[]> {
+  const failures: Failure[] = [];
+  const sampled = await withSamples(trialsOf(actions, context), ask, failures);
+  const rewritten = actions.flatMap((action) => kindOf(action).rewritesPodsOf());
+  const needed = sampled.filter(({ write }) => !hasOldTemplate(write, rewritten));
+  const trials = await withPods([...new Map(needed.toReversed().map(keyed)).values()].toReversed(), ask, failures);
+  const requests = trials.map(({ write }) => dryRunRequest(write));
+  const answers = await send(requests, ask);
+  return [...failures, ...trials.flatMap((trial, index) => failureOf(trial, answers.get(index)))];
+}
+
+const keyed = (trial: Trial): readonly [string, Trial] => [JSON.stringify(trial.write), trial];
+
+/** In the order of the plan. */
+function trialsOf(actions: readonly Action[], context: WriteContext): readonly Trial[] {
+  const writesOf = writesIn(context);
+  const alike = new Map<string, Set<string>>();
+  const trials: Trial[] = [];
+  let cured: Trial['cured'] = new Set();
+  for (const action of actions) {
+    for (const write of writesOf(action)) {
+      const sort = `${action.kind} ${write.verb} ${identityOf({ ...write.object, name: MANY })}`;
+      const seen = alike.get(sort) ?? new Set();
+      if (seen.size >= MOST_ALIKE || seen.has(JSON.stringify(write))) continue;
+      alike.set(sort, seen.add(JSON.stringify(write)));
+      // The labels of a namespace decide about Pod Security.
+      const isRelabelled = trials.some(
+        ({ write: { object } }) => object.kind === 'Namespace' && object.name === write.object.namespace,
+      );
+      trials.push({ write, cured: isRelabelled ? new Set([...cured, 'plugin']) : cured });
+    }
+    const causes = kindOf(action).cures(context);
+    if (causes.length > 0) cured = new Set([...cured, ...causes]);
+  }
+  return trials;
+}
+
+/** So a plan can repair a workload whose present pods are rejected. A ReplicaSet has the name of its Deployment. */
+function hasOldTemplate({ verb, object, body }: ApiWrite, rewritten: readonly string[]): boolean {
+  const name = workloadName(object).replace(/\/ReplicaSet\/(.*)-[^-]*$/, '/Deployment/$1');
+  return verb === 'start' && body === undefined && rewritten.includes(name);
+}
+
+/** Replaces each write of many objects with one for each namespace. */
+async function withSamples(trials: readonly Trial[], ask: Ask, failures: Failure[]): Promise<readonly Trial[]> {
+  const many = trials.flatMap(({ write }) => (write.object.name === MANY ? [write] : []));
+  if (many.length === 0) return trials;
+  const samples = parseSamples(await ask(samplesScript(many)), many);
+  return trials.flatMap((trial) => {
+    const writes = many.includes(trial.write) ? samples[many.indexOf(trial.write)] : [trial.write];
+    if (writes === undefined) failures.push({ ...trial, message: 'the API server did not list them' });
+    return (writes ?? []).map((write) => ({ ...trial, write }));
+  });
+}
+
+/** Gives each start of a pod that pod as its body. A run does not wait for a user's workload that is broken already. */
+async function withPods(trials: readonly Trial[], ask: Ask, failures: Failure[]): Promise<readonly Trial[]> {
+  const unread = trials.filter(({ write }) => write.verb === 'start' && write.body === undefined);
+  const requests = unread.map(({ write }) => readRequest(write.object));
+  const answers = await send(requests, ask);
+  return trials.flatMap((trial) => {
+    const { write } = trial;
+    if (write.verb !== 'start') return [trial];
+    const answer = answers.get(unread.indexOf(trial));
+    if (write.body === undefined) failures.push(...failureOf(trial, answer));
+    const workload = write.body ?? jsonIn(answer?.text ?? '');
+    const [body, { wanted, ready }] = [nextPodOf(workload), podCounts(workload)];
+    const isNeeded = wanted !== 0 && (ready !== 0 || !isOfUser(write));
+    return body !== undefined && isNeeded ? [{ ...trial, write: { ...write, body } }] : [];
+  });
+}
+
+const isOfUser = ({ object }: ApiWrite): boolean => !builtInWorkloads().has(workloadName(object));
+
+async function send(requests: readonly ApiRequest[], ask: Ask): Promise<ReadonlyMap<number, ApiAnswer>> {
+  return requests.length === 0 ? new Map() : parseAnswers(await ask(requestsScript(requests)));
+}
+
+/** An earlier step creates the object, its namespace or its account, or deletes it. */
+const IS_TOO_EARLY = /error looking up service account/;
+const [FIRST_FAILURE, NOT_FOUND, CONFLICT] = [300, 404, 409];
+
+function failureOf(trial: Trial, answer: ApiAnswer | undefined): readonly Failure[] {
+  if (answer === undefined || answer.status === 0) return [{ ...trial, message: 'no answer in time' }];
+  if (answer.status < FIRST_FAILURE) return [];
+  const { write } = trial;
+  const message = textOf(below(jsonIn(answer.text), 'message')) || answer.text || `status ${answer.status}`;
+  const rejection = rejectionIn(message, write.object.namespace);
+  if (rejection?.cause === 'no-answer') return [{ ...trial, message, rejection }];
+  // Budgets and operators deny evictions until a pod can go. The drain waits for them.
+  if (write.verb === 'evict') return [];
+  if (rejection === undefined)
+    return [NOT_FOUND, CONFLICT].includes(answer.status) || IS_TOO_EARLY.test(message) ? [] : [{ ...trial, message }];
+  // The old pod still counts for the quota.
+  const isFreed = write.verb === 'start' && isOfUser(write) && message.includes('exceeded quota');
+  return write.isRough === true || isFreed ? [] : [{ ...trial, message, rejection }];
+}
+
+function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    // The text is cut off, or comes from a proxy.
+    return undefined;
+  }
+}

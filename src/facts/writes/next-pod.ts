@@ -1,0 +1,33 @@
+import { below, isMap, itemsOf } from '../../model/api-object.ts';
+
+/** The pod that the controller of a workload would create next. Undefined if the workload has no template. */
+export function nextPodOf(workload: unknown): object | undefined {
+  const [spec, own] = [below(workload, 'spec', 'template', 'spec'), below(workload, 'metadata')];
+  if (!isMap(spec) || !isMap(own)) return undefined;
+  const ofTemplate = (field: string): unknown => below(workload, 'spec', 'template', 'metadata', field);
+  const claims = itemsOf(below(workload, 'spec', 'volumeClaimTemplates')).map((claim) => {
+    const name = below(claim, 'metadata', 'name');
+    return { name, persistentVolumeClaim: { claimName: name } };
+  });
+  const others = itemsOf(spec['volumes']).filter(
+    (volume) => !claims.some(({ name }) => name === below(volume, 'name')),
+  );
+  const { name, namespace, uid = 'not-created-yet' } = own;
+  const kind = below(workload, 'kind') === 'Deployment' ? 'ReplicaSet' : below(workload, 'kind');
+  const metadata = {
+    generateName: `${String(name)}-`,
+    namespace,
+    labels: ofTemplate('labels'),
+    annotations: ofTemplate('annotations'),
+    ownerReferences: [{ apiVersion: 'apps/v1', kind, name, uid, controller: true }],
+  };
+  return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, volumes: [...claims, ...others] } };
+}
+
+/** No kind has both fields of a pair. */
+export function podCounts(workload: unknown): Readonly<Record<'wanted' | 'ready', unknown>> {
+  return {
+    wanted: below(workload, 'spec', 'replicas') ?? below(workload, 'status', 'desiredNumberScheduled'),
+    ready: below(workload, 'status', 'readyReplicas') ?? below(workload, 'status', 'numberReady') ?? 0,
+  };
+}

@@ -1,0 +1,333 @@
+// Dry runs and drains against a real API server that calls a real webhook.
+// No kubelet and no controller runs, so the tests create pods and set their status.
+import { writeFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { Action } from '../../src/actions/action.ts';
+import { predictedNode } from '../../src/actions/predict.ts';
+import { actionExamples } from '../../src/actions/testing/action-examples.ts';
+import { refuseRejectedWrites } from '../../src/app/refusals/refuse-rejected-writes.ts';
+import { readingHost } from '../../src/app/testing/reading-host.ts';
+import type { AppError } from '../../src/errors/app-error.ts';
+import { REQUESTS_MARK } from '../../src/facts/writes/requests-script.ts';
+import { toHostId } from '../../src/plan/plan.ts';
+import { goal, type DeployStep } from '../../src/planners/board/step-types.ts';
+import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { LocalPrograms } from './local-programs.ts';
+import { startWebhook, type LocalWebhook } from './local-webhook.ts';
+
+const local = new LocalPrograms();
+const { root } = local;
+let webhook: LocalWebhook;
+
+function create(...items: readonly object[]): void {
+  writeFileSync(root.at('objects.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  local.kubectl('create', '--validate=false', '-f', root.at('objects.json'));
+}
+
+const core = (kind: string, name: string, namespace?: string, rest: object = {}): object => ({
+  ...{ apiVersion: 'v1', kind, metadata: { name, namespace } },
+  ...rest,
+});
+const SPEC = {
+  terminationGracePeriodSeconds: 0,
+  containers: [{ name: 'p', image: 'p', resources: { requests: { cpu: '100m' } } }],
+};
+const workload = (kind: string, namespace: string, name: string, more: object = {}) => ({
+  ...{ apiVersion: 'apps/v1', kind, metadata: { name, namespace } },
+  spec: {
+    selector: { matchLabels: { app: name } },
+    template: { metadata: { labels: { app: name } }, spec: SPEC },
+    ...more,
+  },
+});
+
+function setStatus(namespace: string, object: string, status: object): void {
+  local.kubectl(
+    '-n',
+    namespace,
+    'patch',
+    object,
+    '--subresource=status',
+    '--type=merge',
+    '-p',
+    JSON.stringify({ status }),
+  );
+}
+
+function createPod(namespace: string, owner: string, nodeName: string, kind = 'ReplicaSet'): void {
+  const ownerReferences = [{ apiVersion: 'apps/v1', kind, name: owner, uid: '1', controller: true }];
+  const metadata = { name: `${owner}-0`, namespace, labels: { app: owner }, ownerReferences };
+  create({ apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...SPEC, nodeName } });
+  setStatus(namespace, `pod/${owner}-0`, { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] });
+}
+
+const exists = (...words: readonly string[]): boolean =>
+  local.kubectl('get', ...words, '--ignore-not-found', '-o', 'name') !== '';
+
+/** No test is about ServiceAccounts, so one of them shows whether a webhook or a policy is in force. */
+function isMarkRejected(): boolean {
+  try {
+    local.kubectl('create', 'serviceaccount', 'mark', '--dry-run=server');
+    return false;
+  } catch {
+    return true;
+  }
+}
+
+const rule = (resources: readonly string[], operations = ['*']) => ({
+  apiGroups: ['*'],
+  apiVersions: ['*'],
+  resources,
+  operations,
+});
+
+/** Returns when the API server uses it. A second webhook of the same configuration shows that. */
+async function intercept(resources: readonly string[], path: 'allow' | 'deny', more: object = {}): Promise<void> {
+  const common = { admissionReviewVersions: ['v1'], sideEffects: 'None', failurePolicy: 'Fail' };
+  create({
+    ...{
+      apiVersion: 'admissionregistration.k8s.io/v1',
+      kind: 'ValidatingWebhookConfiguration',
+      metadata: { name: 'test' },
+    },
+    webhooks: [
+      {
+        ...common,
+        name: 'guard.example.com',
+        clientConfig: webhook.clientConfig(path),
+        rules: [rule(resources)],
+        ...more,
+      },
+      {
+        ...common,
+        name: 'mark.example.com',
+        clientConfig: webhook.clientConfig('deny'),
+        rules: [rule(['serviceaccounts'])],
+      },
+    ],
+  });
+  await local.waitFor('the webhook to be in force', isMarkRejected);
+  webhook.takeReviews();
+}
+
+const stepOf = (action: Action): DeployStep => ({
+  ...{ id: action.kind, title: '', why: '', on: { hostId: toHostId('cp-1') }, needs: [], provides: [], gates: [] },
+  actions: [goal(action)],
+});
+const nodes = { 'w-1': { ...predictedNode('w-1', { isControlPlane: false }), isReady: true } };
+
+/** `answers`: all that has left the node. */
+async function ask(actions: readonly Action[], texts: Readonly<Record<string, string>> = {}) {
+  const said: string[] = [];
+  let answers = '';
+  const host = readingHost('cp-1', (script) => {
+    const answer = readOn(local, script);
+    answers += script.startsWith(REQUESTS_MARK) ? gunzipSync(Buffer.from(answer, 'base64')).toString() : answer;
+    return answer;
+  });
+  const error = await refuseRejectedWrites({
+    ...{ plan: { steps: actions.map(stepOf), texts }, nodes, host },
+    ...{ signal: new AbortController().signal, onProgress: (line) => said.push(line) },
+  }).then(
+    () => undefined,
+    (thrown: unknown) => thrown as AppError,
+  );
+  return { error, said, answers };
+}
+
+const ADMITTED = { error: undefined, said: [] };
+const SECRET = Buffer.from('only-on-the-node').toString('base64');
+const drain: Action = { kind: 'node-drained', node: 'w-1' };
+const encrypt: Action = { kind: 'secrets-encrypted', key: 'k' };
+const record: Action = { kind: 'entry-recorded', entry: 'a', text: 'b' };
+const join: Action = { kind: 'kubeadm-join', node: 'w-2', role: 'worker', config: [] };
+const COREDNS = 'kube-system/Deployment/coredns';
+
+beforeAll(async () => {
+  // The API server then calls a service only at its endpoints, and here none has any.
+  await serveAsControlPlane(local, { 'enable-aggregator-routing': 'true' });
+  webhook = await startWebhook(local);
+  const secret = (name: string, namespace: string): object => core('Secret', name, namespace, { data: { a: SECRET } });
+  const mounting = { containers: [{ name: 'p', image: 'p', volumeMounts: [{ name: 'data', mountPath: '/d' }] }] };
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  create(
+    ...['shop', 'data'].map((name) => core('Namespace', name)),
+    core('Node', 'w-1'),
+    core('ConfigMap', 'kubewright', 'kube-system'),
+    ...[secret('a', 'shop'), secret('b', 'shop'), secret('c', 'data'), secret('bootstrap-token-abcdef', 'kube-system')],
+    workload('Deployment', 'kube-system', 'coredns'),
+    workload('DaemonSet', 'kube-system', 'kube-proxy'),
+    workload('ReplicaSet', 'shop', 'web'),
+    workload('StatefulSet', 'data', 'db', {
+      template: { metadata: { labels: { app: 'db' } }, spec: mounting },
+      volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
+    }),
+  );
+  setStatus('kube-system', 'daemonset/kube-proxy', { desiredNumberScheduled: 1 });
+  setStatus('shop', 'replicaset/web', { replicas: 1, readyReplicas: 1 });
+  setStatus('data', 'statefulset/db', { replicas: 1, readyReplicas: 1 });
+  createPod('shop', 'web', 'w-1');
+  createPod('data', 'db', 'w-1', 'StatefulSet');
+});
+
+afterEach(async () => {
+  webhook.setDown(false);
+  local.kubectl('delete', 'validatingwebhookconfigurations,validatingadmissionpolicybindings', '--all');
+  await local.waitFor('the end of the webhook', () => !isMarkRejected());
+});
+
+afterAll(() => local.remove());
+
+describe('before the first change', () => {
+  it('the API server accepts the writes of every kind, and stores nothing', async () => {
+    await intercept(['*/*'], 'allow', {
+      matchConditions: [{ name: 'a', expression: "!request.userInfo.username.contains('apiserver')" }],
+    });
+    const everything = (): string =>
+      local.kubectl('get', 'nodes,pods,secrets,deployments,daemonsets,configmaps,namespaces', '-A', '-o', 'yaml');
+    const before = everything();
+    const object = JSON.stringify(core('ConfigMap', 'applied', 'kube-system'));
+    const texts = new Proxy({}, { get: () => object });
+    const dead = ['node-absent', 'member-absent', 'node-out-of-service', 'dns-settings'];
+    const actions = actionExamples.filter(({ kind }) => !dead.includes(kind));
+    expect(await ask([...actions, { kind: 'node-absent', node: 'w-1' }], texts)).toMatchObject(ADMITTED);
+    expect(everything()).toBe(before);
+    const reviews = webhook.takeReviews();
+    expect(reviews.filter(({ dryRun }) => !dryRun)).toEqual([]);
+    expect(reviews.map(({ operation, resource }) => `${operation} ${resource.resource}`)).toEqual(
+      expect.arrayContaining([
+        ...['UPDATE nodes', 'DELETE nodes', 'CREATE configmaps', 'UPDATE configmaps', 'UPDATE daemonsets'],
+        ...['CREATE secrets', 'UPDATE secrets', 'DELETE secrets', 'CREATE pods', 'CREATE rolebindings'],
+      ]),
+    );
+  });
+
+  it.each<readonly [string, Action, string]>([
+    ['nodes', drain, 'update Node w-1'],
+    ['nodes', { kind: 'node-absent', node: 'w-1' }, 'delete Node w-1'],
+    ['nodes', join, 'write Node w-2'],
+    ['configmaps', record, 'update ConfigMap kube-system/kubewright'],
+    ['secrets', encrypt, 'update Secret shop/a'],
+    ['secrets', { kind: 'token-create', minutes: 1 } as Action, 'create Secret kube-system/bootstrap-token-000000'],
+    ['pods', drain, 'create a pod of Deployment kube-system/coredns'],
+    ['pods', drain, 'create a pod of StatefulSet data/db'],
+    ['pods', join, 'create a pod of DaemonSet kube-system/kube-proxy'],
+    ['pods/eviction', drain, 'evict Pod shop/web-0'],
+  ])('a webhook for %s refuses only while it is down (%#)', async (resource, action, write) => {
+    await intercept([resource], 'allow');
+    expect(await ask([action])).toMatchObject(ADMITTED);
+    webhook.setDown(true);
+    const { error } = await ask([action]);
+    expect(error?.details).toContainEqual(
+      expect.stringMatching(`^${write}: .*failed calling webhook "guard.example.com"`),
+    );
+    expect(error?.hint).toContain('repair the service of the webhook guard.example.com');
+  });
+
+  it('a webhook that fails open refuses nothing', async () => {
+    await intercept(['nodes', 'pods'], 'allow', { failurePolicy: 'Ignore' });
+    webhook.setDown(true);
+    expect(await ask([drain, record])).toMatchObject(ADMITTED);
+  });
+
+  it('an operator may deny evictions', async () => {
+    await intercept(['pods/eviction'], 'deny');
+    expect(await ask([drain])).toMatchObject(ADMITTED);
+  });
+
+  it('one Secret of each namespace is tried, and its content stays on the node', async () => {
+    await intercept(['secrets'], 'deny', {
+      namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'shop' } },
+    });
+    const { error, answers } = await ask([encrypt]);
+    expect(webhook.takeReviews()).toMatchObject([{ namespace: 'shop' }]);
+    expect(error?.details).toEqual(['update Secret shop/a: admission webhook "guard.example.com" denied the request']);
+    expect(error?.hint).toContain('exempt the namespace shop from the webhook guard.example.com');
+    expect(answers).not.toContain(SECRET);
+  });
+
+  it('a policy judges the real pods, as their controllers send them', async () => {
+    const api = { apiVersion: 'admissionregistration.k8s.io/v1', metadata: { name: 'requests' } };
+    const expression =
+      "request.userInfo.username.endsWith('-controller') && has(object.spec.containers[0].resources.requests)";
+    create(
+      {
+        ...{ ...api, kind: 'ValidatingAdmissionPolicy' },
+        spec: {
+          matchConstraints: { resourceRules: [rule(['pods', 'serviceaccounts'], ['CREATE'])] },
+          validations: [{ expression, message: 'no requests' }],
+        },
+      },
+      {
+        ...api,
+        kind: 'ValidatingAdmissionPolicyBinding',
+        spec: { policyName: 'requests', validationActions: ['Deny'] },
+      },
+    );
+    await local.waitFor('the policy', isMarkRejected);
+    expect(await ask([join])).toMatchObject(ADMITTED);
+    const { error } = await ask([drain]);
+    expect(error?.details).toEqual([
+      expect.stringMatching(/^create a pod of StatefulSet data\/db: .*'requests'.*no requests/),
+    ]);
+    expect(error?.hint).toContain('kubectl edit validatingadmissionpolicybinding requests');
+  });
+
+  it('a LimitRange refuses a drain, unless the plan gives CoreDNS a template that fits', async ({ onTestFinished }) => {
+    create(
+      core('LimitRange', 'small', 'kube-system', {
+        spec: { limits: [{ type: 'Container', default: { cpu: '50m' } }] },
+      }),
+    );
+    onTestFinished(() => void local.kubectl('-n', 'kube-system', 'delete', 'limitrange', 'small'));
+    await local.waitFor('the LimitRange', () =>
+      local.kubectl('-n', 'kube-system', 'run', 'p', '--image=p', '--dry-run=server', '-o', 'json').includes('50m'),
+    );
+    expect((await ask([drain])).error?.hint).toContain('kubectl -n kube-system edit limitranges');
+    const apply: Action = { kind: 'objects', title: '', objects: { text: 't' }, digestHolder: COREDNS, digest: '' };
+    const text = JSON.stringify(workload('Deployment', 'kube-system', 'coredns'));
+    expect((await ask([apply, drain], { t: text })).error?.details).toHaveLength(1);
+    expect(await ask([apply, drain], { t: text.replace('100m', '10m') })).toMatchObject(ADMITTED);
+  });
+});
+
+describe('while the pod of a webhook for Nodes starts again', () => {
+  const read = (node: string, path: string): string => local.kubectl('get', 'node', node, '-o', `jsonpath={${path}}`);
+  const callsWith = (word: string): number => root.calls().filter((call) => call.includes(word)).length;
+
+  it('an uncordon waits for it', async () => {
+    create(core('Node', 'back', undefined, { spec: { unschedulable: true } }));
+    await intercept(['nodes'], 'allow');
+    webhook.setDown(true);
+    const run = local.run({ kind: 'node-returned', node: 'back' });
+    await local.waitFor('a second try', () => callsWith('uncordon back') > 1);
+    webhook.setDown(false);
+    expect(await run).toMatchObject({ exitCode: 0 });
+    expect(read('back', '.spec.unschedulable')).toBe('');
+  });
+
+  it('a dead node that had this pod releases it first', async () => {
+    create(core('Node', 'dead'));
+    createPod('shop', 'guard', 'dead');
+    await intercept(['nodes'], 'allow');
+    webhook.setDown(true);
+    const run = local.run({ kind: 'node-out-of-service', node: 'dead' });
+    await local.waitFor('the deletion of the pod', () => !exists('-n', 'shop', 'pod/guard-0'));
+    webhook.setDown(false);
+    expect(await run).toMatchObject({ exitCode: 0 });
+    expect(read('dead', '.spec.taints[*].key')).toContain('out-of-service');
+    expect(exists('-n', 'shop', 'pod/web-0')).toBe(true);
+  });
+
+  it('a dead node leaves although its taint is rejected for good', async () => {
+    create(core('Node', 'denied'));
+    await intercept([], 'deny', { rules: [rule(['nodes'], ['UPDATE'])] });
+    const { exitCode, output } = await local.run({ kind: 'node-out-of-service', node: 'denied' });
+    expect([exitCode, output]).toEqual([
+      0,
+      expect.stringContaining('warning: the cluster rejects the taint of denied'),
+    ]);
+    expect(await local.run({ kind: 'node-absent', node: 'denied' })).toMatchObject({ exitCode: 0 });
+  });
+});
