@@ -108,7 +108,7 @@ export interface MeansKind<A> {
   /** Why a run does not try what the action writes. */
   readonly untriedWrites?:
     | 'the action goes on without them'
-    | 'the plan of add-ons tries them'
+    | 'add-ons have dry runs of their own'
     | 'only repairs have the action'
     | 'the cluster does not run yet';
   /** The action may end rejections with these causes. They are no reason to refuse the writes that follow it. */

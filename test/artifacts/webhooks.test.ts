@@ -11,7 +11,10 @@ import { readingHost } from '../../src/app/testing/reading-host.ts';
 import type { AppError } from '../../src/errors/app-error.ts';
 import { REQUESTS_MARK } from '../../src/facts/writes/requests-script.ts';
 import { toHostId } from '../../src/plan/plan.ts';
-import { goal, type DeployStep } from '../../src/planners/board/step-types.ts';
+import { goal, type DeployPlan, type DeployStep } from '../../src/planners/board/step-types.ts';
+import { judgeBackends, type Outage } from '../../src/app/workloads/judge-backends.ts';
+import { parseWorkloads } from '../../src/facts/workloads/parse-workloads.ts';
+import { WORKLOADS_SCRIPT } from '../../src/facts/workloads/workloads-script.ts';
 import { readOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { startWebhook, type LocalWebhook } from './local-webhook.ts';
@@ -189,9 +192,13 @@ describe('before the first change', () => {
     const before = everything();
     const object = JSON.stringify(core('ConfigMap', 'applied', 'kube-system'));
     const texts = new Proxy({}, { get: () => object });
-    const dead = ['node-absent', 'member-absent', 'node-out-of-service', 'dns-settings'];
-    const actions = actionExamples.filter(({ kind }) => !dead.includes(kind));
-    expect(await ask([...actions, { kind: 'node-absent', node: 'w-1' }], texts)).toMatchObject(ADMITTED);
+    const others: readonly Action[] = [
+      { kind: 'node-absent', node: 'w-1' },
+      { kind: 'cluster-info-access', isPrivate: false },
+    ];
+    const leftOut = ['node-absent', 'member-absent', 'node-out-of-service', 'dns-settings'];
+    const actions = actionExamples.filter(({ kind }) => !leftOut.includes(kind));
+    expect(await ask([...actions, ...others], texts)).toMatchObject(ADMITTED);
     expect(everything()).toBe(before);
     const reviews = webhook.takeReviews();
     expect(reviews.filter(({ dryRun }) => !dryRun)).toEqual([]);
@@ -317,6 +324,7 @@ describe('while the pod of a webhook for Nodes starts again', () => {
     webhook.setDown(false);
     expect(await run).toMatchObject({ exitCode: 0 });
     expect(read('dead', '.spec.taints[*].key')).toContain('out-of-service');
+    expect(read('dead', '.status.allocatable.pods')).toBe('0');
     expect(exists('-n', 'shop', 'pod/web-0')).toBe(true);
   });
 
@@ -329,5 +337,52 @@ describe('while the pod of a webhook for Nodes starts again', () => {
       expect.stringContaining('warning: the cluster rejects the taint of denied'),
     ]);
     expect(await local.run({ kind: 'node-absent', node: 'denied' })).toMatchObject({ exitCode: 0 });
+  });
+});
+
+describe('the last pod of a webhook', () => {
+  const service = { namespace: 'shop', name: 'last' };
+
+  it('is found behind its service, and a drain leaves only this pod', async () => {
+    create(
+      core('Node', 'only'),
+      core('Service', 'last', 'shop', { spec: { selector: { app: 'last' }, ports: [{ port: 443 }] } }),
+    );
+    for (const app of ['last', 'other']) createPod('shop', app, 'only');
+    const spec = { service, group: 'custom.example.com', version: 'v1', groupPriorityMinimum: 1, versionPriority: 1 };
+    create({
+      apiVersion: 'apiregistration.k8s.io/v1',
+      kind: 'APIService',
+      metadata: { name: 'v1.custom.example.com' },
+      spec,
+    });
+    const only: Action = { kind: 'node-drained', node: 'only' };
+    const judge = (): readonly Outage[] => {
+      const plan = { steps: [stepOf(only)], texts: {} } as unknown as DeployPlan;
+      const question = { plan, nodes, arrivals: [], leaving: new Set<string>(), shutsPodsDown: () => false };
+      return judgeBackends(question, parseWorkloads(readOn(local, WORKLOADS_SCRIPT)));
+    };
+    // No other node has room for it.
+    for (const node of local.kubectl('get', 'nodes', '-o', 'name').trim().split('\n'))
+      setStatus('default', node, { allocatable: { pods: '0', cpu: '0' } });
+    expect(judge()).toEqual([
+      { node: 'only', concern: expect.objectContaining({ why: expect.stringContaining('aggregated API v1.custom') }) },
+    ]);
+    local.kubectl('delete', 'apiservice', 'v1.custom.example.com');
+
+    await intercept(['nodes'], 'allow', { clientConfig: { service } });
+    const why = expect.stringContaining('the webhook guard.example.com, which must answer to update Node only');
+    expect(judge()).toMatchObject([
+      { keeps: 'app=last', concern: { object: 'pod shop/last-0', why, needs: 'webhook-outage' } },
+    ]);
+    // The API server agrees that this update needs the service.
+    expect((await ask([only])).error?.details).toEqual([
+      expect.stringMatching(/^update Node only: .*no endpoints available/),
+    ]);
+
+    local.kubectl('delete', 'validatingwebhookconfiguration', 'test');
+    await local.waitFor('the end of the webhook', () => !isMarkRejected());
+    expect(await local.run({ ...only, keepsSystemPods: true, keeps: ['app=last'] })).toMatchObject({ exitCode: 0 });
+    expect(['last', 'other'].map((app) => exists('-n', 'shop', `pod/${app}-0`))).toEqual([true, false]);
   });
 });

@@ -38,7 +38,7 @@ ${keepsSystemPods === true ? ':' : listPods(node, DNS_PODS)} > "$KW_IN/dns"
 move_dns_${index}() {
 grep -q ' owned ' "$KW_IN/dns" || return 0
 ${AWAIT_COREDNS}
-${drainCommand(drain, `--pod-selector=${DNS_PODS}`, timeFlag('--timeout', PATIENCE_SECONDS))} || :
+${drainCommand({ ...drain, keeps: [] }, `--pod-selector=${DNS_PODS}`, timeFlag('--timeout', PATIENCE_SECONDS))} || :
 }
 drain_${index}() {
 end=$(cat "$KW_IN/end")

@@ -19,6 +19,8 @@ export interface Eviction {
   readonly ends?: readonly string[];
   /** No other node takes the pods of CoreDNS and metrics-server, so they stay like those of DaemonSets. */
   readonly keepsSystemPods?: true;
+  /** The plan needs the webhooks behind the pods with these labels, so they stay. Each is `key=value`. */
+  readonly keeps?: readonly string[];
   /** If absent, `DEFAULT_DRAIN`. */
   readonly policy?: DrainPolicy;
 }
@@ -33,13 +35,15 @@ export const DELETE_SECONDS = 120;
 const OTHER_PODS = `${SYSTEM_LABEL} notin (${SYSTEM_APPS.join(',')})`;
 
 /** The label selector for the pods that a drain evicts. Undefined for all. */
-export const evictedPods = ({ keepsSystemPods }: Eviction): string | undefined => keepsSystemPods && OTHER_PODS;
+export function evictedPods({ keepsSystemPods, keeps = [] }: Eviction): string | undefined {
+  const terms = [...(keepsSystemPods ? [OTHER_PODS] : []), ...keeps.map((label) => label.replace('=', '!='))];
+  return terms.length === 0 ? undefined : terms.join(',');
+}
 
-export const drainCommand = (
-  { node, isCutOff, ends, keepsSystemPods, policy }: Eviction,
-  ...more: readonly Word[]
-): string =>
-  kubectl(
+export function drainCommand(eviction: Eviction, ...more: readonly Word[]): string {
+  const { node, isCutOff, ends, policy } = eviction;
+  const selector = evictedPods(eviction);
+  return kubectl(
     'drain',
     node,
     '--ignore-daemonsets',
@@ -48,8 +52,9 @@ export const drainCommand = (
     ...(policy?.gracePeriodSeconds === undefined ? [] : [`--grace-period=${policy.gracePeriodSeconds}`]),
     ...(isCutOff === true ? [UNCONFIRMED] : []),
     ...(ends === undefined ? [] : ['--force']),
-    ...(keepsSystemPods === true ? [`--pod-selector=${OTHER_PODS}`] : []),
+    ...(selector === undefined ? [] : [`--pod-selector=${selector}`]),
   );
+}
 
 /**
  * kubectl does not print which budget rejects an eviction. The API's answer to a dry run names it.
@@ -71,7 +76,7 @@ It has the finalizer $finalizers}"; return
 }`;
 
 export function evictShell(eviction: Eviction, policy: DrainPolicy): string {
-  const { node, isCutOff, keepsSystemPods, ends = [] } = eviction;
+  const { node, isCutOff, ends = [] } = eviction;
   return shellFile('actions/kinds/evict.sh', {
     values: {
       NODE: node,
@@ -85,7 +90,7 @@ export function evictShell(eviction: Eviction, policy: DrainPolicy): string {
       HAS_ENDED,
       OWN_URL,
       EXEC_DRAIN: `exec ${drainCommand(eviction, { shell: '"--timeout=$1s"' }, { shell: '${2:-}' })}`,
-      LIST_PODS: listPods(node, keepsSystemPods && OTHER_PODS),
+      LIST_PODS: listPods(node, evictedPods(eviction)),
       WARN_OF_FINALIZERS,
       AFTER_TIMEOUT: afterTimeout(policy),
     },

@@ -110,8 +110,9 @@ function podWrites(action: NodeDrainedAction): readonly ApiWrite[] {
 }
 
 export const nodeDrainedKind: Kind<NodeDrainedAction> = {
-  words: ({ node, ends, policy = DEFAULT_DRAIN }) =>
+  words: ({ node, ends, keeps, policy = DEFAULT_DRAIN }) =>
     `move the pods of ${node} to other nodes${TIMED_OUT[policy.podsThatStay]}` +
+    (keeps === undefined ? '' : `, except those with the label ${keeps.join(' or ')}`) +
     (ends === undefined ? '' : `, and end ${ends.join(', ')}`),
   details: (action) => ({
     command: drainCommand(action, `--timeout=${(action.policy ?? DEFAULT_DRAIN).timeoutSeconds}s`),

@@ -47,9 +47,12 @@ const awaitDeletable = (node: string): string => `admitted ${kubectl('delete', '
  */
 function taintShell(node: string): string {
   const forced = kubectl('delete', 'pod', '--force', '--grace-period=0', '--wait=false', '--ignore-not-found');
+  // Without a taint, the scheduler would choose the dead node again. Webhooks for Nodes do not get their status.
+  const full = kubectl('patch', 'node', node, '--subresource=status', '-p', '{"status":{"allocatable":{"pods":"0"}}}');
   const warning = `${OWN_WARNING}the cluster rejects the taint of ${node}, so its volumes may stay attached for some minutes`;
   return `if ! said=$(${taint(node)} 2>&1); then
   case $said in *webhook* | *ValidatingAdmissionPolicy*) ;; *) printf '%s\\n' "$said"; exit 1 ;; esac
+  ${full} > /dev/null 2>&1 || :
   pods=$(${listPods(node)})
   printf '%s\\n' "$pods" | while ${READ_POD}; do
     [ "$taint" != obeys ] || [ "$sort" = static ] \

@@ -6,7 +6,7 @@ import { listAppliedShell, managerOf, patientShell } from '../../shell/addon-she
 import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import { EVERY_CAUSE } from '../../facts/writes/api-write.ts';
+import { EVERY_CAUSE, deletionOf } from '../../facts/writes/api-write.ts';
 
 export const addonAdvice = (addon: string): string =>
   `check the files and values of the add-on ${addon}, and what its pods need`;
@@ -63,7 +63,7 @@ export const addonObjectsKind: MeansKind<AddonObjectsAction> = {
   details: (action) => ({ command: kubectl(...applyWords(action), '-') }),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: 2 * deadlineSeconds }),
   advice: ({ addon }) => addonAdvice(addon),
-  untriedWrites: 'the plan of add-ons tries them',
+  untriedWrites: 'add-ons have dry runs of their own',
   cures: () => EVERY_CAUSE,
   script: (action) => {
     const { namespace, deadlineSeconds, objects, crds } = action;
@@ -130,7 +130,7 @@ export const addonObjectAbsentKind: MeansKind<AddonObjectAbsentAction> = {
     (keepsPods === true ? ' without its pods' : ''),
   details: ({ path, uid }) => ({ command: `${kubectl('delete', '--raw', path)}   # only with the UID ${uid}` }),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
-  untriedWrites: 'the plan of add-ons tries them',
+  writes: ({ object }) => [deletionOf(object)],
   cures: () => EVERY_CAUSE,
   script: ({ namespace, object, path, uid, unlessApplied, ownPods, keepsPods, deadlineSeconds }) => {
     const why = isClaim(object) ? 'It stays while a pod mounts it' : 'Its finalizers need their controller';
@@ -176,7 +176,7 @@ export const addonPatchedKind: MeansKind<AddonPatchedAction> = {
   details: ({ objects }) => ({ command: `${PATCH}   # ${objects.map(objectWords).join(', ')}` }),
   lasts: ({ deadlineSeconds, objects }) => ({ mostSeconds: deadlineSeconds + objects.length }),
   advice: ({ addon }) => addonAdvice(addon),
-  untriedWrites: 'the plan of add-ons tries them',
+  untriedWrites: 'add-ons have dry runs of their own',
   cures: () => EVERY_CAUSE,
   script: ({ namespace, deadlineSeconds, patches }) => ({
     shell: `${patientShell(namespace, deadlineSeconds)}

@@ -100,7 +100,7 @@ export const helmReleaseKind: MeansKind<HelmReleaseAction> = {
   advice: ({ release }) => addonAdvice(release),
   // Hooks before, the objects and hooks after each have the limit.
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: 3 * deadlineSeconds }),
-  untriedWrites: 'the plan of add-ons tries them',
+  untriedWrites: 'add-ons have dry runs of their own',
   cures: () => EVERY_CAUSE,
   script: (action) => {
     const { release, namespace, chart, values, secretValues, takesOver, withoutIgnored, deadlineSeconds } = action;
@@ -162,7 +162,7 @@ export const helmReleaseAbsentKind: MeansKind<HelmReleaseAbsentAction> = {
     `uninstall the release ${namespace}/${release}${hooks?.run === false ? ' without its hooks' : ''}`,
   details: (action) => ({ command: command(...uninstallWords(action)) }),
   lasts: ({ deadlineSeconds, crds }) => ({ mostSeconds: (crds.length === 0 ? 3 : 4) * deadlineSeconds }),
-  untriedWrites: 'the plan of add-ons tries them',
+  untriedWrites: 'add-ons have dry runs of their own',
   cures: () => EVERY_CAUSE,
   script: (action) => {
     const { release, namespace, crds, hooks, deadlineSeconds } = action;

@@ -39,6 +39,7 @@ export const workloadWords = [
   { code: 'blocked-drain', takes: '[=NODE]', meaning: 'try a drain although some pods cannot move' },
   { code: 'pod-loss', takes: '[=NODE]', meaning: 'terminate pods that no controller recreates' },
   { code: 'data-loss', takes: '[=NODE]', meaning: 'continue although data on the node is lost' },
+  { code: 'webhook-outage', takes: '[=NODE]', meaning: 'leave the last pod of a webhook on a drained node' },
 ] as const satisfies readonly AllowWord[];
 
 export const rolloutWords = [

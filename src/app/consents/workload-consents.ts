@@ -51,6 +51,10 @@ export function unknownNodeLines({ allowed }: Consents, nodes: readonly string[]
     );
 }
 
+/** The remedy if a drain would take the last pod of a webhook. */
+export const SECOND_POD =
+  'run a second replica of that pod on another node. If there is none, add a worker or set spec.controlPlane.schedulable first';
+
 /** Rejects a run with every pod and volume whose fate the user has not allowed. */
 export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], purpose: Purpose): void {
   const open = purpose.kind === 'run' ? unallowedOf(workloads, purpose.consents.allowed) : [];
@@ -62,15 +66,16 @@ export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], p
       ? 'some pods cannot move away from'
       : 'some pods would be ended on';
   const lines = open.flatMap(({ node, concerns }) => concerns.map(({ object, why }) => `${node}: ${object}: ${why}`));
-  const tries = effects.has('cannot-move')
+  const consents = workloadConsents(open);
+  const tries = consents.some(({ code }) => code === 'blocked-drain')
     ? '. With blocked-drain, kubewright cordons the node, waits for the pods, and uncordons it if they stay'
     : '';
-  const consents = workloadConsents(open);
+  const fix = consents.every(({ code }) => code === 'webhook-outage') ? `${SECOND_POD}. Or` : 'fix what is listed, or';
   const flags = allowFlags(...consents);
   const hint = open.some(({ concerns }) => concerns.some(({ why }) => why.endsWith(NO_REPLACEMENT)))
     ? 'make room for these pods: add a worker, or set spec.controlPlane.schedulable. Otherwise relax their budget, ' +
       `or set spec.rollout.drain.podsThatStay. Or add ${flags}, but blocked-drain helps only if room appears`
-    : `fix what is listed, or add ${flags}${tries}`;
+    : `${fix} add ${flags}${tries}`;
   requireFlags(purpose, {
     what: `${what} ${nameRanges(open.map(({ node }) => node))}`,
     consents,

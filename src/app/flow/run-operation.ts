@@ -31,8 +31,8 @@ export type OperationEnd<P> =
   | { readonly kind: 'ran'; readonly planned: P; readonly outcome: VerifiedOutcome };
 
 /**
- * Plan, show, ask, run, verify: the flow of everything that changes machines. An upgrade over several minor versions
- * repeats it for each version, as long as nothing fails and the checks find nothing.
+ * Plan, try, show, ask, run, verify: the flow of everything that changes machines. An upgrade over several minor
+ * versions repeats it for each version, as long as nothing fails and the checks find nothing.
  */
 export async function runOperation<P extends RunnablePlan>(
   operation: Operation<P>,

@@ -15,12 +15,16 @@ import { wantedDefaults } from '../../planners/changes/cluster-record.ts';
 import type { DeployPlan, DeployStep } from '../../planners/board/step-types.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
 import type { Consent } from '../consents/consents.ts';
-import { checkWorkloadConsents, workloadConsents } from '../consents/workload-consents.ts';
+import { checkWorkloadConsents, workloadConsents, SECOND_POD } from '../consents/workload-consents.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { maintenanceOf } from './maintenance-of.ts';
 import { rebootEdits } from './reboot-edits.ts';
 import { workloadsJson } from './workloads-json.ts';
 import { splitBatches } from './split-batches.ts';
+import { judgeBackends, type Outage } from './judge-backends.ts';
+import { settingsTree } from '../../planners/documents/shared-text.ts';
+import { mergePatch } from '../../planners/settings/merge-patch.ts';
+import type { Fields } from '../../util/fields.ts';
 
 const TIMEOUT_MS = 120_000;
 
@@ -77,13 +81,21 @@ export async function judgeWorkloads(
     actions.flatMap(({ action }) => (action.kind === 'node-returned' ? [action.node] : [])),
   );
   const finishes = new Set([...returned, ...removals.map(({ node }) => node)]);
-  const split = splitBatches(plan, facts, context.onProgress);
+  const leaving = new Set(removals.map(({ node }) => node));
+  const halved = splitBatches(plan, facts, context.onProgress);
+  const shutsPodsDown = (node: string): boolean => hasGracefulShutdown(cluster, node);
+  const outages = judgeBackends({ plan: halved, nodes: seen.nodes, arrivals, leaving, shutsPodsDown }, facts);
+  if (purpose.kind === 'run') refuseFatalOutages(outages);
+  const split = withKeptPods(halved, outages);
   const judged = split === plan ? nodes : maintenanceOf(split, background);
   const verdicts = judgeMaintenance(
     { nodes: judged, arrivals, finishes, policy: cluster.wide.drain ?? DEFAULT_DRAIN },
     facts,
   );
-  const workloads = verdicts.map(workloadsJson);
+  const workloads = verdicts.map((verdict) => {
+    const own = outages.flatMap(({ node, concern }) => (node === verdict.node ? [concern] : []));
+    return workloadsJson({ ...verdict, concerns: [...own, ...verdict.concerns] });
+  });
   checkWorkloadConsents(workloads, purpose);
   return {
     plan: withExpectedLosses(withUnmanaged(split, verdicts), verdicts),
@@ -133,6 +145,41 @@ async function sayUnmetConditions({ steps }: DeployPlan, host: Host, { signal, o
   const answer = await host.read(conditionsScript(gate.conditions), { signal, timeoutMs: TIMEOUT_MS });
   for (const line of unmetConditions(gate.conditions, answer))
     onProgress(`the run waits for a condition of spec.rollout that does not hold now: ${line}`);
+}
+
+function hasGracefulShutdown({ wide, nodes }: Cluster, node: string): boolean {
+  const own = nodes.find(({ name }) => name === node);
+  const config = mergePatch(
+    settingsTree(wide.kubeletConfig) as unknown as Fields,
+    own?.kubeletConfig.openFor(own.name) ?? {},
+  );
+  return /[1-9]/.test(JSON.stringify([config['shutdownGracePeriod'], config['shutdownGracePeriodByPodPriority']]));
+}
+
+function refuseFatalOutages(outages: readonly Outage[]): void {
+  const fatal = outages.filter(({ isFatal }) => isFatal);
+  if (fatal.length === 0) return;
+  throw new AppError(
+    'refused',
+    'the plan needs a webhook or an API that it would leave without a pod; nothing was changed',
+    {
+      details: fatal.map(({ node, concern }) => `${node}: ${concern.object}: ${concern.why}`),
+      hint: `${SECOND_POD}. Or set the failurePolicy of the webhook to Ignore until the run has ended`,
+    },
+  );
+}
+
+/** A run gets past its consents only if the user has allowed this. */
+function withKeptPods(plan: DeployPlan, outages: readonly Outage[]): DeployPlan {
+  const withPods = (planned: DeployStep['actions'][number]): DeployStep['actions'][number] => {
+    const { action } = planned;
+    if (action.kind !== 'node-drained') return planned;
+    const keeps = new Set(outages.flatMap(({ node, keeps: label }) => (node === action.node ? (label ?? []) : [])));
+    return keeps.size === 0 ? planned : { ...planned, action: { ...action, keeps: [...keeps] } };
+  };
+  return outages.every(({ keeps }) => keeps === undefined)
+    ? plan
+    : { ...plan, steps: plan.steps.map((step) => ({ ...step, actions: step.actions.map(withPods) })) };
 }
 
 function withUnmanaged(plan: DeployPlan, verdicts: readonly NodeVerdict[]): DeployPlan {

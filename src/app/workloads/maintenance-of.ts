@@ -56,6 +56,7 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
           together: step.id,
           canWait: leaves === undefined || isContinued,
           keepsSystemPods: 'keepsSystemPods' in action,
+          keeps: 'keeps' in action ? action.keeps : undefined,
         },
       }));
     }

@@ -4,8 +4,9 @@
  *   An operator may lift the budget when it sees the cordon.
  * - `pod-loss`: end pods that no controller starts again, or that a kubelet does not admit again.
  * - `data-loss`: go on although data on the node is lost.
+ * - `webhook-outage`: leave the last pod of a webhook on a drained node. The webhook is down while the node is.
  */
-export const WORKLOAD_CODES = ['blocked-drain', 'pod-loss', 'data-loss'] as const;
+export const WORKLOAD_CODES = ['blocked-drain', 'pod-loss', 'data-loss', 'webhook-outage'] as const;
 export type WorkloadCode = (typeof WORKLOAD_CODES)[number];
 
 /** Something that maintenance does to a pod or a volume, and that its owner would want to know. */

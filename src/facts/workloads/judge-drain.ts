@@ -18,6 +18,8 @@ export interface Drain {
   /** See `Eviction`. */
   readonly canWait: boolean;
   readonly keepsSystemPods?: boolean;
+  /** Pods with one of these labels stay, each as `key=value`. */
+  readonly keeps?: readonly string[] | undefined;
   readonly policy: DrainPolicy;
   /** How many pods of each budget stay Pending for good after earlier drains. The judgement adds those of this one. */
   readonly spent: Map<Budget, number>;
@@ -31,8 +33,13 @@ export interface DrainVerdict {
   readonly unmanaged: readonly Pod[];
 }
 
-export const isKept = ({ labels }: Pod, { keepsSystemPods = false }: Pick<Drain, 'keepsSystemPods'>): boolean =>
-  keepsSystemPods && SYSTEM_APPS.includes(labels[SYSTEM_LABEL] ?? '');
+export function isKept(
+  { labels }: Pod,
+  { keepsSystemPods = false, keeps = [] }: Pick<Drain, 'keepsSystemPods' | 'keeps'>,
+): boolean {
+  if (keepsSystemPods && SYSTEM_APPS.includes(labels[SYSTEM_LABEL] ?? '')) return true;
+  return keeps.some((kept) => Object.entries(labels).some(([key, value]) => `${key}=${value}` === kept));
+}
 
 const about = (pod: Pod, effect: Concern['effect'], why: string): Concern => ({
   effect,

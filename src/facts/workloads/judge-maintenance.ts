@@ -14,7 +14,7 @@ type KubeletConfig = Readonly<Record<string, unknown>>;
 export interface NodeMaintenance {
   readonly node: string;
   /** `together`: drains with the same text overlap, so their nodes take no pods from each other. */
-  readonly drain?: Pick<Drain, 'how' | 'canWait' | 'keepsSystemPods'> & { readonly together: string };
+  readonly drain?: Pick<Drain, 'how' | 'canWait' | 'keepsSystemPods' | 'keeps'> & { readonly together: string };
   /** `forGood`: no node of this name takes pods afterwards. */
   readonly leaves?: { readonly forGood: boolean; readonly keepsDisks: boolean };
   /**

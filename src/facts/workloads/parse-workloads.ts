@@ -13,6 +13,7 @@ import type {
   WorkloadFacts,
 } from './workload-facts.ts';
 import { listNames, type ListName } from './workloads-script.ts';
+import { parseBackends, type ApiServiceJson, type ServiceJson, type WebhooksJson } from './api-backends.ts';
 
 /** About 100,000 pods. */
 const MOST_BYTES = 1024 ** 3;
@@ -68,6 +69,11 @@ export function parseWorkloads(answer: string): WorkloadFacts {
       list('namespaces', ({ metadata }: { readonly metadata: MetadataJson }) => [
         [metadata.name, metadata.labels ?? {}] as const,
       ]),
+    ),
+    backends: parseBackends(
+      [...list('validating', (item: WebhooksJson) => item), ...list('mutating', (item: WebhooksJson) => item)],
+      list('apis', (item: ApiServiceJson) => item),
+      list('services', (item: ServiceJson) => item),
     ),
   };
 }

@@ -135,6 +135,27 @@ export interface Place {
   readonly allocatable: Amounts | undefined;
 }
 
+/** The requests that a webhook gets. */
+export interface ApiRule {
+  readonly apiGroups?: readonly string[];
+  readonly operations?: readonly string[];
+  readonly resources?: readonly string[];
+  readonly scope?: string;
+}
+
+/** A webhook that fails closed, or an aggregated API. The API server rejects its requests while it has no pod. */
+export interface ApiBackend {
+  /** `the webhook NAME`. */
+  readonly title: string;
+  /** Of its service. */
+  readonly namespace: string;
+  readonly selector: Labels;
+  readonly rules: readonly ApiRule[];
+  readonly namespaceSelector: LabelSelector;
+  readonly objectSelector: LabelSelector;
+  readonly isAggregated?: true;
+}
+
 /** The workloads of a cluster. */
 export interface WorkloadFacts {
   readonly nodes: readonly Place[];
@@ -145,6 +166,8 @@ export interface WorkloadFacts {
   readonly daemonSets: ReadonlySet<string>;
   /** The labels of each namespace. */
   readonly namespaces: ReadonlyMap<string, Labels>;
+  /** Absent for a backup. */
+  readonly backends?: readonly ApiBackend[];
 }
 
 export const idOf = ({ namespace, name }: Pick<Pod, 'namespace' | 'name'>): string => `${namespace}/${name}`;

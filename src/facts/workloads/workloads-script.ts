@@ -12,6 +12,10 @@ const LISTS = {
   volumes: '/api/v1/persistentvolumes',
   daemonSets: '/apis/apps/v1/daemonsets',
   namespaces: '/api/v1/namespaces',
+  services: '/api/v1/services',
+  validating: '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations',
+  mutating: '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations',
+  apis: '/apis/apiregistration.k8s.io/v1/apiservices',
 } as const;
 
 export type ListName = keyof typeof LISTS;

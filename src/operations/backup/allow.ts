@@ -15,7 +15,7 @@ export const recoverAllows: AllowList = {
   commands: ['recover'],
   words: [
     { code: 'recover', takes: '=CLUSTER', meaning: 'confirm the recovery, with --yes' },
-    ...workloadWords.filter(({ code }) => code !== 'blocked-drain'),
+    ...workloadWords.filter(({ code }) => code !== 'blocked-drain' && code !== 'webhook-outage'),
   ],
   ignored: ['blocked-drain'],
 };

@@ -98,3 +98,21 @@ export const volumeJson = (name: string, spec: object): object => ({
 
 export const localVolumeJson = (name: string, node: string): object =>
   volumeJson(name, { local: { path: `/srv/${name}` }, ...pinnedTo(HOSTNAME, node) });
+
+/** A webhook with the service `shop/guard`, which selects the pods of the app `guard`. */
+export const guardedBy = (resources: readonly string[], more: object = {}) => ({
+  services: [{ metadata: { namespace: 'shop', name: 'guard' }, spec: { selector: { app: 'guard' } } }],
+  validating: [
+    {
+      webhooks: [
+        {
+          name: 'guard.example.com',
+          failurePolicy: 'Fail',
+          clientConfig: { service: { namespace: 'shop', name: 'guard' } },
+          rules: [{ apiGroups: [''], operations: ['CREATE', 'UPDATE'], resources }],
+          ...more,
+        },
+      ],
+    },
+  ],
+});

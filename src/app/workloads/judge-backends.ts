@@ -1,0 +1,201 @@
+import type { Action } from '../../actions/action.ts';
+import type { WriteContext } from '../../actions/kind.ts';
+import type { NodeDrainedAction } from '../../actions/kinds/node-drained.ts';
+import { intercepts, servingPods } from '../../facts/workloads/api-backends.ts';
+import type { Concern } from '../../facts/workloads/concern.ts';
+import { allowedBy } from '../../facts/workloads/evictions.ts';
+import { isKept } from '../../facts/workloads/judge-drain.ts';
+import { Placement, Places } from '../../facts/workloads/placement.ts';
+import { ignoresCordon, selects } from '../../facts/workloads/selectors.ts';
+import {
+  idOf,
+  type ApiBackend,
+  type Place,
+  type Pod,
+  type WorkloadFacts,
+} from '../../facts/workloads/workload-facts.ts';
+import { WorkloadIndex } from '../../facts/workloads/workload-index.ts';
+import { coreRef, writeWords, type ApiWrite } from '../../facts/writes/api-write.ts';
+import type { DeployPlan } from '../../planners/board/step-types.ts';
+import { writesIn } from './planned-writes.ts';
+
+/** A drain takes the last pod of a webhook or of an aggregated API. */
+export interface Outage {
+  readonly node: string;
+  readonly concern: Concern;
+  /** The label `key=value` of the pods that the drain must leave on the node, because the plan needs them. */
+  readonly keeps?: string;
+  /** The plan needs the pod, and cannot keep it. */
+  readonly isFatal?: true;
+}
+
+export interface BackendQuestion {
+  readonly plan: DeployPlan;
+  readonly nodes: WriteContext['nodes'];
+  /** See `Maintenance`. */
+  readonly arrivals: readonly Place[];
+  /** Nodes whose machines are reset. */
+  readonly leaving: ReadonlySet<string>;
+  /** Whether the kubelet of a node terminates its pods at a shutdown. Their replacements then need another node. */
+  readonly shutsPodsDown: (node: string) => boolean;
+}
+
+/** The state at one step of the plan. */
+interface Moment extends BackendQuestion {
+  readonly places: Places;
+  readonly drains: readonly NodeDrainedAction[];
+  /** The actions of this step and of all later ones. */
+  readonly rest: () => readonly Action[];
+  /** Nodes that take no pods. */
+  readonly closed: ReadonlySet<string>;
+  /** Those of them whose pods are gone. */
+  readonly emptied: ReadonlySet<string>;
+}
+
+/** Follows the plan, and finds each drain after which a part of the API has no pod. */
+export function judgeBackends(question: BackendQuestion, facts: WorkloadFacts): readonly Outage[] {
+  const { backends = [] } = facts;
+  if (backends.length === 0) return [];
+  const index = new WorkloadIndex(facts);
+  const all = new Map([...facts.nodes, ...question.arrivals].map((place) => [place.name, place]));
+  const places = new Places(index, [...all.values()]);
+  const served = backends.map((backend) => [backend, servingPods(backend, index)] as const);
+  const steps = question.plan.steps.map(({ actions }) => actions.map(({ action }) => action));
+  const [closed, emptied] = [new Set<string>(), new Set<string>()];
+  return steps.flatMap((actions, position) => {
+    for (const action of actions) follow(action, closed, emptied);
+    // The pods of a node that is cut off serve nobody, and it must always be possible to remove it.
+    const drains = actions.flatMap((action) => (action.kind === 'node-drained' && !action.isCutOff ? [action] : []));
+    if (drains.length === 0) return [];
+    const moment = { ...question, places, drains, closed, emptied, rest: () => steps.slice(position).flat() };
+    return worstOfEachPod(served.flatMap(([backend, pods]) => judgeBackend(backend, pods, moment)));
+  });
+}
+
+function reopened(action: Action): string | undefined {
+  const opens = action.kind === 'node-returned' || action.kind === 'kubeadm-join';
+  return opens || (action.kind === 'node-cordon' && !action.isCordoned) ? action.node : undefined;
+}
+
+function follow(action: Action, closed: Set<string>, emptied: Set<string>): void {
+  const node = reopened(action);
+  if (node !== undefined) for (const nodes of [closed, emptied]) nodes.delete(node);
+  else if (action.kind === 'node-cordon') closed.add(action.node);
+  else if (action.kind === 'node-drained' || action.kind === 'node-out-of-service')
+    for (const nodes of [closed, emptied]) nodes.add(action.node);
+}
+
+/** One pod often serves many webhooks. */
+function worstOfEachPod(outages: readonly Outage[]): readonly Outage[] {
+  const weight = ({ keeps, isFatal }: Outage): number => (isFatal ? 2 : Number(keeps !== undefined));
+  const sorted = outages.toSorted((a, b) => weight(b) - weight(a));
+  return sorted.filter((outage) => sorted.find(({ concern }) => concern.object === outage.concern.object) === outage);
+}
+
+const isOfSystem = (pod: Pod): boolean => isKept(pod, { keepsSystemPods: true });
+
+/** The pod as the subject of a write. */
+function writeOf(verb: 'create' | 'evict', pod: Pod): ApiWrite {
+  return { verb, object: coreRef('Pod', idOf(pod)), body: { metadata: { labels: pod.labels } } };
+}
+
+function judgeBackend(backend: ApiBackend, pods: readonly Pod[], moment: Moment): readonly Outage[] {
+  const { drains, emptied, leaving, places, closed } = moment;
+  const { index } = places;
+  const goes = (pod: Pod): boolean => emptied.has(pod.node) && (pod.sort === 'plain' || leaving.has(pod.node));
+  const last = pods.findLast((pod) => drains.some(({ node }) => node === pod.node));
+  // Drains have their own rule for metrics-server.
+  if (last === undefined || !pods.every(goes) || isOfSystem(last)) return [];
+  const { node } = last;
+  const outage = (effect: Concern['effect'], why: string): Outage => ({
+    node,
+    concern: { effect, object: `pod ${idOf(last)}`, why: `it is the last pod of ${backend.title}, ${why}` },
+  });
+  const placement = new Placement(places, new Set(closed));
+  const hasPlace = (pod: Pod): boolean =>
+    pod.sort === 'plain' &&
+    pod.controller !== undefined &&
+    ((ignoresCordon(pod) && !leaving.has(pod.node)) || placement.place(pod) === undefined);
+  // A budget lets one pod go after another.
+  const goOneByOne = pods.length > 1 && index.budgetsOf(last).length > 0;
+  const blocksItself = !goOneByOne && intercepts(backend, writeOf('create', last), index.facts);
+  if (!blocksItself && pods.some(hasPlace))
+    return goOneByOne ? [] : [outage('delays', `so ${failingWords(backend)} until its replacement is ready`)];
+  const need = blocksItself ? 'create its own next pod' : neededFor(backend, pods, moment);
+  if (need === undefined) {
+    const until = leaving.has(node) || last.controller === undefined ? 'it runs again' : `${node} takes pods again`;
+    return [outage('nowhere-to-go', `so ${failingWords(backend)} until ${until}`)];
+  }
+  const needed = `which must answer to ${need}`;
+  const keeps = canStay(node, moment) ? labelToKeep(backend, last, index) : undefined;
+  if (keeps === undefined)
+    return [{ ...outage('nowhere-to-go', `${needed}. kubewright rejects the run`), isFatal: true }];
+  const { concern } = outage(
+    'cannot-move',
+    `${needed}. With the flag, the drain leaves the pod on its node, and ${failingWords(backend)} while the node is down`,
+  );
+  return [{ node, concern: { ...concern, needs: 'webhook-outage' }, keeps }];
+}
+
+const NAMED_RESOURCES = 4;
+
+function failingWords({ rules, isAggregated }: ApiBackend): string {
+  if (isAggregated) return 'requests to that API fail';
+  const all = [...new Set(rules.flatMap(({ resources = [] }) => resources))];
+  const resources = all.filter((resource) => /^[a-z\d/-]+$/.test(resource)).slice(0, NAMED_RESOURCES);
+  const more = resources.length < all.length ? ' and more' : '';
+  return resources.length === 0 ? 'the writes that it checks fail' : `writes of ${resources.join(', ')}${more} fail`;
+}
+
+/** The first write that needs the backend before one of its nodes takes pods again, in words. */
+function neededFor(backend: ApiBackend, pods: readonly Pod[], moment: Moment): string | undefined {
+  const { plan, nodes, drains, places } = moment;
+  const { index } = places;
+  const rest = moment.rest();
+  const end = rest.findIndex((action) => pods.some(({ node, controller }) => controller && node === reopened(action)));
+  const writesOf = writesIn({ texts: plan.texts, nodes });
+  const planned = (end < 0 ? rest : rest.slice(0, end + 1)).flatMap((action) =>
+    writesOf(action).filter(({ verb }) => action.kind !== 'node-drained' || verb === 'patch'),
+  );
+  const evicted = drains
+    .flatMap((drain) => index.activeOn(drain.node).filter((pod) => pod.sort === 'plain' && !isKept(pod, drain)))
+    .filter((pod) => !pods.includes(pod));
+  // The drain goes on without the replacements of other pods.
+  const isAwaited = (pod: Pod): boolean =>
+    isOfSystem(pod) ||
+    index.budgetsOf(pod).some((budget) => {
+      const own = evicted.filter((other) => index.budgetsOf(other).includes(budget));
+      return own.length > allowedBy(budget, { index, canWait: true });
+    });
+  const write = [
+    ...planned,
+    ...evicted.map((pod) => writeOf('evict', pod)),
+    ...evicted.filter(isAwaited).map((pod) => writeOf('create', pod)),
+  ].find((each) => intercepts(backend, each, index.facts));
+  return write && writeWords(write).replace(/^create Pod/, 'replace Pod');
+}
+
+function canStay(node: string, { plan, leaving, shutsPodsDown }: Moment): boolean {
+  const reboots = plan.steps.some(
+    ({ on, actions }) => 'hostId' in on && on.hostId === node && actions.some(({ action }) => action.kind === 'reboot'),
+  );
+  return !leaving.has(node) && !(reboots && shutsPodsDown(node));
+}
+
+/**
+ * `kubectl drain` can leave out only all pods with a label. So no other pod on the node may have it.
+ * Other pods may move there during the plan, so the rarest label is the best.
+ */
+function labelToKeep({ namespace, selector }: ApiBackend, pod: Pod, index: WorkloadIndex): string | undefined {
+  const others = index.facts.pods.filter(
+    (other) =>
+      other.sort === 'plain' && !(other.namespace === namespace && selects({ matchLabels: selector }, other.labels)),
+  );
+  return Object.entries({ ...selector, ...pod.labels })
+    .map(([key, value]) => ({
+      label: `${key}=${value}`,
+      sharing: others.filter(({ labels }) => labels[key] === value),
+    }))
+    .filter(({ sharing }) => sharing.every(({ node }) => node !== pod.node))
+    .toSorted((a, b) => a.sharing.length - b.sharing.length)[0]?.label;
+}

@@ -1,0 +1,110 @@
+import { below, groupOf, isMap } from '../../model/api-object.ts';
+import { resourceOfKind, type ApiWrite } from '../writes/api-write.ts';
+import type { MetadataJson } from './parse-pod.ts';
+import { selects } from './selectors.ts';
+import type { ApiBackend, ApiRule, Labels, LabelSelector, Pod, WorkloadFacts } from './workload-facts.ts';
+import type { WorkloadIndex } from './workload-index.ts';
+import { plainLine } from '../diagnosis/plain-line.ts';
+
+interface ServiceRef {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface ServiceJson {
+  readonly metadata: MetadataJson;
+  readonly spec?: { readonly selector?: Labels };
+}
+
+export interface WebhooksJson {
+  readonly webhooks?: readonly {
+    readonly name: string;
+    readonly failurePolicy?: string;
+    readonly clientConfig: { readonly service?: ServiceRef };
+    readonly rules?: readonly ApiRule[];
+    readonly namespaceSelector?: LabelSelector;
+    readonly objectSelector?: LabelSelector;
+  }[];
+}
+
+export interface ApiServiceJson {
+  readonly metadata: MetadataJson;
+  readonly spec: { readonly group?: string; readonly service?: ServiceRef | null };
+}
+
+/** Leaves out what has no pods that kubewright could find: a URL, or a service without a selector. */
+export function parseBackends(
+  configurations: readonly WebhooksJson[],
+  apis: readonly ApiServiceJson[],
+  services: readonly ServiceJson[],
+): readonly ApiBackend[] {
+  const selectors = new Map(services.map(({ metadata, spec }) => [`${metadata.namespace}/${metadata.name}`, spec]));
+  const behind = (service: ServiceRef | null | undefined, rest: Omit<ApiBackend, 'namespace' | 'selector'>) => {
+    const { selector = {} } = selectors.get(`${service?.namespace}/${service?.name}`) ?? {};
+    const isFound = service !== undefined && service !== null && Object.keys(selector).length > 0;
+    return isFound ? [{ ...rest, title: plainLine(rest.title), namespace: service.namespace, selector }] : [];
+  };
+  const webhooks = configurations
+    .flatMap((configuration) => configuration.webhooks ?? [])
+    .filter(({ failurePolicy, rules = [] }) => failurePolicy !== 'Ignore' && rules.length > 0)
+    .flatMap(({ name, clientConfig, rules = [], namespaceSelector = {}, objectSelector = {} }) =>
+      behind(clientConfig.service, { title: `the webhook ${name}`, rules, namespaceSelector, objectSelector }),
+    );
+  const aggregated = apis.flatMap(({ metadata, spec: { group = '', service } }) => {
+    // The deletion of a namespace ends only after every API has listed its objects there.
+    const rules = [
+      { apiGroups: [group], operations: ['*'], resources: ['*/*'] },
+      { apiGroups: [''], operations: ['DELETE'], resources: ['namespaces'] },
+    ];
+    const title = `the aggregated API ${metadata.name}`;
+    return behind(service, { title, rules, namespaceSelector: {}, objectSelector: {}, isAggregated: true });
+  });
+  return [...webhooks, ...aggregated];
+}
+
+/** The pods that answer now. */
+export const servingPods = ({ namespace, selector }: ApiBackend, index: WorkloadIndex): readonly Pod[] =>
+  index
+    .selected(namespace, { matchLabels: selector })
+    .filter(({ isReady, deleted }) => isReady && deleted === undefined);
+
+const OPERATIONS: Readonly<Record<ApiWrite['verb'], readonly string[]>> = {
+  create: ['CREATE'],
+  apply: ['CREATE', 'UPDATE'],
+  patch: ['UPDATE'],
+  delete: ['DELETE'],
+  evict: ['CREATE'],
+  start: ['CREATE'],
+};
+
+/**
+ * Whether the write needs an answer of the backend (kubernetes/apiserver, admission/plugin/webhook/predicates).
+ * kubewright cannot evaluate `matchConditions`, so it assumes that they hold.
+ */
+export function intercepts(backend: ApiBackend, write: ApiWrite, { nodes, namespaces }: WorkloadFacts): boolean {
+  const { verb, object, body } = write;
+  const ofKind = [groupOf(object), resourceOfKind(object.kind)];
+  const [group = '', resource = ''] = verb === 'start' ? ['', 'pods'] : ofKind;
+  const isClusterWide = object.namespace === undefined && object.name !== '';
+  const has = (words: readonly string[], ...wanted: readonly string[]): boolean =>
+    wanted.some((word) => words.includes(word));
+  const paths = verb === 'evict' ? ['pods/eviction', '*/eviction'] : [resource, '*'];
+  const isRuled = backend.rules.some(
+    ({ apiGroups = [], operations = [], resources = [], scope = '*' }) =>
+      has(apiGroups, '*', group) &&
+      has(operations, '*', ...OPERATIONS[verb]) &&
+      has(resources, '*/*', `${resource}/*`, ...paths) &&
+      has([scope], '*', isClusterWide ? 'Cluster' : 'Namespaced'),
+  );
+  if (!isRuled) return false;
+  const given = verb === 'start' ? below(body, 'spec', 'template', 'metadata') : below(body, 'metadata');
+  const live = object.kind === 'Node' ? nodes.find(({ name }) => name === object.name)?.labels : undefined;
+  const labels = { ...live, ...(isMap(below(given, 'labels')) && (below(given, 'labels') as Labels)) };
+  if (!selects(backend.objectSelector, labels)) return false;
+  if (isClusterWide && object.kind !== 'Namespace') return true;
+  const own = object.kind === 'Namespace' ? object.name : object.namespace;
+  const candidates = own === undefined ? [...namespaces.keys()] : [own];
+  return candidates.some((name) =>
+    selects(backend.namespaceSelector, namespaces.get(name) ?? { 'kubernetes.io/metadata.name': name }),
+  );
+}
