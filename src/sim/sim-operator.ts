@@ -190,8 +190,6 @@ export class SimOperator {
       const seen = world.clusterVia(machine);
       return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);
     }
-    if (script.startsWith(SAMPLES_MARK)) return '';
-    if (script.startsWith(REQUESTS_MARK)) return encodeAnswers(script, world.admission);
     if (script.startsWith(SURVEY_MARK)) return encodeSurvey(world, machine, script);
     const ofChange = answerBeforeChange(world, machine, script);
     if (ofChange !== undefined) return ofChange;
@@ -200,9 +198,8 @@ export class SimOperator {
     if (script === liveAddonsScript({})) return encodeLiveAddons();
     const answerOf = MACHINE_ANSWERS.get(script);
     if (answerOf !== undefined) return answerOf(machine);
-    if (script.startsWith(SEARCH_MARK)) return world.addressSearch;
-    if (script === WORKLOADS_SCRIPT) return encodeWorkloads(world.workloads);
-    if (script.startsWith(conditionsScript([]))) return world.conditions();
+    const ofObjects = objectsAnswer(world, script);
+    if (ofObjects !== undefined) return ofObjects;
     const members = encodeMembersAt(world, machine, script);
     if (members !== undefined) return members;
     if (script.includes('/readyz')) return world.isServing(machine) ? 'ok' : 'no';
@@ -266,6 +263,15 @@ export class SimOperator {
       if (this.#attached.delete(job)) job.die();
     }
   }
+}
+
+/** Answers the scripts that ask about the user's objects. */
+function objectsAnswer(world: SimWorld, script: string): string | undefined {
+  if (script.startsWith(SEARCH_MARK)) return world.addressSearch;
+  if (script === WORKLOADS_SCRIPT) return encodeWorkloads(world.workloads);
+  if (script.startsWith(SAMPLES_MARK)) return '';
+  if (script.startsWith(REQUESTS_MARK)) return encodeAnswers(script, world.admission);
+  return script.startsWith(conditionsScript([])) ? world.conditions() : undefined;
 }
 
 function listedOn(world: SimWorld, machine: SimMachine): readonly SimMember[] | undefined {

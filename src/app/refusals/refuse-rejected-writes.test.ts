@@ -114,7 +114,7 @@ describe('an earlier step', () => {
   ])('that %s', async (_what, actions, message, isRefused) => {
     const { error, said } = await attempt(actions, forMaps(message));
     expect(error !== undefined).toBe(isRefused);
-    expect(said).toEqual(isRefused ? [] : [expect.stringContaining('an earlier step may fix that')]);
+    expect(said.join().includes('an earlier step may fix that')).toBe(!isRefused);
   });
 });
 

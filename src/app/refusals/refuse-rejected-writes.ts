@@ -181,10 +181,12 @@ function failureOf(trial: Trial, answer: ApiAnswer | undefined): readonly Failur
   if (write.verb === 'evict') return [];
   if (rejection === undefined)
     return [NOT_FOUND, CONFLICT].includes(answer.status) || IS_TOO_EARLY.test(message) ? [] : [{ ...trial, message }];
-  // The old pod still counts for the quota.
-  const isFreed = write.verb === 'start' && isOfUser(write) && message.includes('exceeded quota');
-  return write.isRough === true || isFreed ? [] : [{ ...trial, message, rejection }];
+  return write.isRough === true || isFreedLater(write, message) ? [] : [{ ...trial, message, rejection }];
 }
+
+/** The old pod still counts for the quota. */
+const isFreedLater = (write: ApiWrite, message: string): boolean =>
+  write.verb === 'start' && isOfUser(write) && message.includes('exceeded quota');
 
 function jsonIn(text: string): unknown {
   try {

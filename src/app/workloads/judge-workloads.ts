@@ -85,7 +85,7 @@ export async function judgeWorkloads(
   const halved = splitBatches(plan, facts, context.onProgress);
   const shutsPodsDown = (node: string): boolean => hasGracefulShutdown(cluster, node);
   const outages = judgeBackends({ plan: halved, nodes: seen.nodes, arrivals, leaving, shutsPodsDown }, facts);
-  if (purpose.kind === 'run') refuseFatalOutages(outages);
+  refuseFatalOutages(outages, context);
   const split = withKeptPods(halved, outages);
   const judged = split === plan ? nodes : maintenanceOf(split, background);
   const verdicts = judgeMaintenance(
@@ -156,9 +156,9 @@ function hasGracefulShutdown({ wide, nodes }: Cluster, node: string): boolean {
   return /[1-9]/.test(JSON.stringify([config['shutdownGracePeriod'], config['shutdownGracePeriodByPodPriority']]));
 }
 
-function refuseFatalOutages(outages: readonly Outage[]): void {
+function refuseFatalOutages(outages: readonly Outage[], { purpose }: Context): void {
   const fatal = outages.filter(({ isFatal }) => isFatal);
-  if (fatal.length === 0) return;
+  if (fatal.length === 0 || purpose.kind !== 'run') return;
   throw new AppError(
     'refused',
     'the plan needs a webhook or an API that it would leave without a pod; nothing was changed',

@@ -1,5 +1,5 @@
 import { below, groupOf, isMap } from '../../model/api-object.ts';
-import { resourceOfKind, type ApiWrite } from '../writes/api-write.ts';
+import { resourceOfKind, type ApiWrite, MANY } from '../writes/api-write.ts';
 import type { MetadataJson } from './parse-pod.ts';
 import { selects } from './selectors.ts';
 import type { ApiBackend, ApiRule, Labels, LabelSelector, Pod, WorkloadFacts } from './workload-facts.ts';
@@ -83,28 +83,31 @@ const OPERATIONS: Readonly<Record<ApiWrite['verb'], readonly string[]>> = {
  */
 export function intercepts(backend: ApiBackend, write: ApiWrite, { nodes, namespaces }: WorkloadFacts): boolean {
   const { verb, object, body } = write;
-  const ofKind = [groupOf(object), resourceOfKind(object.kind)];
-  const [group = '', resource = ''] = verb === 'start' ? ['', 'pods'] : ofKind;
-  const isClusterWide = object.namespace === undefined && object.name !== '';
-  const has = (words: readonly string[], ...wanted: readonly string[]): boolean =>
-    wanted.some((word) => words.includes(word));
-  const paths = verb === 'evict' ? ['pods/eviction', '*/eviction'] : [resource, '*'];
-  const isRuled = backend.rules.some(
-    ({ apiGroups = [], operations = [], resources = [], scope = '*' }) =>
-      has(apiGroups, '*', group) &&
-      has(operations, '*', ...OPERATIONS[verb]) &&
-      has(resources, '*/*', `${resource}/*`, ...paths) &&
-      has([scope], '*', isClusterWide ? 'Cluster' : 'Namespaced'),
-  );
-  if (!isRuled) return false;
+  if (!backend.rules.some((rule) => fits(rule, write))) return false;
   const given = verb === 'start' ? below(body, 'spec', 'template', 'metadata') : below(body, 'metadata');
   const live = object.kind === 'Node' ? nodes.find(({ name }) => name === object.name)?.labels : undefined;
   const labels = { ...live, ...(isMap(below(given, 'labels')) && (below(given, 'labels') as Labels)) };
   if (!selects(backend.objectSelector, labels)) return false;
-  if (isClusterWide && object.kind !== 'Namespace') return true;
+  if (isClusterWide(write) && object.kind !== 'Namespace') return true;
   const own = object.kind === 'Namespace' ? object.name : object.namespace;
   const candidates = own === undefined ? [...namespaces.keys()] : [own];
   return candidates.some((name) =>
     selects(backend.namespaceSelector, namespaces.get(name) ?? { 'kubernetes.io/metadata.name': name }),
+  );
+}
+
+const isClusterWide = ({ object }: ApiWrite): boolean => object.namespace === undefined && object.name !== MANY;
+const has = (words: readonly string[], ...wanted: readonly string[]): boolean =>
+  wanted.some((word) => words.includes(word));
+
+function fits({ apiGroups = [], operations = [], resources = [], scope = '*' }: ApiRule, write: ApiWrite): boolean {
+  const { verb, object } = write;
+  const [group, resource] = verb === 'start' ? ['', 'pods'] : [groupOf(object), resourceOfKind(object.kind)];
+  const paths = verb === 'evict' ? ['pods/eviction', '*/eviction'] : [resource, '*'];
+  return (
+    has(apiGroups, '*', group) &&
+    has(operations, '*', ...OPERATIONS[verb]) &&
+    has(resources, '*/*', `${resource}/*`, ...paths) &&
+    has([scope], '*', isClusterWide(write) ? 'Cluster' : 'Namespaced')
   );
 }
