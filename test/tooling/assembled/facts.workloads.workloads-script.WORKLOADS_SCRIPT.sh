@@ -24,5 +24,5 @@ pages() {
     [ -n "$next" ] || return 0
   done
 }
-{ pages nodes /api/v1/nodes && pages pods /api/v1/pods && pages budgets /apis/policy/v1/poddisruptionbudgets && pages volumes /api/v1/persistentvolumes && pages daemonSets /apis/apps/v1/daemonsets && pages namespaces /api/v1/namespaces && : > "$d/whole"; } | gzip -1 | base64 -w0
+{ pages nodes /api/v1/nodes && pages pods /api/v1/pods && pages budgets /apis/policy/v1/poddisruptionbudgets && pages volumes /api/v1/persistentvolumes && pages daemonSets /apis/apps/v1/daemonsets && pages namespaces /api/v1/namespaces && pages services /api/v1/services && pages validating /apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations && pages mutating /apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations && pages apis /apis/apiregistration.k8s.io/v1/apiservices && : > "$d/whole"; } | gzip -1 | base64 -w0
 [ -e "$d/whole" ]
