@@ -161,7 +161,7 @@ it.each([
   ['node drain w-1 --dry-run --allow podloss=w-1', 'did you mean --allow pod-loss=w-1?'],
   [
     'node drain w-1 --allow all',
-    'use one of blocked-drain, pod-loss, data-loss, failed-change, unavailable, dead-package-source',
+    'use one of blocked-drain, pod-loss, data-loss, webhook-outage, failed-change, unavailable, dead-package-source',
   ],
   ['node reboot w-1 --dry-run --allow pod-loss=w-9', 'its nodes are cp-1, cp-2, cp-3, w-1, w-2'],
   ['os update --allow dead-package-sorce', 'did you mean --allow dead-package-source?'],
