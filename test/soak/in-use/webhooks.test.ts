@@ -24,7 +24,7 @@ let [cp1, worker] = [] as unknown as [Machine, Machine];
 const apply = (...items: readonly object[]): string =>
   `printf %s ${quote(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))} | kubectl apply -f -`;
 
-/** Returns all that the command has printed. */
+/** Returns all that the command has printed, as one line. */
 async function run(words: string, isRefused = false): Promise<string> {
   const { exitCode, stdout, stderr, seconds } = await kubewright([
     ...words.split(' '),
@@ -35,7 +35,7 @@ async function run(words: string, isRefused = false): Promise<string> {
   ]);
   console.log(`$ kubewright ${words}\n${stderr}${stdout}exit code ${exitCode} after ${Math.round(seconds)} s`);
   expect(exitCode !== 0, words).toBe(isRefused);
-  return stderr + stdout;
+  return (stderr + stdout).replaceAll(/\s+/g, ' ');
 }
 
 /** Starts the pod on the worker, and then puts the webhook in force. */
