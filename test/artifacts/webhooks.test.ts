@@ -7,6 +7,7 @@ import type { Action } from '../../src/actions/action.ts';
 import { predictedNode } from '../../src/actions/predict.ts';
 import { actionExamples } from '../../src/actions/testing/action-examples.ts';
 import { refuseRejectedWrites } from '../../src/app/refusals/refuse-rejected-writes.ts';
+import type { Consent } from '../../src/app/consents/consents.ts';
 import { readingHost } from '../../src/app/testing/reading-host.ts';
 import type { AppError } from '../../src/errors/app-error.ts';
 import { REQUESTS_MARK } from '../../src/facts/writes/requests-script.ts';
@@ -121,7 +122,11 @@ const stepOf = (action: Action): DeployStep => ({
 const nodes = { 'w-1': { ...predictedNode('w-1', { isControlPlane: false }), isReady: true } };
 
 /** `answers`: all that has left the node. */
-async function ask(actions: readonly Action[], texts: Readonly<Record<string, string>> = {}) {
+async function ask(
+  actions: readonly Action[],
+  texts: Readonly<Record<string, string>> = {},
+  allowed: readonly Consent[] = [],
+) {
   const said: string[] = [];
   let answers = '';
   const host = readingHost('cp-1', (script) => {
@@ -130,7 +135,7 @@ async function ask(actions: readonly Action[], texts: Readonly<Record<string, st
     return answer;
   });
   const error = await refuseRejectedWrites({
-    ...{ plan: { steps: actions.map(stepOf), texts }, nodes, host },
+    ...{ plan: { steps: actions.map(stepOf), texts }, nodes, allowed, host },
     ...{ signal: new AbortController().signal, onProgress: (line) => said.push(line) },
   }).then(
     () => undefined,
@@ -278,7 +283,11 @@ describe('before the first change', () => {
     expect(error?.details).toEqual([
       expect.stringMatching(/^create a pod of StatefulSet data\/db: .*'requests'.*no requests/),
     ]);
-    expect(error?.hint).toContain('kubectl edit validatingadmissionpolicybinding requests');
+    expect(error?.hint).toMatch(/kubectl edit validatingadmissionpolicybinding requests.*--allow pod-loss$/);
+    expect(await ask([drain], {}, [{ code: 'pod-loss' }])).toMatchObject({
+      error: undefined,
+      said: [expect.stringMatching(/^warning: the cluster will not create a pod of StatefulSet data\/db/)],
+    });
   });
 
   it('a LimitRange refuses a drain, unless the plan gives CoreDNS a template that fits', async ({ onTestFinished }) => {
@@ -291,7 +300,9 @@ describe('before the first change', () => {
     await local.waitFor('the LimitRange', () =>
       local.kubectl('-n', 'kube-system', 'run', 'p', '--image=p', '--dry-run=server', '-o', 'json').includes('50m'),
     );
-    expect((await ask([drain])).error?.hint).toContain('kubectl -n kube-system edit limitranges');
+    expect((await ask([drain], {}, [{ code: 'pod-loss' }])).error?.hint).toContain(
+      'kubectl -n kube-system edit limitranges',
+    );
     const apply: Action = { kind: 'objects', title: '', objects: { text: 't' }, digestHolder: COREDNS, digest: '' };
     const text = JSON.stringify(workload('Deployment', 'kube-system', 'coredns'));
     expect((await ask([apply, drain], { t: text })).error?.details).toHaveLength(1);

@@ -6,6 +6,7 @@ export const WEBHOOK_SECONDS = 180;
  * command as long as a webhook does not answer. `kubectl uncordon` ends with 0 even then, so its words decide.
  */
 export const ADMITTED = `admitted() (
+  told=
   is_answered() {
     code=0; said=$("$@" 2>&1) || code=$?
     case $said in *'failed calling webhook '*) code=1; return 1 ;; esac

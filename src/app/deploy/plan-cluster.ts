@@ -16,7 +16,7 @@ import { wantedBy } from '../artifacts/wanted-artifacts.ts';
 import { checkAddonConsents } from '../consents/addon-consents.ts';
 import { checkConsents, checkDead, checkUntil, consentsForNext } from '../consents/check-consents.ts';
 import { wordsOfConsent } from '../consents/consent-words.ts';
-import { SILENT, type Consent } from '../consents/consents.ts';
+import { allowedIn, SILENT, type Consent } from '../consents/consents.ts';
 import { memberConsents } from '../consents/member-consents.ts';
 import { refuseMissingFlags, withOneRefusal } from '../consents/missing-consents.ts';
 import { checkNextMinorConsent } from '../consents/next-minor-consent.ts';
@@ -189,6 +189,7 @@ async function planVersion(
     fleet,
     loaded,
     consentsNeeded,
+    allowed: allowedIn(context.purpose),
     plan,
     json,
     snapshot,

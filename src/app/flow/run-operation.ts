@@ -100,7 +100,7 @@ async function ifAdmitted<P extends RunnablePlan>(
   if (host === undefined) return planned;
   // It needs all kinds of actions, which the start of a command must not load.
   const { refuseRejectedWrites } = await import('../refusals/refuse-rejected-writes.ts');
-  await refuseRejectedWrites({ plan, nodes, host, signal, onProgress });
+  await refuseRejectedWrites({ plan, nodes, allowed: planned.allowed ?? [], host, signal, onProgress });
   return planned;
 }
 

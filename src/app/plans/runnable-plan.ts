@@ -3,6 +3,7 @@ import type { PlanJson } from '../../contract/plan.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { HostId, SlotId } from '../../plan/plan.ts';
 import type { RefusedStep } from '../../planners/board/draft-board.ts';
+import type { Consent } from '../consents/consents.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { expectedOf, type ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
@@ -36,6 +37,8 @@ export interface RunnablePlan {
   readonly desiredCluster?: Cluster;
   /** Given if the plan needs machines that are not in the cluster file, such as those of nodes that leave. */
   readonly fleet?: Fleet;
+  /** What the user has permitted. Only for plans that move or restart the user's pods. */
+  readonly allowed?: readonly Consent[];
   /** Values of slots that no step provides: the user's own secrets. */
   readonly given?: ReadonlyMap<SlotId, Uint8Array>;
 }

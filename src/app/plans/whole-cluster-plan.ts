@@ -15,6 +15,7 @@ import { runnableFor, type RunnablePlan } from './runnable-plan.ts';
 import { checkWellFormed, toJson } from './plan-json.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
 import { judgeWorkloads } from '../workloads/judge-workloads.ts';
+import { allowedIn } from '../consents/consents.ts';
 import { refuseHeld } from '../refusals/refuse-held.ts';
 
 const TIMEOUT_MS = 120_000;
@@ -75,6 +76,7 @@ export async function wholeClusterPlan(
   const { plan, workloads } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
   return {
     ...runnableFor(cluster, snapshot),
+    allowed: allowedIn(context.purpose),
     // While the CAs are replaced, the files of control planes differ. All of them were checked.
     controlPlanes: controlPlaneIds(cluster.nodes).filter(
       (hostId) => snapshot.cluster.state === 'known' && hostId in snapshot.cluster.value.nodes,

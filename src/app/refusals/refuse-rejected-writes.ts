@@ -19,6 +19,7 @@ import type { Host } from '../../hosts/host.ts';
 import { below, identityOf, textOf } from '../../model/api-object.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { count } from '../../util/count.ts';
+import type { Consent } from '../consents/consents.ts';
 import { builtInWorkloads, writesIn } from '../workloads/planned-writes.ts';
 
 const TIMEOUT_MS = 90_000;
@@ -29,6 +30,7 @@ const SHOWN = 10;
 export interface WriteQuestion {
   readonly plan: Pick<DeployPlan, 'steps' | 'texts'>;
   readonly nodes: WriteContext['nodes'];
+  readonly allowed?: readonly Consent[];
   /** A control plane. */
   readonly host: Host;
   readonly signal: AbortSignal;
@@ -53,7 +55,8 @@ type Ask = (script: string) => Promise<string>;
  * Tries the writes of a plan with server-side dry runs, which change nothing. Throws `refused` if admission rejects
  * one of them. If the question fails in another way, it only reports that.
  */
-export async function refuseRejectedWrites({ plan, nodes, host, signal, onProgress }: WriteQuestion): Promise<void> {
+export async function refuseRejectedWrites(question: WriteQuestion): Promise<void> {
+  const { plan, nodes, allowed = [], host, signal, onProgress } = question;
   const actions = plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
   if (actions.some((action) => removesDeadNode(action, nodes))) return;
   const ask: Ask = (script) => host.read(script, { signal, timeoutMs: TIMEOUT_MS });
@@ -65,16 +68,21 @@ export async function refuseRejectedWrites({ plan, nodes, host, signal, onProgre
   const untried = failures.filter(({ rejection }) => rejection === undefined);
   const rejected = failures.flatMap(({ rejection, ...rest }) => (rejection ? [{ ...rest, ...rejection }] : []));
   const lasting = rejected.filter(({ cause, cured }) => !cured.has(cause));
-  if (lasting.length > 0) {
+  // The run itself does not need these pods.
+  const isOnlyLoss = lasting.every(({ write }) => write.verb === 'start' && isOfUser(write));
+  if (isOnlyLoss && allowed.some(({ code, node }) => code === 'pod-loss' && node === undefined))
+    for (const line of new Set(lasting.map(lineOf))) onProgress(`warning: the cluster will not ${line}`);
+  else if (lasting.length > 0) {
     const lines = [...new Set(lasting.map(lineOf))];
     const remedies = [...new Set(lasting.slice(0, SHOWN).map(({ remedy }) => remedy))];
     throw new AppError('refused', 'the cluster rejects changes that this plan needs; nothing was changed', {
       details: [...lines.slice(0, SHOWN), ...(lines.length > SHOWN ? [`and ${lines.length - SHOWN} more`] : [])],
-      hint: `${remedies.join(', and ')}. Then run the command again`,
+      hint: `${remedies.join(', and ')}. Then run the command again${isOnlyLoss ? '. To continue without these pods, add --allow pod-loss' : ''}`,
     });
   }
-  if (rejected[0] !== undefined)
-    onProgress(`notice: the cluster rejects a change now, but an earlier step may fix that: ${lineOf(rejected[0])}`);
+  const passing = rejected.find((each) => !lasting.includes(each));
+  if (passing !== undefined)
+    onProgress(`notice: the cluster rejects a change now, but an earlier step may fix that: ${lineOf(passing)}`);
   if (untried[0] !== undefined)
     onProgress(
       `notice: kubewright could not check whether the cluster admits ${count(untried.length, 'change')}: ${lineOf(untried[0])}`,

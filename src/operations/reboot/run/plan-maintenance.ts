@@ -198,7 +198,16 @@ async function runnable(
     ...(workloads !== undefined && { workloads }),
     allow: consents.map(wordsOfConsent),
   };
-  return { ...runnableFor(cluster, snapshot), fleet, plan, json, refused: [], snapshot, artifacts: new Map() };
+  return {
+    ...runnableFor(cluster, snapshot),
+    allowed: allowedIn(purpose),
+    fleet,
+    plan,
+    json,
+    refused: [],
+    snapshot,
+    artifacts: new Map(),
+  };
 }
 
 const PROBES = [{ probe: 'reboot' }, ...RESOLVER_PROBES] as const;
