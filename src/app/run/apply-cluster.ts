@@ -4,7 +4,7 @@ import { endsWithRun } from '../../actions/compile.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { packedArtifacts, type PackedArtifacts } from '../../artifacts/packed-artifacts.ts';
 import type { PlanJson } from '../../contract/plan.ts';
-import type { Clock } from '../../engine/clock.ts';
+import { systemClock, type Clock } from '../../engine/clock.ts';
 import type { RunEvent } from '../../engine/events.ts';
 import type { Ports } from '../../engine/ports.ts';
 import { runPlan } from '../../engine/run-plan.ts';
@@ -12,7 +12,6 @@ import type { RunResult } from '../../engine/run-result.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
-import { scaled } from '../../hosts/timeout-factor.ts';
 import { toHostId, type HostId } from '../../plan/plan.ts';
 import { countDependants } from '../../plan/weights.ts';
 import type { Gate } from '../../planners/board/step-types.ts';
@@ -32,6 +31,7 @@ import { FileExchange } from '../sharing/file-exchange.ts';
 import { upcomingFiles, wantedFiles } from '../sharing/wanted-files.ts';
 import { explainFailures } from './explain-failure.ts';
 import { pollClockOf } from './poll-clock.ts';
+import { ReturnDeadlines } from './return-deadlines.ts';
 import { runStepOn } from './run-step-on-host.ts';
 import { publishWiring } from './run-wiring.ts';
 import { StepPools } from './step-pools.ts';
@@ -96,14 +96,16 @@ export async function applyCluster(shown: RunnablePlan, given: ApplyContext): Pr
     context.emit(event);
   };
   try {
-    const wiring = { planned, fleet: context.fleet, signal: context.signal, ports: portsOf(planned, context, runId) };
+    const returns = new ReturnDeadlines(context.clock ?? systemClock);
+    const ports = returns.around(portsOf(planned, context, runId));
+    const wiring = { planned, fleet: context.fleet, signal: context.signal, ports };
     const result = await runPlan(planned.plan, publishWiring(wiring), {
       signal: context.signal,
       ...(context.hardSignal !== undefined && { hardSignal: context.hardSignal }),
       emit,
       limits: { parallel: PARALLEL_STEPS },
       gateEveryMs: GATE_EVERY_MS,
-      deadlineMs: ({ deadlineMs }) => scaled(deadlineMs),
+      deadlineMs: (gate) => returns.limitMs(gate),
       slotsOf,
       ...(planned.given !== undefined && { given: planned.given }),
       ...(context.clock !== undefined && { clock: context.clock }),

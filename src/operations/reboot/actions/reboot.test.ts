@@ -21,7 +21,9 @@ function awaitKubelet(...answers: readonly string[]) {
     'kubectl',
     `sed -n "${asked}p" ${root.at('answers')} | grep . || { echo 'connection refused' >&2; exit 1; }`,
   );
-  const { exitCode, output } = root.run([{ role: 'means', action: { kind: 'kubelet-back', node: 'cp-1' } }]);
+  const { exitCode, output } = root.run([
+    { role: 'means', action: { kind: 'kubelet-back', node: 'cp-1', deadlineSeconds: 300 } },
+  ]);
   return { exitCode, said: output.map((line) => line.replace(/^.*?waiting for /, '')) };
 }
 

@@ -61,16 +61,16 @@ export const rebootKind: MeansKind<RebootAction> = {
 export interface KubeletBackAction {
   readonly kind: 'kubelet-back';
   readonly node: string;
+  readonly deadlineSeconds: number;
 }
 
-const READY_SECONDS = 300;
 const ready = (field: string): string => `{.status.conditions[?(@.type=="Ready")].${field}}`;
 const STATUS = `jsonpath={.status.nodeInfo.bootID} ${ready('status')} ${ready('message')}`;
 
 /**
  * After the reboot of the only control plane, most of the time passes before its API server answers.
  */
-function backShell(node: string): string {
+function backShell({ node, deadlineSeconds }: KubeletBackAction): string {
   const get = askAsKubelet(5, 'get', 'node', node, '-o', STATUS);
   return `${TELL}
 is_back() {
@@ -85,7 +85,7 @@ is_back() {
   unit=$(systemctl is-active kubelet.service) || why="kubelet.service, which is $unit"
   tell "$why"; return 1
 }
-kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready after its reboot`)} is_back || {
+kw_pause=2 kw_until ${deadlineSeconds} ${quote(`${node} to be Ready after its reboot`)} is_back || {
   { tail -n 1 "$KW_IN/errors"
     journalctl -b -u kubelet --no-pager -o cat -n 200 2>&1 | grep -E '^[EF][0-9]{4}' | tail -n 2; } | cut -c 1-500
   printf 'the last wait was for %s\\n' "$why"; exit 1
@@ -95,9 +95,9 @@ kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready after its rebo
 export const kubeletBackKind: MeansKind<KubeletBackAction> = {
   words: ({ node }) => `wait until the kubelet of this boot reports ${node} as Ready`,
   details: ({ node }) => ({ command: command('kubectl', 'get', 'node', node) }),
-  lasts: () => ({ mostSeconds: READY_SECONDS }),
+  lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   onlyWaits: true,
-  script: ({ node }) => ({ shell: backShell(node) }),
+  script: (action) => ({ shell: backShell(action) }),
 };
 
 /**

@@ -65,7 +65,8 @@ export function draftTurn(
     });
   const gates: readonly Gate[] =
     reboot === undefined ? [] : [{ gate: 'rebooted', node, bootId, machineId, ...optional, deadlineMs }];
-  const actions = [means({ kind: 'kubelet-back', node }), ...(isControlPlane(context) ? [servingProof(context)] : [])];
+  const ready = means({ kind: 'kubelet-back', node, deadlineSeconds: Math.ceil(deadlineMs / 1000) });
+  const actions = [ready, ...(isControlPlane(context) ? [servingProof(context)] : [])];
   turns.addMeans({ id: `${node}/await-return`, title: 'wait until it is Ready', on, gates, actions });
   turns.addMeans({
     id: `${node}/prove-return`,

@@ -127,6 +127,24 @@ describe.each<readonly [string, Command]>([
   });
 });
 
+it.each([
+  [2, 'cp-2 does not work again after its reboot (waited 2 min)'],
+  [20, 'cp-2 does not work again after its reboot (waited 20 min)'],
+])('waits %d minutes in all for a node whose machine is back, but not its kubelet', async (minutes, message) => {
+  const world = running();
+  world.machine('cp-2').enable('containerd.service', false);
+  const times = new Map<string, number>();
+  const onRecord: Hooks['onRecord'] = ({ records }) => {
+    const last = records.at(-1);
+    if (last !== undefined && 'step' in last) times.set(`${last.step} ${last.type}`, world.clock.now());
+  };
+  const request = { choice: named('cp-2'), reboots: 'always', updates: false, deadlineMs: minutes * 60_000 } as const;
+  const end = await rebootsOn(request)(world, loaded, { onRecord });
+  expect(failuresOf(end)).toEqual([`cp-2/await-return: ${message}`]);
+  expect(times.get('cp-2/await-return step.failed')! - times.get('cp-2/reboot step.finished')!).toBe(minutes * 60_000);
+  expect(cordonedIn(world)).toEqual(['cp-2']);
+});
+
 it('reboots after an update only where the system asks for it', async () => {
   const world = running();
   world.machine('cp-1').write(MIRROR, 'curl 2');

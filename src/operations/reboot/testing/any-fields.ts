@@ -11,7 +11,7 @@ const updates = fc.record({
 });
 
 export const anyRebootFields: AnyFields<keyof typeof rebootKinds> = {
-  'kubelet-back': fc.record({ node }),
+  'kubelet-back': fc.record({ node, deadlineSeconds: fc.integer({ min: 1, max: 86_400 }) }),
   'node-cordon': fc.record({ node, isCordoned: fc.boolean() }),
   reboot: fc.record({ bootId: word, isOptional: fc.constant(true as const) }, { requiredKeys: ['bootId'] }),
   'reboots-noted': fc.record({

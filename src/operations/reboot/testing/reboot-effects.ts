@@ -9,7 +9,6 @@ import type { SimWorld } from '../../../sim/sim-world.ts';
 import { ScriptFailed, type Effect } from '../../../sim/work.ts';
 
 const BOOT_MS = 40_000;
-const READY_SECONDS = 300;
 
 /**
  * What the mirror of a machine offers: `NAME VERSION` in each line.
@@ -60,7 +59,7 @@ export const rebootEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
     machine.write(REBOOTING, '');
     void reboot(world, machine);
   },
-  'kubelet-back': ({ node }, work) => awaitOn(work, READY_SECONDS, () => work.world.isReady(node)),
+  'kubelet-back': ({ node, deadlineSeconds }, work) => awaitOn(work, deadlineSeconds, () => work.world.isReady(node)),
   'updates-installed': async ({ packages }, { machine, pause }) => {
     for (const { name } of packages) if (needsReboot(name)) want(machine, name);
     for (const { name, to } of packages) {

@@ -5,7 +5,10 @@ import { planNodeCordons, planNodeReboots, type CordonRequest, type RebootReques
 
 /** `kubewright node reboot --yes` or `kubewright os update --yes`. */
 export const rebootsOn =
-  (request: Pick<RebootRequest, 'choice' | 'reboots' | 'updates'> & Partial<Pick<RebootRequest, 'purpose'>>): Command =>
+  (
+    request: Pick<RebootRequest, 'choice' | 'reboots' | 'updates'> &
+      Partial<Pick<RebootRequest, 'purpose' | 'deadlineMs'>>,
+  ): Command =>
   (world, loaded, hooks) => {
     const context = {
       signal: never(),
