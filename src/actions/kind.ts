@@ -80,6 +80,9 @@ export interface WriteContext {
   readonly nodes: ClusterFacts['nodes'];
 }
 
+/** In `startsAgain`, a reboot. */
+export const MACHINE = 'machine';
+
 /** A kind whose result no fact shows, so its actions are only means. */
 export interface MeansKind<A> {
   readonly words: (action: A) => string;
@@ -100,6 +103,11 @@ export interface MeansKind<A> {
    * Kinds that stop all of them on purpose, as in a reset, have none.
    */
   readonly disrupts?: (action: A) => readonly Disruption[];
+  /**
+   * The units that the action restarts, or `MACHINE`. Their files on the disk are checked before the run.
+   * Kinds that only repair, or that make a machine a node, have none.
+   */
+  readonly startsAgain?: (action: A) => readonly string[];
   /**
    * What the action writes through the API, and the pods that it needs. A run tries these before its first change.
    * A test rejects a kind that writes without this, or without `untriedWrites`.

@@ -81,6 +81,10 @@ export class BoundKind {
     return this.#kind.disrupts?.(this.#action) ?? [];
   }
 
+  startsAgain(): readonly string[] {
+    return this.#kind.startsAgain?.(this.#action) ?? [];
+  }
+
   advice(): string | undefined {
     return this.#kind.advice?.(this.#action);
   }

@@ -82,6 +82,8 @@ export class SimMachine {
   hasOtherEtcdFolder = false;
   /** Programs that crash on this machine, each with a version: `kube-apiserver 1.37.2`. */
   readonly crashing = new Set<string>();
+  /** The lines with which it answers `nextStartScript`. The simulation reads no settings of services. */
+  askNextStart: (script: string) => string = () => '';
 
   constructor(name: string, address: string) {
     this.name = name;

@@ -9,6 +9,7 @@ import { SEARCH_MARK } from '../facts/dependents/search-script.ts';
 import { ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
 import { LEDGER_STATE } from '../facts/ledger/ledger-script.ts';
 import { UPDATES_SCRIPTS } from '../facts/machine/os-updates.ts';
+import { NEXT_START_MARK } from '../facts/next-start/next-start.ts';
 import { clusterScript, etcdScript, overviewScript } from '../facts/observe/cluster-script.ts';
 import { NEVER_STARTED_SCRIPT } from '../facts/observe/readiness-script.ts';
 import { statusScript } from '../facts/observe/status-view.ts';
@@ -59,6 +60,11 @@ const MACHINE_ANSWERS = new Map<string, (machine: SimMachine) => string>([
     (machine) => (machine.has(ADMIN_CONF) || machine.has(manifestPath('kube-apiserver')) ? '' : 'never'),
   ],
 ]);
+
+function answererOf(script: string): ((machine: SimMachine) => string) | undefined {
+  if (!script.startsWith(NEXT_START_MARK)) return MACHINE_ANSWERS.get(script);
+  return (machine) => `${machine.askNextStart(script)}${NEXT_START_MARK}\n`;
+}
 
 const FIXED_ANSWERS: ReadonlyMap<string, string> = new Map([
   // The simulation has no workloads of users.
@@ -196,7 +202,7 @@ export class SimOperator {
     const fixed = FIXED_ANSWERS.get(script);
     if (fixed !== undefined) return fixed;
     if (script === liveAddonsScript({})) return encodeLiveAddons();
-    const answerOf = MACHINE_ANSWERS.get(script);
+    const answerOf = answererOf(script);
     if (answerOf !== undefined) return answerOf(machine);
     const ofObjects = objectsAnswer(world, script);
     if (ofObjects !== undefined) return ofObjects;

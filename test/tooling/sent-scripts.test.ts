@@ -83,6 +83,7 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   liveAddonsScript: [{}, { withImages: true, more: [OBJECT] }],
   podSecurityScript: ['baseline', ['kube-system']],
   lossesScript: [apiAdditionsAfter['1.36']],
+  nextStartScript: [['containerd.service', 'kubelet.service'], true],
   podViewScript: [
     {
       dnsDomain: 'cluster.local',

@@ -109,6 +109,7 @@ export const kubeconfigServerKind: Kind<KubeconfigServerAction> = {
     command: `server: ${from}  ->  server: ${to}`,
     ...(reader !== undefined && { restarts: readerName(reader) }),
   }),
+  startsAgain: ({ reader }) => (reader !== undefined && 'unit' in reader ? [reader.unit] : []),
   disrupts: ({ reader }) => (reader !== undefined && 'program' in reader ? restartOf(reader.program) : []),
   probes: ({ path }) => [{ probe: 'kubeconfig', path }],
   progress: ({ path, to }, reading) => doneIf(reading.read(kubeconfigKey(path)), (value) => value === to),

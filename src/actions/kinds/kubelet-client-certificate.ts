@@ -1,3 +1,4 @@
+import { NODE_SERVICES } from '../../facts/node-services.ts';
 import {
   kubeletExpiredKey,
   kubeletExpiryProbes,
@@ -140,6 +141,7 @@ export const restartKubelet = (node: string): string =>
 
 export const kubeletClientCertificateKind: Kind<KubeletClientCertificateAction> = {
   words: ({ node }) => `give the kubelet of ${node} a new client certificate, and restart it`,
+  startsAgain: () => [NODE_SERVICES.kubelet],
   details: () => ({ restarts: 'kubelet' }),
   probes: () => kubeletExpiryProbes,
   progress: (_action, reading) => {

@@ -67,6 +67,7 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
     file: { path, mode: 'same mode', owner: 'same owner', content: [content], before: was.text },
     restarts: UNIT,
   }),
+  startsAgain: () => [UNIT],
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
   progress: ({ path, content }, reading) =>
     doneIf(reading.read(fileKey(path)), (value) => value.type === 'file' && value.sha256 === content.text),

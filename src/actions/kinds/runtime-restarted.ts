@@ -41,6 +41,7 @@ const SERVES =
 export const runtimeRestartedKind: Kind<RuntimeRestartedAction> = {
   words: () => `restart ${UNIT}, and wait until it serves`,
   details: (action) => unitKind.details(asUnit(action)),
+  startsAgain: () => [UNIT],
   disrupts: () => ['runtime'],
   lasts: () => ({ usualSeconds: 2 }),
   probes: (action) => unitKind.probes?.(asUnit(action)) ?? [],

@@ -89,6 +89,7 @@ export const unitKind: Kind<UnitAction> = {
     action.want === 'enabled'
       ? { command: command('systemctl', 'enable', action.unit) }
       : { command: command('systemctl', verb(action), action.unit), restarts: action.unit },
+  startsAgain: ({ unit, want }) => (want === 'running' ? [unit] : []),
   disrupts: ({ unit, want }) => (unit === NODE_SERVICES.containerd && want === 'running' ? ['runtime'] : []),
   probes: (action) => [
     { probe: 'unit', unit: action.unit },

@@ -74,6 +74,7 @@ const namesOf = ({ units, ifRunning }: UnitsRestartedAction): string => [...unit
 export const unitsRestartedKind: MeansKind<UnitsRestartedAction> = {
   words: (action) => (namesOf(action) === '' ? 'let systemd read its files again' : `restart ${namesOf(action)}`),
   details: (action) => (namesOf(action) === '' ? {} : { restarts: namesOf(action) }),
+  startsAgain: ({ units, ifRunning }) => [...units, ...ifRunning],
   advice: () => 'correct the file or the name of its unit in os.files',
   script: ({ units, ifRunning }) => ({
     shell: [

@@ -40,7 +40,7 @@ export async function runOperation<P extends RunnablePlan>(
   runner: Runner,
 ): Promise<OperationEnd<P>> {
   const { command, runsDuringAdoption = false } = operation;
-  const admitted = (planned: P): Promise<P> => ifAdmitted(planned, command, runner, requester.onProgress);
+  const checked = (planned: P): Promise<P> => unlessDoomed(planned, command, runner, requester.onProgress);
   const carryOut = async (planned: P, reached?: string, repair?: VerifiedOutcome): Promise<OperationEnd<P>> => {
     const hasSteps = planned.json.steps.length > 0;
     if (hasSteps && !runsDuringAdoption) refuseDuringAdoption(planned.snapshot);
@@ -68,7 +68,7 @@ export async function runOperation<P extends RunnablePlan>(
     if (planned.json.isRepair && planRest !== undefined) {
       requester.onProgress('the repair has ended. Planning the rest');
       const rest = await planRest(planned, outcome, reached)
-        .then(admitted)
+        .then(checked)
         .catch(stoppedAfter('a repair has run, and the rest stopped'));
       return carryOut(rest, reached, outcome);
     }
@@ -77,16 +77,16 @@ export async function runOperation<P extends RunnablePlan>(
       return { kind: 'ran', planned, outcome };
     requester.onProgress(`the cluster has Kubernetes ${version} now. Planning the upgrade to ${next}`);
     const stopped = stoppedAfter(`the cluster has Kubernetes ${version}, and the upgrade stopped there`);
-    return carryOut(await planNext(version).then(admitted).catch(stopped), version);
+    return carryOut(await planNext(version).then(checked).catch(stopped), version);
   };
-  return carryOut(await operation.plan().then(admitted));
+  return carryOut(await operation.plan().then(checked));
 }
 
 /** Like repairs, they end an outage, and the webhooks may be down because of it. */
 const RESCUES = ['restore', 'recover'];
 
-/** Throws `refused` if the cluster would reject what the plan writes through its API. */
-async function ifAdmitted<P extends RunnablePlan>(
+/** Throws `refused` if the cluster would reject the plan's writes, or a node would not survive one of its restarts. */
+async function unlessDoomed<P extends RunnablePlan>(
   planned: P,
   command: string,
   { fleet, signal }: Runner,
@@ -97,10 +97,14 @@ async function ifAdmitted<P extends RunnablePlan>(
   if (snapshot.cluster.state !== 'known') return planned;
   const { via, nodes } = snapshot.cluster.value;
   const host = (planned.fleet ?? fleet).get(via);
-  if (host === undefined) return planned;
-  // It needs all kinds of actions, which the start of a command must not load.
+  // They need all kinds of actions, which the start of a command must not load.
   const { refuseRejectedWrites } = await import('../refusals/refuse-rejected-writes.ts');
-  await refuseRejectedWrites({ plan, nodes, allowed: planned.allowed ?? [], host, signal, onProgress });
+  const { refuseFailingStarts } = await import('../refusals/refuse-failing-starts.ts');
+  const ends = await Promise.allSettled([
+    host && refuseRejectedWrites({ plan, nodes, allowed: planned.allowed ?? [], host, signal, onProgress }),
+    refuseFailingStarts(planned, { fleet, signal, onProgress }),
+  ]);
+  for (const end of ends) if (end.status === 'rejected') throw end.reason;
   return planned;
 }
 

@@ -1,3 +1,4 @@
+import { NODE_SERVICES } from '../../../facts/node-services.ts';
 import { CA_ROTATION_MARKS, type TrustState } from '../../../facts/ca-rotation.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../../facts/kubelet-addresses.ts';
 import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
@@ -46,6 +47,7 @@ const WORDS: Readonly<Record<KubeletCasAction['state'], (node: string) => string
 
 export const kubeletCasKind: MeansKind<KubeletCasAction> = {
   words: ({ node, state }) => WORDS[state](node),
+  startsAgain: () => [NODE_SERVICES.kubelet],
   details: ({ proxy }) => ({ restarts: `kubelet, ${proxy.unit}` }),
   script: (action) => {
     const { node, state, given, certificates, proxy } = action;

@@ -1,3 +1,4 @@
+import { NODE_SERVICES } from '../../../facts/node-services.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
 import { restartKubelet } from '../../../actions/kinds/kubelet-client-certificate.ts';
 import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
@@ -68,6 +69,7 @@ const isOld = (keys: readonly string[]): string =>
 
 export const podTokensKind: MeansKind<PodTokensAction> = {
   words: ({ node }) => `restart the kubelet of ${node}, so that its pods get new tokens`,
+  startsAgain: () => [NODE_SERVICES.kubelet],
   details: () => ({ restarts: 'kubelet' }),
   lasts: () => ({ mostSeconds: UPDATED_SECONDS }),
   script: ({ node, oldKeys }) => ({

@@ -1,4 +1,4 @@
-import { doneUnless, type Kind, type MeansKind } from '../../../actions/kind.ts';
+import { doneUnless, MACHINE, type Kind, type MeansKind } from '../../../actions/kind.ts';
 import { TELL } from '../../../actions/kinds/node-pods-shell.ts';
 import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
 import { withNode } from '../../../actions/predict.ts';
@@ -30,6 +30,7 @@ const REBOOT = `systemctl reboot || rm -f ${REBOOTING}`;
 export const rebootKind: MeansKind<RebootAction> = {
   words: ({ isOptional }) => `reboot${isOptional === true ? ', if the system asks for it after the update' : ''}`,
   details: () => ({ command: 'systemctl reboot', restarts: 'the machine' }),
+  startsAgain: () => [MACHINE],
   script: ({ bootId, isOptional }) => ({
     shell: [
       `[ "$(cat ${BOOT_ID})" = ${quote(bootId)} ] || { echo '${OWN_WORDS}the machine has rebooted already'; exit 0; }`,
