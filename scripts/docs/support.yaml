@@ -299,6 +299,21 @@ Build and change a cluster:
     long: [upgrade/workloads]
     note: With stand-ins for operators such as Longhorn and CloudNativePG.
     simulated: [src/sim/workloads.test.ts, src/sim/small-clusters.test.ts]
+  - what: Webhooks and policies during maintenance
+    long: [in-use/webhooks]
+    simulated: [test/artifacts/webhooks.test.ts, src/sim/webhooks.test.ts]
+    note: With upstream's test webhook. Kyverno and service meshes are untested.
+  - what: Finalizers on Nodes, and workloads that a Pod Security level would reject
+    long: [in-use/objects]
+    simulated: [test/artifacts/in-use.test.ts]
+  - what: Checks of a node's files before a reboot or a restart
+    long: [in-use/on-disk]
+    simulated: [test/artifacts/next-start.test.ts]
+    note: On containers, so without devices in `/etc/fstab`.
+  - what: '`verify` with wrong routes, leftover node conditions, and policies that reject its pods'
+    long: [in-use/verify]
+    simulated: [test/artifacts/next-hops.test.ts, test/artifacts/own-pods.test.ts]
+    note: Tunnels only with flannel and IPv4.
   - what: Drains of several workers at once
     simulated: [src/sim/batches.test.ts]
     long: [nodes/batch-drain]

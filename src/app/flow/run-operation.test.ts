@@ -12,7 +12,10 @@ import type { Operation } from './operation.ts';
 import { runOperation } from './run-operation.ts';
 
 const via = toHostId('cp-1');
-const cordon = { on: { anyOf: 'control-plane' }, actions: [goal({ kind: 'node-cordon', node: 'w-1', isCordoned: true })] };
+const cordon = {
+  on: { anyOf: 'control-plane' },
+  actions: [goal({ kind: 'node-cordon', node: 'w-1', isCordoned: true })],
+};
 
 function planOf(steps: readonly object[], json: object = {}): Promise<RunnablePlan> {
   const nodes = { 'w-1': predictedNode('w-1', { isControlPlane: false }) };
