@@ -41,9 +41,9 @@ export function takeAccount(board: DraftBoard, cluster: Cluster, choices: NodeCh
   const damaged = new Set(ofNodeItself(left).map(({ node }) => node));
   const leaving = removals.flatMap(({ node, successor }) => [node, successor ?? node]);
   // The API servers must not roll back unless every kubelet has.
+  const isRollback = rollbackIn(changes) !== undefined;
   const mayFail = (name: string): boolean =>
-    rollbackIn(changes) === undefined &&
-    (damaged.has(name) || allowed.some(({ code, node }) => code === FAILED_CHANGE && node === name));
+    !isRollback && (damaged.has(name) || allowed.some(({ code, node }) => code === FAILED_CHANGE && node === name));
   const isDeferred = (name: string): boolean =>
     until !== undefined &&
     name !== until &&
