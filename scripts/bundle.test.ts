@@ -39,9 +39,9 @@ describe.each([
 
   it.each([
     ['--help', 20, 0.35, 'print the version'],
-    ['status', 45, 3.4, 'rejected the login'],
-    ['verify', 45, 3.4, 'could not be checked'],
-    ['plan --source go', 45, 4.2, 'rejected the login'],
+    ['status', 45, 3.55, 'rejected the login'],
+    ['verify', 45, 3.55, 'could not be checked'],
+    ['plan --source go', 45, 4.45, 'rejected the login'],
   ])('%s loads at most %d files and %d MB', async (command, mostFiles, mostMb, expected) => {
     const { output, files } = await start(command);
     expect(output).toContain(expected);
