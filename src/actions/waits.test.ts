@@ -50,5 +50,5 @@ it('no action lets kubectl wait for a finalizer without a time limit', () => {
     ).map((line) => `${action.kind}: ${line}`),
   );
   expect(deletions.length).toBeGreaterThan(10);
-  expect(deletions.filter((line) => !/kw_deleting|--wait=false|--timeout|--raw/.test(line))).toEqual([]);
+  expect(deletions.filter((line) => !/kw_deleting|--wait=false|--timeout|--raw|--dry-run/.test(line))).toEqual([]);
 });

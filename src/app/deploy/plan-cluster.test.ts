@@ -149,7 +149,8 @@ it('looks once where the artifacts are there', async () => {
   const { log, lines, result } = await planOn({}, 0);
   expect(result).toHaveProperty('plan');
   expect(log.filter((line) => line === 'look at cp-1')).toHaveLength(1);
-  expect(lines).toEqual(['inspecting 4 machines']);
+  // This source has only kubeadm's release of etcd, as an earlier bundle does.
+  expect(lines).toEqual(['inspecting 4 machines', expect.stringMatching(/^notice: etcd 3\.6\.8 lacks/)]);
 });
 
 it('looks at the machines with a bundle of 0.1.0, and names what it lacks for a new cluster', async () => {

@@ -89,14 +89,15 @@ const RESCUES = ['restore', 'recover'];
 async function unlessDoomed<P extends RunnablePlan>(
   planned: P,
   command: string,
-  { fleet, signal }: Runner,
+  runner: Runner,
   onProgress: (line: string) => void,
 ): Promise<P> {
   const { json, plan, snapshot } = planned;
   if (json.steps.length === 0 || json.isRepair === true || RESCUES.includes(command)) return planned;
   if (snapshot.cluster.state !== 'known') return planned;
   const { via, nodes } = snapshot.cluster.value;
-  const host = (planned.fleet ?? fleet).get(via);
+  const [fleet, { signal }] = [planned.fleet ?? runner.fleet, runner];
+  const host = fleet.get(via);
   // They need all kinds of actions, which the start of a command must not load.
   const { refuseRejectedWrites } = await import('../refusals/refuse-rejected-writes.ts');
   const { refuseFailingStarts } = await import('../refusals/refuse-failing-starts.ts');

@@ -18,13 +18,17 @@ import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
-import type { RunnablePlan } from '../plans/runnable-plan.ts';
 
 const TIMEOUT_MS = 120_000;
 const MOST_LINES = 20;
 const CHECKED: readonly string[] = [NODE_SERVICES.containerd, NODE_SERVICES.kubelet, MACHINE];
 /** With these, a node starts from nothing, as in a restore. */
 const JOINING: ReadonlySet<Action['kind']> = new Set(['kubeadm-init', 'kubeadm-join']);
+
+interface Planned {
+  readonly plan: DeployPlan;
+  readonly snapshot: Snapshot;
+}
 
 interface Asking {
   readonly fleet: Fleet;
@@ -43,8 +47,8 @@ interface Restarting {
  * Throws `refused` if a node that works has files on its disk with which a restart of the plan is sure to fail.
  * Asks only the nodes with such a restart. For a node that is down, the restart may be the repair, so it only warns.
  */
-export async function refuseFailingStarts(planned: RunnablePlan, asking: Asking): Promise<void> {
-  const { plan, snapshot, fleet = asking.fleet } = planned;
+export async function refuseFailingStarts(planned: Planned, asking: Asking): Promise<void> {
+  const [{ plan, snapshot }, { fleet }] = [planned, asking];
   const answers = await Promise.all(
     restartingNodes(plan, snapshot).map(async (restarting) => ({
       ...restarting,
@@ -129,7 +133,7 @@ interface Changes {
 }
 
 /** Compares the predictions of the actions with the facts, so a kind declares nothing more. */
-function changesBy(actions: readonly Action[], node: HostId, { plan, snapshot }: RunnablePlan): Changes {
+function changesBy(actions: readonly Action[], node: HostId, { plan, snapshot }: Planned): Changes {
   const now: View = { host: hostOf(snapshot, node), cluster: snapshot.cluster };
   const later = actions.reduce((view, action) => kindOf(action).predict(view), now);
   const [old = {}, predicted = {}] = [now, later].map(({ host }) => (host.state === 'known' ? host.value.files : {}));

@@ -133,8 +133,8 @@ export class RolloutRule {
     const attempt = change && part !== 'before' ? this.#attemptOf(change) : undefined;
     if (attempt === undefined) return actions;
     const { node } = attempt;
-    const noted = withEarlier(attempt, this.#account.of(node)?.attempts ?? []);
-    const [isUp, isRetry] = [this.#account.of(node)?.isUp === true, this.isRetry(change)];
+    const { attempts, isUp } = this.#account.of(node) ?? { attempts: [], isUp: false };
+    const [noted, isRetry] = [withEarlier(attempt, attempts), this.isRetry(change)];
     // A node that was down before cannot fail because of the change.
     if (!isUp && !isRetry) return actions;
     const note = (hasPassed: boolean): Planned<Action> =>
