@@ -325,6 +325,8 @@ describe('a node that reports markup in every field', () => {
     await site.describe({ workers: 1, spec: MORE_PODS });
     site.world.obstacleTo = (text) => (text.includes('maxPods') ? MARKUP : undefined);
     site.journal(MINUTE_MS)(poisoned(await site.apply()));
+    // The failed value goes no further, so only another one has steps.
+    await site.describe({ workers: 1, spec: { kubelet: { config: { maxPods: 150 } } } });
   });
 
   it('changes nothing but text in the page', async () => {
