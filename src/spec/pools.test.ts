@@ -152,7 +152,7 @@ describe('workers that an upgrade changes together', () => {
         member(),
       ),
     ).toEqual([
-      { maxUnavailable: 2, workers: ['w-1'] },
-      { maxUnavailable: '25%', workers: ['w-2'] },
+      { maxUnavailable: 2, isSet: true, workers: ['w-1'] },
+      { maxUnavailable: '25%', isSet: true, workers: ['w-2'] },
     ]));
 });
