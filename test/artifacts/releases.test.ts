@@ -98,6 +98,7 @@ describe.each(tried)('the catalogue against the programs of Kubernetes $version'
     it('kubewright finds the same tags in the source code of kubeadm', async () => {
       const found = await runProgram('go', ['mod', 'download', '-json', `k8s.io/kubernetes@v${release.kubernetes}`], {
         cwd: tmpdir(),
+        env: { GOTOOLCHAIN: `go${release.goToolchain}` },
       });
       const { Dir } = JSON.parse(found.stdout) as { readonly Dir: string };
       expect(

@@ -24,6 +24,7 @@ describe('a machine with its own paths, whose etcd does not run', () => {
       kubelet: `${CONFIG}|${config.length}|${base64(config)}`,
       manifests: manifestsAnswer([{ path: MANIFEST, sizeBytes: manifest.length, text: manifest }]),
       marks: '',
+      runc: '',
     }),
   );
   const file = (text: string) =>
