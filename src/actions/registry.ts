@@ -72,6 +72,7 @@ import { adminBindingKind, objectRepairedKind, podsReplacedKind } from './kinds/
 import { objectsAbsentKind, objectsKind } from './kinds/objects.ts';
 import { packagesKind } from './kinds/packages.ts';
 import { peerCertificateKind } from './kinds/peer-certificate.ts';
+import { webhooksBackKind } from './kinds/webhooks-back.ts';
 import { pluginReadyKind } from './kinds/plugin-ready.ts';
 import { podStartsKind, podTriedKind } from './kinds/pod-starts.ts';
 import { podsKeptKind, podsNotedKind } from './kinds/pods-kept.ts';
@@ -168,6 +169,7 @@ export const registry = {
   'etcd-handed-over': etcdHandedOverKind,
   'etcd-founded': etcdFoundedKind,
   'etcd-restored': etcdRestoredKind,
+  'webhooks-back': webhooksBackKind,
   file: fileKind,
   'firewall-rules': firewallRulesKind,
   'given-back': givenBackKind,

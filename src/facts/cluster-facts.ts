@@ -166,6 +166,8 @@ export interface ClusterFacts extends Ties {
   readonly dnsAddress?: string;
   /** The binding that lets everybody read cluster-info does not exist. */
   readonly isClusterInfoPrivate?: boolean;
+  /** An unfinished restore holds new pods, and has changed the webhooks. */
+  readonly hasRestoreGate?: true;
   readonly bootstrapTokens: readonly BootstrapTokenFact[];
   /** Objects of add-ons. Absent if they were not read. */
   readonly objects?: AddonObjects;

@@ -32,6 +32,7 @@ const SUBJECTS = {
   'pod network': {
     'addon-down': 'symptom',
     'node-not-ready': 'link',
+    'restore-unfinished': 'cause',
     'pods-rejected': 'link',
     'pod-not-started': 'link',
     'pod-network': 'link',

@@ -1,3 +1,4 @@
+import { RESTORE_GATE } from '../facts/restore-gate.ts';
 import { addonRecordName, ADDON_LABEL, type AddonRecord } from '../addons/facts/addon-records.ts';
 import { DEPARTED_NODES } from '../facts/departed-nodes.ts';
 import { recordName } from '../facts/node-record.ts';
@@ -32,6 +33,7 @@ export function encodeCluster(facts: ClusterFacts): string {
     system: JSON.stringify({ items: [...configMaps(facts, 'kube-system'), ...services(facts)] }),
     departed: JSON.stringify({ items: configMaps(facts, DEPARTED_NODES.namespace, DEPARTED_NODES.name) }),
     public: JSON.stringify({ items: configMaps(facts, 'kube-public') }),
+    gate: facts.hasRestoreGate === true ? RESTORE_GATE : '',
     anonymous: JSON.stringify({ items: facts.isClusterInfoPrivate === true ? [] : [{ kind: 'RoleBinding' }] }),
     slices: JSON.stringify({ items: [{ endpoints: facts.apiEndpoints.map((address) => ({ addresses: [address] })) }] }),
     workloads: JSON.stringify({ items: Object.entries(facts.workloads).map(([name, value]) => workload(name, value)) }),

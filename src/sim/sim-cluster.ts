@@ -40,6 +40,7 @@ export class SimCluster {
   /** Undefined while the service of CoreDNS has kubeadm's address. */
   dnsAddress: string | undefined;
   isClusterInfoPrivate = false;
+  hasRestoreGate = false;
   tokens: readonly SimToken[] = [];
   /** The key (name and secret) that has encrypted each Secret. */
   secrets: Readonly<Record<string, string>> = {};

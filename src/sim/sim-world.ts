@@ -253,6 +253,7 @@ export class SimWorld {
       ...(cluster.plugin !== undefined && { plugin: cluster.plugin }),
       services: cluster.services,
       ...(cluster.isClusterInfoPrivate && { isClusterInfoPrivate: true }),
+      ...(cluster.hasRestoreGate && { hasRestoreGate: true }),
       ...(cluster.dnsAddress !== undefined && { dnsAddress: cluster.dnsAddress }),
       bootstrapTokens: cluster.tokens.map(({ id, description }) => ({ id, description })),
       objects: cluster.objects,

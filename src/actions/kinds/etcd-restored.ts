@@ -35,6 +35,13 @@ export interface EtcdRestoredAction extends FirstMember {
   readonly bumpRevisions: number;
   /** `namespace/name` of pods that stay, because no node runs them. */
   readonly waitingPods: readonly string[];
+  /** Objects that replace those of the snapshot, or are added to them. */
+  readonly entries?: readonly EtcdEntry[];
+}
+
+export interface EtcdEntry {
+  readonly key: string;
+  readonly base64: string;
 }
 
 /** The log of a new member, and room for it to work. */
@@ -70,7 +77,7 @@ function restoreShell(action: EtcdRestoredAction): readonly string[] {
 
 export const etcdRestoredKind: Kind<EtcdRestoredAction> = {
   words: ({ node }) => `restore the snapshot of etcd on ${node}, without the nodes and pods of before`,
-  details: ({ bumpRevisions, waitingPods }) => ({
+  details: ({ bumpRevisions, waitingPods, entries = [] }) => ({
     command: [
       command(
         'etcdutl',
@@ -83,6 +90,7 @@ export const etcdRestoredKind: Kind<EtcdRestoredAction> = {
       ),
       ...OF_MACHINES.map((prefix) => command('etcdctl', 'del', '--prefix', prefix)),
       ...rangesWithout(waitingPods).map((range) => command('etcdctl', 'del', '--range', ...range)),
+      ...entries.map(({ key }) => command('etcdctl', 'put', key)),
     ].join('\n'),
   }),
   probes: () => [{ probe: 'file', path: RESTORE_MARK, text: true }],
@@ -102,6 +110,10 @@ export const etcdRestoredKind: Kind<EtcdRestoredAction> = {
       ...restoreShell(action),
       ...OF_MACHINES.map((prefix) => `${askEtcd('del', '--prefix', prefix)} > /dev/null`),
       ...rangesWithout(action.waitingPods).map((range) => `${askEtcd('del', '--range', ...range)} > /dev/null`),
+      ...(action.entries ?? []).map(
+        ({ key, base64 }) =>
+          `printf %s ${quote(base64)} | base64 -d > entry; ${askEtcd('put', key)} < entry > /dev/null`,
+      ),
       PLACE_DATA_SHELL,
       command('rm', '-f', `${BLOB_DIR}/${action.blob.sha256}`),
     ].join('\n'),

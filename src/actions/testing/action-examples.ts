@@ -205,6 +205,7 @@ export const actionExamples: readonly Action[] = [
   { kind: 'kube-proxy-replaced', node: 'w-1' },
   { kind: 'kube-proxy-rules', mode: 'nftables', image: 'registry.k8s.io/kube-proxy:v1.36.3' },
   { kind: 'kube-proxy-switched', node: 'w-1' },
+  { kind: 'webhooks-back', allowed: ['pods.example.com'], deadlineSeconds: 300 },
   { kind: 'plugin-ready', agents: ['calico-system/DaemonSet/calico-node'], isOperated: true, deadlineSeconds: 600 },
   { kind: 'network-manager-reloaded' },
   { kind: 'pki-linked' },

@@ -301,6 +301,7 @@ const byKind: AnyFields<ActionKind> = {
     items: ledgerItems,
     others: fc.subarray(['moby/a1', 'my.own/b-2']),
   }),
+  'webhooks-back': fc.record({ allowed: fc.subarray(['a.example.com', 'b.example.com']), deadlineSeconds }),
   'plugin-ready': fc.record({ agents: fc.array(workload, { maxLength: 3 }), deadlineSeconds }),
   'network-manager-reloaded': fc.constant({}),
   'pki-linked': fc.constant({}),

@@ -29,8 +29,8 @@ const IS_WELL = /condition met|\b(\d+)\/\1\s+Running\b/;
 
 /** Only what waits for the cluster fails because of pods and conditions of nodes. An import of images does not. */
 const HAS_WAITED = /\bwait|timed out|deadline exceeded|did not complete in/i;
-/** The last line of `addon-ready` if it knows the cause. Warnings about other pods would only mislead. */
-const FAILED_JOB = /^(Job|Pod) \S+ has failed/;
+/** The last line of `addon-ready` or `webhooks-back` if it knows the cause. Warnings about other pods would mislead. */
+const KNOWN_CAUSE = /^((Job|Pod) \S+ has failed|webhook \S+ is not back)/;
 const NOTHING_SEEN = { warnings: [], conditions: [] } as const;
 
 export interface FailureWorld {
@@ -83,7 +83,7 @@ export function explainFailures({
  * All other errors about artifacts are problems of the workstation.
  */
 function isAboutNode({ code, message, details }: AppError): boolean {
-  if (FAILED_JOB.test(details.at(-1) ?? '')) return false;
+  if (KNOWN_CAUSE.test(details.at(-1) ?? '')) return false;
   return (
     (EXPLAINED.has(code) && !message.endsWith(RESTARTED)) ||
     (code === 'artifact-failed' && message.endsWith(NOT_WRITABLE))

@@ -17,6 +17,7 @@ import { sectionScript, type Section } from '../section-script.ts';
 import { KEPT_SETTINGS_NAME } from '../kept-settings.ts';
 import { pluginSection } from '../probes/plugin-state.ts';
 import { anonymousSection } from '../probes/cluster-info-access.ts';
+import { restoreGateSection } from '../restore-gate.ts';
 import { tieSections } from '../damage/ties.ts';
 
 /** ConfigMaps that all nodes share. They must never contain a value of one node. */
@@ -80,6 +81,7 @@ const sections = (watched: Watched): readonly Section[] => [
   { name: 'workloads', form: 'list', paths: workloadLists(watched) },
   addonRecordsSection,
   anonymousSection,
+  restoreGateSection,
   { name: 'addons', form: 'list', paths: watched.objects.map(apiPathOf) },
   pluginSection,
   servingRequestsSection,

@@ -18,6 +18,7 @@ import { linesOf, sectionsOf } from './sections.ts';
 import type { WorkloadJson } from '../probes/workload-json.ts';
 import { parsePluginState } from '../probes/plugin-state.ts';
 import { parseAnonymous } from '../probes/cluster-info-access.ts';
+import { parseRestoreGate } from '../restore-gate.ts';
 import { parseTies } from '../damage/ties.ts';
 
 interface ConfigMapJson {
@@ -85,6 +86,7 @@ function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Wa
     ),
     ...dnsAddressOf(objects<ServiceJson>('system')),
     ...parseAnonymous(sections),
+    ...parseRestoreGate(sections),
     bootstrapTokens: parseTokens(sections.get('tokens') ?? ''),
     ...addonObjects(sections, watched),
     ...parseAddonRecords(sections),

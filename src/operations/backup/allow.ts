@@ -5,6 +5,7 @@ export const restoreAllows: AllowList = {
   words: [
     { code: 'restore', takes: '=CLUSTER', meaning: 'confirm the restore, with --yes' },
     { code: 'replace', takes: '=CLUSTER', meaning: 'replace the cluster that is on the machines' },
+    { code: 'webhook', takes: '=NAME', meaning: 'start the restored pods without this webhook if it does not answer' },
     ...applyAllows.words.filter(({ code }) => code !== 'replace'),
   ],
   hasPreflight: true,

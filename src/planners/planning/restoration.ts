@@ -1,4 +1,5 @@
 import type { BlobRef } from '../../actions/kind.ts';
+import type { EtcdEntry } from '../../actions/kinds/etcd-restored.ts';
 import type { AddonReadyAction } from '../../addons/actions/addon-ready.ts';
 import type { Features } from '../../model/features.ts';
 import { slotId, type Slot } from '../../plan/plan.ts';
@@ -22,6 +23,8 @@ export interface Restoration {
   readonly nodeSettings?: ReadonlyMap<string, KeptSettings> | undefined;
   readonly network?: FoundNetwork | undefined;
   readonly addons?: readonly AwaitedAddon[];
+  /** Undefined if the backup has no webhooks. `allowed`: those without which the pods may start. */
+  readonly webhooks?: { readonly entries: readonly EtcdEntry[]; readonly allowed: readonly string[] } | undefined;
   /** Files of the CAs and service account keys, by their names in the directory for keys. */
   readonly keyFiles: readonly string[];
   /** Version of the defaults that the cluster had. */

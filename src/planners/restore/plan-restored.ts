@@ -11,16 +11,22 @@ import { AGENT_SECONDS } from '../planning/plugin-waits.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot, type Restoration } from '../planning/restoration.ts';
 
+/** Nodes may have to pull the images of the backends. */
+const WEBHOOK_SECONDS = 300;
+
 /** What the first control plane gets before `kubeadm init`, which then keeps these files. */
 export function restoreActions(member: FirstMember, restoration: Restoration): readonly Planned<Action>[] {
-  const { backup, blob, sizeBytes, bumpRevisions, waitingPods, keyFiles, defaults } = restoration;
+  const { backup, blob, sizeBytes, bumpRevisions, waitingPods, keyFiles, defaults, webhooks } = restoration;
   const secrets = keyFiles.map((file) =>
     means({ kind: 'place-secret', path: `${PKI_DIR}/${file}`, slot: backupKeySlot(file) }),
   );
   if (defaults.has('encrypted-secrets'))
     secrets.push(means({ kind: 'place-secret', path: ENCRYPTION_CONFIG, slot: BACKUP_ENCRYPTION }));
   const snapshot = { backup, blob, sizeBytes, key: SNAPSHOT_KEY, bumpRevisions, waitingPods };
-  return [...secrets, goal({ kind: 'etcd-restored', ...member, ...snapshot })];
+  return [
+    ...secrets,
+    goal({ kind: 'etcd-restored', ...member, ...snapshot, ...(webhooks && { entries: webhooks.entries }) }),
+  ];
 }
 
 /** Drafts the removal of the mark, once the whole cluster is there. Until then, the same restore can continue. */
@@ -30,16 +36,32 @@ export function planRestored(planning: Planning, contexts: readonly NodeContext[
   const marked = contexts.filter(
     (context) => board.read(hostIdOfNode(context), fileKey(RESTORE_MARK))?.type === 'file',
   );
-  const ready = marked.length === 0 ? undefined : planAddonsReady(planning, settled);
+  const webhooks = planWebhooksBack(planning, settled, marked.length > 0);
+  const ready = marked.length === 0 ? undefined : planAddonsReady(planning, [...settled, webhooks]);
   for (const context of marked) {
     board.add({
       id: `${context.node.name}/restored`,
       title: 'finish the restore',
       on: { hostId: hostIdOfNode(context) },
-      needs: after(...settled, ready),
+      needs: after(...settled, webhooks, ready),
       actions: [goal({ kind: 'absent', path: RESTORE_MARK, because: 'the backup is restored', secret: false })],
     });
   }
+}
+
+/** Any run removes a gate that it finds, so that it never outlasts the mark. */
+function planWebhooksBack({ board, restored }: Planning, settled: readonly SomeStep[], isMarked: boolean): SomeStep {
+  const cluster = board.peek();
+  const isSeen = cluster.state === 'known' && cluster.value.hasRestoreGate === true;
+  if (!isSeen && !(isMarked && restored?.webhooks !== undefined)) return undefined;
+  const allowed = restored?.webhooks?.allowed ?? [];
+  return board.addMeans({
+    id: 'cluster/webhooks-restored',
+    title: 'wait for the webhooks of the backup',
+    on: { anyOf: CONTROL_PLANES },
+    needs: after(...settled),
+    actions: [means({ kind: 'webhooks-back', allowed, deadlineSeconds: WEBHOOK_SECONDS })],
+  });
 }
 
 /** The backup has the objects of the add-ons, so no step installs them and waits for their pods. */

@@ -199,6 +199,13 @@ export const clusterCases: readonly BrokenCase[] = [
     'the Corefile has other',
   ],
   [
+    'the gate of a restore',
+    withCluster({ hasRestoreGate: true }),
+    'restore-unfinished',
+    undefined,
+    'kubewright-restore',
+  ],
+  [
     'a webhook that rejects every pod',
     withRejection(),
     'pods-rejected',

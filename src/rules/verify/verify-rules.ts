@@ -12,6 +12,7 @@ import {
   presetBroken,
   replicasSpread,
 } from '../addons/addons.ts';
+import { restoreUnfinished } from '../addons/restore-unfinished.ts';
 import { withoutSymptoms } from './causes.ts';
 import { lostNodes } from './lost-nodes.ts';
 import {
@@ -76,6 +77,7 @@ export const verifyRules: readonly VerifyRule[] = [
   addonUnhealthy,
   presetBroken,
   imageNotBundled,
+  restoreUnfinished,
   podsRejected,
   apiDown,
   namespaceStuck,

@@ -157,6 +157,29 @@ describe('a backup on new machines with other addresses', async () => {
     }
   });
 
+  it('removes the gate for webhooks before the mark, whichever command continues', async () => {
+    const webhooks = { entries: [{ key: '/registry/gate', base64: '' }], allowed: [] };
+    const command = restoreOn(() => {
+      const restoring = restoringOf();
+      const judge: Restoring['judge'] = async (snapshot) => {
+        const judged = await restoring.judge(snapshot);
+        return { ...judged, restoration: { ...judged.restoration!, webhooks } };
+      };
+      return { ...restoring, judge };
+    });
+    expect(planned.plan.steps.map(({ id }) => id)).not.toContain('cluster/webhooks-restored');
+    const at = records.findIndex((record) => JSON.stringify(record).includes('"cluster/ready"'));
+    for (const next of [command, applyOn]) {
+      const world = newWorld();
+      await withMishap(world, loaded, { mishap: mishaps.killed, at, command });
+      expect(world.cluster?.hasRestoreGate).toBe(true);
+      const { steps } = (await next(world, loaded)).planned.plan;
+      const last = steps.find(({ id }) => id.endsWith('/restored'));
+      expect(last?.needs).toContainEqual({ step: 'cluster/webhooks-restored', when: 'succeeded' });
+      expect([world.cluster?.hasRestoreGate, await problemsOf(world)]).toEqual([false, []]);
+    }
+  });
+
   it('is refused where another cluster runs', async () => {
     const world = new SimWorld(after, new VirtualClock());
     world.countOnFrom(newWorld());

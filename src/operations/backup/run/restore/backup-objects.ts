@@ -6,17 +6,18 @@ import { RECORD_NAMESPACE, recordName, recordOf } from '../../../../facts/node-r
 import { agentOf } from '../../../../facts/probes/agent-of.ts';
 import { ciliumTunnelsOf } from '../../../../facts/probes/plugin-state.ts';
 import type { ContainerJson } from '../../../../facts/probes/workload-json.ts';
-import type { Requirement, Volume } from '../../../../facts/workloads/workload-facts.ts';
+import type { Volume } from '../../../../facts/workloads/workload-facts.ts';
 import { foreignObjects, type ForeignObjects } from '../../../../model/foreign.ts';
 import type { FoundAgent, FoundNetwork } from '../../../../model/network-agent.ts';
-import { messageIn, textAt, type Message } from './protobuf.ts';
+import { isConfigurationKind, requirementIn, type BackupConfiguration } from './backup-webhooks.ts';
+import { mapIn, messageIn, messagesAt, textAt, type Message } from './protobuf.ts';
 import { readBucket } from './read-bolt.ts';
 
 const ROOT = '/registry/';
 /** Bytes of a key in etcd's database: a revision. A deletion has one byte more. */
 const REVISION_BYTES = 17;
 /** The API server writes it in front of objects (apimachinery, runtime/serializer/protobuf). */
-const OBJECT_MARK = Buffer.from('k8s\0');
+export const OBJECT_MARK = Buffer.from('k8s\0');
 const ABORT_EVERY = 4096;
 
 /** Numbers of fields (generated.proto of each API group). */
@@ -26,6 +27,7 @@ const OBJECT = { metadata: 1, spec: 2, status: 3 } as const;
 const METADATA = { uid: 5, labels: 11, annotations: 12, ownerReferences: 13 } as const;
 const OWNER = { controller: 6 } as const;
 const POD_SPEC = { nodeName: 10 } as const;
+const SERVICE_SPEC = { selector: 2 } as const;
 const NODE_SPEC = { taints: 5 } as const;
 const TAINT = { key: 1, value: 2, effect: 3 } as const;
 const NODE_STATUS = { addresses: 5 } as const;
@@ -44,6 +46,7 @@ const WORKLOADS: ReadonlySet<string> = new Set([
 ]);
 /** The only ConfigMaps that are read, besides the records of nodes. */
 const CONFIG_MAPS: ReadonlySet<string> = new Set(['kube-system/kubeadm-config', 'kube-system/kubewright']);
+const SERVICES = 'services/specs/';
 const CILIUM_CONFIG = 'kube-system/cilium-config';
 
 export interface BackupPod {
@@ -71,6 +74,9 @@ export interface BackupObjects {
   readonly volumes: readonly Volume[];
   /** `namespace/name` of everything that starts pods. */
   readonly workloads: ReadonlySet<string>;
+  readonly webhookConfigurations?: readonly BackupConfiguration[];
+  /** By `namespace/name`. */
+  readonly serviceSelectors?: ReadonlyMap<string, Readonly<Record<string, string>>>;
 }
 
 /** Reads the objects in a snapshot of etcd. Needs no etcd. Throws if the file is no such snapshot. */
@@ -104,6 +110,8 @@ type Found =
   | { readonly what: 'config-map'; readonly name: string; readonly data: Readonly<Record<string, string>> }
   | { readonly what: 'addon'; readonly map: object }
   | { readonly what: 'volume'; readonly volume: Volume | undefined }
+  | { readonly what: 'webhooks'; readonly configuration: BackupConfiguration }
+  | { readonly what: 'service'; readonly name: string; readonly selector: Readonly<Record<string, string>> }
   | { readonly what: 'pod'; readonly pod: BackupPod }
   | { readonly what: 'workload'; readonly name: string; readonly agent?: FoundAgent | undefined };
 
@@ -116,6 +124,12 @@ function foundAt(path: string, revision: Message): Found | undefined {
   if (kind === 'persistentvolumes')
     return { what: 'volume', volume: volumeIn(name, fieldOf(objectIn(revision), OBJECT.spec)) };
   if (kind === 'pods') return { what: 'pod', pod: podIn(name, objectIn(revision)) };
+  if (isConfigurationKind(kind))
+    return { what: 'webhooks', configuration: { kind, name, envelope: Buffer.from(envelopeIn(revision)) } };
+  if (path.startsWith(SERVICES)) {
+    const selector = mapIn(fieldOf(objectIn(revision), OBJECT.spec), SERVICE_SPEC.selector);
+    return { what: 'service', name: path.slice(SERVICES.length), selector };
+  }
   if (kind === 'minions') return nodeIn(name, objectIn(revision));
   if (path.startsWith(`configmaps/kube-system/${addonRecordName('')}`))
     return { what: 'addon', map: addonMapIn(name, objectIn(revision)) };
@@ -127,11 +141,13 @@ function foundAt(path: string, revision: Message): Found | undefined {
 }
 
 /** Empty if the object is encrypted or not in this format. */
-function objectIn(revision: Message): Message {
+function envelopeIn(revision: Message): Buffer {
   const value = revision.get(KEY_VALUE.value)?.[0];
-  if (value === undefined || !value.subarray(0, OBJECT_MARK.length).equals(OBJECT_MARK)) return new Map();
-  return fieldOf(messageIn(value.subarray(OBJECT_MARK.length)), ENVELOPE.raw);
+  if (value === undefined || !value.subarray(0, OBJECT_MARK.length).equals(OBJECT_MARK)) return Buffer.alloc(0);
+  return value.subarray(OBJECT_MARK.length);
 }
+
+const objectIn = (revision: Message): Message => fieldOf(messageIn(envelopeIn(revision)), ENVELOPE.raw);
 
 function fieldOf(message: Message, field: number): Message {
   const bytes = message.get(field)?.[0];
@@ -197,11 +213,6 @@ function nodeSettingsOf(all: readonly Found[]): BackupObjects['nodeSettings'] {
   return new Map(entries);
 }
 
-function mapIn(message: Message, field: number): Readonly<Record<string, string>> {
-  const entries = (message.get(field) ?? []).map(messageIn);
-  return Object.fromEntries(entries.map((entry) => [textAt(entry, ENTRY.key), textAt(entry, ENTRY.value)]));
-}
-
 function networkOf(all: readonly Found[]): Pick<BackupObjects, 'network'> {
   const agents = all
     .flatMap((found) => (found.what === 'workload' ? (found.agent ?? []) : []))
@@ -234,6 +245,8 @@ function objectsOf(all: readonly Found[]): BackupObjects {
     pods: all.flatMap((found) => (found.what === 'pod' ? [found.pod] : [])),
     volumes: all.flatMap((found) => (found.what === 'volume' ? (found.volume ?? []) : [])),
     workloads: new Set(all.flatMap((found) => (found.what === 'workload' ? [found.name] : []))),
+    webhookConfigurations: all.flatMap((found) => (found.what === 'webhooks' ? [found.configuration] : [])),
+    serviceSelectors: new Map(all.flatMap((found) => (found.what === 'service' ? [[found.name, found.selector]] : []))),
   };
 }
 
@@ -250,18 +263,15 @@ function allAt(message: Message, ...[field = 0, ...more]: readonly number[]): re
   return more.length === 0 ? values : values.flatMap((bytes) => allAt(messageIn(bytes), ...more));
 }
 
-const listAt = (message: Message, ...path: readonly number[]): readonly Message[] =>
-  allAt(message, ...path).map(messageIn);
-
 /** The agent that the DaemonSet `namespace/name` in a snapshot of etcd is, without its declared ports. */
 function agentIn(fullName: string, daemonSet: Message): FoundAgent | undefined {
-  const [pod] = listAt(daemonSet, ...DAEMON_SET.podSpec);
+  const [pod] = messagesAt(daemonSet, ...DAEMON_SET.podSpec);
   if (pod === undefined) return undefined;
   const spec = {
     hostNetwork: pod.has(POD.hostNetwork),
-    initContainers: listAt(pod, POD.initContainers).map(containerIn),
-    containers: listAt(pod, POD.containers).map(containerIn),
-    volumes: listAt(pod, POD.volumes).map((volume) => ({
+    initContainers: messagesAt(pod, POD.initContainers).map(containerIn),
+    containers: messagesAt(pod, POD.containers).map(containerIn),
+    volumes: messagesAt(pod, POD.volumes).map((volume) => ({
       name: textAt(volume, VOLUME.name),
       hostPath: { path: textAt(volume, ...VOLUME.hostPath) },
     })),
@@ -276,11 +286,11 @@ function containerIn(container: Message): ContainerJson {
     image: textAt(container, CONTAINER.image),
     command: allAt(container, CONTAINER.command).map(String),
     args: allAt(container, CONTAINER.args).map(String),
-    env: listAt(container, CONTAINER.env).map((variable) => ({
+    env: messagesAt(container, CONTAINER.env).map((variable) => ({
       name: textAt(variable, VARIABLE.name),
       value: textAt(variable, VARIABLE.value),
     })),
-    volumeMounts: listAt(container, CONTAINER.mounts).map((mount) => ({
+    volumeMounts: messagesAt(container, CONTAINER.mounts).map((mount) => ({
       name: textAt(mount, MOUNT.name),
       readOnly: mount.has(MOUNT.readOnly),
     })),
@@ -293,17 +303,8 @@ const SPEC = { source: 2, claimRef: 4, nodeAffinity: 9 } as const;
 const SOURCE = { hostPath: 3, local: 20 } as const;
 const REFERENCE = { namespace: 2, name: 3 } as const;
 const TERM = { matchExpressions: 1, matchFields: 2 } as const;
-const REQUIREMENT = { key: 1, operator: 2, values: 3 } as const;
 /** The path of a source, the required selector of an affinity, and the terms of a selector. */
 const FIRST = 1;
-
-const messagesAt = (message: Message, field: number): readonly Message[] => (message.get(field) ?? []).map(messageIn);
-
-const requirementIn = (message: Message): Requirement => ({
-  key: textAt(message, REQUIREMENT.key),
-  operator: textAt(message, REQUIREMENT.operator),
-  values: (message.get(REQUIREMENT.values) ?? []).map(String),
-});
 
 /** Reads the spec of a PersistentVolume. Undefined if it never had a claim. */
 function volumeIn(name: string, spec: Message): Volume | undefined {

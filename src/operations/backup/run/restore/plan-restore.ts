@@ -17,6 +17,8 @@ import { unfit } from '../read-backup.ts';
 import type { LoadedCluster } from '../../../../app/files/cluster-file.ts';
 import type { PlanRequest, PlannedCluster } from '../../../../app/deploy/plan-context.ts';
 import { planCluster } from '../../../../app/deploy/plan-cluster.ts';
+import { allowedIn } from '../../../../app/consents/consents.ts';
+import { guardWebhooks } from './guard-webhooks.ts';
 import { awaitedAddons } from './awaited-addons.ts';
 import { appliedSettings } from '../../../../planners/changes/cluster-record.ts';
 import { boardOf, fitToFile } from './fit-to-file.ts';
@@ -52,7 +54,13 @@ export async function planRestore(
   for (const line of [...lossesOf(backup), ...lostSettings(loaded, backup)]) context.onProgress(line);
   const withWorkloads = judgeRestoredWorkloads(loaded.cluster, backup.objects, context.purpose);
   const addons = awaitedAddons(loaded.cluster.addonSpecs ?? [], backup.objects);
-  const restoration = { ...restorationOf(backup, defaults), addons, settings: appliedSettings(boardOf(backup)) };
+  const webhooks = webhooksOf(backup, context);
+  const restoration = {
+    ...restorationOf(backup, defaults),
+    addons,
+    webhooks,
+    settings: appliedSettings(boardOf(backup)),
+  };
   const keptAs = `before-restore-${new Date().toISOString().slice(0, 19).replaceAll(':', '')}Z`;
   // kubewright may look twice.
   const said = new Set<string>();
@@ -108,6 +116,28 @@ function expectNamed(
     onProgress(
       `${nameRanges(outside)} ${outside.length === 1 ? 'belongs' : 'belong'} to the old cluster too, and not to the file. Turn ${outside.length === 1 ? 'it' : 'them'} off first`,
     );
+}
+
+/** Says which webhooks the restore waits for. Throws `usage` if `--allow` has another name. */
+function webhooksOf(
+  { objects, manifest }: OpenedBackup,
+  { purpose, onProgress }: RestoreContext,
+): Restoration['webhooks'] {
+  const { entries, awaited = [] } = guardWebhooks(objects, manifest.time) ?? {};
+  const allowed = allowedIn(purpose).flatMap(({ code, node }) => (code === 'webhook' ? (node ?? []) : []));
+  const stranger = allowed.find((name) => !awaited.includes(name));
+  if (stranger !== undefined)
+    throw new AppError('usage', `the restore does not wait for a webhook ${stranger}`, {
+      hint: awaited.length === 0 ? 'leave out --allow webhook' : `use one of ${shown(awaited)}`,
+    });
+  const encrypted = (objects.webhookConfigurations ?? []).filter(({ envelope }) => envelope.length === 0);
+  if (encrypted.length > 0)
+    onProgress(
+      `these webhook configurations are encrypted in the backup, so pods may start without them, or not at all: ${shown(encrypted.map(({ name }) => name))}`,
+    );
+  if (awaited.length > 0)
+    onProgress(`pods start only when their webhooks answer. The restore waits for ${shown(awaited)}`);
+  return entries && { entries, allowed };
 }
 
 const SHOWN = 20;
