@@ -50,6 +50,7 @@ export const webhooksBackKind: MeansKind<WebhooksBackAction> = {
     (allowed.length === 0 ? '' : `, if necessary without ${allowed.join(', ')}`),
   details: () => ({ command: kubectl('delete', 'validatingadmissionpolicy', RESTORE_GATE) }),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds + MOST_POD_SECONDS }),
+  untriedWrites: 'only repairs have the action',
   advice: () =>
     'repair the pods of that webhook, and run kubewright restore again. With --allow webhook=NAME, the restored pods start without its changes and checks',
   script: ({ allowed, deadlineSeconds }) => ({

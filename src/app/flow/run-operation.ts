@@ -94,7 +94,8 @@ async function unlessDoomed<P extends RunnablePlan>(
 ): Promise<P> {
   const { json, plan, snapshot } = planned;
   if (json.steps.length === 0 || json.isRepair === true || RESCUES.includes(command)) return planned;
-  if (snapshot.cluster.state !== 'known') return planned;
+  // The gate of an unfinished restore rejects pods until this plan removes it.
+  if (snapshot.cluster.state !== 'known' || snapshot.cluster.value.hasRestoreGate === true) return planned;
   const { via, nodes } = snapshot.cluster.value;
   const [fleet, { signal }] = [planned.fleet ?? runner.fleet, runner];
   const host = fleet.get(via);
