@@ -52,7 +52,7 @@ export const webhooksBackKind: MeansKind<WebhooksBackAction> = {
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds + MOST_POD_SECONDS }),
   untriedWrites: 'only repairs have the action',
   advice: () =>
-    'repair the pods of that webhook, and run kubewright restore again. With --allow webhook=NAME, the restored pods start without its changes and checks',
+    'repair the pods of that webhook, or add that flag to start the restored pods without its changes and checks',
   script: ({ allowed, deadlineSeconds }) => ({
     shell: shellFile('actions/kinds/webhooks-back.sh', {
       values: {
