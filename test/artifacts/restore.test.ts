@@ -2,11 +2,13 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
 import { inputName } from '../../src/actions/kind.ts';
+import type { EtcdEntry } from '../../src/actions/kinds/etcd-restored.ts';
 import { FakeRoot } from '../../src/actions/testing/run-compiled.ts';
 import { readBackupObjects } from '../../src/operations/backup/run/restore/backup-objects.ts';
+import { guardWebhooks } from '../../src/operations/backup/run/restore/guard-webhooks.ts';
 import { sealSnapshot } from '../../src/operations/backup/run/restore/seal-snapshot.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
@@ -14,6 +16,8 @@ import { SNAPSHOT_KEY } from '../../src/planners/planning/restoration.ts';
 import { freePort } from './free-port.ts';
 import { HOSTNAME, pinnedTo } from '../../src/facts/workloads/testing/api-objects.ts';
 import { Daemons } from '../lab-support/daemons.ts';
+import { selfSigned } from '../lab-support/openssl.ts';
+import { configurationOf, namespaceOf, serviceOf } from '../lab-support/test-webhook.ts';
 
 const { signal } = new AbortController();
 const NAMES = ['etcd', 'etcdctl', 'etcdutl', 'kube-apiserver', 'kubectl'] as const;
@@ -164,6 +168,39 @@ function restoreOn(
   });
 }
 
+async function restoreFrom(snapshot: string, entries: readonly EtcdEntry[] = []): Promise<void> {
+  rmSync(root.at('var/lib/etcd'), { recursive: true, force: true });
+  const sealed = await sealSnapshot(
+    snapshot,
+    `${snapshot}.sealed`,
+    { backup: BACKUP, secret: Buffer.from('key') },
+    signal,
+  );
+  const bytes = readFileSync(sealed.path);
+  expect(bytes.includes('kubeadm-config')).toBe(false);
+  execFileSync('mkdir', ['-p', root.at('state', 'blobs')]);
+  writeFileSync(root.at('state', 'blobs', sealed.sha256), bytes);
+  const action: Action<'etcd-restored'> = {
+    ...{
+      kind: 'etcd-restored',
+      node: 'cp-9',
+      peerURL: 'https://10.0.0.99:2380',
+      image: 'etcd',
+      backup: BACKUP,
+      blob: { artifact: 'snapshot', ...sealed },
+    },
+    ...{
+      sizeBytes: readFileSync(snapshot).length,
+      key: SNAPSHOT_KEY,
+      bumpRevisions: BUMP,
+      waitingPods: ['default/waiting'],
+      entries,
+    },
+  };
+  const run = restoreOn(action, sealed.passphrase);
+  expect(run, run.stdout).toMatchObject({ status: 0 });
+}
+
 /** The revision of etcd, as the API server reports it. kubectl leaves it out of lists, except with `--raw`. */
 const revisionNow = (): number =>
   Number(
@@ -237,34 +274,7 @@ it('a snapshot of a real API server is restored without the machines of before, 
     workloads: new Set(['default/web']),
   });
 
-  const sealed = await sealSnapshot(
-    snapshot,
-    join(folder, 'sealed'),
-    { backup: BACKUP, secret: Buffer.from('key') },
-    signal,
-  );
-  const bytes = readFileSync(sealed.path);
-  expect(bytes.includes('kubeadm-config')).toBe(false);
-  execFileSync('mkdir', ['-p', root.at('state', 'blobs')]);
-  writeFileSync(root.at('state', 'blobs', sealed.sha256), bytes);
-  const action: Action<'etcd-restored'> = {
-    ...{
-      kind: 'etcd-restored',
-      node: 'cp-9',
-      peerURL: 'https://10.0.0.99:2380',
-      image: 'etcd',
-      backup: BACKUP,
-      blob: { artifact: 'snapshot', ...sealed },
-    },
-    ...{
-      sizeBytes: readFileSync(snapshot).length,
-      key: SNAPSHOT_KEY,
-      bumpRevisions: BUMP,
-      waitingPods: ['default/waiting'],
-    },
-  };
-  const run = restoreOn(action, sealed.passphrase);
-  expect(run, run.stdout).toMatchObject({ status: 0 });
+  await restoreFrom(snapshot);
   expect(readdirSync(root.at('var/lib/etcd'))).toEqual(['member']);
   expect([readdirSync(root.at('state', 'blobs')), existsSync(root.at('run/etcd-image'))]).toEqual([[], false]);
   expect(root.read('state', 'restore-begun')).toBe(BACKUP);
@@ -277,4 +287,152 @@ it('a snapshot of a real API server is restored without the machines of before, 
   expect(revisionNow()).toBeGreaterThan(revision + BUMP);
   expect(() => etcdctl('get', '--rev', String(revision), '/registry')).toThrow('Command failed');
   await daemons.stopAll();
+});
+
+describe('a snapshot with webhooks that are down', () => {
+  const CONTROLLER = 'system:serviceaccount:kube-system:replicaset-controller';
+  const [MESH, ALL] = [
+    'mutatingwebhookconfiguration/mesh.example.com',
+    'validatingwebhookconfiguration/all.example.com',
+  ];
+  const HELD = 'new pods wait for their webhooks';
+  const CALLED = 'failed calling webhook "all.example.com"';
+  const webhooks = (): string => kubectl(['get', MESH, ALL, '-o', 'jsonpath={.items[*].webhooks}']);
+  const gate = (): readonly string[] => names('validatingadmissionpolicies,validatingadmissionpolicybindings');
+  let [before, port] = ['', 0];
+
+  function tried(user: string, object: object): string {
+    try {
+      return kubectl(
+        ['create', '--dry-run=server', '--validate=false', `--as=${user}`, '-f', '-'],
+        JSON.stringify(object),
+      );
+    } catch (error) {
+      return String(error);
+    }
+  }
+  const podIn = (namespace: string, app: string, spec: object = {}): object => ({
+    ...pod('new', spec),
+    metadata: { name: 'new', namespace, labels: { app } },
+  });
+
+  async function webhooksBack(allowed: readonly string[], deadlineSeconds: number): Promise<string> {
+    const action = { kind: 'webhooks-back', allowed, deadlineSeconds } as const;
+    const { exitCode, output } = await root.runBeside([{ role: 'means', action }]);
+    return [`exit ${exitCode}`, ...output].join('\n');
+  }
+
+  beforeAll(async () => {
+    port = await freePort();
+    selfSigned('/CN=mesh', {
+      key: join(folder, 'tls.key'),
+      certificate: join(folder, 'tls.crt'),
+      names: 'IP:127.0.0.1',
+    });
+    const clientConfig = {
+      url: `https://127.0.0.1:${port}/inject`,
+      caBundle: readFileSync(join(folder, 'tls.crt'), 'base64'),
+    };
+    const spaces = ['webhook', 'shop', 'plain'];
+    const items = [
+      ...spaces.map(namespaceOf),
+      ...[...spaces, 'kube-system'].map((namespace) => ({
+        ...{ apiVersion: 'v1', kind: 'ServiceAccount' },
+        metadata: { name: 'default', namespace },
+      })),
+      // No call leaves the loopback.
+      {
+        ...serviceOf('all'),
+        spec: { type: 'ExternalName', externalName: 'localhost', selector: { app: 'all' } },
+      },
+      configurationOf('Mutating', 'mesh.example.com', {
+        ...{
+          clientConfig,
+          failurePolicy: 'Ignore',
+          timeoutSeconds: 1,
+          objectSelector: { matchLabels: { app: 'meshed' } },
+        },
+        matchConditions: [{ name: 'own', expression: 'true' }],
+      }),
+      configurationOf('Validating', 'all.example.com', {
+        clientConfig: { service: { namespace: 'webhook', name: 'all', port: await freePort() } },
+        rules: [{ apiGroups: ['*'], apiVersions: ['*'], operations: ['*'], resources: ['*'] }],
+        namespaceSelector: {
+          matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: ['plain'] }],
+        },
+        timeoutSeconds: 1,
+      }),
+    ];
+    await serve(join(folder, 'with-webhooks'), 'cp-1');
+    for (const item of items) kubectl(['create', '-f', '-'], JSON.stringify(item));
+    before = webhooks();
+    const snapshot = join(folder, 'webhooks.db');
+    etcdctl('snapshot', 'save', snapshot);
+    await daemons.stopAll();
+    await restoreFrom(
+      snapshot,
+      guardWebhooks(await readBackupObjects(snapshot, signal), '2026-01-31T12:00:00Z')?.entries,
+    );
+    await serve(root.at('var/lib/etcd'), 'cp-9');
+    root.moves('/etc/kubernetes', '/run/kubewright');
+    const access = `--server https://127.0.0.1:${ports[2]} --token token --insecure-skip-tls-verify`;
+    root.standIn('kubectl', `shift 2; exec '${programs.kubectl}' ${access} "$@"`);
+  });
+
+  it.each([
+    ['a pod of a user', CONTROLLER, podIn('shop', 'web'), HELD],
+    ['a pod of a user in kube-system', CONTROLLER, podIn('kube-system', 'web'), HELD],
+    ['a pod next to a backend', CONTROLLER, podIn('webhook', 'web'), HELD],
+    ['a pod whose webhook fails open', CONTROLLER, podIn('plain', 'meshed'), HELD],
+    ['a pod without a webhook', CONTROLLER, podIn('plain', 'web'), 'created'],
+    ['a backend that blocks itself', CONTROLLER, podIn('webhook', 'all'), 'created'],
+    ['its labels in another namespace', CONTROLLER, podIn('shop', 'all'), HELD],
+    [
+      'a critical system pod',
+      CONTROLLER,
+      podIn('kube-system', 'dns', { priorityClassName: 'system-node-critical' }),
+      'created',
+    ],
+    ['a critical pod of a user', CONTROLLER, podIn('shop', 'web', { priorityClassName: 'system-node-critical' }), HELD],
+  ])('judges %s', (_what, user, object, answer) => {
+    expect(tried(user, object)).toContain(answer);
+  });
+
+  it('lets kubeadm write, but not in the namespaces of users', () => {
+    const create = (...words: readonly string[]): string => kubectl(['create', '--dry-run=server', ...words]);
+    expect(create('clusterrole', 'new', '--verb=get', '--resource=pods')).toContain('created');
+    expect(create('-n', 'kube-system', 'configmap', 'new')).toContain('created');
+    expect(() => create('-n', 'shop', 'configmap', 'new')).toThrow(CALLED);
+  });
+
+  it('keeps the gate shut while webhooks do not answer, and names them', async () => {
+    const said = await webhooksBack([], 1);
+    expect(said).toMatch(/^exit 1[^]*--allow webhook=mesh.example.com[^]*--allow webhook=all.example.com$/);
+    expect(gate()).toHaveLength(3);
+  });
+
+  it('does not count a webhook that answers while its rules are gone', async () => {
+    const files = ['-cert', join(folder, 'tls.crt'), '-key', join(folder, 'tls.key')];
+    daemons.start('openssl', ['s_server', '-quiet', '-www', '-accept', `127.0.0.1:${port}`, ...files]);
+    const rules = kubectl(['get', MESH, '-o', 'jsonpath={.webhooks[0].rules}']);
+    const setRules = (list: string): string =>
+      kubectl(['patch', MESH, '-p', `{"webhooks":[{"name":"mesh.example.com","rules":${list}}]}`]);
+    setRules('[]');
+    expect(await webhooksBack([], 1)).toContain('mesh.example.com is not back (it has no rules)');
+    expect(tried(CONTROLLER, podIn('plain', 'meshed'))).toContain(HELD);
+    setRules(rules);
+  });
+
+  it('opens the gate only for the webhook that is back, which now fails closed', async () => {
+    expect(await webhooksBack([], 25)).not.toContain('mesh.example.com');
+    expect(gate()).toHaveLength(2);
+    expect(tried(CONTROLLER, podIn('plain', 'meshed'))).toContain('failed calling webhook "mesh.example.com"');
+  });
+
+  it('ends without the other one if that is allowed, and leaves both as in the backup', async () => {
+    expect(await webhooksBack(['all.example.com'], 100)).toBe('exit 0');
+    expect([webhooks(), gate()]).toEqual([before, []]);
+    expect(tried(CONTROLLER, podIn('shop', 'web'))).toContain(CALLED);
+    expect(await webhooksBack([], 1)).toBe('exit 0');
+  });
 });

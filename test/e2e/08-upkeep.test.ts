@@ -20,6 +20,7 @@ import { eventsOf } from '../lab-support/run-events.ts';
 import { allGood, sampleDuring } from '../lab-support/samples.ts';
 import { endSharedCluster, isControlPlane, operatorOf, sharedCluster } from '../lab-support/shared-cluster.ts';
 import { SHARED_LAB, raiseLab, readClusterFile, type Machine } from '../lab-support/test-lab.ts';
+import { admissionOf, expectSidecar, installTestWebhook } from '../lab-support/test-webhook.ts';
 
 const WELL_WITHIN_MS = 120_000;
 const AFTERWARDS = 'made-afterwards';
@@ -121,11 +122,13 @@ describe('a running cluster', () => {
     expect(report.findings.filter(({ code }) => /^shared-|-of-one-node$|^kubernetes-endpoints/.test(code))).toEqual([]);
   });
 
-  it('gets back the contents of a backup, and nothing from after it', async () => {
+  it('gets back the contents of a backup with its webhooks, and nothing from after it', async () => {
     const { directory } = sharedCluster();
     const [identity, key] = [join(directory, 'backup.key'), await generateX25519Identity()];
     writeFileSync(identity, `${key}\n`, { mode: 0o600 });
     await kubectl(operator, 'create', 'secret', 'generic', 'password', '--from-literal=word=xyzzy');
+    await installTestWebhook(observer, directory);
+    const admission = await admissionOf(observer);
     const made = await mustKubewright([
       'backup',
       '--out',
@@ -154,6 +157,8 @@ describe('a running cluster', () => {
 
     expect(atob(await kubectl(operator, 'get', 'secret', 'password', '-o', 'jsonpath={.data.word}'))).toBe('xyzzy');
     expect(await kubectl(operator, 'get', 'namespace', 'later', '--ignore-not-found')).toBe('');
+    await expectSidecar(observer);
+    expect(await admissionOf(observer)).toBe(admission);
     await mustKubewright(['plan', '--exit-code', '-f', file]);
   });
 });

@@ -15,7 +15,7 @@ import { interruptedRun } from './interrupted-run.ts';
 import { LivingCluster } from './living-cluster.ts';
 import { watchLookups } from './lookups.ts';
 import type { Life, Ran } from './operation.ts';
-import { ensureWorkload } from './workload.ts';
+import { ensureGatekeeper, ensureWorkload } from './workload.ts';
 
 /** Gets the output of all commands, and the archive of `diagnose` after a failure. */
 const RESULTS = join(ROOT, '.test-results/lives');
@@ -55,7 +55,7 @@ export function live(life: Life): void {
       const pausedAtMs = staged.takePause();
       if (pausedAtMs !== undefined && visit.operation.needs !== 'bare')
         await untilServing(cluster.controlPlanes[0]!.machine, pausedAtMs);
-      const figures = await carryOut(cluster, visit, draw.about(visit.operation.name));
+      const figures = await carryOut(life, cluster, visit, draw.about(visit.operation.name));
       const passed = { operation: title, ...figures, code: await codeOfSavedCluster() };
       cluster.note({ passed: [...passedOf(cluster), passed] });
       cluster.log(`passed: ${JSON.stringify(passed)}`);
@@ -79,7 +79,12 @@ const titleOf = ({ operation, interruption }: Visit): string =>
   `${operation.name}${interruption === undefined ? '' : `, with a ${interruption.kind}`}`;
 
 /** Runs one operation under clients, and then all checks. Returns its figures. */
-async function carryOut(cluster: LivingCluster, { operation, interruption }: Visit, draw: Draw): Promise<object> {
+async function carryOut(
+  life: Life,
+  cluster: LivingCluster,
+  { operation, interruption }: Visit,
+  draw: Draw,
+): Promise<object> {
   const [beganMs, members, keys] = [Date.now(), cluster.controlPlanes.length, await secretsOf(cluster)];
   const { needs = 'running', leaves = 'running', command } = operation;
   cluster.outputs.length = 0;
@@ -104,6 +109,7 @@ async function carryOut(cluster: LivingCluster, { operation, interruption }: Vis
   const lookups = await lookupPauses?.(turn.reboots);
   if (turn.losesWritesSinceMs !== undefined) forgetWritesSince(cluster, turn.losesWritesSinceMs);
   await turn.check(ran);
+  if (life.hasGatekeeper && leaves === 'running') await ensureGatekeeper(cluster, needs === 'bare');
   if (needs === 'bare') await ensureWorkload(cluster);
   await expectSound(cluster, leaves, ran);
   expectNoSecret(cluster, [...keys, ...(await secretsOf(cluster))]);

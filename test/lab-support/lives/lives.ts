@@ -17,6 +17,7 @@ const minorUpgrade = maintenance.upgrade('1.37.3', '3.7.3', [patchUpgrade]);
 
 export const NODES_AND_VERSIONS: Life = {
   name: 'nodes',
+  hasGatekeeper: true,
   lab: { name: 'kwnodes', subnet: '10.88.246.0/24', controlPlanes: 5, workers: 2 },
   stages: [
     [nodes.create(FIRST_NODES)],
@@ -33,6 +34,7 @@ export const NODES_AND_VERSIONS: Life = {
 
 export const KEYS_AND_DATA: Life = {
   name: 'keys',
+  hasGatekeeper: true,
   lab: { name: 'kwkeys', subnet: '10.88.218.0/24', controlPlanes: 4, workers: 2 },
   stages: [
     [

@@ -49,6 +49,8 @@ export interface Ran extends Ended {
 }
 
 export interface Life {
+  /** Only if KUBEWRIGHT_TEST_GATEKEEPER is set. */
+  readonly hasGatekeeper?: true;
   readonly name: string;
   readonly lab: TestLab;
   /** Creates the machines. Default: `raiseLab`. */

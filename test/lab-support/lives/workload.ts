@@ -1,4 +1,5 @@
 import { presumedRelease } from '../../../src/catalogue/catalogue.ts';
+import { expectGatekeeperInForce, GATEKEEPER, giveGatekeeper, installGatekeeper } from '../gatekeeper.ts';
 import { ANY_PODS, PROBE_RESOURCES } from '../probe-pods.ts';
 import { KUBECTL, type LivingCluster } from './living-cluster.ts';
 
@@ -51,4 +52,19 @@ export async function ensureWorkload(cluster: LivingCluster): Promise<void> {
     `${KUBECTL} apply -f - <<'END' &&\n${JSON.stringify(list)}\nEND\n` +
       `${KUBECTL} --request-timeout 0 -n ${NAMESPACE} rollout status deployment/web --timeout=180s`,
   );
+}
+
+/**
+ * Makes sure that Gatekeeper runs and fails closed, and that all pods of the web server have its mutation.
+ * Its image follows the cluster's version too.
+ */
+export async function ensureGatekeeper(cluster: LivingCluster, isNew: boolean): Promise<void> {
+  if (GATEKEEPER === '') return;
+  if (isNew) await giveGatekeeper(cluster.machines);
+  const { machine } = cluster.controlPlanes[0]!;
+  const image = presumedRelease(cluster.version)!.images.agnhost;
+  if (cluster.notes['gatekeeperImage'] !== image)
+    await installGatekeeper(machine, [NAMESPACE], { image, failurePolicy: 'Fail', sparesLeases: true });
+  cluster.note({ gatekeeperImage: image });
+  if (!isNew) await expectGatekeeperInForce(machine, NAMESPACE);
 }
