@@ -100,8 +100,9 @@ export async function installGatekeeper(
   namespaces: readonly string[],
   settings: Settings,
 ): Promise<void> {
-  const applied = (...items: readonly object[]): Promise<void> =>
-    expect.poll(() => applyOn(controlPlane, ...items), PATIENCE).toBeTypeOf('string');
+  const applied = async (...items: readonly object[]): Promise<void> => {
+    await expect.poll(() => applyOn(controlPlane, ...items), PATIENCE).toBeTypeOf('string');
+  };
   await applied(...upstreamObjects(settings));
   await read(controlPlane, `${KUBECTL} -n ${NAMESPACE} rollout status deployments --timeout=280s`, {
     deadlineMs: 300_000,

@@ -143,6 +143,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     kube-proxy-replaced | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system delete pods --selector k8s-app=kube-proxy --field-selector spec.nodeName=w-1 | restarts kube-proxy on w-1
     kube-proxy-rules | /usr/local/bin/kube-proxy --cleanup   # if old rules are left
     kube-proxy-switched | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache annotate node w-1 kubewright.dev/kube-proxy-due-
+    webhooks-back | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache delete validatingadmissionpolicy kubewright-restore
     plugin-ready
     network-manager-reloaded | nmcli general reload conf
     pki-linked | ln -sfnT pki /etc/kubernetes/ssl

@@ -110,6 +110,7 @@ it('says each action in words', () => {
     replace the pod of kube-proxy on w-1
     wait for the rules of kube-proxy in the mode nftables, and remove those of other modes
     record that w-1 has the new mode of kube-proxy
+    wait until the webhooks of the backup answer, then let their pods start, if necessary without pods.example.com
     wait until the pods of calico-system/DaemonSet/calico-node are new and ready
     reload NetworkManager
     link /etc/kubernetes/ssl, which the network plugin mounts
