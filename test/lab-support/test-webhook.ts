@@ -11,7 +11,7 @@ export const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const { agnhost, pause } = release(defaultVersion).images;
 const NAMESPACE = 'webhook';
 const BY_NAME = 'kubernetes.io/metadata.name';
-export const NEW_PODS = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] };
+const NEW_PODS = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] };
 
 export const applyOn = (controlPlane: Machine, ...items: readonly object[]): Promise<string> =>
   read(
