@@ -38,6 +38,8 @@ describe('a restore', () => {
   const REPLACE = ['--allow', `replace=${LAB.name}`];
   let machines: readonly Machine[];
   let first: Machine;
+  /** The last test has left a cluster that the next one can use. */
+  let isReusable = false;
 
   async function newMachines(names: Readonly<Record<string, object>> = {}): Promise<void> {
     await clearLab(LAB);
@@ -70,8 +72,11 @@ describe('a restore', () => {
   const verified = async (): Promise<string> => (await kubewright(['verify', '-f', file, '-o', 'json'])).stdout;
 
   beforeEach(async () => {
-    await newMachines();
-    await mustKubewright(['apply', ...COMMON, '--no-verify']);
+    if (!isReusable) {
+      await newMachines();
+      await mustKubewright(['apply', ...COMMON, '--no-verify']);
+    }
+    isReusable = false;
   });
   afterAll(() => clearLab(LAB));
 
@@ -86,7 +91,6 @@ describe('a restore', () => {
     const [before, restore] = [await admissionOf(first), await backUp()];
 
     const stopped = await kubewright([...restore, ...REPLACE]);
-    console.log(stopped.stdout, stopped.stderr);
     expect(stopped.exitCode).not.toBe(0);
     expect(stopped.stdout + stopped.stderr).toContain('--allow webhook=dead.example.com');
     expect(stopped.stdout + stopped.stderr).not.toContain('--allow webhook=check.example.com');
@@ -94,8 +98,7 @@ describe('a restore', () => {
     expect(await verified()).toContain('a restore has not put the webhooks back in force');
 
     // The controller now waits for minutes after each rejection. The command does not.
-    const ended = await mustKubewright([...restore, '--allow', 'webhook=dead.example.com']);
-    console.log(ended.stdout, ended.stderr);
+    await mustKubewright([...restore, '--allow', 'webhook=dead.example.com']);
     await expectSidecar(first);
     expect(await admissionOf(first)).toBe(before);
   });
@@ -117,6 +120,7 @@ describe('a restore', () => {
         expect(await expectGatekeeperInForce(first, 'shop')).toBe(kinds.length);
         expect(await admissionOf(first)).toBe(before);
         await mustKubewright(['plan', '--exit-code', '-f', file, '--source', 'go']);
+        isReusable = true;
       };
       return { restore: await backUp(), check };
     }
