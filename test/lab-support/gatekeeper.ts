@@ -103,12 +103,14 @@ export async function installGatekeeper(
   const applied = async (...items: readonly object[]): Promise<void> => {
     await expect.poll(() => applyOn(controlPlane, ...items), PATIENCE).toBeTypeOf('string');
   };
-  await applied(...upstreamObjects(settings));
+  // If it failed closed before it runs, the controller manager would lose its lease and never publish its endpoints.
+  await applied(...upstreamObjects({ ...settings, failurePolicy: 'Ignore' }));
   await read(controlPlane, `${KUBECTL} -n ${NAMESPACE} rollout status deployments --timeout=280s`, {
     deadlineMs: 300_000,
   });
   await applied(TEMPLATE, mutationOf(['default', ...namespaces]));
   await applied(CONSTRAINT);
+  await applied(...upstreamObjects(settings));
   await expect.poll(() => tryPod(controlPlane, 'default', '-o json'), PATIENCE).toContain(MUTATED);
   await expect.poll(() => tryPod(controlPlane, 'default', '-l forbidden=yes'), PATIENCE).toContain('is not allowed');
 }
