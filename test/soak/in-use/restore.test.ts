@@ -131,7 +131,8 @@ describe('a restore', () => {
         onLine: (line) => void (/"step.started".*"w-1\/join"/.test(line) && child.kill('SIGKILL')),
       });
       expect(await ended).toMatchObject({ exitCode: null });
-      expect(await verified()).toContain('a restore has not put the webhooks back in force');
+      // The lock of the killed run must expire first.
+      await expect.poll(verified, { timeout: 300_000, interval: 5000 }).toContain('restore-unfinished');
       await mustKubewright([...restore, ...REPLACE]);
       await check();
     });
