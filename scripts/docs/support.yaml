@@ -303,6 +303,13 @@ Build and change a cluster:
     long: [in-use/webhooks]
     simulated: [test/artifacts/webhooks.test.ts, src/sim/webhooks.test.ts]
     note: With upstream's test webhook. Kyverno and service meshes are untested.
+  - what: Restore with admission webhooks
+    every: [test/e2e/08-upkeep.test.ts]
+    note: With upstream's test webhook.
+  - what: Restore with Gatekeeper, or with a webhook that does not come back
+    long: [in-use/restore]
+    simulated: [test/artifacts/restore.test.ts]
+    note: With one control plane. Kyverno is untested.
   - what: Finalizers on Nodes, and workloads that a Pod Security level would reject
     long: [in-use/objects]
     simulated: [test/artifacts/in-use.test.ts]
