@@ -25,8 +25,16 @@ const WRITING = [
 const CHANGES_NOTHING = /--dry-run|dryRun=All|--local|config set-context|--print-manifest/;
 const RESOURCE = /(?<= )(node|configmap|secret|pod|deployment|daemonset|service|rolebinding|namespace)s?(?=[ /])/;
 
+/** Replaces the calls of a function that only shortens kubectl. */
+function spelledOut(shell: string): string {
+  const [, name, line] = /^(\w+)\(\) \{ (kubectl --kubeconfig .*) "\$@"; \}$/m.exec(shell) ?? [];
+  return name === undefined ? shell : shell.replaceAll(new RegExp(`(?<=^| )${name}(?= )`, 'gm'), () => line!);
+}
+
 const writingCommands = (shell: string): readonly string[] =>
-  WRITING.flatMap((pattern) => shell.match(pattern) ?? []).filter((command) => !CHANGES_NOTHING.test(command));
+  WRITING.flatMap((pattern) => spelledOut(shell).match(pattern) ?? []).filter(
+    (command) => !CHANGES_NOTHING.test(command),
+  );
 
 const OBJECT = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', namespace: 'b' } });
 const context: WriteContext = {

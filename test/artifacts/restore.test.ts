@@ -424,13 +424,15 @@ describe('a snapshot with webhooks that are down', () => {
   });
 
   it('opens the gate only for the webhook that is back, which now fails closed', async () => {
-    expect(await webhooksBack([], 25)).not.toContain('mesh.example.com');
+    expect(await webhooksBack([], 25)).not.toContain('mesh.example.com is not back');
     expect(gate()).toHaveLength(2);
     expect(tried(CONTROLLER, podIn('plain', 'meshed'))).toContain('failed calling webhook "mesh.example.com"');
   });
 
   it('ends without the other one if that is allowed, and leaves both as in the backup', async () => {
-    expect(await webhooksBack(['all.example.com'], 100)).toBe('exit 0');
+    expect(await webhooksBack(['all.example.com'], 100)).toBe(
+      'exit 0\nkubewright: waiting for the webhook mesh.example.com',
+    );
     expect([webhooks(), gate()]).toEqual([before, []]);
     expect(tried(CONTROLLER, podIn('shop', 'web'))).toContain(CALLED);
     expect(await webhooksBack([], 1)).toBe('exit 0');

@@ -11,6 +11,7 @@ WORKLOAD_LINES=
 
 mkdir -p "$KW_IN/webhooks"; cd "$KW_IN/webhooks" || exit
 factor=${KW_FACTOR:-1}
+. "$TELL"
 # A matchCondition that is always true. It records that the webhook must fail open again.
 fails_open=$RESTORE_KEY-fails-open
 
@@ -76,7 +77,8 @@ all_released() {
       "$name" "$(head -n 1 why | cut -c 1-160)" "$name" >> late
     fi
   done < awaited
-  [ ! -s late ]
+  [ -s late ] || return 0
+  tell "the webhook $(awk '{ print $2; exit }' late)"; return 1
 }
 
 # Controllers wait up to 16 minutes after rejected pods, but act at once on a change. They correct this status again.

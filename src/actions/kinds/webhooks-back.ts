@@ -3,6 +3,7 @@ import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
+import { TELL } from './node-pods-shell.ts';
 
 /**
  * Waits until the webhooks of a restored cluster answer, and lets the pods of users start. Then the webhooks are as in
@@ -60,7 +61,7 @@ export const webhooksBackKind: MeansKind<WebhooksBackAction> = {
         ALLOWED_WEBHOOKS: ` ${allowed.join(' ')} `,
         WEBHOOK_SECONDS: deadlineSeconds,
       },
-      shell: { KUBECTL: kubectl(timeFlag('--request-timeout', 60)) },
+      shell: { TELL, KUBECTL: kubectl(timeFlag('--request-timeout', 60)) },
     }),
   }),
 };
