@@ -13,6 +13,7 @@ import { sealSnapshot } from '../../src/operations/backup/run/restore/seal-snaps
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { SNAPSHOT_KEY } from '../../src/planners/planning/restoration.ts';
+import { UNINITIALIZED_TAINT } from '../../src/model/cloud-provider.ts';
 import { freePort } from './free-port.ts';
 import { HOSTNAME, pinnedTo } from '../../src/facts/workloads/testing/api-objects.ts';
 import { Daemons } from '../lab-support/daemons.ts';
@@ -316,8 +317,8 @@ describe('a snapshot with webhooks that are down', () => {
     metadata: { name: 'new', namespace, labels: { app } },
   });
 
-  async function webhooksBack(allowed: readonly string[], deadlineSeconds: number): Promise<string> {
-    const action = { kind: 'webhooks-back', allowed, deadlineSeconds } as const;
+  async function webhooksBack(allowed: readonly string[], deadlineSeconds: number, graceSeconds = 0): Promise<string> {
+    const action = { kind: 'webhooks-back', allowed, deadlineSeconds, graceSeconds } as const;
     const { exitCode, output } = await root.runBeside([{ role: 'means', action }]);
     return [`exit ${exitCode}`, ...output].join('\n');
   }
@@ -371,7 +372,10 @@ describe('a snapshot with webhooks that are down', () => {
     await daemons.stopAll();
     await restoreFrom(
       snapshot,
-      guardWebhooks(await readBackupObjects(snapshot, signal), '2026-01-31T12:00:00Z')?.entries,
+      guardWebhooks(
+        { ...(await readBackupObjects(snapshot, signal)), hasCloudController: true },
+        '2026-01-31T12:00:00Z',
+      )?.entries,
     );
     await serve(root.at('var/lib/etcd'), 'cp-9');
     root.moves('/etc/kubernetes', '/run/kubewright');
@@ -393,6 +397,18 @@ describe('a snapshot with webhooks that are down', () => {
       podIn('kube-system', 'dns', { priorityClassName: 'system-node-critical' }),
       'created',
     ],
+    [
+      'a cloud controller',
+      CONTROLLER,
+      podIn('shop', 'web', { tolerations: [{ key: UNINITIALIZED_TAINT, operator: 'Exists' }] }),
+      'created',
+    ],
+    [
+      'a pod that tolerates every taint',
+      CONTROLLER,
+      podIn('shop', 'web', { tolerations: [{ operator: 'Exists' }] }),
+      HELD,
+    ],
     ['a critical pod of a user', CONTROLLER, podIn('shop', 'web', { priorityClassName: 'system-node-critical' }), HELD],
   ])('judges %s', (_what, user, object, answer) => {
     expect(tried(user, object)).toContain(answer);
@@ -408,6 +424,11 @@ describe('a snapshot with webhooks that are down', () => {
   it('keeps the gate shut while webhooks do not answer, and names them', async () => {
     const said = await webhooksBack([], 1);
     expect(said).toMatch(/^exit 1[^]*--allow webhook=mesh.example.com[^]*--allow webhook=all.example.com$/);
+    expect(gate()).toHaveLength(3);
+  });
+
+  it('gives a webhook time to start, although the pods may go on without it', async () => {
+    expect(await webhooksBack(['all.example.com'], 1, 120)).toContain('all.example.com is not back');
     expect(gate()).toHaveLength(3);
   });
 

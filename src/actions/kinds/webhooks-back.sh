@@ -3,6 +3,7 @@
 RESTORE_GATE=
 RESTORE_KEY=
 ALLOWED_WEBHOOKS=
+GRACE_SECONDS=
 WEBHOOK_SECONDS=
 STEADY_SECONDS=
 POD_SECONDS=
@@ -11,6 +12,7 @@ WORKLOAD_LINES=
 
 mkdir -p "$KW_IN/webhooks"; cd "$KW_IN/webhooks" || exit
 factor=${KW_FACTOR:-1}
+grace_end=$(($(date +%s) + GRACE_SECONDS * factor))
 . "$TELL"
 # A matchCondition that is always true. It records that the webhook must fail open again.
 fails_open=$RESTORE_KEY-fails-open
@@ -61,6 +63,7 @@ release() {
   else
     rm -f "since.$number"
     case $ALLOWED_WEBHOOKS in *" $name "*) ;; *) return 1 ;; esac
+    [ "$(date +%s)" -ge "$grace_end" ] || return 1
     [ -z "$policy" ] || edit "$(with_condition "$RESTORE_KEY" false)" 2> why || return
   fi
   [ -z "$binding" ] || k delete validatingadmissionpolicybinding "$binding" --ignore-not-found > /dev/null 2> why

@@ -13,6 +13,8 @@ export interface WebhooksBackAction {
   readonly kind: 'webhooks-back';
   /** Names of webhooks without which the pods may start. */
   readonly allowed: readonly string[];
+  /** How long the step still waits for these. */
+  readonly graceSeconds?: number;
   readonly deadlineSeconds: number;
 }
 
@@ -54,11 +56,12 @@ export const webhooksBackKind: MeansKind<WebhooksBackAction> = {
   untriedWrites: 'only repairs have the action',
   advice: () =>
     'repair the pods of that webhook, or add that flag to start the restored pods without its changes and checks',
-  script: ({ allowed, deadlineSeconds }) => ({
+  script: ({ allowed, graceSeconds = 0, deadlineSeconds }) => ({
     shell: shellFile('actions/kinds/webhooks-back.sh', {
       values: {
         ...{ RESTORE_GATE, RESTORE_KEY, STEADY_SECONDS, POD_SECONDS, WEBHOOK_LINES, WORKLOAD_LINES },
         ALLOWED_WEBHOOKS: ` ${allowed.join(' ')} `,
+        GRACE_SECONDS: graceSeconds,
         WEBHOOK_SECONDS: deadlineSeconds,
       },
       shell: { TELL, KUBECTL: kubectl(timeFlag('--request-timeout', 60)) },

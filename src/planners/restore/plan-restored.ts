@@ -13,6 +13,8 @@ import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot, type Restoration } from
 
 /** Nodes may have to pull the images of the backends. */
 const WEBHOOK_SECONDS = 300;
+/** For a webhook that `--allow` names, unless an earlier run has waited for it. */
+const GRACE_SECONDS = 120;
 
 /** What the first control plane gets before `kubeadm init`, which then keeps these files. */
 export function restoreActions(member: FirstMember, restoration: Restoration): readonly Planned<Action>[] {
@@ -60,7 +62,14 @@ function planWebhooksBack({ board, restored }: Planning, settled: readonly SomeS
     title: 'wait for the webhooks of the backup',
     on: { anyOf: CONTROL_PLANES },
     needs: after(...settled),
-    actions: [means({ kind: 'webhooks-back', allowed, deadlineSeconds: WEBHOOK_SECONDS })],
+    actions: [
+      means({
+        kind: 'webhooks-back',
+        allowed,
+        graceSeconds: isSeen ? 0 : GRACE_SECONDS,
+        deadlineSeconds: WEBHOOK_SECONDS,
+      }),
+    ],
   });
 }
 

@@ -1,5 +1,6 @@
 import type { EtcdEntry } from '../../../../actions/kinds/etcd-restored.ts';
 import { RESTORE_GATE, RESTORE_KEY } from '../../../../facts/restore-gate.ts';
+import { UNINITIALIZED_TAINT } from '../../../../model/cloud-provider.ts';
 import { sha256 } from '../../../../util/sha256.ts';
 import { OBJECT_MARK, type BackupObjects } from './backup-objects.ts';
 import { webhooksIn, withCondition, type BackupWebhook } from './backup-webhooks.ts';
@@ -12,7 +13,10 @@ export interface WebhookGuard {
   readonly awaited: readonly string[];
 }
 
-type Saved = Pick<BackupObjects, 'webhookConfigurations' | 'serviceSelectors' | 'network'>;
+type Saved = Pick<BackupObjects, 'webhookConfigurations' | 'serviceSelectors' | 'network'> & {
+  /** No node takes other pods before the user's cloud controller runs. */
+  readonly hasCloudController?: boolean;
+};
 
 /** Undefined if the backup has no webhook. `time`: when the backup was made. */
 export function guardWebhooks(saved: Saved, time: string): WebhookGuard | undefined {
@@ -73,11 +77,12 @@ function isSystemPod(saved: Saved, awaited: readonly BackupWebhook[]): string {
     );
     return labels.length === 0 ? [] : [allOf(isInNamespace([service.namespace]), ...labels)];
   });
+  const ofCloud = `object.spec.?tolerations.orValue([]).exists(each, each.?key.orValue('') == '${UNINITIALIZED_TAINT}')`;
   const controllers = ['replicaset-controller', 'daemon-set-controller', 'statefulset-controller'];
   const accounts = controllers.map((name) => `system:serviceaccount:kube-system:${name}`);
   const ofControllers = allOf(
     `${USER} in ${JSON.stringify(accounts)}`,
-    anyOf(critical, ...agents, ...new Set(backends)),
+    anyOf(critical, ...(saved.hasCloudController === true ? [ofCloud] : []), ...agents, ...new Set(backends)),
   );
   return anyOf(isInGroup('system:nodes'), ofControllers);
 }

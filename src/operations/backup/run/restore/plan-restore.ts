@@ -54,7 +54,7 @@ export async function planRestore(
   for (const line of [...lossesOf(backup), ...lostSettings(loaded, backup)]) context.onProgress(line);
   const withWorkloads = judgeRestoredWorkloads(loaded.cluster, backup.objects, context.purpose);
   const addons = awaitedAddons(loaded.cluster.addonSpecs ?? [], backup.objects);
-  const webhooks = webhooksOf(backup, context);
+  const webhooks = webhooksOf(loaded, backup, context);
   const restoration = {
     ...restorationOf(backup, defaults),
     addons,
@@ -120,10 +120,12 @@ function expectNamed(
 
 /** Says which webhooks the restore waits for. Throws `usage` if `--allow` has another name. */
 function webhooksOf(
+  { cluster }: LoadedCluster,
   { objects, manifest }: OpenedBackup,
   { purpose, onProgress }: RestoreContext,
 ): Restoration['webhooks'] {
-  const { entries, awaited = [] } = guardWebhooks(objects, manifest.time) ?? {};
+  const hasCloudController = cluster.wide.cloudProvider !== undefined;
+  const { entries, awaited = [] } = guardWebhooks({ ...objects, hasCloudController }, manifest.time) ?? {};
   const allowed = allowedIn(purpose).flatMap(({ code, node }) => (code === 'webhook' ? (node ?? []) : []));
   const stranger = allowed.find((name) => !awaited.includes(name));
   if (stranger !== undefined)
