@@ -243,6 +243,18 @@ describe('before the first change', () => {
     expect(await ask([drain, record])).toMatchObject(ADMITTED);
   });
 
+  it('the pod of a StatefulSet has its ordinal, and a webhook that is down needs more than a flag', async () => {
+    await intercept(['pods'], 'allow', {
+      namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'data' } },
+    });
+    expect(await ask([drain])).toMatchObject(ADMITTED);
+    expect(webhook.takeReviews()).toMatchObject([
+      { object: { metadata: { name: 'db-0' }, spec: { hostname: 'db-0' } } },
+    ]);
+    webhook.setDown(true);
+    expect((await ask([drain], {}, [{ code: 'pod-loss' }])).error?.hint).toMatch(/run the command again$/);
+  });
+
   it('an operator may deny evictions', async () => {
     await intercept(['pods/eviction'], 'deny');
     expect(await ask([drain])).toMatchObject(ADMITTED);

@@ -139,7 +139,7 @@ export const nodeSettingsKind: Kind<NodeSettingsAction> = {
   },
   writes: writesOf,
   // The node may then take the pod of a webhook.
-  cures: () => ['no-answer'],
+  cures: ({ dropTaints }) => (dropTaints.length > 0 ? ['no-answer'] : []),
   script: (action) => ({ shell: commands(action).join('\n') }),
   predict: (action, view) =>
     withNode(view, action.node, (now) => {

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Action } from '../../actions/action.ts';
 import { predictedNode } from '../../actions/predict.ts';
+import { actionExamples } from '../../actions/testing/action-examples.ts';
 import type { AppError } from '../../errors/app-error.ts';
 import { REQUESTS_MARK } from '../../facts/writes/requests-script.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -105,14 +106,19 @@ describe('an earlier step', () => {
   const uncordon = (node: string): Action => ({ kind: 'node-returned', node });
   const join: Action = { kind: 'kubeadm-join', node: 'w-4', role: 'worker', config: [] };
 
+  const label = { ...actionExamples.find((each) => each.kind === 'node-settings')!, dropTaints: [] };
+
   it.each<readonly [string, readonly Action[], string, boolean]>([
     ['gives the webhook its node back', [uncordon('w-2'), record], DOWN, false],
     ['adds a node', [join, record], DOWN, false],
     ['is in fact later', [record, uncordon('w-2'), record], DOWN, true],
     ['uncordons a node that takes pods now', [uncordon('w-1'), record], DOWN, true],
+    ['only sets a label', [label, record], DOWN, true],
+    ['removes a taint', [{ ...label, dropTaints: ['a:NoSchedule'] }, record], DOWN, false],
     ['cannot change a policy', [uncordon('w-2'), record], DENIED, true],
   ])('that %s', async (_what, actions, message, isRefused) => {
-    const { error, said } = await attempt(actions, forMaps(message));
+    const forRecord = judging((request) => (request.includes('/configmaps/kubewright?') ? message : undefined));
+    const { error, said } = await attempt(actions, forRecord);
     expect(error !== undefined).toBe(isRefused);
     expect(said.join().includes('an earlier step may fix that')).toBe(!isRefused);
   });
@@ -126,3 +132,15 @@ it.each<readonly [Action, boolean]>([
 ])('never refuses the removal of a dead node: %j', async (action, isRefused) =>
   expect((await attempt([record, action], forMaps(DOWN))).error !== undefined).toBe(isRefused),
 );
+
+it.each([
+  [DOWN, false],
+  [DENIED, true],
+])('still asks if the plan also drains a healthy node: %j', async (message, isRefused) => {
+  const actions: readonly Action[] = [
+    { kind: 'node-absent', node: 'w-3' },
+    { kind: 'node-drained', node: 'w-1' },
+    record,
+  ];
+  expect((await attempt(actions, forMaps(message))).error !== undefined).toBe(isRefused);
+});

@@ -58,7 +58,8 @@ type Ask = (script: string) => Promise<string>;
 export async function refuseRejectedWrites(question: WriteQuestion): Promise<void> {
   const { plan, nodes, allowed = [], host, signal, onProgress } = question;
   const actions = plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
-  if (actions.some((action) => removesDeadNode(action, nodes))) return;
+  const hasDeadNode = actions.some((action) => removesDeadNode(action, nodes));
+  if (hasDeadNode && !actions.some((action) => action.kind === 'node-drained' && action.isCutOff !== true)) return;
   const ask: Ask = (script) => host.read(script, { signal, timeoutMs: TIMEOUT_MS });
   const failures = await tryWrites(actions, { texts: plan.texts, nodes }, ask).catch((cause: unknown) => {
     if (signal.aborted || !(cause instanceof Error)) throw cause;
@@ -67,9 +68,11 @@ export async function refuseRejectedWrites(question: WriteQuestion): Promise<voi
   });
   const untried = failures.filter(({ rejection }) => rejection === undefined);
   const rejected = failures.flatMap(({ rejection, ...rest }) => (rejection ? [{ ...rest, ...rejection }] : []));
-  const lasting = rejected.filter(({ cause, cured }) => !cured.has(cause));
-  // The run itself does not need these pods.
-  const isOnlyLoss = lasting.every(({ write }) => write.verb === 'start' && isOfUser(write));
+  const lasting = rejected.filter(({ cause, cured }) => !cured.has(cause) && !(hasDeadNode && cause === 'no-answer'));
+  // The run itself does not need these pods. A webhook that is down would reject those of all other workloads too.
+  const isOnlyLoss = lasting.every(
+    ({ write, cause }) => write.verb === 'start' && isOfUser(write) && cause !== 'no-answer',
+  );
   if (isOnlyLoss && allowed.some(({ code, node }) => code === 'pod-loss' && node === undefined))
     for (const line of new Set(lasting.map(lineOf))) onProgress(`warning: the cluster will not ${line}`);
   else if (lasting.length > 0) {

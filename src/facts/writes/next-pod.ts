@@ -14,14 +14,20 @@ export function nextPodOf(workload: unknown): object | undefined {
   );
   const { name, namespace, uid = 'not-created-yet' } = own;
   const kind = below(workload, 'kind') === 'Deployment' ? 'ReplicaSet' : below(workload, 'kind');
+  // Webhooks read the ordinal. Admission comes before the API server notices that this pod exists.
+  const first = kind === 'StatefulSet' ? `${String(name)}-0` : undefined;
+  const labels = ofTemplate('labels');
+  const ofSet = first && { 'statefulset.kubernetes.io/pod-name': first, 'apps.kubernetes.io/pod-index': '0' };
+  const host = first && { hostname: first, subdomain: below(workload, 'spec', 'serviceName') };
   const metadata = {
+    name: first,
     generateName: `${String(name)}-`,
     namespace,
-    labels: ofTemplate('labels'),
+    labels: { ...(isMap(labels) && labels), ...ofSet },
     annotations: ofTemplate('annotations'),
     ownerReferences: [{ apiVersion: 'apps/v1', kind, name, uid, controller: true }],
   };
-  return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, volumes: [...claims, ...others] } };
+  return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, ...host, volumes: [...claims, ...others] } };
 }
 
 /** No kind has both fields of a pair. */
