@@ -49,6 +49,11 @@ it('reports the address to which the packets of pods really go', async ({ onTest
     await on('cp-1', annotate(own), arrives(own));
     await untilHealthy();
   });
+  // For two minutes after the start of a kubelet, verify does not judge the tunnels of its node.
+  const young = 'find /run/systemd/units -name invocation:kubelet.service -mmin -2';
+  const areOld = async () =>
+    !(await Promise.all(ALL.map((node) => on(node, young)))).join().includes('/run') || undefined;
+  await pollUntil(areOld, { what: 'kubelets that are two minutes old', deadlineMs: 180_000, everyMs: 5000 });
   await on('cp-1', annotate(old), arrives(old));
   const { errors } = await verify();
   expect(errors).toMatchObject([{ node: 'w-1', fix: expect.stringContaining(annotate(own)) }]);
