@@ -80,7 +80,9 @@ describe.each([
 
   it("preflight knows whether Debian 12's crashes", () => {
     expect(sync('debian-12').status).toBe(isFatal ? SEGMENTATION_FAULT : 0);
-    expect(look('debian-13', table(set)).nft).toEqual({ version: '1.1.3', plainSets: isFatal ? ['inet own s'] : [] });
+    expect(look('debian-13', table(set)).nft).toEqual(
+      isFatal ? { version: '1.1.3', plainSets: ['inet own s'] } : undefined,
+    );
   });
 
   it("that of kube-proxy's image works", () => expect(sync('kube-proxy')).toMatchObject({ status: 0, stderr: '' }));

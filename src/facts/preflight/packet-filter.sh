@@ -1,12 +1,11 @@
 # Prints `chain|NAME|HOOK|POLICY` and `packet|NAME|TEXT`. The limit cuts no chain, because its policy would then seem
 # to decide. `proxy|read` says that a rule set was read, and `proxy|rules` that it has those of kube-proxy.
-# `unread|STATUS` says that nft has not listed everything. `nft|VERSION` and `plainset|NAME` show whether an older nft
-# would crash.
+# `unread|STATUS` says that nft has not listed everything. `plainset|NAME`, and then `nft|VERSION`, show whether an
+# older nft would crash.
 OTHER_CHAINS=
 MOST_LINES=
 # With thousands of services, the list takes longer than a look may. A table that was cut says nothing.
 if . "$HAS_NFTABLES"; then
-  nft --version 2>/dev/null | awk '{ print "nft|" substr($2, 2) }'
   { timeout $((4 * ${KW_FACTOR:-1})) nft -a -t list ruleset || printf '\nunread|%s\n' $?; } 2>/dev/null |
   awk -v others="$OTHER_CHAINS" -v most="$MOST_LINES" '
   /^unread\|/ { print; is_cut = 1; next }
@@ -24,7 +23,8 @@ if . "$HAS_NFTABLES"; then
   $1 == "}" { if (lines + n <= most) { lines += n; chains = chains "chain|" name "|" hook "|" policy rules "\n" }
     is_inside = 0; next }
   ++n <= most { sub(/^[ \t]+/, ""); rules = rules "\npacket|" name "|" $0 }
-  END { if (table != "" && !is_cut) print "proxy|read"; if (has_rules) print "proxy|rules" }'
+  END { if (table != "" && !is_cut) print "proxy|read"; if (has_rules) print "proxy|rules"
+    if (sets && ("nft --version" | getline) > 0) print "nft|" substr($2, 2) }'
 fi
 kw_saved_chains() {
   "$2" | awk -v kind="$1" -v others="$OTHER_CHAINS" -v most="$MOST_LINES" '

@@ -77,7 +77,7 @@ export interface PreflightFacts extends FirstBoot {
   readonly packetChains: readonly PacketChain[];
   /** Why `packetChains` may lack some. Absent if nft has listed all. */
   readonly whyChainsUnread?: string;
-  /** The machine's own nft. `plainSets`: some named sets that are declared with `type` and one plain type. */
+  /** Some named sets that are declared with `type` and one plain type, if there are any, and the machine's own nft. */
   readonly nft?: { readonly version: string; readonly plainSets: readonly string[] };
   readonly isSelinuxEnforcing: boolean;
   /** fapolicyd runs. Its default rules let only programs from RPM packages start. */

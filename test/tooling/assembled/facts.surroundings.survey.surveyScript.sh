@@ -198,7 +198,6 @@ done
 OTHER_CHAINS='\''^(((KUBE|FLANNEL|CNI)-[A-Za-z0-9-]+|(OLD_)?CILIUM_[A-Za-z0-9_]+|cali-[A-Za-z0-9_.-]+)|DOCKER.*|cali-.*|CILIUM_.*|WEAVE.*)$'\''
 MOST_LINES=400
 if { read -r k < /proc/sys/kernel/osrelease; k=/lib/modules/$k; [ -d /sys/module/nf_tables ] || [ ! -d "$k" ] || grep -qsF /nf_tables.ko "$k/modules.builtin"; } && command -v nft >/dev/null; then
-  nft --version 2>/dev/null | awk '\''{ print "nft|" substr($2, 2) }'\''
   { timeout $((4 * ${KW_FACTOR:-1})) nft -a -t list ruleset || printf '\''\nunread|%s\n'\'' $?; } 2>/dev/null |
   awk -v others="$OTHER_CHAINS" -v most="$MOST_LINES" '\''
   /^unread\|/ { print; is_cut = 1; next }
@@ -215,7 +214,8 @@ if { read -r k < /proc/sys/kernel/osrelease; k=/lib/modules/$k; [ -d /sys/module
   $1 == "}" { if (lines + n <= most) { lines += n; chains = chains "chain|" name "|" hook "|" policy rules "\n" }
     is_inside = 0; next }
   ++n <= most { sub(/^[ \t]+/, ""); rules = rules "\npacket|" name "|" $0 }
-  END { if (table != "" && !is_cut) print "proxy|read"; if (has_rules) print "proxy|rules" }'\''
+  END { if (table != "" && !is_cut) print "proxy|read"; if (has_rules) print "proxy|rules"
+    if (sets && ("nft --version" | getline) > 0) print "nft|" substr($2, 2) }'\''
 fi
 kw_saved_chains() {
   "$2" | awk -v kind="$1" -v others="$OTHER_CHAINS" -v most="$MOST_LINES" '\''
