@@ -15,7 +15,7 @@ import { interruptedRun } from './interrupted-run.ts';
 import { LivingCluster } from './living-cluster.ts';
 import { watchLookups } from './lookups.ts';
 import type { Life, Ran } from './operation.ts';
-import { ensureGatekeeper, ensureWorkload } from './workload.ts';
+import { ensureGatekeeper, ensureWorkload, expectMutatedWorkload } from './workload.ts';
 
 /** Gets the output of all commands, and the archive of `diagnose` after a failure. */
 const RESULTS = join(ROOT, '.test-results/lives');
@@ -109,9 +109,11 @@ async function carryOut(
   const lookups = await lookupPauses?.(turn.reboots);
   if (turn.losesWritesSinceMs !== undefined) forgetWritesSince(cluster, turn.losesWritesSinceMs);
   await turn.check(ran);
-  if (life.hasGatekeeper && leaves === 'running') await ensureGatekeeper(cluster, needs === 'bare');
+  const hasGatekeeper = life.hasGatekeeper === true && leaves === 'running';
+  if (hasGatekeeper) await ensureGatekeeper(cluster, needs === 'bare');
   if (needs === 'bare') await ensureWorkload(cluster);
   await expectSound(cluster, leaves, ran);
+  if (hasGatekeeper) await expectMutatedWorkload(cluster);
   expectNoSecret(cluster, [...keys, ...(await secretsOf(cluster))]);
   if (pauses !== undefined) expectShortPauses(pauses, turn, ran, Math.min(members, cluster.controlPlanes.length));
   expectLookups(lookups, turn, ran);

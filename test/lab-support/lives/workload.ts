@@ -1,3 +1,4 @@
+import { expect } from 'vitest';
 import { presumedRelease } from '../../../src/catalogue/catalogue.ts';
 import { expectGatekeeperInForce, GATEKEEPER, giveGatekeeper, installGatekeeper } from '../gatekeeper.ts';
 import { ANY_PODS, PROBE_RESOURCES } from '../probe-pods.ts';
@@ -54,10 +55,7 @@ export async function ensureWorkload(cluster: LivingCluster): Promise<void> {
   );
 }
 
-/**
- * Makes sure that Gatekeeper runs and fails closed, and that all pods of the web server have its mutation.
- * Its image follows the cluster's version too.
- */
+/** Makes sure that Gatekeeper runs and fails closed. Its image follows the cluster's version too. */
 export async function ensureGatekeeper(cluster: LivingCluster, isNew: boolean): Promise<void> {
   if (GATEKEEPER === '') return;
   if (isNew) await giveGatekeeper(cluster.machines);
@@ -66,5 +64,10 @@ export async function ensureGatekeeper(cluster: LivingCluster, isNew: boolean): 
   if (cluster.notes['gatekeeperImage'] !== image)
     await installGatekeeper(machine, [NAMESPACE], { image, failurePolicy: 'Fail', sparesLeases: true });
   cluster.note({ gatekeeperImage: image });
-  if (!isNew) await expectGatekeeperInForce(machine, NAMESPACE);
+}
+
+/** Both pods of the web server have Gatekeeper's mutation, and its constraint holds. */
+export async function expectMutatedWorkload({ controlPlanes }: LivingCluster): Promise<void> {
+  if (GATEKEEPER === '') return;
+  expect(await expectGatekeeperInForce(controlPlanes[0]!.machine, NAMESPACE)).toBeGreaterThanOrEqual(2);
 }
