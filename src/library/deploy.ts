@@ -6,7 +6,7 @@ import { deployOperation, type DeployRequest } from '../app/deploy/deploy-operat
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import { acceptingOf } from '../app/fleet/accepting.ts';
 import { estimated } from '../app/flow/estimated.ts';
-import { runOperation, type OperationEnd, type Requester } from '../app/flow/run-operation.ts';
+import { runOperation, warnIfDoomed, type OperationEnd, type Requester } from '../app/flow/run-operation.ts';
 import type { Verbs } from '../app/verbs.ts';
 import { eventJson } from '../contract/event.ts';
 import { planSchema } from '../contract/plan.ts';
@@ -20,12 +20,10 @@ export function plan(verbs: Verbs, cluster: Cluster, options: PlanOptions = {}):
   return call(options, async (running) => {
     const accepting = acceptingOf({ acceptHostKeys: options.acceptHostKeys });
     await using open = await openCluster(verbs, cluster, { ...running, accepting }, 'plan');
-    return planResultOf(
-      await estimated(
-        deployOperation(open.loaded, { ...requestOf(open, running, options), purpose: PREVIEW }, verbs),
-        verbs,
-      ).plan(),
-    );
+    const operation = deployOperation(open.loaded, { ...requestOf(open, running, options), purpose: PREVIEW }, verbs);
+    const planned = await estimated(operation, verbs).plan();
+    await warnIfDoomed(planned, operation.command, { fleet: open.fleet, signal: running.signal }, running.onProgress);
+    return planResultOf(planned);
   });
 }
 

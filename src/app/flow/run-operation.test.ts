@@ -9,7 +9,7 @@ import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { ApplyOutcome } from '../run/apply-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import type { Operation } from './operation.ts';
-import { runOperation } from './run-operation.ts';
+import { runOperation, warnIfDoomed } from './run-operation.ts';
 
 const via = toHostId('cp-1');
 const cordon = {
@@ -58,6 +58,24 @@ it('asks the cluster before the first change', async () =>
     'asked',
     `${REJECTS}; nothing was changed`,
   ]));
+
+it.each([
+  [
+    'failed calling webhook "nodes.example.com"',
+    [
+      `warning: this plan would not run: ${REJECTS}`,
+      expect.stringContaining('Node w-1'),
+      expect.stringMatching(/^ {2}fix: /),
+    ],
+  ],
+  [undefined, []],
+])('tells of a refusal when it only shows a plan: %s', async (rejection, expected) => {
+  const lines: string[] = [];
+  const fleet = new Map([[via, readingHost('cp-1', (script) => encodeAnswers(script, () => rejection))]]);
+  const { signal } = new AbortController();
+  await warnIfDoomed(await planOf([cordon]), 'node drain', { fleet, signal }, (line) => lines.push(line));
+  expect(lines).toEqual(expected);
+});
 
 it('makes no dry run for a plan without changes', async () =>
   expect(await eventsOf({ command: 'apply', plan: () => planOf([]) })).toEqual(['ran']));

@@ -82,6 +82,22 @@ export async function runOperation<P extends RunnablePlan>(
   return carryOut(await operation.plan().then(checked));
 }
 
+type Asker = Pick<Runner, 'fleet' | 'signal'>;
+
+/** For a plan that is only shown: asks what its run would ask first, and reports a refusal as a warning. */
+export async function warnIfDoomed(
+  planned: RunnablePlan,
+  command: string,
+  asker: Asker,
+  onProgress: (line: string) => void,
+): Promise<void> {
+  await unlessDoomed(planned, command, asker, onProgress).catch((cause: unknown) => {
+    if (!(cause instanceof AppError) || cause.code !== 'refused') throw cause;
+    onProgress(`warning: this plan would not run: ${cause.message.replace('; nothing was changed', '')}`);
+    for (const line of [...cause.details, `fix: ${cause.hint}`]) onProgress(`  ${line}`);
+  });
+}
+
 /** Like repairs, they end an outage, and the webhooks may be down because of it. */
 const RESCUES = ['restore', 'recover'];
 
@@ -89,7 +105,7 @@ const RESCUES = ['restore', 'recover'];
 async function unlessDoomed<P extends RunnablePlan>(
   planned: P,
   command: string,
-  runner: Runner,
+  runner: Asker,
   onProgress: (line: string) => void,
 ): Promise<P> {
   const { json, plan, snapshot } = planned;

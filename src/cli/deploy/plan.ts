@@ -11,6 +11,7 @@ import { renderSummary } from '../../render/summary.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import { consentWords } from '../flags/consent-flags.ts';
 import type { CommonFlags } from '../flags/flags.ts';
+import { sayIfDoomed } from '../run/carry-out.ts';
 import { refusedLines, sayRefused } from '../run/skipped-steps.ts';
 import { answer, say, type Words } from '../terminal.ts';
 import { adviceOf } from './apply-wording.ts';
@@ -26,8 +27,8 @@ export interface PlanFlags extends Omit<CommonFlags, 'output'>, DeployFlags {
 
 export async function plan(this: CliContext, flags: PlanFlags): Promise<void> {
   const { exitCode, details, output, allow = [] } = flags;
-  await withDeployment(this, flags, { purpose: { kind: 'preview', allowed: allow } }, async ({ operation }) => {
-    const planned = await estimated(operation, this.verbs).plan();
+  await withDeployment(this, flags, { purpose: { kind: 'preview', allowed: allow } }, async (job) => {
+    const planned = await estimated(job.operation, this.verbs).plan();
     const { json, refused, loaded } = planned;
     const inFull: Words<PlanJson> = (value, paint) =>
       renderPlan(value, { paint, ownValues: ownValuesOf(loaded), isPartial: refused.length > 0 });
@@ -48,6 +49,7 @@ export async function plan(this: CliContext, flags: PlanFlags): Promise<void> {
       );
     else answer(this.terminal, json, details === true || json.steps.length === 0 ? inFull : inShort);
     sayRefused(this.terminal, refused);
+    await sayIfDoomed(this, planned, job);
     const advice = json.steps.length === 0 ? adviceOf(flags, json) : undefined;
     if (advice !== undefined) say(this.terminal, nextLine(advice));
     if (refused.length > 0) exitWith(this, exitCodes.unreachable);

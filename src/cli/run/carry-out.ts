@@ -2,7 +2,7 @@ import type { Fleet } from '../../app/fleet/fleet.ts';
 import { estimated } from '../../app/flow/estimated.ts';
 import type { Operation } from '../../app/flow/operation.ts';
 import type { RunWatcher, VerifiedOutcome, VerifyProgress } from '../../app/flow/run-and-verify.ts';
-import { runOperation, type OperationEnd, type Requester } from '../../app/flow/run-operation.ts';
+import { runOperation, warnIfDoomed, type OperationEnd, type Requester } from '../../app/flow/run-operation.ts';
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
 import type { EventFields } from '../../contract/event.ts';
 import type { PlanJson } from '../../contract/plan.ts';
@@ -58,7 +58,12 @@ export async function carryOut<P extends RunnablePlan>(
   const { wording, fleet } = job;
   const { verbs, interruption } = context;
   const operation = estimated(job.operation, verbs);
-  if (invocation.purpose.kind === 'preview') return showPreview(context, await operation.plan(), wording);
+  if (invocation.purpose.kind === 'preview') {
+    const planned = await operation.plan();
+    showPreview(context, planned, wording);
+    await sayIfDoomed(context, planned, job);
+    return undefined;
+  }
   const end = await runOperation(operation, requesterOn(context, invocation, wording), {
     fleet,
     signal: interruption.signal,
@@ -68,10 +73,18 @@ export async function carryOut<P extends RunnablePlan>(
   return showEnd(context, invocation, end, wording);
 }
 
-function showPreview<P extends RunnablePlan>(context: CliContext, planned: P, wording: Wording<P>): undefined {
+function showPreview<P extends RunnablePlan>(context: CliContext, planned: P, wording: Wording<P>): void {
   answer(context.terminal, planned.json, wording.preview(planned));
   sayNotes(context, planned, wording);
   exitWith(context, planned.refused.length > 0 ? exitCodes.unreachable : exitCodes.ok);
+}
+
+export function sayIfDoomed<P extends RunnablePlan>(
+  { terminal, interruption: { signal } }: CliContext,
+  planned: P,
+  { operation, fleet }: Omit<Job<P>, 'wording'>,
+): Promise<void> {
+  return warnIfDoomed(planned, operation.command, { fleet, signal }, (line) => say(terminal, line));
 }
 
 function requesterOn<P extends RunnablePlan>(
