@@ -157,6 +157,19 @@ describe('holding', () => {
     expect(held.lost.aborted).toBe(false);
   });
 
+  it('renews the locks that it has while it waits for another', async () => {
+    const [a, b] = two();
+    let arrive = () => {};
+    a.lockArrives = new Promise((resolve) => (arrive = resolve));
+    b.onLock = vi.fn<() => void>();
+    const held = lock([a, b]);
+    await vi.advanceTimersByTimeAsync(0);
+    await vi.advanceTimersByTimeAsync(40_000);
+    expect(b.onLock).toHaveBeenCalledTimes(5);
+    arrive();
+    await (await held)[Symbol.asyncDispose]();
+  });
+
   it('releases a machine after the renewal that is on its way, and the others at once', async () => {
     const [a, b] = two();
     const held = await lock([a, b]);

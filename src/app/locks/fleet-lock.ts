@@ -82,8 +82,13 @@ export async function lockFleet(
   const lost = new AbortController();
   // Logins to many hosts take longer than a lock lasts. So they come first, and no renewal needs another.
   await Promise.all(claims.flatMap(({ host }) => host.stayConnected?.(signal) ?? []));
-  await takeAll(claims, clock, signal);
-  const renewals = renewEvery(claims, lost);
+  // One host may take longer than the locks of the others last, such as one that a killed run still holds.
+  const taken = new Set<Claim>();
+  const renewals = renewEvery(taken, lost);
+  await takeAll(claims, taken, clock, signal).catch(async (error: unknown) => {
+    await release(claims, renewals.stop());
+    throw error;
+  });
   return {
     fence,
     fenceOf,
@@ -92,20 +97,24 @@ export async function lockFleet(
   };
 }
 
-/** If one host rejects its lock, releases those that were already taken. */
-async function takeAll(claims: readonly Claim[], clock: PollClock | undefined, signal: AbortSignal): Promise<void> {
+/** Adds each lock to `taken`. If one host rejects its lock, throws when all other attempts have ended. */
+async function takeAll(
+  claims: readonly Claim[],
+  taken: Set<Claim>,
+  clock: PollClock | undefined,
+  signal: AbortSignal,
+): Promise<void> {
   const refused = new AbortController();
   const either = AbortSignal.any([signal, refused.signal]);
   // There is one listener for each machine.
   setMaxListeners(0, either);
-  const attempts = claims.map((claim) => takeOne(claim, clock, either));
+  const attempts = claims.map((claim) => takeOne(claim, clock, either).then(() => taken.add(claim)));
   try {
     await Promise.all(attempts);
   } catch (error) {
     // The first failure ends all other attempts.
     refused.abort();
     await Promise.allSettled(attempts);
-    await release(claims);
     throw error;
   }
 }
@@ -114,11 +123,11 @@ async function takeAll(claims: readonly Claim[], clock: PollClock | undefined, s
  * Releases the locks with these numbers. Locks on unreachable hosts expire.
  * It waits for a host's renewals, because one that arrives after the release would take the lock again.
  */
-async function release(claims: readonly Claim[], renewals?: OpenRenewals): Promise<void> {
+async function release(claims: readonly Claim[], renewals: OpenRenewals): Promise<void> {
   await Promise.allSettled(
     claims.map(async (claim) => {
       const deadline = AbortSignal.timeout(scaled(TTL_MS));
-      await renewals?.get(claim);
+      await renewals.get(claim);
       await claim.host.unlock(claim.holder(), deadline);
     }),
   );
@@ -167,7 +176,7 @@ function stale(host: Host, { seen, last }: { readonly seen: number; readonly las
   );
 }
 
-function renewEvery(claims: readonly Claim[], lost: AbortController): { readonly stop: () => OpenRenewals } {
+function renewEvery(claims: ReadonlySet<Claim>, lost: AbortController): { readonly stop: () => OpenRenewals } {
   const open = new Map<Claim, Promise<unknown>>();
   const renew = async ({ host, holder }: Claim): Promise<void> => {
     if (!(await host.lock(holder(), AbortSignal.timeout(scaled(TTL_MS)))).taken) lost.abort();
