@@ -14,7 +14,7 @@ import { measureLooks } from './bench/looks.ts';
 import { measureNodes } from './bench/nodes.ts';
 import { measurePlanSizes } from './bench/plan-size.ts';
 import { measureSharing } from './bench/sharing.ts';
-import { measureSshScale } from './bench/ssh-scale.ts';
+import { measureSshLocks, measureSshScale } from './bench/ssh-scale.ts';
 import { measureStartUp } from './bench/start-up.ts';
 import { measureUpgrade } from './bench/upgrade.ts';
 
@@ -29,6 +29,7 @@ const measurements: Readonly<Record<string, (store: Store) => Promise<object>>> 
   nodes: measureNodes,
   upgrade: measureUpgrade,
   'ssh-scale': measureSshScale,
+  'ssh-locks': measureSshLocks,
   looks: measureLooks,
   audit: measureAudit,
   demo: measureDemo,

@@ -1,5 +1,5 @@
-// Starts bare machines, runs `apply --check` against them, and prints the figures as JSON.
-// `ssh-scale.ts` starts it in new namespaces. Arguments: the root filesystem, and the numbers of machines.
+// Starts bare machines, runs `apply --check` against them or locks them, and prints the figures as JSON.
+// `ssh-scale.ts` starts it in new namespaces. Arguments: the task, the root filesystem, and the numbers of machines.
 import { writeFileSync } from 'node:fs';
 import pLimit from 'p-limit';
 import { stringify } from 'yaml';
@@ -8,13 +8,14 @@ import type { ReportJson } from '../../src/contract/report.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { IDENTITY_FILE, WORK, prepareNamespaces, startMachine, type BareMachine } from './bare-machines.ts';
 import { ROUNDS } from './lab-work.ts';
+import { watchLocks } from './watch-locks.ts';
 import { measureLoad } from './workstation-load.ts';
 
 const CONTROL_PLANES = 3;
 const STARTS_AT_ONCE = 4;
 const CLUSTER_FILE = `${WORK}/cluster.yaml`;
 
-const [rootfs = '', ...words] = process.argv.slice(2);
+const [task, rootfs = '', ...words] = process.argv.slice(2);
 const sizes = words.map(Number);
 await prepareNamespaces();
 process.env['XDG_RUNTIME_DIR'] = WORK;
@@ -24,7 +25,11 @@ const names = Array.from({ length: Math.max(...sizes) }, (_, index) =>
 );
 const all = await pLimit(STARTS_AT_ONCE).map(names, (name, index) => startMachine(name, index + 1, rootfs));
 const runs: object[] = [];
-for (let round = 0; round < ROUNDS; round += 1)
+if (task === 'locks') {
+  writeFileSync(CLUSTER_FILE, stringify(clusterOf(all, false)));
+  runs.push(await watchLocks(all, CLUSTER_FILE, Number(process.env['KUBEWRIGHT_BENCH_SECONDS'] ?? 600)));
+}
+for (let round = 0; task === 'check' && round < ROUNDS; round += 1)
   for (const way of ['direct', 'bastion'] as const)
     for (const size of sizes) {
       runs.push({ machines: size, way, ...(await check(all.slice(0, size), way === 'bastion')) });

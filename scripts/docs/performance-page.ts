@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { medianRatio, middle } from '../bench/median.ts';
 import { markdownTable } from './markdown-table.ts';
-import { sshScaleSection } from './ssh-scale-section.ts';
+import { sshLocksSection, sshScaleSection } from './ssh-scale-section.ts';
 
 const RESULTS = join(import.meta.dirname, '..', '..', 'bench', 'results');
 
@@ -114,6 +114,7 @@ export function performancePage(): string {
       'For `looks` and `plan-size`, `KUBEWRIGHT_BENCH_AGAINST` names another checkout to measure in turn.',
     found.map(({ name, day, method }) => `- **${name}**, ${day}. ${method}`).join('\n'),
     ...sshScaleSection(join(RESULTS, 'ssh-scale.json')),
+    ...sshLocksSection(join(RESULTS, 'ssh-locks.json')),
   ].join('\n\n')}\n`;
 }
 

@@ -45,3 +45,26 @@ export function sshScaleSection(path: string): readonly string[] {
       'up to two samples a second. `KUBEWRIGHT_BENCH_MACHINES=5,50` measures other sizes.',
   ];
 }
+
+const lockRun = z.object({
+  machines: z.number(),
+  lost: z.number(),
+  heldSeconds: z.number(),
+  leastSecondsLeft: z.number(),
+  cpuSeconds: z.number(),
+  memoryMb: z.number(),
+});
+const lockFigures = z.object({ measuredAt: z.string(), runs: z.array(lockRun) });
+
+/** The same for `ssh-locks`. */
+export function sshLocksSection(path: string): readonly string[] {
+  if (!existsSync(path)) return [];
+  const { measuredAt, runs } = lockFigures.parse(JSON.parse(readFileSync(path, 'utf8')));
+  return runs.map(
+    ({ machines, lost, heldSeconds, leastSecondsLeft, cpuSeconds, memoryMb }) =>
+      `**ssh-locks**, ${measuredAt.slice(0, 10)}. A run holds the locks of ${machines} such machines for ` +
+      `${heldSeconds} s, and loses the links to ${lost} of them. It takes ${cpuSeconds} s of processor time and ` +
+      `${memoryMb} MB. The other locks always have at least ${leastSecondsLeft} s left. Afterwards, each of those ` +
+      'machines runs a script and is released. `KUBEWRIGHT_BENCH_SECONDS` sets another time.',
+  );
+}
