@@ -14,6 +14,7 @@ import { mishaps, withMishap } from './mishaps.ts';
 import { settleWorld } from './sim-controllers.ts';
 import { SimWorld } from './sim-world.ts';
 import { makeOlder } from './testing/older-world.ts';
+import { fileWith } from './testing/small-file.ts';
 import { sweepCommand } from './testing/sweep-command.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
@@ -149,4 +150,16 @@ it('keeps the key of a cluster that has lost the record of its defaults', async 
   const { 'kube-system/kubewright': _lost, ...configMaps } = world.cluster!.configMaps;
   world.cluster!.configMaps = configMaps;
   expect(await finish(world, cluster)).toEqual([]);
+});
+
+it('refuses if etcd has no room for the Secrets, unless the same run raises its quota', async () => {
+  const world = copyOf();
+  const database = { sizeBytes: 1.5e9, usedBytes: 1.5e9, quotaBytes: 2 ** 31 };
+  world.cluster!.members = world.cluster!.members.map((member) => ({ ...member, database }));
+  world.secretsSize = 'size 1000000000';
+  await expect(planOn(world, loaded)).rejects.toThrow('etcd would reach its quota');
+  const raised = fileWith('controlPlane: { etcd: { extraArgs: { quota-backend-bytes: "3221225472" } } }');
+  const { args } = raised.cluster.wide;
+  const roomy = adopting({ ...cluster, wide: { ...cluster.wide, args: { ...cluster.wide.args, etcd: args.etcd } } });
+  expect(await finish(world, roomy)).toEqual([]);
 });

@@ -199,6 +199,7 @@ export class SimOperator {
     if (script.startsWith(SURVEY_MARK)) return encodeSurvey(world, machine, script);
     const ofChange = answerBeforeChange(world, machine, script);
     if (ofChange !== undefined) return ofChange;
+    if (script.includes('echo "size $bytes"')) return world.secretsSize;
     const fixed = FIXED_ANSWERS.get(script);
     if (fixed !== undefined) return fixed;
     if (script === liveAddonsScript({})) return encodeLiveAddons();

@@ -60,6 +60,8 @@ export class SimWorld {
   readonly commands: { readonly on: string; readonly run: string }[] = [];
   /** Files that the workstation sent, each by its sha256, once for each machine. */
   readonly uploads: string[] = [];
+  /** The answer to `secretsSizeScript`. */
+  secretsSize = 'size 0';
   /** Replaces a machine with one that an attacker controls. */
   disguise: (host: Host) => Host = (host) => host;
   /** Returns why programs reject settings with this text, in their words. Undefined if they accept them. */

@@ -9,6 +9,7 @@ import { writePki } from '../../src/actions/testing/write-pki.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import type { EtcdMemberFact } from '../../src/facts/cluster-facts.ts';
+import { parseSecretsSize, secretsSizeScript } from '../../src/facts/encryption/secrets-size.ts';
 import { etcdMemberSections, parseEtcdMembers } from '../../src/facts/probes/etcd-members.ts';
 import { etcdSnapshotFiles } from '../../src/planners/files/etcd-snapshots.ts';
 import { STATE_DIR } from '../../src/shell/remote-paths.ts';
@@ -202,6 +203,32 @@ it('a control plane takes a snapshot of its member that etcdutl accepts', () => 
     encoding: 'utf8',
   });
   expect(JSON.parse(status), name).toMatchObject({ totalKey: 1 });
+});
+
+it('predicts how much the database grows when Secrets are written again', () => {
+  const [{ root }] = members as [Member];
+  const sizes = Array.from({ length: 130 }, (_, index) => [300, 2100, 9000][index % 3]!);
+  const write = (key: string, some: readonly number[]): void => {
+    const puts = some.map(
+      (size, index) => `put /registry/secrets/a/${index} k8s:enc:secretbox:v1:${key}:${'x'.repeat(size)}`,
+    );
+    for (const half of [puts.slice(0, 100), puts.slice(100)])
+      execFileSync(program, [`--endpoints=${members[0]!.client}`, 'txn'], { input: `\n${half.join('\n')}\n\n\n\n` });
+    // It commits the writes.
+    ctl('defrag');
+  };
+  const measure = (key: string): number | undefined => parseSecretsSize(root.look(secretsSizeScript(key)));
+  const used = (): number => seen().find(({ name }) => name === 'cp-1')!.database!.usedBytes;
+  expect(measure('key2')).toBe(0);
+  write('key1', sizes);
+  const [predicted, before] = [measure('key2')!, used()];
+  expect([measure('key1'), measure('key10')]).toEqual([0, predicted]);
+  write('key2', sizes);
+  expect(predicted / (used() - before)).toBeGreaterThan(0.9);
+  expect(predicted / (used() - before)).toBeLessThan(1.2);
+  expect(measure('key2')).toBe(0);
+  ctl('del', '--prefix', '/registry/secrets/');
+  expect(parseSecretsSize(root.look(`etcdctl() { echo '{'; false; }\n${secretsSizeScript('key2')}`))).toBeUndefined();
 });
 
 it('a full etcd is seen as full and healthy, and accepts changes again afterwards', () => {

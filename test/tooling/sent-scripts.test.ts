@@ -116,6 +116,7 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   requestsScript: [[{ method: 'PATCH', path: '/api/v1/nodes/w-1?dryRun=All', headers: ['Accept: */*'], body: {} }]],
   samplesScript: [['evict', 'patch'].map((verb) => ({ verb, object: { apiVersion: 'v1', kind: 'Pod', name: '' } }))],
   searchScript: [[ADDRESS], SERVER],
+  secretsSizeScript: ['key2'],
   stopListeningScript: ['0123abcd'],
   stopPodViewScript: [RUN],
   'adoptable/surveyScript': [{ paths: [PATH], etcd: { login: [PATH, PATH, PATH], servers: [SERVER] } }],

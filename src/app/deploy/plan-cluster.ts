@@ -30,6 +30,7 @@ import { checkWellFormed, toJson } from '../plans/plan-json.ts';
 import { runnableFor } from '../plans/runnable-plan.ts';
 import { transferSize } from '../plans/transfer-size.ts';
 import { doubtLines } from '../refusals/refuse-disputed.ts';
+import { refuseFullEtcd } from '../refusals/refuse-full-etcd.ts';
 import { refuseWhatCannotBe, unseenMachines } from '../refusals/refuse-plan.ts';
 import { refuseUnallowed } from '../refusals/refuse-unallowed.ts';
 import { refuseOlderRelease, refuseUnknownEtcd } from '../refusals/refuse-versions.ts';
@@ -154,6 +155,8 @@ async function planVersion(
   const answer = planDeploy(input);
   refuseWhatCannotBe(loaded, snapshot, answer);
   checkWellFormed(answer.plan, new Set(addons.given.keys()));
+  if (context.mode.kind !== 'restore')
+    await refuseFullEtcd({ plan: answer.plan, cluster, snapshot, appliesFile: true }, { ...context, fleet });
 
   // 7. Find the harm that needs `--allow`.
   const ofRollback = await checkRollbackConsent(answer.changes, look, context);

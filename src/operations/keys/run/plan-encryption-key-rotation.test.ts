@@ -52,3 +52,36 @@ it('refuses while the cluster has a control plane that the file lacks', async ()
     message: expect.stringContaining('the cluster file lacks the control plane cp-3'),
   });
 });
+
+const MIB = 1024 ** 2;
+
+/** `answer` is what the measurement of the Secrets prints. */
+function filled(usedMiB: number, answer: string, quotaMiB = 2048): SimWorld {
+  return world((it) => {
+    const database = { sizeBytes: quotaMiB * MIB, usedBytes: usedMiB * MIB, quotaBytes: quotaMiB * MIB };
+    it.cluster!.members = it.cluster!.members.map((member) => ({ ...member, database }));
+    it.secretsSize = answer;
+  });
+}
+
+it('refuses before any change if the Secrets do not fit twice into etcd, and names a quota that is enough', async () => {
+  const full = filled(1300, `size ${800 * MIB}`);
+  const before = full.machine('cp-1').text(ENCRYPTION_CONFIG);
+  await expect(rotateOn(full, loaded)).rejects.toMatchObject({
+    code: 'refused',
+    details: [expect.stringContaining('1300 MiB of at most 2048 MiB'), expect.stringContaining('800 MiB more')],
+    hint: expect.stringContaining(`quota-backend-bytes to "${3072 * MIB}"`),
+  });
+  expect(full.machine('cp-1').text(ENCRYPTION_CONFIG)).toBe(before);
+});
+
+it.each([
+  ['its file has free pages', filled(1000, `size ${9000 * MIB}`)],
+  ['the Secrets are a small part', filled(1900, `size ${100 * MIB}`)],
+  ['its quota is higher', filled(1300, `size ${800 * MIB}`, 3072)],
+  ['the Secrets cannot be measured', filled(1900, '')],
+])('rotates in a large etcd if %s', async (_what, large) => {
+  const before = large.machine('cp-1').text(ENCRYPTION_CONFIG);
+  await rotateOn(large, loaded);
+  expect(large.machine('cp-1').text(ENCRYPTION_CONFIG)).not.toBe(before);
+});

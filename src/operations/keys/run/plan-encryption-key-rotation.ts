@@ -9,6 +9,7 @@ import { unseenLines } from '../../../app/look/unseen-fact.ts';
 import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { refuseDisputed } from '../../../app/refusals/refuse-disputed.ts';
+import { refuseFullEtcd } from '../../../app/refusals/refuse-full-etcd.ts';
 
 /**
  * Looks at the control planes and plans the replacement of the key that encrypts Secrets. Changes nothing. Throws
@@ -41,6 +42,7 @@ export async function planEncryptionKeyRotation(
       : `${rotation.next} replaces ${rotation.old}`,
   );
   checkWellFormed(plan);
+  await refuseFullEtcd({ plan, cluster, snapshot, appliesFile: false }, context);
   return {
     ...runnableFor(cluster, snapshot),
     fleet,

@@ -70,7 +70,7 @@ function planDeparted(board: DraftBoard, removals: readonly Removal[], wanted: C
   });
 }
 
-const QUOTA_FLAG = 'quota-backend-bytes';
+export const QUOTA_FLAG = 'quota-backend-bytes';
 
 const alarmsKey = clusterKey(
   'alarms of etcd',
@@ -123,7 +123,7 @@ export function disarmEtcd(
 }
 
 /** For etcd, 0 is the default, and a negative quota is none. */
-function quotaOf({ node, wide }: NodeContext): number {
+export function quotaOf({ node, wide }: Pick<NodeContext, 'node' | 'wide'>): number {
   const flags = [...wide.args.etcd, ...node.args.openFor(node.name).etcd];
   const quota = Number(flags.findLast(({ name }) => name === QUOTA_FLAG)?.value ?? 0);
   return quota < 0 ? Infinity : quota || DEFAULT_QUOTA_BYTES;

@@ -1,0 +1,76 @@
+import { AppError } from '../../errors/app-error.ts';
+import { plainLine } from '../../facts/diagnosis/plain-line.ts';
+import { parseSecretsSize, secretsSizeScript } from '../../facts/encryption/secrets-size.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { DeployPlan } from '../../planners/board/step-types.ts';
+import { QUOTA_FLAG, quotaOf } from '../../planners/deploy/phases/clear-etcd.ts';
+import type { Fleet } from '../fleet/fleet.ts';
+import { unseenFact } from '../look/unseen-fact.ts';
+
+const TIMEOUT_MS = 600_000;
+const mebibytes = (bytes: number): string => `${Math.ceil(bytes / 1024 ** 2)} MiB`;
+
+interface Rewrite {
+  readonly plan: DeployPlan;
+  readonly cluster: Cluster;
+  readonly snapshot: Snapshot;
+  /** The members get the quota of the cluster file before the Secrets are written. */
+  readonly appliesFile: boolean;
+}
+
+interface Asking {
+  readonly fleet: Fleet;
+  readonly signal: AbortSignal;
+  readonly onProgress: (line: string) => void;
+}
+
+/**
+ * Throws `refused` if the plan writes all Secrets again, and etcd has no room for them. It keeps the old revisions
+ * until the API server compacts them, after 5 to 10 minutes. At its quota, it accepts no more changes.
+ */
+export async function refuseFullEtcd(rewrite: Rewrite, { fleet, signal, onProgress }: Asking): Promise<void> {
+  const { plan, snapshot } = rewrite;
+  const actions = plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
+  const key = actions.find((action) => action.kind === 'secrets-encrypted')?.key;
+  if (key === undefined || snapshot.cluster.state !== 'known') return;
+  const unchecked = (why: string): void =>
+    onProgress(`notice: kubewright could not check whether etcd has room to encrypt all Secrets: ${plainLine(why)}`);
+
+  const [fullest] = databasesOf(rewrite).toSorted((a, b) => a.roomBytes - b.roomBytes);
+  if (fullest === undefined) return unchecked('no member reports the size of its database');
+  const { name, usedBytes, quotaBytes, roomBytes } = fullest;
+  // The Secrets are a part of the database.
+  if (usedBytes <= roomBytes) return;
+
+  onProgress('measuring the Secrets in etcd');
+  const host = fleet.get(snapshot.cluster.value.via);
+  const answer = await host
+    ?.read(secretsSizeScript(key), { signal, timeoutMs: TIMEOUT_MS })
+    .catch((error: unknown) => unseenFact(error, signal));
+  const secretsBytes = typeof answer === 'string' ? parseSecretsSize(answer) : undefined;
+  if (secretsBytes === undefined)
+    return unchecked(typeof answer === 'object' && answer.state !== 'known' ? answer.why : 'etcd gave no answer');
+  if (secretsBytes <= Math.max(0, roomBytes)) return;
+
+  const enough = Math.ceil((usedBytes + secretsBytes) / 1024 ** 3 + 0.5) * 1024 ** 3;
+  throw new AppError('refused', 'etcd would reach its quota while it encrypts the Secrets; nothing was changed', {
+    details: [
+      `member ${plainLine(name)} uses ${mebibytes(usedBytes)} of at most ${mebibytes(quotaBytes)}`,
+      `the Secrets need ${mebibytes(secretsBytes)} more, because etcd keeps their old revisions for up to 10 minutes`,
+    ],
+    hint: `set spec.controlPlane.etcd.extraArgs.${QUOTA_FLAG} to "${enough}", and run kubewright apply. Or delete Secrets that nobody needs, such as old Helm revisions, and wait 10 minutes`,
+  });
+}
+
+/** etcd uses free pages before its file grows. Before 3.6, it does not report its quota. */
+function databasesOf({ cluster: { nodes, wide }, snapshot: { cluster }, appliesFile }: Rewrite) {
+  const members = cluster.state === 'known' ? cluster.value.etcdMembers : undefined;
+  return (members?.state === 'known' ? members.value : []).flatMap(({ name, database }) => {
+    const node = nodes.find((each) => each.name === name);
+    if (database === undefined || node === undefined) return [];
+    const ofFile = quotaOf({ node, wide });
+    const quotaBytes = appliesFile ? Math.max(ofFile, database.quotaBytes ?? 0) : (database.quotaBytes ?? ofFile);
+    return [{ name, usedBytes: database.usedBytes, quotaBytes, roomBytes: quotaBytes - database.usedBytes }];
+  });
+}
