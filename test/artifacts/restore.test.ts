@@ -194,7 +194,11 @@ async function restoreFrom(snapshot: string, entries: readonly EtcdEntry[] = [])
       sizeBytes: readFileSync(snapshot).length,
       key: SNAPSHOT_KEY,
       bumpRevisions: BUMP,
-      waitingPods: ['default/waiting'],
+      // Their ranges need three transactions, and `default/bound` is in the second.
+      waitingPods: [
+        'default/waiting',
+        ...Array.from({ length: 300 }, (_, index) => `default/${'ac'[index % 2]}-${index}`),
+      ],
       entries,
     },
   };

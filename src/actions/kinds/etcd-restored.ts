@@ -64,6 +64,22 @@ function rangesWithout(waiting: readonly string[]): readonly (readonly [string, 
   return [PODS, ...kept.map((key) => `${key}!`)].map((start, index) => [start, kept[index] ?? PODS_END]);
 }
 
+/** etcd's default for `--max-txn-ops`. */
+const RANGES_AT_ONCE = 128;
+
+/** Each waiting pod adds a range. With one etcdctl for each, thousands would take longer than a step may. */
+function deletePodsShell(waiting: readonly string[]): readonly string[] {
+  // etcdctl reads quoted words as Go does, so no name can end its line.
+  const requests = rangesWithout(waiting).map(
+    (range) => `del --range ${range.map((key) => JSON.stringify(key)).join(' ')}`,
+  );
+  return Array.from({ length: Math.ceil(requests.length / RANGES_AT_ONCE) }, (_, index) => {
+    const some = requests.slice(index * RANGES_AT_ONCE, (index + 1) * RANGES_AT_ONCE);
+    // An empty line ends each of three lists: the conditions, the requests if they hold, and those if they do not.
+    return `${command('printf', '%s\\n', '', ...some, '', '')} | ${askEtcd('txn')} > /dev/null`;
+  });
+}
+
 function restoreShell(action: EtcdRestoredAction): readonly string[] {
   const member = [...memberFlags(action), '--initial-cluster-token', `restored-${action.backup.slice(0, 12)}`];
   const raised = ['--bump-revision', String(action.bumpRevisions), '--mark-compacted'];
@@ -109,7 +125,7 @@ export const etcdRestoredKind: Kind<EtcdRestoredAction> = {
         `-in ${quote(`${BLOB_DIR}/${action.blob.sha256}`)} | gzip -dc > snapshot.db`,
       ...restoreShell(action),
       ...OF_MACHINES.map((prefix) => `${askEtcd('del', '--prefix', prefix)} > /dev/null`),
-      ...rangesWithout(action.waitingPods).map((range) => `${askEtcd('del', '--range', ...range)} > /dev/null`),
+      ...deletePodsShell(action.waitingPods),
       ...(action.entries ?? []).map(
         ({ key, base64 }) =>
           `printf %s ${quote(base64)} | base64 -d > entry; ${askEtcd('put', key)} < entry > /dev/null`,
