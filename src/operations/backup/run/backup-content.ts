@@ -1,10 +1,9 @@
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
-import { mkdtemp, open, readdir, rm, statfs, type FileHandle } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BackupFileJson, BackupManifestJson } from '../../../contract/backup.ts';
-import { allowMissing } from '../../../util/allow-missing.ts';
 import { SNAPSHOT_PATH } from './back-up-cluster.ts';
+import { scratchFolder, type ScratchFolder } from './scratch-folder.ts';
 
 const DIGEST_BYTES = 32;
 
@@ -30,8 +29,9 @@ class SnapshotHash {
 /** The CAs of a cluster: certificate and key. */
 const PAIRS = ['pki/ca', 'pki/front-proxy-ca', 'pki/etcd/ca'];
 const ONLY_OWN = 0o600;
-/** For the log of an etcd that starts with the snapshot. */
-const SPARE_BYTES = 256 * 1024 ** 2;
+
+/** The caller writes one copy next to the snapshot. The size of a compressed one is unknown before. */
+type Copy = 'whole' | 'compressed';
 
 /** The snapshot of a backup in a file that only this user can read. */
 export interface StoredSnapshot {
@@ -45,14 +45,16 @@ export interface StoredSnapshot {
  */
 export class BackupContent implements AsyncDisposable {
   readonly #wantsSnapshot: (manifest: BackupManifestJson) => Promise<boolean>;
+  readonly #copy: Copy;
   readonly #snapshotHash = new SnapshotHash();
   readonly #small = new Map<string, Buffer>();
   #scratch: ScratchFolder | undefined;
   #file: FileHandle | undefined;
   snapshot: StoredSnapshot | undefined;
 
-  constructor(wantsSnapshot: (manifest: BackupManifestJson) => Promise<boolean>) {
+  constructor(wantsSnapshot: (manifest: BackupManifestJson) => Promise<boolean>, copy: Copy = 'compressed') {
     this.#wantsSnapshot = wantsSnapshot;
+    this.#copy = copy;
   }
 
   /** All files except the snapshot, by their paths in the archive. */
@@ -63,8 +65,8 @@ export class BackupContent implements AsyncDisposable {
   async begin(manifest: BackupManifestJson): Promise<void> {
     if (!(await this.#wantsSnapshot(manifest))) return;
     const sizeBytes = manifest.files.find(({ path }) => path === SNAPSHOT_PATH)?.sizeBytes ?? 0;
-    // The snapshot and one copy.
-    this.#scratch = await scratchFolder(2 * sizeBytes + SPARE_BYTES);
+    const mostBytes = 2 * sizeBytes;
+    this.#scratch = await scratchFolder({ leastBytes: this.#copy === 'whole' ? mostBytes : sizeBytes, mostBytes });
     const path = join(this.#scratch.path, 'snapshot.db');
     this.#file = await open(path, 'wx', ONLY_OWN);
     this.snapshot = { folder: this.#scratch.path, path };
@@ -99,50 +101,5 @@ function isPair(certificate: Buffer | undefined, key: Buffer | undefined): boole
   } catch {
     // One of them is no PEM file.
     return false;
-  }
-}
-
-/** In memory on Linux, so that nothing of a snapshot reaches a disk. */
-const IN_MEMORY = '/dev/shm';
-const PREFIX = 'kubewright-backup-';
-
-/** A folder that only this user can read. Disposing removes it. */
-export interface ScratchFolder extends AsyncDisposable {
-  readonly path: string;
-}
-
-/**
- * Creates a folder for `sizeBytes`: in memory if there is enough, else in `TMPDIR`.
- * Removes folders of processes that were killed.
- */
-async function scratchFolder(sizeBytes: number): Promise<ScratchFolder> {
-  for (const parent of [IN_MEMORY, tmpdir()]) await removeAbandoned(parent);
-  const parent = (await freeBytes(IN_MEMORY)) > sizeBytes ? IN_MEMORY : tmpdir();
-  const path = await mkdtemp(join(parent, `${PREFIX}${process.pid}-`));
-  // A program that was told to end may still write for a moment.
-  return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true, maxRetries: 10 }) };
-}
-
-async function freeBytes(path: string): Promise<number> {
-  const stats = await statfs(path).catch(allowMissing);
-  return stats === undefined ? 0 : stats.bavail * stats.bsize;
-}
-
-async function removeAbandoned(parent: string): Promise<void> {
-  const names = (await readdir(parent).catch(allowMissing)) ?? [];
-  for (const name of names) {
-    const pid = name.startsWith(PREFIX) ? Number.parseInt(name.slice(PREFIX.length), 10) : Number.NaN;
-    if (Number.isNaN(pid) || isAlive(pid)) continue;
-    // The folder of another user stays.
-    await rm(join(parent, name), { recursive: true, force: true }).catch(() => undefined);
-  }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (cause) {
-    return (cause as NodeJS.ErrnoException).code !== 'ESRCH';
   }
 }

@@ -27,6 +27,7 @@ export async function verifyBackup({
   let programs: EtcdPrograms | undefined;
   await using content = new BackupContent(
     async ({ kubernetes }) => (programs = await findPrograms(kubernetes, { source, signal, onProgress })) !== undefined,
+    'whole',
   );
   onProgress(`decrypting ${path}`);
   const manifest = await readBackup({
