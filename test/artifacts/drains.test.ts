@@ -15,7 +15,7 @@ import { DEFAULT_DRAIN, type DrainPolicy } from '../../src/model/rollout.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { readOn, serveAsControlPlane } from './local-control-plane.ts';
 import { sectionsOf } from '../../src/facts/observe/sections.ts';
-import { sectionScript } from '../../src/facts/section-script.ts';
+import { OWN_DIRECTORY, sectionScript } from '../../src/facts/section-script.ts';
 import { API_ACCESS } from '../../src/shell/api-requests.ts';
 import { DRAINED_ANNOTATION } from '../../src/facts/cluster-facts.ts';
 
@@ -366,7 +366,7 @@ it('verify gets its namespace while an aggregated API is down, and names the API
   });
   const run = { runId: 'first', through: 'cp-1' };
   writeFileSync(root.at(NAMESPACE_INPUT), namespaceManifest(run));
-  const take = (): string => sh(`${takeNamespace(run)}\necho "$ns"`).trim();
+  const take = (): string => sh(`${OWN_DIRECTORY}\n${API_ACCESS}\n${takeNamespace(run)}\necho "$ns"`).trim();
   const sickness = () => parseSickness(sectionsOf(sh(sectionScript(SICKNESS_SECTIONS, API_ACCESS))));
   expect(take()).toBe('kubewright-verify');
   local.kubectl('delete', 'namespace', 'kubewright-verify', '--wait=false');

@@ -324,6 +324,7 @@ async function observeFromPods(
   const { dnsDomain, ipv6 } = cluster.wide.network;
   const ask = {
     dnsDomain,
+    nodes: nodes.length,
     clusterDNS: cluster.wide.dns?.clusterDNS,
     isDualStack: ipv6 !== undefined,
     nodesWithMetrics: partListsOf(cluster).hasMetrics ? nodes.length : 0,

@@ -5,6 +5,7 @@ import {
   INSIDE_SLOT,
   PROBE_MANIFEST_INPUT,
   podViewScript,
+  podViewSeconds,
   stopPodViewScript,
   type PodViewRequest,
 } from '../../facts/pod-view/pod-view-script.ts';
@@ -16,7 +17,6 @@ import { unknown, type Fact } from '../../plan/fact.ts';
 import { unseenFact } from './unseen-fact.ts';
 import { pollUntil } from '../../util/poll.ts';
 
-const DEADLINE_MS = 240_000;
 const STOP_MS = 15_000;
 
 /** Errors that end the command. All others make the answer unknown. */
@@ -59,7 +59,7 @@ export async function observePodView(
     script: podViewScript(ask, run),
     inputs,
     mode: 'attached',
-    deadlineMs: DEADLINE_MS,
+    deadlineMs: podViewSeconds(ask) * 1000,
   };
   if (needless?.aborted === true) return unknown('the checks from pods were not needed');
   const ended = new AbortController();
@@ -90,7 +90,7 @@ function refuseBeside(answer: string): void {
   if (other === undefined) return;
   throw new AppError('locked', `another kubewright verify of this cluster is running, through ${other.through}`, {
     details: [`run ${other.runId}, since ${other.since}`],
-    hint: 'wait for it to end. If it was killed, kubewright can remove its pods two minutes after its start',
+    hint: 'wait for it to end. If it was killed, kubewright can remove its pods two minutes after its start, or later in a large cluster',
     retry: 'safe',
   });
 }

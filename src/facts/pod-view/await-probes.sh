@@ -1,8 +1,11 @@
 # Waits until every node has a ready probe pod, except silent nodes and nodes that accept no pods.
+# It fails when no pod has been created or become ready for a while, and at the latest after `$MOST_SECONDS`.
 # If no pod can be created, the wait ends, and `$d/rejected` has the last reason.
 # After a list has failed, the endpoint gets its own time, because a server that hangs has used up the first.
 
 NEVER_STARTS=
+PRESSURES=
+MOST_SECONDS=
 # The script then asks why there are no pods at all. The controller normally creates them within a second.
 SECONDS_BEFORE_EVENTS=2
 SECONDS_BEFORE_NEWS=8
@@ -10,7 +13,6 @@ SECONDS_BEFORE_NEWS=8
 UNANSWERED_SECONDS=12
 
 . "$CLOCK"
-never_starts() { case " $NEVER_STARTS " in *" $1 "*) ;; *) return 1 ;; esac; }
 all_ready() {
   missing=1; is_listed=
   { . "$LIST"
@@ -19,15 +21,14 @@ all_ready() {
     uses_endpoint=yes; . "$USE_ENDPOINT"
     clock; listed=$now; all_ready; return
   }
-  clock; listed=$now; is_listed=yes; missing=0; settled=' '
-  while IFS='|' read -r node _ _ state; do
-    case $state in True*) ;; *) never_starts "${state##*|}" || continue ;; esac
-    settled="$settled$node "
-  done < "$d/probes"
-  while IFS='|' read -r node _ _ conditions; do
-    case $settled in *" $node "*) continue ;; esac
-    is_silent "$node" || takes_none "$conditions" || missing=$((missing + 1))
-  done < "$d/nodes"
+  clock; listed=$now; is_listed=yes
+  counts=$(exec awk -F'|' -v d="$d" -v never="^($NEVER_STARTS)\$" -v pressures="$PRESSURES" '
+    BEGIN { while ((getline node < (d "/silent")) > 0) settled[node] = 1 }
+    FILENAME ~ /probes$/ { pods++; if ($4 == "True" || $5 ~ never) settled[$1] = 1; next }
+    !($1 in settled) && $4 !~ pressures { missing++ }
+    END { print pods + 0, missing + 0 }' "$d/probes" "$d/nodes")
+  missing=${counts#* }; progress=$((${counts% *} - missing))
+  [ "$progress" -le "${best:=$progress}" ] || { best=$progress; moved=$now; }
   [ "$missing" = 0 ]
 }
 is_rejected() {
@@ -36,13 +37,14 @@ is_rejected() {
   . "$EVENTS" | grep -v 'error looking up service account' | tail -n 1 > "$d/rejected"
   [ -s "$d/rejected" ]
 }
-clock; begun=$now; listed=$now; most=$(seconds_to_wait); has_told=; uses_endpoint=
+clock; begun=$now; listed=$now; moved=$now; best=; most=$(seconds_to_wait); has_told=; uses_endpoint=
 until all_ready; do
   clock
   if [ -n "$is_listed" ]; then
     ! is_rejected || exit 1
     [ -n "$has_told" ] || [ $((now - begun)) -lt "$SECONDS_BEFORE_NEWS" ] || { has_told=yes; . "$MEANWHILE"; }
   fi
-  [ $((now - begun)) -lt "$most" ] && [ $((now - listed)) -lt $((UNANSWERED_SECONDS * ${KW_FACTOR:-1})) ] || exit 1
+  [ $((now - moved)) -lt "$most" ] && [ $((now - begun)) -lt $((MOST_SECONDS * ${KW_FACTOR:-1})) ] || exit 1
+  [ $((now - listed)) -lt $((UNANSWERED_SECONDS * ${KW_FACTOR:-1})) ] || exit 1
   . "$WATCH"
 done

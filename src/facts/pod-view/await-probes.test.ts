@@ -40,6 +40,7 @@ function awaited(
       watch: 'echo "$((now + 1)).0" > "$d/uptime"',
       events: print(events),
       meanwhile: ':',
+      mostSeconds: 900,
     }).replace('/proc/uptime', '"$d/uptime"'),
   ].join('\n');
   const { status } = spawnSync('sh', { input: script });
@@ -90,7 +91,13 @@ it('ends at once where the cluster rejects every pod, and says who does', () => 
 });
 
 it('gives up early if the API server no longer lists the pods', () => {
-  const wait = awaitProbes({ list: 'false', watch: 'echo $((now + 8)) > "$d/up"; echo', events: ':', meanwhile: ':' });
+  const wait = awaitProbes({
+    list: 'false',
+    watch: 'echo $((now + 8)) > "$d/up"; echo',
+    events: ':',
+    meanwhile: ':',
+    mostSeconds: 900,
+  });
   const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; echo 0 > "$d/up"; seconds_to_wait() { echo 600; }
 ${wait.replace('/proc/uptime', '"$d/up"')}`;
   expect(spawnSync('sh', { input, encoding: 'utf8' })).toMatchObject({ status: 1, stdout: '\n\n' });
@@ -98,7 +105,7 @@ ${wait.replace('/proc/uptime', '"$d/up"')}`;
 
 it.each([0, 16])('asks the endpoint if its own API server fails after %i s', (seconds) => {
   const list = `echo ${seconds} > "$d/up"; echo "$own"; [ "$own" = api:7443 ]`;
-  const wait = awaitProbes({ list, watch: 'exit 9', events: ':', meanwhile: ':' });
+  const wait = awaitProbes({ list, watch: 'exit 9', events: ':', meanwhile: ':', mostSeconds: 900 });
   const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; seconds_to_wait() { echo 60; }; own=10.0.0.11:6443
 : > "$d/nodes" > "$d/probes"; echo 0 > "$d/up"; echo '    server: https://api:7443' > "$d/admin.conf"
 ${wait.replace('/etc/kubernetes/', '"$d"/').replace('/proc/uptime', '"$d/up"')}`;
@@ -120,7 +127,7 @@ it.each([
 ])('%s', (_, seconds, stdout) => {
   const curl = `sh -c 'echo $(($(cat "$0/up") + ${seconds})) > "$0/up"' "$d"`;
   const watch = watchProbes('/pods').replace('curl', () => curl);
-  const wait = awaitProbes({ list: ': > "$d/probes"', watch, events: ':', meanwhile: ':' });
+  const wait = awaitProbes({ list: ': > "$d/probes"', watch, events: ':', meanwhile: ':', mostSeconds: 900 });
   const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; echo 0 > "$d/up"; echo 7 > "$d/probes.version"
 echo 'w-1|10.0.0.21|True|Ready' > "$d/nodes"; ${waitingFunctions({ seconds: 3, secondsUnready: 3 })}
 sleep() { echo paused; echo $((now + 1)) > "$d/up"; }
@@ -182,3 +189,21 @@ it('waits for the metrics of the others as usual if the silent node is known to 
   const asked = (leftOut: string[]): number => questionsFor(['cp-1  9m'], 'w-1\n', { leftOut, hasAsked: true });
   expect([asked([]), asked(['w-1'])]).toEqual([1, 5]);
 });
+
+/** The seconds until the wait ends, and its exit code. Each second, 20 of 500 nodes get a pod, up to `most`. */
+function waitFor500(most: number, mostSeconds = 900): string {
+  const pods = `awk -v t="$now" 'BEGIN { for (n = 1; n <= t * 20 && n <= ${most}; n++) print "w-" n "|p||" (n <= t * 20 - 400 ? "True" : "") }'`;
+  const watch = 'echo $((now + 3)) > "$d/up"';
+  const wait = awaitProbes({ list: `clock; ${pods} > "$d/probes"`, watch, events: ':', meanwhile: ':', mostSeconds });
+  const input = `d=$(mktemp -d); trap 'echo "$now $?"; rm -rf "$d"' EXIT; echo 0 > "$d/up"; echo down > "$d/silent"
+{ seq -f 'w-%g|10.0.0.21|True|Ready' 500; echo 'down|10.0.0.9|Unknown|'; } > "$d/nodes"
+${waitingFunctions({ seconds: 60, secondsUnready: 15 })}
+${wait.replace('/proc/uptime', '"$d/up"')}`;
+  return spawnSync('sh', { input, encoding: 'utf8' }).stdout.trim();
+}
+
+it('waits as long as pods are created or get ready, also if a node is not Ready', () =>
+  expect(waitFor500(500)).toBe('45 0'));
+
+it('gives up when nothing has moved for its time, or when the script has no more', () =>
+  expect([waitFor500(499), waitFor500(500, 30)]).toEqual(['60 1', '30 1']));

@@ -12,7 +12,7 @@ import { AUTHORITY_FILE } from '../../shell/ledger-shell.ts';
 import { IN_TIME } from './take-namespace.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 
-/** How long a control plane may wait for results from all nodes. */
+/** How long a control plane may wait for results from all nodes. For probe pods, it counts from the last progress. */
 export interface PodViewPatience {
   /** Limit for running probe pods and metrics on every node. */
   readonly seconds: number;
@@ -57,8 +57,6 @@ wait $batch`,
 
 /**
  * Shell functions.
- * - `is_silent NODE`
- * - `takes_none CONDITIONS`: whether the kubelet of a node with these conditions ends new pods at once.
  * - `has_others`: whether its input has the name of a node that is not `leftOut`.
  * - `seconds_to_wait`: prints the time limit.
  */
@@ -66,15 +64,13 @@ export function waitingFunctions(
   { seconds, secondsUnready }: PodViewPatience,
   leftOut: readonly string[] = [],
 ): string {
-  return `is_silent() { [ -s "$d/silent" ] && grep -qxF -- "$1" "$d/silent"; }
-takes_none() { case "$1" in ${NODE_PRESSURES.map((pressure) => `*${pressure}*`).join('|')}) ;; *) return 1 ;; esac; }
-has_others() { grep -qvxF -e ${quote(['', ...leftOut].join('\n'))}; }
+  return `has_others() { grep -qvxF -e ${quote(['', ...leftOut].join('\n'))}; }
 seconds_to_wait() { if grep -v '|True|' "$d/nodes" | cut -d'|' -f1 | has_others; then
   echo ${limit(secondsUnready)}; else echo ${limit(seconds)}; fi; }`;
 }
 
 /** Shell function `clock`: sets `$now` to whole seconds, without a process. */
-const CLOCK = `clock() { read -r now _ < /proc/uptime; now=\${now%.*}; }`;
+export const CLOCK = `clock() { read -r now _ < /proc/uptime; now=\${now%.*}; }`;
 
 /** A pod that is never created has no event, so a watch ends after this time. */
 const WATCH_SECONDS = 3;
@@ -109,11 +105,13 @@ interface ProbeWait {
   readonly events: string;
   /** Runs once if the pods are late. */
   readonly meanwhile: string;
+  readonly mostSeconds: number;
 }
 
-export function awaitProbes({ list, watch, events, meanwhile }: ProbeWait): string {
+export function awaitProbes({ list, watch, events, meanwhile, mostSeconds }: ProbeWait): string {
   return shellFile('facts/pod-view/await-probes.sh', {
-    values: { NEVER_STARTS: NEVER_STARTS.join(' ') },
+    // A kubelet under pressure ends new pods at once.
+    values: { NEVER_STARTS: NEVER_STARTS.join('|'), PRESSURES: NODE_PRESSURES.join('|'), MOST_SECONDS: mostSeconds },
     shell: { CLOCK, LIST: list, USE_ENDPOINT, EVENTS: events, MEANWHILE: meanwhile, WATCH: watch },
   });
 }
@@ -139,7 +137,7 @@ while :; do
   [ "$code" -eq 0 ] && [ "$(printf '%s\\n' "$out" | sed '/<unknown>/d; s/ .*//' \
 | grep -cvxFf "$d/silent")" -ge "$wanted" ] && break
   [ -e "$d/asked.exit" ] && { has_others < "$d/silent" || [ -s "$d/probes.error" ] ||
-    grep -qsE 'tcp.*(timeout|unreachable|no route)|Client.Timeout|^curl: ' "$d"/body.*; } && break
+    grep -qsrE 'tcp.*(timeout|unreachable|no route)|Client.Timeout|^curl: [(]' --include='body.*' "$d"; } && break
   clock
   [ "$code" -ne 0 ] && [ $((now - begun)) -ge ${limit(DEAD_API_SECONDS)} ] && [ \
 "$(${kubectl(IN_TIME, 'get', 'apiservice', METRICS_API, '--output', `jsonpath={${AVAILABLE}.status}`)} 2>&1)" \

@@ -1,4 +1,5 @@
 import { known, unknown, type Fact } from '../../plan/fact.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { plainLine } from '../diagnosis/plain-line.ts';
 import { decodeBase64, fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
 import { countDnsAnswers } from './dns-query.ts';
@@ -64,21 +65,17 @@ function withObstacles(pods: readonly PodFact[], warnings = ''): readonly PodFac
   });
 }
 
+/** By node. */
+type PodNames = ReadonlyMap<string, string>;
+
 function parseAnswers(text: string, pods: readonly PodFact[]): PodViewFacts['answers'] {
   const lines = linesOf(text).map((line) => fieldsOf(line, 4));
-  const nodes = [...new Set(lines.map(([node = '']) => node))];
-  return Object.fromEntries(
-    nodes.map((node) => [
-      node,
-      answersOf(
-        lines.filter(([of]) => of === node),
-        pods,
-      ),
-    ]),
-  );
+  const names: PodNames = new Map(pods.toReversed().map(({ node, name }) => [node, name]));
+  const byNode = groupBy(lines, ([node = '']) => node);
+  return Object.fromEntries([...byNode].map(([node, own]) => [node, answersOf(own, names)]));
 }
 
-function answersOf(lines: readonly (readonly string[])[], pods: readonly PodFact[]): Fact<readonly PodAnswer[]> {
+function answersOf(lines: readonly (readonly string[])[], pods: PodNames): Fact<readonly PodAnswer[]> {
   const failed = lines.find(([, question]) => question === 'forward');
   if (failed !== undefined)
     return unknown(
@@ -87,10 +84,7 @@ function answersOf(lines: readonly (readonly string[])[], pods: readonly PodFact
   return known(lines.map((fields) => answerOf(fields, pods)));
 }
 
-function answerOf(
-  [node = '', words = '', exit = '', body = '']: readonly string[],
-  pods: readonly PodFact[],
-): PodAnswer {
+function answerOf([node = '', words = '', exit = '', body = '']: readonly string[], pods: PodNames): PodAnswer {
   const question = questionOf(words);
   const text = decodeBase64(body);
   if (exit !== '0') return { node, question, isRight: false, detail: text.trim() || `curl ended with ${exit}` };
@@ -117,7 +111,7 @@ function dialReply(text: string): DialReply {
 function judge(
   question: PodQuestion,
   response: string,
-  pods: readonly PodFact[],
+  pods: PodNames,
   errors: readonly string[],
 ): Pick<PodAnswer, 'isRight' | 'detail'> {
   const complaint = errors[0];
@@ -127,8 +121,8 @@ function judge(
     return { isRight: count > 0, detail: `${count} addresses` };
   }
   if (question.ask === 'service' && question.overIPv6 === true)
-    return { isRight: pods.some(({ name }) => name === response.trim()), detail: response.trim() || 'an empty answer' };
-  const expected = 'node' in question ? pods.find(({ node }) => node === question.node)?.name : HTTPS_SERVER_REPLY;
+    return { isRight: [...pods.values()].includes(response.trim()), detail: response.trim() || 'an empty answer' };
+  const expected = 'node' in question ? pods.get(question.node) : HTTPS_SERVER_REPLY;
   return {
     isRight: expected !== undefined && response.trim() === expected,
     detail: response.trim() || 'an empty answer',

@@ -2,6 +2,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { markerFunctions } from '../../shell/markers.ts';
 import { quote } from '../../shell/quote.ts';
 import {
+  CLOCK,
   NODES,
   awaitMetrics,
   awaitProbes,
@@ -12,13 +13,23 @@ import {
 } from './await-probes.ts';
 import { encodeDnsQuery } from './dns-query.ts';
 import { PROBE_NAMESPACE, PROBE_PORT, PROBE_SELECTOR, RUN_LABEL, type ProbeRun } from './probe-manifest.ts';
-import { OWN_NAMESPACE, createFrom, deleteNamespaceOf, takeNamespace, IN_TIME } from './take-namespace.ts';
+import {
+  DELETE_QUICKLY,
+  OWN_NAMESPACE,
+  createFrom,
+  createQuickly,
+  deleteNamespaceOf,
+  takeNamespace,
+  IN_TIME,
+} from './take-namespace.ts';
 import { OWN_DIRECTORY, printSections, runSection } from '../section-script.ts';
 import { createIPv6Service, ipv6Lists, ipv6Questions } from './ipv6-questions.ts';
 import { OF_ADMISSION, WITHOUT_WARNINGS } from './rejection.ts';
 import { SICKNESS_SECTIONS } from './sickness.ts';
 import { API_ACCESS, USE_ENDPOINT, urlOf } from '../../shell/api-requests.ts';
 import { ASK_FUNCTION, askShell, type ApiQuestion } from '../api/api-questions.ts';
+import { AWK_BASE64 } from '../probes/awk-program.ts';
+import { limit } from '../../shell/time-limit.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 import { EXIT_ON_SIGNAL } from '../../shell/signals.ts';
 
@@ -29,6 +40,8 @@ export const INSIDE_SLOT = 'inside';
 
 export interface PodViewRequest {
   readonly dnsDomain: string;
+  /** The number of nodes in the cluster file. The time limits grow with it. */
+  readonly nodes?: number;
   /** The pods ask each of these directly, because their resolver hides which one has failed. */
   readonly clusterDNS?: readonly string[] | undefined;
   /** Number of nodes from which metrics are expected. 0 if the cluster has no metrics-server. */
@@ -47,7 +60,17 @@ export interface PodViewRequest {
  * The questions then grow with the nodes and not with their square.
  */
 const PEERS_PER_NODE = 8;
+/** The same for CoreDNS pods, of which an autoscaler starts more with the nodes. Each of them is asked by some. */
+const DNS_PODS_PER_NODE = 8;
 const NODES_AT_ONCE = 16;
+/** For the questions that have begun, the answer, and the removal of the pods. */
+const ENDING_SECONDS = 60;
+
+/** In a large cluster, each node adds a second. Even if all questions time out, they need half of that. */
+const extraSeconds = ({ nodes = 0 }: PodViewRequest): number => Math.max(0, nodes - NODES_AT_ONCE);
+
+/** The script has ended by then. If its time runs out, it answers with what it has. */
+export const podViewSeconds = (request: PodViewRequest): number => 240 + extraSeconds(request);
 
 const inNamespace = (...words: readonly string[]): string => kubectl(IN_TIME, '--namespace', OWN_NAMESPACE, ...words);
 const FORWARD = kubectl('--namespace', OWN_NAMESPACE, 'port-forward', '--address', '127.0.0.1');
@@ -86,8 +109,8 @@ END {
     print "host=" service "&port=443&request=readyz|service" > out
     for (j = split(servers, server, " "); j > 0; j--)
       print "host=" server[j] "&port=53&protocol=udp&request=" query "|server " server[j] > out
-    for (j = 0; j < dns; \
-j++) print "host=" dnsaddress[j] "&port=53&protocol=udp&request=" query "|dns " dnspod[j] " " dnsnode[j] > out
+    for (k = 0; k < dns && (k < ${DNS_PODS_PER_NODE} || k * pods < dns); k++) { j = turn++ % dns; \
+print "host=" dnsaddress[j] "&port=53&protocol=udp&request=" query "|dns " dnspod[j] " " dnsnode[j] > out }
     for (k = 1; k < pods && k <= ${PEERS_PER_NODE}; k++) { j = (i + k) % pods; \
 print "host=" address[j] "&port=${PROBE_PORT}&request=hostname|peer " node[j] > out }
     j = (i + 1) % pods
@@ -96,15 +119,23 @@ print "host=" address[j] "&port=${PROBE_PORT}&request=hostname|peer " node[j] > 
   }
 }' "$d/dnspods" "$d/probes"`;
 
-const ASK_FROM = shellFile('facts/pod-view/ask-from.sh', { values: { PROBE_PORT }, shell: { FORWARD } });
+const ASK_FROM = shellFile('facts/pod-view/ask-from.sh', {
+  values: { PROBE_PORT },
+  shell: { FORWARD, AWK_BASE64: quote(AWK_BASE64) },
+});
 
-const ASK_ALL = `n=0; batch=
-while IFS='|' read -r node pod address ready; do
-  [ -f "$d/ask.$pod" ] || continue
-  ask_from "$node" "$pod" > "$d/answer.$pod" 2>/dev/null & batch="$batch $!"
-  n=$((n + 1)); [ $((n % ${NODES_AT_ONCE})) -ne 0 ] || { wait $batch; batch=; }
+/** The nodes are dealt to lanes, so that a slow one delays only its own lane. No question begins after `$last`. */
+const ASK_ALL = `n=0
+while IFS='|' read -r node pod _; do
+  [ ! -f "$d/ask.$pod" ] || { echo "$node|$pod" >> "$d/lane.$((n % ${NODES_AT_ONCE}))"; n=$((n + 1)); }
 done < "$d/probes"
-wait $batch
+for lane in "$d"/lane.*; do
+  while IFS='|' read -r node pod; do
+    clock; [ "$now" -lt "$last" ] || break
+    ask_from "$node" "$pod" < /dev/null
+  done < "$lane" &
+done 2> /dev/null
+wait
 cat "$d"/answer.* 2>/dev/null || :`;
 
 /**
@@ -121,7 +152,7 @@ function clean({ runId }: ProbeRun): string {
   return `clean() {
   trap - EXIT
   ${READ_NAMESPACE}
-  ${deleteNamespaceOf(quote(runId), '--wait=false')} >/dev/null 2>&1
+  { ${DELETE_QUICKLY} || ${deleteNamespaceOf(quote(runId), '--wait=false')}; } >/dev/null 2>&1
   api -f --fail-early -X DELETE ${urls.join(' ')} >/dev/null 2>&1 ||
     ${inNamespace('delete', 'daemonsets,pods', '--selector', selector, '--wait=false')} >/dev/null 2>&1
   rm -rf "$d" ${pidFile(runId)}
@@ -194,13 +225,17 @@ function askForNeeded(questions: readonly ApiQuestion[]): string {
   return `${askShell(questions)}\n${needed.map(({ name }) => `[ ! -s "$d/${name}.error" ]`).join(' && ')}`;
 }
 
+/** The namespace is new, so a DaemonSet that exists is the one whose answer came too late. */
+const CREATE_PROBE = `{ ${createQuickly(PROBE_MANIFEST_INPUT, '/apis/apps/v1/namespaces/$ns/daemonsets')} > /dev/null ||
+  ${createFrom(PROBE_MANIFEST_INPUT)} || grep -qF '(AlreadyExists)' "$d/create.error"; }`;
+
 const ASK_NODES = `{ ${askForNeeded([NODES])}; } || { ${USE_ENDPOINT}; ${askShell([NODES])}; }`;
-const ROLLOUT = awaitProbes({
+const ROLLOUT = {
   list: askForNeeded(LISTS),
   watch: watchProbes(PROBES_PATH),
   events: REJECTIONS,
   meanwhile: `${LAST_WARNING} >&7`,
-});
+};
 
 /**
  * The script that tests the cluster from inside. It runs in the shell of one healthy control plane.
@@ -212,6 +247,7 @@ const ROLLOUT = awaitProbes({
 export function podViewScript(request: PodViewRequest, run: ProbeRun): string {
   const { dnsDomain, clusterDNS = [], nodesWithMetrics, unable = [], leftOut = [], isDualStack = false } = request;
   const name = `kubernetes.default.svc.${dnsDomain}`;
+  const workSeconds = podViewSeconds(request) - ENDING_SECONDS;
   const withMetrics = nodesWithMetrics > 0;
   const lists = isDualStack ? ipv6Lists(inNamespace) : [];
   const [service, questions] = isDualStack
@@ -237,18 +273,19 @@ export function podViewScript(request: PodViewRequest, run: ProbeRun): string {
     clean(run),
     waitingFunctions(request.patience, leftOut),
     ASK_FROM,
+    `${CLOCK}\nclock; last=$((now + ${limit(workSeconds)}))`,
     `set -- ${quote(name)} ${quote(encodeDnsQuery(name))} ${quote(clusterDNS.join(' '))}`,
     "echo 'starting a probe pod on every node'",
     `{ ${ASK_NODES}; ${runSection(silentSection([...unable, ...leftOut]))}; } & silent=$!`,
     runSection({
       name: 'create',
-      shell: `${takeNamespace(run)}\necho "$ns" > "$d/namespace"\n${createFrom(PROBE_MANIFEST_INPUT)}${service}`,
+      shell: `${takeNamespace(run, extraSeconds(request))}\necho "$ns" > "$d/namespace"\n${CREATE_PROBE}${service}`,
     }),
     READ_NAMESPACE,
     `if [ "$(cat "$d/create.exit")" -ne 0 ]; then ${IS_NOT_ADMITTED} || { ${give(['create'])}; exit 0; }; fi`,
     'wait "$silent"',
     withMetrics ? `${runSection({ name: 'top', shell: awaitMetrics(nodesWithMetrics) })} & top=$!` : 'top=',
-    `${runSection({ name: 'rollout', shell: ROLLOUT })} 7>&1`,
+    `${runSection({ name: 'rollout', shell: awaitProbes({ ...ROLLOUT, mostSeconds: Math.floor(workSeconds / 2) }) })} 7>&1`,
     runSection({ name: 'rejection', shell: '[ ! -e "$d/rejected" ] || cat "$d/rejected"' }),
     runSection({ name: 'warnings', shell: `! grep -qvF '|True|' "$d/probes" || ${WARNINGS}` }),
     ...lists.map(runSection),

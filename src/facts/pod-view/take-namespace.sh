@@ -4,21 +4,23 @@
 # If the namespace stays Terminating, the shell takes the next name.
 
 PROBE_NAMESPACE=
+OWN_RUN=
 THROUGH=
 AT_WORK_EXIT=
 GONE_WITHIN_SECONDS=
+LEFT_AFTER_SECONDS=
 # Each verification that cannot delete its namespace uses one up.
 MOST_NAMES=50
-# An older namespace was left by a killed verification.
-LEFT_AFTER_SECONDS=120
 
 age() { echo $(($(date +%s) - $(date -d "$1" +%s))); }
 ns="$PROBE_NAMESPACE"; names=1; misses=0; end=$(($(date +%s) + 3 * GONE_WITHIN_SECONDS * ${KW_FACTOR:-1}))
-until why=$(. "$CREATE" 2>&1); do
+until . "$CREATE_QUICKLY" > "$d/made" || why=$(. "$CREATE" 2>&1); do
   there=$(. "$GET") || exit 1
   IFS='|' read -r run asks since goes troubles version <<END
 $there
 END
+  # The answer to its own request came too late.
+  [ "$run|$goes" != "$OWN_RUN|" ] || break
   [ -n "$there" ] || misses=$((misses + 1))
   [ "$misses" -lt 3 ] && [ "$names" -le "$MOST_NAMES" ] \
     && [ "$(date +%s)" -lt "$end" ] || { printf '%s\n' "$why" >&2; exit 1; }

@@ -32,9 +32,9 @@ const secondsAgo = (seconds: number): string => new Date(Date.now() - seconds * 
 function take(there?: string, then = '', standIns = KUBECTL) {
   writeFileSync(join(api, NAMESPACE_INPUT), namespaceManifest({ runId: 'mine', through: 'cp-1' }));
   if (there !== undefined) writeFileSync(join(api, 'there'), there);
-  const script = `${standIns}\n${takeNamespace({ runId: 'mine', through: 'cp-1' })}\n${then}`;
+  const script = `api() { return 7; }\n${standIns}\n${takeNamespace({ runId: 'mine', through: 'cp-1' })}\n${then}`;
   const { status, stdout } = spawnSync('sh', ['-c', script], {
-    env: { PATH: process.env['PATH'], API: api, NOW: secondsAgo(0), KW_IN: api },
+    env: { PATH: process.env['PATH'], API: api, NOW: secondsAgo(0), KW_IN: api, d: api },
     encoding: 'utf8',
   });
   const left = existsSync(join(api, 'there')) ? readFileSync(join(api, 'there'), 'utf8') : '';
@@ -96,3 +96,6 @@ it('pauses if the wait for a namespace fails', () => {
     'kubewright-verify 1\n',
   );
 });
+
+it('keeps the namespace that a request of its own has made without an answer', () =>
+  expect(take(`mine|cp-1|${secondsAgo(1)}|`)).toEqual({ status: 0, stdout: '', owner: 'mine', deletes: false }));

@@ -1,6 +1,7 @@
 import { kubectl } from '../../shell/kubectl.ts';
 import { type Word } from '../../shell/quote.ts';
-import { timeFlag } from '../../shell/time-limit.ts';
+import { urlOf } from '../../shell/api-requests.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
 import { PROBE_NAMESPACE, RUN_LABEL, THROUGH_ANNOTATION, type ProbeRun } from './probe-manifest.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 
@@ -35,11 +36,24 @@ export function deleteNamespaceOf(run: string, ...options: readonly Word[]): str
   return `${kubectl(IN_TIME, 'delete', 'namespaces', ...options, '--selector')} "${RUN_LABEL}"=${run}`;
 }
 
+const inputFor = (input: string): string => `sed 's/"${PROBE_NAMESPACE}"/"'"$ns"'"/' "$KW_IN/${input}"`;
+
+/** curl needs a tenth of kubectl's time. If it fails, kubectl follows, which reaches other servers and says why. */
+const QUICKLY = `api -f --max-time ${limit(2)} -H 'Content-Type: application/json'`;
+
+/** Shell that prints the new object. `path` is shell. */
+export const createQuickly = (input: string, path: string): string =>
+  `${inputFor(input)} | ${QUICKLY} --data-binary @- "${urlOf(path)}" 2> /dev/null`;
+
+/** Shell that deletes `$ns`, if it is the namespace that curl has created. */
+export const DELETE_QUICKLY = `{ read -r made < "$d/made"; uid=\${made#*'"uid":"'}; [ "$uid" != "$made" ] &&
+    ${QUICKLY} -X DELETE -d "{\\"preconditions\\":{\\"uid\\":\\"\${uid%%\\"*}\\"}}" "${urlOf('/api/v1/namespaces/$ns')}"; }`;
+
 /** Shell that creates the objects of an input file in the namespace `$ns`. */
 export function createFrom(input: string): string {
   // The validation would download the API's schema first.
   const create = kubectl(IN_TIME, 'create', '--validate=false', '--filename', '-');
-  return `sed 's/"${PROBE_NAMESPACE}"/"'"$ns"'"/' "$KW_IN/${input}" | ${create}`;
+  return `${inputFor(input)} | ${create}`;
 }
 
 /**
@@ -54,10 +68,22 @@ const FINALIZE = `printf '{"apiVersion":"v1","kind":"Namespace",\
 /** After its time limit, the script looks why the namespace stays. It may also fail at once, so a pause follows. */
 const AWAIT_GONE = kubectl(IN_TIME, 'wait', '--for=delete', '--timeout=2s', 'namespace', OWN_NAMESPACE);
 
-export function takeNamespace({ through }: ProbeRun): string {
+/** An older namespace was left by a killed verification. */
+const LEFT_AFTER_SECONDS = 120;
+
+/** `extraSeconds`: how much longer a verification of this cluster may take than one of a small cluster. */
+export function takeNamespace({ runId, through }: ProbeRun, extraSeconds = 0): string {
   return shellFile('facts/pod-view/take-namespace.sh', {
-    values: { PROBE_NAMESPACE, THROUGH: through, AT_WORK_EXIT, GONE_WITHIN_SECONDS },
+    values: {
+      PROBE_NAMESPACE,
+      OWN_RUN: runId,
+      THROUGH: through,
+      AT_WORK_EXIT,
+      GONE_WITHIN_SECONDS,
+      LEFT_AFTER_SECONDS: LEFT_AFTER_SECONDS + extraSeconds,
+    },
     shell: {
+      CREATE_QUICKLY: createQuickly(NAMESPACE_INPUT, '/api/v1/namespaces'),
       CREATE: createFrom(NAMESPACE_INPUT),
       GET: kubectl(IN_TIME, 'get', 'namespace', OWN_NAMESPACE, '--ignore-not-found', '--output', STANDING),
       DELETE: deleteNamespaceOf('"$run"', '--wait=false'),

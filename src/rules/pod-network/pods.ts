@@ -2,6 +2,7 @@ import type { Observed } from '../../facts/observed.ts';
 import type { PodAnswer, PodQuestion, PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
 import { PROBE_NAMESPACE } from '../../facts/pod-view/probe-manifest.ts';
 import { rejecterOf } from '../../facts/pod-view/rejection.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import { bareNodes } from '../machine/machines.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
@@ -103,11 +104,10 @@ function askedNode({ question }: PodAnswer): string | undefined {
 
 /** Nodes whose pods fail for most nodes that asked them. If only one node asked, the problem counts as that node's. */
 function brokenNodes(answers: readonly PodAnswer[]): ReadonlySet<string> {
-  const asked = new Set(answers.flatMap((answer) => askedNode(answer) ?? []));
   return new Set(
-    [...asked].filter((node) => {
-      const about = answers.filter((answer) => askedNode(answer) === node && answer.node !== node);
-      return about.length > 1 && failsForMost(about);
+    [...groupBy(answers, askedNode)].flatMap(([node, all]) => {
+      const about = all.filter((answer) => answer.node !== node);
+      return node !== undefined && about.length > 1 && failsForMost(about) ? node : [];
     }),
   );
 }
@@ -128,19 +128,18 @@ export function judgePodView(input: VerifyInput, { asks, words, titleOfAsked = '
     // A node on hold may be cut off on purpose, so those that ask it are not to blame.
     const held = input.expected.nodes.flatMap(({ name, isHeld }) => (isHeld === true ? name : []));
     const broken = new Set([...brokenNodes(all.filter(({ node }) => !held.includes(node))), ...held]);
-    const wrong = all.filter(({ isRight }) => !isRight);
+    const isWrong = ({ question, isRight }: PodAnswer): boolean => !isRight && asks.includes(question.ask);
+    const wrongAbout = groupBy(all.filter(isWrong), askedNode);
     return [
       ...[...broken].flatMap((node) =>
         complainOf(
-          wrong
-            .filter((answer) => askedNode(answer) === node)
-            .map((answer) => `${answer.node}, ${words(answer)}: ${answer.detail}`),
+          (wrongAbout.get(node) ?? []).map((answer) => `${answer.node}, ${words(answer)}: ${answer.detail}`),
           { node, title: titleOfAsked },
         ),
       ),
       ...nodes.flatMap(({ name, seen }) =>
         judgeSeen(seen, { node: name, what: POD_VIEW }, (answers) => {
-          const own = wrong.filter((answer) => answers.includes(answer) && !broken.has(askedNode(answer) ?? ''));
+          const own = answers.filter((answer) => isWrong(answer) && !broken.has(askedNode(answer) ?? ''));
           const silent = asks.filter((ask) => !answers.some(({ question }) => question.ask === ask));
           return [
             ...complainOf(

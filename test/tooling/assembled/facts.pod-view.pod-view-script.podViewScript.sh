@@ -144,7 +144,8 @@ kw_slot() { printf '##kw %s slot %s ' "$KW_NONCE" "$1"; base64 -w0; printf '\n';
 clean() {
   trap - EXIT
   ns=$(cat "$d/namespace" 2> /dev/null) || ns=kubewright-verify
-  kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s delete namespaces --wait=false --selector "kubewright.dev/run"=verify-1 >/dev/null 2>&1
+  { { read -r made < "$d/made"; uid=${made#*'"uid":"'}; [ "$uid" != "$made" ] &&
+    api -f --max-time $((2 * ${KW_FACTOR:-1})) -H 'Content-Type: application/json' -X DELETE -d "{\"preconditions\":{\"uid\":\"${uid%%\"*}\"}}" "https://kubernetes/api/v1/namespaces/$ns"; } || kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s delete namespaces --wait=false --selector "kubewright.dev/run"=verify-1; } >/dev/null 2>&1
   api -f --fail-early -X DELETE "https://kubernetes/apis/apps/v1/namespaces/$ns/daemonsets"'?labelSelector=kubewright.dev/run=verify-1' "https://kubernetes/api/v1/namespaces/$ns/pods"'?labelSelector=kubewright.dev/run=verify-1' >/dev/null 2>&1 ||
     kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s --namespace "$ns" delete daemonsets,pods --selector kubewright.dev/run=verify-1 --wait=false >/dev/null 2>&1
   rm -rf "$d" /run/kubewright-verify-1.pid
@@ -152,8 +153,6 @@ clean() {
 trap clean EXIT
 trap 'trap "" HUP INT TERM PIPE; exit 1' HUP INT TERM PIPE
 { read -r self _ < /proc/self/stat && echo "$self" > /run/kubewright-verify-1.pid; } 2> /dev/null || :
-is_silent() { [ -s "$d/silent" ] && grep -qxF -- "$1" "$d/silent"; }
-takes_none() { case "$1" in *DiskPressure*|*MemoryPressure*|*PIDPressure*|*NetworkUnavailable*) ;; *) return 1 ;; esac; }
 has_others() { grep -qvxF -e ''; }
 seconds_to_wait() { if grep -v '|True|' "$d/nodes" | cut -d'|' -f1 | has_others; then
   echo $((15 * ${KW_FACTOR:-1})); else echo $((60 * ${KW_FACTOR:-1})); fi; }
@@ -173,24 +172,48 @@ ask_once() {
   esac
   if [ -s "$d/silent" ]; then seconds=$((ANSWER_SECONDS_SILENT * ${KW_FACTOR:-1}))
   else seconds=$((ANSWER_SECONDS * ${KW_FACTOR:-1})); fi
-  n=0; asked=
-  while IFS='|' read -r query question; do
-    n=$((n + 1))
-    ( curl -sS --noproxy '*' --max-time "$seconds" "http://127.0.0.1:$port/dial?$query" > "$d/body.$3.$n" 2>&1; code=$?
-      case $code in 7 | 52 | 56) : > "$d/cut.$3" ;; esac
-      { printf '\n%s|%s|%s|' "$1" "$question" "$code"; exec base64 -w0 "$d/body.$3.$n"; } > "$d/got.$3.$n"
-    ) & asked="$asked $!"
-  done < "$d/ask.$2"
-  wait $asked
+  node=$1 pod=$2 body=$d/body.$3; n=0; set --
+  while IFS='|' read -r query _; do
+    set -- "$@" -o "$body.$n" "http://127.0.0.1:$port/dial?$query"; n=$((n + 1))
+  done < "$d/ask.$pod"
+  curl -sS -g --no-progress-meter --noproxy '*' --max-time "$seconds" --parallel --parallel-immediate \
+    -w '%{filename_effective}|%{http_code}|%{exitcode}|%{errormsg}\n' "$@" > "$body.ends" 2> "$body.error"
   kill "$forward" 2>/dev/null
-  cat "$d/got.$3."*; echo
-  [ ! -e "$d/cut.$3" ]
+  awk -F'|' -v node="$node" -v body="$body" '
+function base64(text,   out, size, at, bits) {
+  if (!(0 in digit)) {
+    for (at = 1; at < 256; at++) byte[sprintf("%c", at)] = at
+    for (at = 0; at < 64; at++)
+      digit[at] = substr("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/", at + 1, 1)
+  }
+  size = length(text)
+  for (at = 1; at <= size; at += 3) {
+    bits = byte[substr(text, at, 1)] * 65536 + byte[substr(text, at + 1, 1)] * 256 + byte[substr(text, at + 2, 1)]
+    out = out (digit[int(bits / 262144)] digit[int(bits / 4096) % 64])
+    out = out ((at < size ? digit[int(bits / 64) % 64] : "=") (at + 1 < size ? digit[bits % 64] : "="))
+  }
+  return out
+}''
+  FILENAME == body ".ends" {
+    if ($3 == "") code[$1] = ($2 + 0 == 0); else { code[$1] = $3; why[$1] = "curl: (" $3 ") " $4 }
+    next
+  }
+  {
+    file = body "." (FNR - 1); text = ""
+    if (!(file in code)) code[file] = 1
+    if (code[file] != 0) text = why[file]
+    else while (length(text) < 4096 && (getline line < file) > 0) text = text line "\n"
+    print node "|" $2 "|" code[file] "|" base64(substr(text, 1, 4096))
+    if (code[file] ~ /^(7|52|56)$/) is_cut = 1
+  }
+  END { exit is_cut }' "$body.ends" "$d/ask.$pod"
 }
 
 ask_from() {
-  ask_once "$1" "$2" "$2.1" > "$d/try.$2" || ask_once "$1" "$2" "$2.2" > "$d/try.$2" || :
-  cat "$d/try.$2"
+  ask_once "$1" "$2" "$2.1" > "$d/answer.$2" || ask_once "$1" "$2" "$2.2" > "$d/answer.$2" || :
 }
+clock() { read -r now _ < /proc/uptime; now=${now%.*}; }
+clock; last=$((now + $((180 * ${KW_FACTOR:-1}))))
 set -- kubernetes.default.svc.cluster.local %6b%77%01%00%00%01%00%00%00%00%00%00%0a%6b%75%62%65%72%6e%65%74%65%73%07%64%65%66%61%75%6c%74%03%73%76%63%07%63%6c%75%73%74%65%72%05%6c%6f%63%61%6c%00%00%01%00%01 ''
 echo 'starting a probe pod on every node'
 { { for f in nodes; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done
@@ -206,19 +229,21 @@ done < "$d/nodes"
 wait $batch
 ) > "$d/silent" 2> "$d/silent.error" </dev/null; echo $? > "$d/silent.exit" ); } & silent=$!
 ( ( PROBE_NAMESPACE=kubewright-verify
+OWN_RUN=verify-1
 THROUGH=cp-1
 AT_WORK_EXIT=75
 GONE_WITHIN_SECONDS=20
-MOST_NAMES=50
 LEFT_AFTER_SECONDS=120
+MOST_NAMES=50
 
 age() { echo $(($(date +%s) - $(date -d "$1" +%s))); }
 ns="$PROBE_NAMESPACE"; names=1; misses=0; end=$(($(date +%s) + 3 * GONE_WITHIN_SECONDS * ${KW_FACTOR:-1}))
-until why=$(sed 's/"kubewright-verify"/"'"$ns"'"/' "$KW_IN/namespace.json" | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s create --validate=false --filename - 2>&1); do
+until sed 's/"kubewright-verify"/"'"$ns"'"/' "$KW_IN/namespace.json" | api -f --max-time $((2 * ${KW_FACTOR:-1})) -H 'Content-Type: application/json' --data-binary @- "https://kubernetes/api/v1/namespaces" 2> /dev/null > "$d/made" || why=$(sed 's/"kubewright-verify"/"'"$ns"'"/' "$KW_IN/namespace.json" | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s create --validate=false --filename - 2>&1); do
   there=$(kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s get namespace "$ns" --ignore-not-found --output 'jsonpath={.metadata.labels.kubewright\.dev/run}|{.metadata.annotations.kubewright\.dev/through}|{.metadata.creationTimestamp}|{.metadata.deletionTimestamp}|{.status.conditions[?(@.status=="True")].type}|{.metadata.resourceVersion}') || exit 1
   IFS='|' read -r run asks since goes troubles version <<END
 $there
 END
+  [ "$run|$goes" != "$OWN_RUN|" ] || break
   [ -n "$there" ] || misses=$((misses + 1))
   [ "$misses" -lt 3 ] && [ "$names" -le "$MOST_NAMES" ] \
     && [ "$(date +%s)" -lt "$end" ] || { printf '%s\n' "$why" >&2; exit 1; }
@@ -237,7 +262,8 @@ END
   fi
 done
 echo "$ns" > "$d/namespace"
-sed 's/"kubewright-verify"/"'"$ns"'"/' "$KW_IN/probe.json" | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s create --validate=false --filename - && printf %s '{"apiVersion":"v1","kind":"Service","metadata":{"name":"probe","labels":{"app.kubernetes.io/name":"probe","app.kubernetes.io/managed-by":"kubewright"}},"spec":{"ipFamilies":["IPv6"],"selector":{"app.kubernetes.io/name":"probe","app.kubernetes.io/managed-by":"kubewright"},"publishNotReadyAddresses":true,"ports":[{"port":8080}]}}' | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s --namespace "$ns" create --filename -
+{ sed 's/"kubewright-verify"/"'"$ns"'"/' "$KW_IN/probe.json" | api -f --max-time $((2 * ${KW_FACTOR:-1})) -H 'Content-Type: application/json' --data-binary @- "https://kubernetes/apis/apps/v1/namespaces/$ns/daemonsets" 2> /dev/null > /dev/null ||
+  sed 's/"kubewright-verify"/"'"$ns"'"/' "$KW_IN/probe.json" | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s create --validate=false --filename - || grep -qF '(AlreadyExists)' "$d/create.error"; } && printf %s '{"apiVersion":"v1","kind":"Service","metadata":{"name":"probe","labels":{"app.kubernetes.io/name":"probe","app.kubernetes.io/managed-by":"kubewright"}},"spec":{"ipFamilies":["IPv6"],"selector":{"app.kubernetes.io/name":"probe","app.kubernetes.io/managed-by":"kubewright"},"publishNotReadyAddresses":true,"ports":[{"port":8080}]}}' | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s --namespace "$ns" create --filename -
 ) > "$d/create" 2> "$d/create.error" </dev/null; echo $? > "$d/create.exit" )
 ns=$(cat "$d/namespace" 2> /dev/null) || ns=kubewright-verify
 if [ "$(cat "$d/create.exit")" -ne 0 ]; then { sed '/^Warning: /d' | head -c 2000; } < "$d/create.error" > "$d/rejected"
@@ -266,7 +292,7 @@ while :; do
   out=$(kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((5 * ${KW_FACTOR:-1}))s top nodes --no-headers 2>&1); code=$?
   [ "$code" -eq 0 ] && [ "$(printf '%s\n' "$out" | sed '/<unknown>/d; s/ .*//' | grep -cvxFf "$d/silent")" -ge "$wanted" ] && break
   [ -e "$d/asked.exit" ] && { has_others < "$d/silent" || [ -s "$d/probes.error" ] ||
-    grep -qsE 'tcp.*(timeout|unreachable|no route)|Client.Timeout|^curl: ' "$d"/body.*; } && break
+    grep -qsrE 'tcp.*(timeout|unreachable|no route)|Client.Timeout|^curl: [(]' --include='body.*' "$d"; } && break
   clock
   [ "$code" -ne 0 ] && [ $((now - begun)) -ge $((15 * ${KW_FACTOR:-1})) ] && [ "$(kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s get apiservice v1beta1.metrics.k8s.io --output 'jsonpath={.status.conditions[?(@.type=="Available")].status}' 2>&1)" != True ] && break
   [ $((now - begun)) -lt "$most" ] || break
@@ -274,13 +300,14 @@ while :; do
 done
 printf '%s\n' "$out"; [ "$code" -eq 0 ] || { printf '%s\n' "$out" >&2; exit "$code"; }
 ) > "$d/top" 2> "$d/top.error" </dev/null; echo $? > "$d/top.exit" ) & top=$!
-( ( NEVER_STARTS='ErrImagePull ImagePullBackOff ErrImageNeverPull InvalidImageName'
+( ( NEVER_STARTS='ErrImagePull|ImagePullBackOff|ErrImageNeverPull|InvalidImageName'
+PRESSURES='DiskPressure|MemoryPressure|PIDPressure|NetworkUnavailable'
+MOST_SECONDS=90
 SECONDS_BEFORE_EVENTS=2
 SECONDS_BEFORE_NEWS=8
 UNANSWERED_SECONDS=12
 
 clock() { read -r now _ < /proc/uptime; now=${now%.*}; }
-never_starts() { case " $NEVER_STARTS " in *" $1 "*) ;; *) return 1 ;; esac; }
 all_ready() {
   missing=1; is_listed=
   { for f in probes dnspods service apis ending policies; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done
@@ -292,15 +319,14 @@ kw_ask probes '.spec.nodeName|.metadata.name|.status.podIP|.status.conditions[ty
     uses_endpoint=yes; own=$(exec sed -n '/^ *server: *https:../ { s///p; q; }' /etc/kubernetes/admin.conf 2> /dev/null)
     clock; listed=$now; all_ready; return
   }
-  clock; listed=$now; is_listed=yes; missing=0; settled=' '
-  while IFS='|' read -r node _ _ state; do
-    case $state in True*) ;; *) never_starts "${state##*|}" || continue ;; esac
-    settled="$settled$node "
-  done < "$d/probes"
-  while IFS='|' read -r node _ _ conditions; do
-    case $settled in *" $node "*) continue ;; esac
-    is_silent "$node" || takes_none "$conditions" || missing=$((missing + 1))
-  done < "$d/nodes"
+  clock; listed=$now; is_listed=yes
+  counts=$(exec awk -F'|' -v d="$d" -v never="^($NEVER_STARTS)\$" -v pressures="$PRESSURES" '
+    BEGIN { while ((getline node < (d "/silent")) > 0) settled[node] = 1 }
+    FILENAME ~ /probes$/ { pods++; if ($4 == "True" || $5 ~ never) settled[$1] = 1; next }
+    !($1 in settled) && $4 !~ pressures { missing++ }
+    END { print pods + 0, missing + 0 }' "$d/probes" "$d/nodes")
+  missing=${counts#* }; progress=$((${counts% *} - missing))
+  [ "$progress" -le "${best:=$progress}" ] || { best=$progress; moved=$now; }
   [ "$missing" = 0 ]
 }
 is_rejected() {
@@ -309,14 +335,15 @@ is_rejected() {
   kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s --namespace "$ns" get events --field-selector involvedObject.kind=DaemonSet,reason=FailedCreate --output 'jsonpath={range .items[*]}{.message}{"\r"}{end}' | tr '\n\r' ' \n' | grep -v 'error looking up service account' | tail -n 1 > "$d/rejected"
   [ -s "$d/rejected" ]
 }
-clock; begun=$now; listed=$now; most=$(seconds_to_wait); has_told=; uses_endpoint=
+clock; begun=$now; listed=$now; moved=$now; best=; most=$(seconds_to_wait); has_told=; uses_endpoint=
 until all_ready; do
   clock
   if [ -n "$is_listed" ]; then
     ! is_rejected || exit 1
     [ -n "$has_told" ] || [ $((now - begun)) -lt "$SECONDS_BEFORE_NEWS" ] || { has_told=yes; kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((15 * ${KW_FACTOR:-1}))s --namespace "$ns" get events --field-selector involvedObject.kind=Pod,type=Warning --sort-by .lastTimestamp --output 'jsonpath={range .items[*]}{.involvedObject.name}{"|"}{.message}{"\n"}{end}' | sed -n '/Readiness probe/d; s/^[^|]*|/a probe pod has not started yet: /p' | tail -n 1 >&7; }
   fi
-  [ $((now - begun)) -lt "$most" ] && [ $((now - listed)) -lt $((UNANSWERED_SECONDS * ${KW_FACTOR:-1})) ] || exit 1
+  [ $((now - moved)) -lt "$most" ] && [ $((now - begun)) -lt $((MOST_SECONDS * ${KW_FACTOR:-1})) ] || exit 1
+  [ $((now - listed)) -lt $((UNANSWERED_SECONDS * ${KW_FACTOR:-1})) ] || exit 1
   clock() { read -r now _ < /proc/uptime; now=${now%.*}; }
 version=; read -r version < "$d/probes.version"
 [ -p "$d/events" ] || mkfifo "$d/events"
@@ -354,7 +381,7 @@ END {
     print "host=" service "&port=443&request=readyz|service" > out
     for (j = split(servers, server, " "); j > 0; j--)
       print "host=" server[j] "&port=53&protocol=udp&request=" query "|server " server[j] > out
-    for (j = 0; j < dns; j++) print "host=" dnsaddress[j] "&port=53&protocol=udp&request=" query "|dns " dnspod[j] " " dnsnode[j] > out
+    for (k = 0; k < dns && (k < 8 || k * pods < dns); k++) { j = turn++ % dns; print "host=" dnsaddress[j] "&port=53&protocol=udp&request=" query "|dns " dnspod[j] " " dnsnode[j] > out }
     for (k = 1; k < pods && k <= 8; k++) { j = (i + k) % pods; print "host=" address[j] "&port=8080&request=hostname|peer " node[j] > out }
     j = (i + 1) % pods
     if (j != i && mtu + 0 > 0) print "host=" address[j] "&port=8080&protocol=udp&request=" full "|full " node[j] > out
@@ -371,13 +398,17 @@ END {
     close(out[i])
   }
 }' "$d/probes6"
-n=0; batch=
-while IFS='|' read -r node pod address ready; do
-  [ -f "$d/ask.$pod" ] || continue
-  ask_from "$node" "$pod" > "$d/answer.$pod" 2>/dev/null & batch="$batch $!"
-  n=$((n + 1)); [ $((n % 16)) -ne 0 ] || { wait $batch; batch=; }
+n=0
+while IFS='|' read -r node pod _; do
+  [ ! -f "$d/ask.$pod" ] || { echo "$node|$pod" >> "$d/lane.$((n % 16))"; n=$((n + 1)); }
 done < "$d/probes"
-wait $batch
+for lane in "$d"/lane.*; do
+  while IFS='|' read -r node pod; do
+    clock; [ "$now" -lt "$last" ] || break
+    ask_from "$node" "$pod" < /dev/null
+  done < "$lane" &
+done 2> /dev/null
+wait
 cat "$d"/answer.* 2>/dev/null || :
 ) > "$d/asked" 2> "$d/asked.error" </dev/null; echo $? > "$d/asked.exit" )
 [ -z "$top" ] || wait "$top"
