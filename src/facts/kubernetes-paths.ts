@@ -1,4 +1,5 @@
 import { AUTHORITY_FILE } from '../shell/ledger-shell.ts';
+import { KUBELET_CONFIG_FILE } from '../shell/remote-paths.ts';
 
 /** Paths that kubeadm uses (kubeadm/app/constants). */
 export const KUBERNETES_DIR = '/etc/kubernetes';
@@ -9,7 +10,7 @@ export const ADMIN_CONF = `${KUBERNETES_DIR}/admin.conf`;
 export const SUPER_ADMIN_CONF = `${KUBERNETES_DIR}/super-admin.conf`;
 export const KUBELET_CONF = `${KUBERNETES_DIR}/kubelet.conf`;
 export const BOOTSTRAP_KUBELET_CONF = `${KUBERNETES_DIR}/bootstrap-kubelet.conf`;
-export const KUBELET_CONFIG = '/var/lib/kubelet/config.yaml';
+export const KUBELET_CONFIG = KUBELET_CONFIG_FILE;
 export const KUBELET_FLAGS = '/var/lib/kubelet/kubeadm-flags.env';
 export const ETCD_DATA = '/var/lib/etcd';
 export const CONTROL_PLANE_COMPONENTS = [

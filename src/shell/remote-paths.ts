@@ -83,6 +83,14 @@ export const KUBELET_DATA_SHELL =
   `kw_kubelet_data=$(sed -n 's/^ExecStart=.* --root-dir=\\([^ ]*\\).*/\\1/p' ${KUBELET_DROP_IN} 2>/dev/null) || :; ` +
   '[ -n "$kw_kubelet_data" ] || kw_kubelet_data=/var/lib/kubelet';
 
+export const KUBELET_CONFIG_FILE = '/var/lib/kubelet/config.yaml';
+export const RUNTIME_CONFIG_FILE = '/etc/containerd/config.toml';
+export const RUNTIME_DROP_IN = '/etc/containerd/conf.d/10-kubewright.toml';
+
+/** Shell that sets `$kw_runtime_data` to the folder in which containerd keeps images. */
+export const RUNTIME_DATA_SHELL = String.raw`kw_runtime_data=$(sed -n 's/^root *= *.\(.*\).$/\1/p' ${RUNTIME_CONFIG_FILE} ${RUNTIME_DROP_IN} 2>/dev/null | tail -n 1)
+[ -n "$kw_runtime_data" ] || kw_runtime_data=/var/lib/containerd`;
+
 /** Paths on a host. Tests use their own root. */
 export interface HostLayout {
   /** Emptied by a restart: runs, their inputs, locks of `flock`. */

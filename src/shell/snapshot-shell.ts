@@ -1,3 +1,4 @@
+import { EVICTION_SHELL } from './eviction-shell.ts';
 import { OWN_MEMBER, fixedEtcdctl, fixedEtcdctlAt } from './kubectl.ts';
 import { quote } from './quote.ts';
 import { ENCRYPTION_CONFIG, OLD_SNAPSHOT_DIR, SNAPSHOT_DIR } from './remote-paths.ts';
@@ -12,6 +13,7 @@ export const snapshotShell = (server: string): string =>
   shellFile('shell/snapshot.sh', {
     values: { SNAPSHOT_DIR, ENCRYPTION_CONFIG, PKI_DIR },
     shell: {
+      EVICTION_SHELL,
       ASK_QUORUM: fixedEtcdctlAt(server, 'get', 'kubewright'),
       ASK_STATUS: fixedEtcdctlAt(server, 'endpoint', 'status', '-w', 'json'),
       SAVE: fixedEtcdctlAt(server, `--command-timeout=${SNAPSHOT_SECONDS}s`, 'snapshot', 'save'),

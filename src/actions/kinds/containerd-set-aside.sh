@@ -2,10 +2,10 @@
 # large. A rename does not cross a mount. Only the copy of an earlier rebuild is deleted.
 # The networks of the pods go with their addresses, or a new pod would get an address that still answers.
 
-KUBELET_CONFIG=
 GRACE_SECONDS=
 
 . "$NETWORKS"
+. "$EVICTION_SHELL"
 root=$(containerd config dump | sed -n "s/^root = ['\"]\(.*\)['\"]$/\1/p")
 [ -d "$root" ] || { echo 'containerd does not name its data folder'; exit 1; }
 [ ! -S /run/docker.sock ] || { echo 'Docker runs on this node, and may share the data of containerd'; exit 1; }
@@ -15,11 +15,7 @@ if grep -qF " $aside/" /proc/self/mounts; then echo "something is mounted below 
 # The node may pull all its images again. With less free space than its threshold, the kubelet evicts pods.
 size_of() { du -skxc "$@" 2> /dev/null | awk 'END { print $1 }'; }
 disk=$(df -Pk "$root" | awk 'END { print $2, $4 }')
-threshold=$(sed -n '/^evictionHard:/,/^[^ ]/s/^ *imagefs\.available: *//p' "$KUBELET_CONFIG" 2> /dev/null | tr -d "\"'")
-case ${threshold:=15%} in
-  *%) reserve=$(awk -v all="${disk% *}" -v part="${threshold%?}" 'BEGIN { printf "%.0f", all * part / 100 }') ;;
-  *) reserve=$(numfmt --from=auto --to-unit=1024 --format=%.0f "$threshold" 2> /dev/null) || reserve=0 ;;
-esac
+reserve=$(kw_limit imagefs "${disk% *}")
 lacking=$(($(size_of "$root"/io.containerd.*) + reserve - ${disk#* } - $(size_of "$aside")))
 if [ "$lacking" -gt 0 ]; then
   echo "$root needs $((lacking / 1024 + 1)) MiB more to keep the old images next to new ones. Nothing was stopped"

@@ -96,6 +96,8 @@ export interface EtcdSavedAction {
   readonly name: string;
   /** Removes the snapshots from before upgrades, except those whose names begin with this. */
   readonly keepsOnly?: string;
+  /** No outage depends on this run, so it fails if the kubelet would evict pods because of the snapshot. */
+  readonly canWait?: true;
   /** The URL of a member, for a control plane that has none yet. */
   readonly server?: string;
 }
@@ -112,11 +114,11 @@ export const etcdSavedKind: MeansKind<EtcdSavedAction> = {
   words: (action) => `save etcd in ${pathOf(action)} on ${action.node}, and check the snapshot`,
   details: (action) => ({ command: fixedEtcdctlAt(action.server ?? OWN_MEMBER, 'snapshot', 'save', pathOf(action)) }),
   lasts: () => ({ mostSeconds: SNAPSHOT_SECONDS }),
-  script: ({ name, keepsOnly, server = OWN_MEMBER }) => ({
+  script: ({ name, keepsOnly, canWait, server = OWN_MEMBER }) => ({
     shell: [
       'umask 077',
       snapshotShell(server),
-      `kw_snapshot ${quote(name)}`,
+      `kw_snapshot ${quote(name)}${canWait ? ' can-wait' : ''}`,
       ...(keepsOnly === undefined ? [] : [removeOthers(keepsOnly)]),
     ].join('\n'),
   }),

@@ -1,4 +1,4 @@
-import { ETCD_DATA, KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { ETCD_DATA, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { etcdctlAt, kubectl } from '../../shell/kubectl.ts';
 import { command, quote, type Word } from '../../shell/quote.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
@@ -7,6 +7,7 @@ import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 import { expectSpace } from './etcd-restored.ts';
 import { DAMAGED_DIR, SET_ASIDE_SHELL } from './files-recreated.ts';
+import { EVICTION_SHELL } from '../../shell/eviction-shell.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 import { NETWORKS } from './node-stopped.ts';
@@ -102,8 +103,8 @@ const GRACE_SECONDS = 30;
 
 const containerdShell = (): string =>
   shellFile('actions/kinds/containerd-set-aside.sh', {
-    values: { KUBELET_CONFIG, GRACE_SECONDS },
-    shell: { NETWORKS },
+    values: { GRACE_SECONDS },
+    shell: { NETWORKS, EVICTION_SHELL },
   });
 
 export const stateSetAsideKind: MeansKind<StateSetAsideAction> = {

@@ -180,6 +180,7 @@ const byKind: AnyFields<ActionKind> = {
     node,
     name: fc.constant('before-1.37.2-etcd-3.6.8'),
     keepsOnly: fc.constant('before-1.37.2-'),
+    canWait: fc.constant(true as const),
   }),
   'etcd-founded': fc.record({ node, peerURL: node.map((name) => `https://${name}.example:2380`), image: word }),
   'etcd-restored': fc.record({

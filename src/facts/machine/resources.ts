@@ -1,8 +1,7 @@
 import { DATA_DIRS } from '../../model/node-system.ts';
-import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
+import { KUBELET_DATA_SHELL, RUNTIME_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { manifestPath } from '../kubernetes-paths.ts';
-import { CONTAINERD_CONFIG, OWN_DROP_IN } from './runtime-config.ts';
 
 /** A file system that the node needs. */
 export interface DiskFact {
@@ -38,10 +37,9 @@ read -r load _ < /proc/loadavg; echo "load $load"
 grep '^MemAvailable:' /proc/meminfo
 set -- "$kw_kubelet_data"/pods/*; [ -e "$1" ] || shift; echo "pods $#"
 audit=$(sed -n 's|.*--audit-log-path=\(/.*\)/.*|\1|p' ${manifestPath('kube-apiserver')})
-runtime=$(sed -n 's/^root *= *.\(.*\).$/\1/p' ${CONTAINERD_CONFIG} ${OWN_DROP_IN} | tail -n 1)
-[ -n "$runtime" ] || runtime=${DATA_DIRS.containerd}
+${RUNTIME_DATA_SHELL}
 timeout ${limit(DISK_SECONDS)} df -k --output=size,avail,itotal,iavail,file,target \
-  ${FOLDERS} "$kw_kubelet_data" "$runtime" "$audit"`;
+  ${FOLDERS} "$kw_kubelet_data" "$kw_runtime_data" "$audit"`;
 
 /** Some file systems count no inodes, and show 0 or a dash. */
 const DISK_LINE = /^ *(\d{1,15}) +(\d{1,15}) +(\d+|-) +(\d+|-) +(\/\S*) +(\/.*)$/gm;

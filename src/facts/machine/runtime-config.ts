@@ -1,14 +1,15 @@
 import { linesOf } from '../observe/sections.ts';
 import { awkForEach, regularFiles } from '../probes/awk-program.ts';
+import { RUNTIME_CONFIG_FILE, RUNTIME_DROP_IN } from '../../shell/remote-paths.ts';
 import { programText } from '../../shell/shell-file.ts';
 
 const AWK_TOML = programText('facts/machine/is-toml.awk');
 
-export const CONTAINERD_CONFIG = '/etc/containerd/config.toml';
+export const CONTAINERD_CONFIG = RUNTIME_CONFIG_FILE;
 /** containerd reads these files in the order of their names, and later ones have precedence. */
 export const DROP_INS_DIR = '/etc/containerd/conf.d';
 /** The settings of the cluster file. */
-export const OWN_DROP_IN = `${DROP_INS_DIR}/10-kubewright.toml`;
+export const OWN_DROP_IN = RUNTIME_DROP_IN;
 
 /**
  * The parts of one file of containerd's configuration that matter for a plan.

@@ -144,3 +144,14 @@ it.each([
   expect({ exitCode, said }).toEqual({ exitCode: 1, said: expect.stringContaining(why) as string });
   expect(kept().filter((name) => !name.startsWith('new.'))).toEqual(before);
 });
+
+it('takes none that makes the kubelet evict pods, but first deletes those beyond the number to keep', async () => {
+  mkdirSync(root.at('state/snapshots'), { recursive: true });
+  for (const day of [1, 2, 3]) {
+    writeFileSync(root.at(`state/snapshots/etcd-${day}.db`), '');
+    utimesSync(root.at(`state/snapshots/etcd-${day}.db`), day, day);
+  }
+  root.standIn('df', `printf 'head\\n/dev/a 100000000 1 15001000 1%% /\\n'`);
+  expect(await take()).toEqual({ exitCode: 1, said: expect.stringContaining('the kubelet evicts pods below') });
+  expect(kept()).toEqual(['etcd-2.db', 'etcd-3.db']);
+});

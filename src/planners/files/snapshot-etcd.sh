@@ -22,6 +22,10 @@ every=$1 keep=$2 node=${3-}
 . "$MEMBER_STATE_SHELL"
 . "$IS_EMPTY"
 
+prune() {
+  kw_snapshots | head -n "-$keep" | while read -r old; do
+    rm -f "$old" "${old%.db}.encryption.json" "${old%.db}.pki.tar" "${old%.db}.seen"; done
+}
 take() {
   is_empty; empty=$?
   case $empty in
@@ -29,16 +33,17 @@ take() {
       return 1 ;;
     2) echo 'no snapshot: etcd has no quorum, or does not answer'; return 1 ;;
   esac
+  # A lower KEEP makes room on a disk that has none for the next snapshot.
+  [ ! -d "$dir" ] || prune
   now=$(date -u +%Y-%m-%dT%H%M%SZ) seen=
   [ -z "$node" ] || seen=$(kw_witness "$node")
-  kw_snapshot "etcd-$now" || return 1
+  kw_snapshot "etcd-$now" can-wait || return 1
   # Also without an answer. Otherwise, the next snapshot would be due at once.
   [ -z "$node" ] || printf '%s\n' "$seen" > "$dir/etcd-$now.seen"
   printf '{"time":"%s","sizeBytes":%s,"kept":%s}\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" \
     "$(stat -c %s "$dir/etcd-$now.db")" "$(kw_snapshots | tail -n "$keep" | wc -l)" > "$dir/new.last"
   mv -f "$dir/new.last" "$LAST_SNAPSHOT"
-  kw_snapshots | head -n "-$keep" | while read -r old; do
-    rm -f "$old" "${old%.db}.encryption.json" "${old%.db}.pki.tar" "${old%.db}.seen"; done
+  prune
 }
 
 [ "$every" != once ] || { take; exit; }

@@ -65,11 +65,12 @@ function offer(
   if (chosen === undefined)
     return board.refuse(`cluster/${id}`, undefined, 'no control plane has a healthy etcd member');
   const { name } = chosen.node;
+  const saved = { node: name, name: `${start}${etcdWords(planning, chosen)}`, ...others };
   return board.offerMeans({
     id: `${name}/${id}`,
     title: `save etcd in ${SNAPSHOT_DIR}`,
     on: { hostId: hostIdOfNode(chosen) },
     needs,
-    actions: [means({ kind: 'etcd-saved', node: name, name: `${start}${etcdWords(planning, chosen)}`, ...others })],
+    actions: [means({ kind: 'etcd-saved', ...saved, ...(!planning.isRollback && { canWait: true }) })],
   });
 }

@@ -13,6 +13,7 @@ export interface ScriptEnd {
 export async function runOnRoot(root: FakeRoot, script: string, words: readonly string[]): Promise<ScriptEnd> {
   const moved = script
     .replaceAll(STATE_DIR, root.at('state'))
+    .replaceAll(/\/var\/lib\/(kubelet|containerd)/g, (path) => root.at(path))
     .replaceAll(UPLOAD_LOGIN, root.at('upload-login'))
     .replaceAll(`ENCRYPTION_CONFIG=${ENCRYPTION_CONFIG}`, `ENCRYPTION_CONFIG=${root.at('encryption.json')}`)
     .replaceAll('/etc/kubernetes/pki', root.at('pki'))

@@ -418,10 +418,10 @@ read -r load _ < /proc/loadavg; echo "load $load"
 grep '^MemAvailable:' /proc/meminfo
 set -- "$kw_kubelet_data"/pods/*; [ -e "$1" ] || shift; echo "pods $#"
 audit=$(sed -n 's|.*--audit-log-path=\(/.*\)/.*|\1|p' /etc/kubernetes/manifests/kube-apiserver.yaml)
-runtime=$(sed -n 's/^root *= *.\(.*\).$/\1/p' /etc/containerd/config.toml /etc/containerd/conf.d/10-kubewright.toml | tail -n 1)
-[ -n "$runtime" ] || runtime=/var/lib/containerd
+kw_runtime_data=$(sed -n 's/^root *= *.\(.*\).$/\1/p' /etc/containerd/config.toml /etc/containerd/conf.d/10-kubewright.toml 2>/dev/null | tail -n 1)
+[ -n "$kw_runtime_data" ] || kw_runtime_data=/var/lib/containerd
 timeout $((3 * ${KW_FACTOR:-1})) df -k --output=size,avail,itotal,iavail,file,target \
-  / /run /etc/kubernetes /var/lib/etcd /var/lib/kubewright /var/log /var/log/pods /var/lib/kubelet "$kw_kubelet_data" "$runtime" "$audit"
+  / /run /etc/kubernetes /var/lib/etcd /var/lib/kubewright /var/log /var/log/pods /var/lib/kubelet "$kw_kubelet_data" "$kw_runtime_data" "$audit"
 printf '\n%s %s\n' "$kw_mark" resources
 # runtime
 set --; for f in /etc/containerd/config.toml /etc/containerd/conf.d/*.toml; do [ ! -f "$f" ] || set -- "$@" "$f"; done

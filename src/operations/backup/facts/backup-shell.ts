@@ -1,3 +1,4 @@
+import { EVICTION_SHELL } from '../../../shell/eviction-shell.ts';
 import { etcdctl } from '../../../shell/kubectl.ts';
 import { quote } from '../../../shell/quote.ts';
 import { ENCRYPTION_CONFIG } from '../../../shell/remote-paths.ts';
@@ -16,7 +17,7 @@ const answerOf = (name: string, call: string): string =>
 
 /**
  * Prints the state of the etcd member on this node, the digest of the cluster's CA, the version of the API server, and
- * the free kilobytes where a snapshot is written.
+ * the free kilobytes where a snapshot is written, with those below which the kubelet evicts pods.
  */
 export const MEMBER_SHELL = [
   answerOf('status', etcdctl('-w', 'json', 'endpoint', 'status')),
@@ -25,6 +26,8 @@ export const MEMBER_SHELL = [
     `-n 's/^ *image: .*kube-apiserver:v\\([0-9.]*\\(-rc[0-9.]*\\)*\\).*$/\\1/p' ` +
     `${API_SERVER_MANIFEST} 2>/dev/null | head -n 1)"`,
   `printf 'free %s\\n' "$(df -Pk /var/lib | awk 'NR == 2 { print $4 }')"`,
+  EVICTION_SHELL,
+  `printf 'eviction %s\\n' "$(kw_eviction_limit /var/lib)"`,
 ].join('\n');
 
 /** Prints what the member has at this revision: a hash of all keys, and their number. */

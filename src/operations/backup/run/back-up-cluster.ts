@@ -33,7 +33,7 @@ import { sha256 } from '../../../util/sha256.ts';
 import { BACKUP_TIMEOUT_MS, DOWNLOAD_SNAPSHOT } from '../facts/backup-shell.ts';
 import { encrypted } from './age.ts';
 import { backedUpFiles } from './backed-up-files.ts';
-import { chooseMember, type SeenMember } from './choose-member.ts';
+import { chooseMember, evictionWarning, type SeenMember } from './choose-member.ts';
 import { areSameFiles, readKeyFiles, type KeyFile } from './read-key-files.ts';
 import { readMembers, readRevision, type RevisionSeen } from './read-members.ts';
 import { isS3Address, s3PlaceOf } from './s3-store.ts';
@@ -71,6 +71,8 @@ export async function backUpCluster({
   const remote = isS3Address(directory) ? s3PlaceOf(directory) : undefined;
   const member = await findSource({ loaded, fleet, signal, onProgress });
   const host = hostOf(member, fleet);
+  const warning = evictionWarning(member);
+  if (warning !== undefined) onProgress(warning);
   onProgress(`taking a snapshot of etcd on ${member.node}`);
   const keys = await readKeyFiles(host, signal);
   const seen = await readRevision(host, member.revision, signal);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { chooseMember, type SeenMember } from './choose-member.ts';
+import { chooseMember, evictionWarning, type SeenMember } from './choose-member.ts';
 
 const GIB = 1024 ** 3;
 
 function member(node: string, more: Partial<SeenMember> = {}): SeenMember {
-  const data = { revision: 9, appliedIndex: 5000, sizeBytes: GIB, freeBytes: 9 * GIB };
+  const data = { revision: 9, appliedIndex: 5000, sizeBytes: GIB, freeBytes: 9 * GIB, evictionBytes: 0 };
   return {
     node,
     version: '3.6.8',
@@ -36,8 +36,20 @@ describe('a snapshot comes from', () => {
       'cp-2',
     ],
     ['a node with free space', [member('cp-1', { freeBytes: GIB }), member('cp-2', { isLeader: true })], 'cp-2'],
+    [
+      'a node whose kubelet evicts no pods because of it',
+      [member('cp-1', { evictionBytes: 8.5 * GIB }), member('cp-2', { isLeader: true, evictionBytes: 8 * GIB })],
+      'cp-2',
+    ],
   ])('%s', (_, members, node) => {
     expect(chooseMember(members).node).toBe(node);
+    expect(evictionWarning(chooseMember(members))).toBeUndefined();
+  });
+
+  it('any other node with space, and with a warning', () => {
+    expect(evictionWarning(chooseMember([member('cp-1', { evictionBytes: 10 * GIB })]))).toContain(
+      'leaves 8192 MiB free on cp-1, and its kubelet evicts pods below 10240 MiB',
+    );
   });
 });
 

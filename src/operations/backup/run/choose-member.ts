@@ -12,6 +12,8 @@ export interface SeenMember {
   readonly appliedIndex: number;
   readonly sizeBytes: number;
   readonly freeBytes: number;
+  /** With less free space, the kubelet evicts pods. */
+  readonly evictionBytes: number;
   readonly isLeader: boolean;
   /** It sees a leader, has a vote, and does not report that its data is corrupt. */
   readonly isHealthy: boolean;
@@ -27,7 +29,8 @@ const MOST_BEHIND = 1000;
 const SPARE_BYTES = 512 * 1024 * 1024;
 
 /**
- * The member to take a snapshot from. Prefers followers, because the leader has more to do.
+ * The member to take a snapshot from. Prefers nodes on which it evicts no pods, then followers,
+ * because the leader has more to do.
  * `silent`: control planes that did not answer, with the reason.
  */
 export function chooseMember(members: readonly SeenMember[], silent: readonly string[] = []): SeenMember {
@@ -55,7 +58,9 @@ export function chooseMember(members: readonly SeenMember[], silent: readonly st
   const newest = Math.max(...healthy.map(({ appliedIndex }) => appliedIndex));
   const current = healthy.filter(({ appliedIndex }) => appliedIndex >= newest - MOST_BEHIND);
   const spacious = current.filter(({ freeBytes, sizeBytes }) => freeBytes >= sizeBytes + SPARE_BYTES);
-  const chosen = spacious.find(({ isLeader }) => !isLeader) ?? spacious[0];
+  const harmless = spacious.filter((member) => evictionWarning(member) === undefined);
+  const best = harmless.length > 0 ? harmless : spacious;
+  const chosen = best.find(({ isLeader }) => !isLeader) ?? best[0];
   if (chosen !== undefined) return chosen;
   const details = current.map(
     ({ node, freeBytes, sizeBytes }) =>
@@ -65,6 +70,13 @@ export function chooseMember(members: readonly SeenMember[], silent: readonly st
     hint: 'free space on one of them, then run the command again',
     details,
   });
+}
+
+/** The backup goes on. Its snapshot stays only during the download, and a full disk is a reason to want a backup. */
+export function evictionWarning({ node, freeBytes, sizeBytes, evictionBytes }: SeenMember): string | undefined {
+  return freeBytes - sizeBytes < evictionBytes
+    ? `warning: the snapshot leaves ${mebibytes(freeBytes - sizeBytes)} free on ${node}, and its kubelet evicts pods below ${mebibytes(evictionBytes)}. No control plane has enough space to avoid that`
+    : undefined;
 }
 
 function mebibytes(bytes: number): string {

@@ -59,6 +59,7 @@ function memberIn(host: Host, text: string, lines: ReadonlyMap<string, string>):
     appliedIndex: status.raftAppliedIndex,
     sizeBytes: status.dbSize,
     freeBytes: Number(lines.get('free')) * 1024,
+    evictionBytes: Number(lines.get('eviction')) * 1024,
     isLeader: leader === header.member_id,
     isHealthy: leader !== '0' && status.isLearner !== true && !errors.some((error) => /corrupt/i.test(error)),
     authority: lines.get('authority') ?? '',
