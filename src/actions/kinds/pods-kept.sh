@@ -3,6 +3,7 @@
 
 ALLOWED=
 COMPLAINT=
+UNFINISHED=
 SHOWN=
 JUDGED_SECONDS=30
 
@@ -17,7 +18,9 @@ are_judged() {
   done
 }
 : > "$KW_IN/pods-now"
-kw_pause=1; kw_until "$JUDGED_SECONDS" 'the kubelet to judge its pods' are_judged > /dev/null || :; kw_pause=
+kw_pause=1; kw_until "$JUDGED_SECONDS" 'the kubelet to judge its pods' are_judged > /dev/null ||
+  printf '%s\n' "$UNFINISHED"
+kw_pause=
 . "$ADD_DELETED"
 . "$WARN_OF_UNJUDGED"
 awk -v allowed="$ALLOWED" '$3 == "Failed" && $4 != "-" && $4 != "DeadlineExceeded" &&

@@ -8,7 +8,7 @@ import { FakeRoot } from '../testing/run-compiled.ts';
 const BEFORE = 'u1 shop/web Running -\nu2 shop/db Running -\nu3 shop/job Running -\nu4 shop/old Failed OutOfcpu\n';
 
 /** The kubelet reports `after` only at the third request. Until then, the token of shop/db is the old one. */
-function restart(after: string, expected: readonly string[] = [], log = '', logExitCode = 0) {
+function restart(after: string, expected: readonly string[] = [], log = '', logExitCode = 0, failsFrom = 99) {
   const root = new FakeRoot();
   onTestFinished(() => root.remove());
   root.moves('/etc/systemd');
@@ -23,9 +23,12 @@ function restart(after: string, expected: readonly string[] = [], log = '', logE
   writeFileSync(root.at('log'), log);
   root.standIn('journalctl', `cat ${root.at('log')}; exit ${logExitCode}`);
   root.standIn('sleep');
+  // Each look at the clock takes five seconds.
+  root.standIn('date', `echo $(($(grep -c ^date ${root.at('calls')}) * 5))`);
   root.standIn(
     'kubectl',
-    `if [ "$(grep -c ^kubectl ${root.at('calls')})" -lt 3 ]; then cat ${root.at('before')}; ` +
+    `[ "$(grep -c ^kubectl ${root.at('calls')})" -lt ${failsFrom} ] || { echo 'deadline exceeded' >&2; exit 1; }\n` +
+      `if [ "$(grep -c ^kubectl ${root.at('calls')})" -lt 3 ]; then cat ${root.at('before')}; ` +
       `else cat ${root.at('after')}; touch -d tomorrow '${volume}/..data'; fi`,
   );
   return root.run([
@@ -90,4 +93,13 @@ it('does not blame the kubelet for a pod that has reached its own deadline', () 
     exitCode: 0,
     output: [],
   });
+});
+
+it.each([
+  ['before', 1, /could not be listed, so kubewright will not know .*: deadline exceeded$/],
+  ['after', 2, /did not see the kubelet of w-1 admit all its pods again in time/],
+])('warns if the pods cannot be listed %s the restart', (_when, failsFrom, words) => {
+  const { exitCode, output } = restart(LOST, [], 'Started\n', 0, failsFrom);
+  expect([exitCode, output]).toEqual([0, [expect.stringMatching(words)]]);
+  expect(output[0]).toContain(OWN_WARNING);
 });

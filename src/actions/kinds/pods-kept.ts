@@ -36,7 +36,12 @@ export const podsNotedKind: MeansKind<PodsNotedAction> = {
   details: () => ({}),
   // The restart may be what repairs the node, so it goes on without an answer.
   script: ({ node }) => ({
-    shell: `${list(node)} 2> /dev/null | awk '$3 == "Running"' > "$KW_IN/pods-before"`,
+    shell: `${list(node)} > "$KW_IN/pods-listed" 2> "$KW_IN/pods-error" || {
+  : > "$KW_IN/pods-listed"
+  printf '%s %s\\n' ${quote(`${OWN_WARNING}the pods of ${node} could not be listed, so kubewright will not know whether its kubelet keeps them:`)} \
+"$(tail -n 1 "$KW_IN/pods-error" | cut -c 1-300)"
+}
+awk '$3 == "Running"' "$KW_IN/pods-listed" > "$KW_IN/pods-before"`,
   }),
 };
 
@@ -69,8 +74,9 @@ fi`;
 function keptShell({ node, expected = [] }: PodsKeptAction): string {
   const allowed = ` ${expected.join(' ')} `;
   const complaint = `the kubelet of ${node} ended these pods when it restarted. The change stays on this node, and no further node follows:`;
+  const unfinished = `${OWN_WARNING}kubewright did not see the kubelet of ${node} admit all its pods again in time, so it may have ended some. Check with kubectl get pods -A --field-selector spec.nodeName=${node}`;
   return shellFile('actions/kinds/pods-kept.sh', {
-    values: { ALLOWED: allowed, COMPLAINT: complaint, SHOWN },
+    values: { ALLOWED: allowed, COMPLAINT: complaint, UNFINISHED: unfinished, SHOWN },
     shell: { KUBELET_DATA_SHELL, LIST_PODS: list(node), ADD_DELETED, WARN_OF_UNJUDGED: warnOfUnjudged(node) },
   });
 }
