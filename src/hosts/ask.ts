@@ -1,6 +1,6 @@
 import { AppError } from '../errors/app-error.ts';
 import { ANSWER_LIMIT_BYTES, contactSurely, tooMuch, type Contact, type Exchange } from './contact.ts';
-import type { HostTarget } from './host.ts';
+import type { HostTarget, ReadOptions } from './host.ts';
 import { throwIfInterrupted } from './ssh-link.ts';
 
 export interface Answer {
@@ -10,21 +10,23 @@ export interface Answer {
   readonly remarks: readonly string[];
 }
 
+type Taking = Pick<ReadOptions, 'limitBytes' | 'onLines'>;
+
 /**
  * Sends a request that is safe to repeat, and returns the whole answer.
  * If the connection is lost, it reconnects and tries once more.
  */
-export async function ask(exchange: Exchange): Promise<Answer> {
-  const first = await askOnce(exchange);
+export async function ask(exchange: Exchange, taking: Taking = {}): Promise<Answer> {
+  const first = await askOnce(exchange, taking);
   if (!(first instanceof AppError)) return first;
-  const second = await askOnce(exchange);
+  const second = await askOnce(exchange, taking);
   if (second instanceof AppError) throw second;
   return second;
 }
 
-async function askOnce(exchange: Exchange): Promise<Answer | AppError> {
+async function askOnce(exchange: Exchange, taking: Taking): Promise<Answer | AppError> {
   await using answering = await contactSurely(exchange);
-  const answer = await collect(answering, exchange.link.target);
+  const answer = await collect(answering, exchange.link.target, taking);
   if (answer) return answer;
   throwIfInterrupted(exchange.link.target, exchange.signal);
   const failure = await answering.call.failure();
@@ -33,7 +35,11 @@ async function askOnce(exchange: Exchange): Promise<Answer | AppError> {
 }
 
 /** Undefined if the connection is lost before the trailer. */
-async function collect({ call, first, parts }: Contact, target: HostTarget): Promise<Answer | undefined> {
+async function collect(
+  { call, first, parts }: Contact,
+  target: HostTarget,
+  { limitBytes = ANSWER_LIMIT_BYTES, onLines }: Taking,
+): Promise<Answer | undefined> {
   const chunks: Buffer[] = [];
   let size = 0;
   if (first.type === 'ended') return { output: first.rest, outcome: first.outcome, remarks: await call.remarks() };
@@ -42,8 +48,9 @@ async function collect({ call, first, parts }: Contact, target: HostTarget): Pro
       return { output: Buffer.concat([...chunks, part.rest]), outcome: part.outcome, remarks: await call.remarks() };
     if (part.type !== 'lines') continue;
     size += part.bytes.length;
-    if (size > ANSWER_LIMIT_BYTES) throw tooMuch(target);
-    chunks.push(part.bytes);
+    if (size > limitBytes) throw tooMuch(target, limitBytes);
+    if (onLines === undefined) chunks.push(part.bytes);
+    else onLines(part.bytes.toString('utf8'));
   }
   return undefined;
 }

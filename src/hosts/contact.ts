@@ -8,7 +8,7 @@ import { throwIfInterrupted, type SshLink } from './ssh-link.ts';
 import type { SshCall } from './ssh-call.ts';
 
 const RECONNECT_EVERY_MS = 500;
-/** Maximum size of an answer, and of one line in it. */
+/** Maximum size of an ordinary answer, and of one line in it. */
 export const ANSWER_LIMIT_BYTES = 16 * 1024 * 1024;
 
 /** Builds the frame of a request. The nonce marks its answer. */
@@ -130,6 +130,6 @@ async function* parse(call: SshCall, nonce: string, target: HostTarget): AsyncGe
   }
 }
 
-export function tooMuch({ name }: HostTarget): AppError {
-  return new AppError('remote-failed', `${name} answered with more than ${ANSWER_LIMIT_BYTES} bytes`);
+export function tooMuch({ name }: HostTarget, limitBytes = ANSWER_LIMIT_BYTES): AppError {
+  return new AppError('remote-failed', `${name} answered with more than ${limitBytes} bytes`);
 }

@@ -153,6 +153,13 @@ export interface ReadOptions {
   readonly timeoutMs: number;
   /** Called when the script is on its way, after any wait for a connection. */
   readonly onSent?: () => void;
+  /** For the whole output, instead of the usual 16 MiB. That limit stays for each line. */
+  readonly limitBytes?: number;
+  /**
+   * Takes whole lines of the output as they arrive. `read` then returns only what it has not passed on. If it throws,
+   * the script ends. After a lost connection, it gets the output again from its start.
+   */
+  readonly onLines?: (lines: string) => void;
 }
 
 /**

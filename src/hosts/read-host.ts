@@ -23,7 +23,7 @@ export async function readHost(
   link: SshLink,
   program: string,
   script: string,
-  { signal, timeoutMs, loginMs, onSent }: Reading,
+  { signal, timeoutMs, loginMs, onSent, ...taking }: Reading,
 ): Promise<string> {
   const secs = Math.max(1, Math.ceil(timeoutMs / 1000));
   using late = new StallWatch(loginMs);
@@ -35,7 +35,7 @@ export async function readHost(
     late.goesOn(hasBegun ? timeoutMs + scaled(SLACK_MS) - loginMs : 0);
   };
   const request: Request = (nonce) => ({ program, words: [nonce, secs], texts: [script] });
-  const answer = await ask({ link, signal: AbortSignal.any([signal, late.signal]), onStage, request }).catch(
+  const answer = await ask({ link, signal: AbortSignal.any([signal, late.signal]), onStage, request }, taking).catch(
     (error: unknown) => {
       if (!late.signal.aborted || signal.aborted) throw error;
       throw hasBegun
