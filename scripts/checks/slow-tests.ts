@@ -25,6 +25,7 @@ export const SLOW_TESTS: readonly string[] = [
   'src/app/artifacts/fetched-programs',
   'src/artifacts/cache',
   'src/artifacts/upstream/{proof-of-bytes,upstream}',
+  'src/facts/diagnosis/trouble-script',
   'src/facts/pod-view/{await-probes,pod-view-script}',
   'src/operations/backup/run/{s3-upload,snapshot-uploads}',
   'src/operations/keys/actions/ca-rotation-scripts',

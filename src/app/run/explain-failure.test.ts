@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { AppError } from '../../errors/app-error.ts';
 import { troubleAnswer } from '../../facts/diagnosis/testing/trouble-answer.ts';
+import { UNANSWERED } from '../../facts/diagnosis/trouble-script.ts';
 import type { Host } from '../../hosts/host.ts';
 import { NOT_WRITABLE } from '../../hosts/upload-host.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -73,6 +74,20 @@ it('tells what the node shows where no cause is known', async () => {
     message: failure.message,
     details: [...failure.details, 'w-1: kubelet.service is active', expect.stringContaining('w-1: kubelet: ')],
   });
+});
+
+it('says which questions had no answer, but mentions events only for a step that waited', async () => {
+  const hosts = {
+    'w-1': readingHost('w-1', () => troubleAnswer({ 'containers.error': UNANSWERED })),
+    'cp-1': readingHost('cp-1', () => troubleAnswer({ 'warnings.error': UNANSWERED })),
+  };
+  const late = 'w-1: these checks did not end in time: containers';
+  expect((await explained(hosts))?.details).toEqual([
+    ...failure.details,
+    late,
+    'kubewright could not read all Warning events, so it may miss the cause',
+  ]);
+  expect((await explained(hosts, new AppError('step-failed', 'import 1 images')))?.details).toEqual([late]);
 });
 
 it('blames no rejected pods for a step that did not wait for any', async () => {

@@ -118,7 +118,7 @@ async function explain(error: AppError, hostId: HostId, looks: Looks): Promise<A
     return new AppError(code, message, {
       hint,
       retry,
-      details: [...details, ...allEvidence.flatMap(troubleLines)],
+      details: [...details, ...new Set(allEvidence.flatMap(troubleLines))],
       cause: error,
     });
   const found = { code: cause.code, node: cause.node };
@@ -152,11 +152,12 @@ async function evidenceOf(
     const facts = await look(node);
     if (facts === undefined) return [];
     const { warnings, conditions } = hasWaited ? (cluster ?? facts) : NOTHING_SEEN;
+    const unread = hasWaited ? ((cluster ?? seen ?? facts).unread ?? []) : [];
     return [
       {
         node,
         output: node === hostId ? [error.message, ...error.details] : [],
-        facts: { ...facts, warnings, conditions },
+        facts: { ...facts, warnings, conditions, unread },
       },
     ];
   });

@@ -10,8 +10,21 @@ import type {
   ServiceState,
   TroubleFacts,
 } from './trouble-facts.ts';
+import { UNANSWERED } from './trouble-script.ts';
 
 const KIBIBYTE = 1024;
+
+const OF_NODE = {
+  services: 'services',
+  kubeletlog: 'kubelet log',
+  runtimelog: 'containerd log',
+  containers: 'containers',
+  disks: 'disks',
+  inodes: 'inodes',
+  sockets: 'ports',
+  kubeletflags: 'kubelet flags',
+};
+const OF_CLUSTER = { warnings: 'Warning events', conditions: 'node conditions' };
 
 /**
  * Reads the answer to `TROUBLE_SCRIPT`. If a question has no answer, its fact is empty.
@@ -21,6 +34,10 @@ export function parseTrouble(answer: string): TroubleFacts {
   const sections = sectionsOf(answer);
   const lines = (name: string): readonly string[] => linesOf(sections.get(name) ?? '');
   const sockets = lines('sockets');
+  const isUnanswered = (name: string): boolean => lines(`${name}.error`).includes(UNANSWERED);
+  const [late = [], unread = []] = [OF_NODE, OF_CLUSTER].map((questions) =>
+    Object.entries(questions).flatMap(([name, words]) => (isUnanswered(name) ? [words] : [])),
+  );
   return {
     services: Object.fromEntries((sections.get('services') ?? '').split('\n\n').flatMap(parseService)),
     kubeletLog: lines('kubeletlog').map(plainLine),
@@ -36,8 +53,10 @@ export function parseTrouble(answer: string): TroubleFacts {
       sockets.filter((line) => line.startsWith(`${kind}|`)).map((line) => line.slice(kind.length + 1)),
     ),
     kubeletFlags: lines('kubeletflags').flatMap(parseFlag),
-    warnings: lines('warnings').map(parseWarning),
+    warnings: lines(isUnanswered('warnings') ? 'systemwarnings' : 'warnings').map(parseWarning),
     conditions: lines('conditions').map(parseCondition).filter(isReported),
+    ...(late.length > 0 && { late }),
+    ...(unread.length > 0 && { unread }),
   };
 }
 

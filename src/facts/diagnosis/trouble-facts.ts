@@ -65,4 +65,8 @@ export interface TroubleFacts {
   /** Warnings of the last minutes, from the API server on this node. Empty if it has none. */
   readonly warnings: readonly ClusterWarning[];
   readonly conditions: readonly BadCondition[];
+  /** The questions to the node that were cut off, in words. Absent if there are none. */
+  readonly late?: readonly string[];
+  /** The same for the questions to the API server. */
+  readonly unread?: readonly string[];
 }

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -21,6 +21,23 @@ it('answers on a machine that has none of the programs it asks, and leaves nothi
   expect(ended).toEqual([]);
   expect(readdirSync(directory)).toEqual([]);
 });
+
+it('names the questions without an answer, and keeps the warnings of kube-system', () => {
+  const bin = mkdtempSync(join(directory, 'bin-'));
+  const programs = {
+    kubectl: `case $* in *'events -A'*) exit 1 ;; *events*) echo '9999|Pod/dns|Failed|"no image"' ;; esac`,
+    crictl: 'sleep 60',
+  };
+  for (const [name, shell] of Object.entries(programs))
+    writeFileSync(join(bin, name), `#!/bin/sh\n${shell}\n`, { mode: 0o755 });
+  const script = TROUBLE_SCRIPT.replaceAll('/run/kubewright', bin)
+    .replaceAll('/etc/kubernetes/admin.conf', join(bin, 'kubectl'))
+    .replace(/PATH=\S+/, `PATH=${bin}:/usr/bin:/bin`);
+  const facts = parseTrouble(spawnSync('sh', ['-s'], { input: script, encoding: 'utf8' }).stdout);
+  rmSync(bin, { recursive: true });
+  expect(facts).toMatchObject({ unread: ['Warning events'], warnings: [{ object: 'Pod/dns' }] });
+  expect(facts.late).toContain('containers');
+}, 30_000);
 
 it('reads what a node answers, and drops containers that run again', () => {
   const facts = parseTrouble(

@@ -60,10 +60,17 @@ const CONDITION =
   '(or (and (eq .type "Ready") "True") "False")}}' +
   '{{$node}}|{{.type}}|{{.reason}}|{{printf "%.500q" .message}}{{"\\n"}}{{end}}{{end}}{{end}}';
 
+/** In the error output of a question that was cut off, or that the API server did not answer. */
+export const UNANSWERED = 'kubewright: no answer';
+
 /** Asks the API server on this node, if there is one. */
 const ask = (...words: readonly string[]): string =>
   `[ -f /etc/kubernetes/admin.conf ] || exit 0\n${OWN_API_SERVER}\n` +
-  kubectl(timeFlag('--request-timeout', 4), ...words);
+  `{ ${kubectl(timeFlag('--request-timeout', 4), ...words)} || echo '${UNANSWERED}' >&2; }`;
+
+const warnings = (scope: string): string =>
+  `${ask('get', 'events', scope, '--field-selector', 'type=Warning', '-o', `go-template=${WARNING}`)} | awk ` +
+  `-F'|' -v since="$(date -u -d '-${WARNING_MINUTES} min' +%Y-%m-%dT%H:%M:%SZ)" '$1 >= since' | sort | tail -n 40`;
 
 const QUESTIONS: readonly ScriptSection[] = [
   {
@@ -92,23 +99,25 @@ const QUESTIONS: readonly ScriptSection[] = [
     name: 'kubeletflags',
     shell: `grep -HsoE -e '--[a-z][a-z0-9-]+' ${command(...FLAG_FILES)} /etc/systemd/system/kubelet.service.d/*.conf`,
   },
-  {
-    name: 'warnings',
-    shell:
-      `${ask('get', 'events', '-A', '--field-selector', 'type=Warning', '-o', `go-template=${WARNING}`)} | awk ` +
-      `-F'|' -v since="$(date -u -d '-${WARNING_MINUTES} min' +%Y-%m-%dT%H:%M:%SZ)" '$1 >= since' | sort | tail -n 40`,
-  },
+];
+
+const API_QUESTIONS: readonly ScriptSection[] = [
+  { name: 'warnings', shell: warnings('-A') },
+  // Events have no index, so the API server reads all of them. Those of one namespace still come in time.
+  { name: 'systemwarnings', shell: warnings('--namespace=kube-system') },
   { name: 'conditions', shell: `${ask('get', 'nodes', '-o', `go-template=${CONDITION}`)} | head -n 100` },
 ];
 
 export const bounded = ({ name, shell }: ScriptSection, seconds = SECTION_SECONDS): ScriptSection => ({
   name,
-  shell: `${command('timeout', '-k', '1', limitWord(seconds), 'sh', '-c', shell)} | tail -c ${SECTION_BYTES}`,
+  shell:
+    `{ ${command('timeout', '-k', '1', limitWord(seconds), 'sh', '-c', shell)}; ` +
+    `case $? in 124 | 137) echo '${UNANSWERED}' >&2 ;; esac; } | tail -c ${SECTION_BYTES}`,
 });
 
 /** Questions to the API cost a start of kubectl each, and one control plane can answer them for all. */
 export const troubleSections = ({ asksApi }: { readonly asksApi: boolean }): readonly ScriptSection[] =>
-  QUESTIONS.filter(({ name }) => asksApi || !['warnings', 'conditions'].includes(name)).map((each) => bounded(each));
+  [...QUESTIONS, ...(asksApi ? API_QUESTIONS : [])].map((each) => bounded(each));
 
 /** A script that asks a node why something failed there. It changes nothing. */
 export const TROUBLE_SCRIPT = sectionScript(troubleSections({ asksApi: true }));

@@ -47,7 +47,7 @@ const SERVICES = ['containerd.service', 'kubelet.service'];
  */
 export function troubleLines({
   node,
-  facts: { services, kubeletLog, runtimeLog, ended },
+  facts: { services, kubeletLog, runtimeLog, ended, late = [], unread = [] },
 }: FailureEvidence): readonly string[] {
   const states = SERVICES.flatMap((name) => {
     const state = services[name];
@@ -63,5 +63,7 @@ export function troubleLines({
         ({ name, exitCode, log }) =>
           `${node}: ${name} ended with exit code ${exitCode}: ${log.at(-1) ?? 'it logged nothing'}`,
       ),
+    ...(late.length === 0 ? [] : [`${node}: these checks did not end in time: ${late.join(', ')}`]),
+    ...(unread.length === 0 ? [] : [`kubewright could not read all ${unread.join(' and ')}, so it may miss the cause`]),
   ];
 }
