@@ -1,32 +1,63 @@
 import { expect, it } from 'vitest';
-import { parseApiClients } from './api-clients.ts';
+import { API_CLIENT_LISTS, apiClientsOf } from './api-clients.ts';
+import { ListReader } from './api/api-lists.ts';
+import { encodeLists } from './api/testing/encode-lists.ts';
 
-const ANSWER = `
-subject|ServiceAccount|kube-system|kube-proxy|<no value>
-subject|ServiceAccount|shop|operator|<nil>
-subject|Group||system:serviceaccounts|rbac-defaults
-subject|Group||system:serviceaccounts:ci|<no value>
-subject|User||jane|<no value>
-workload|kube-system/DaemonSet/kube-proxy|kube-proxy|RollingUpdate|<no value>
-workload|shop/Deployment/web|<no value>||<no value>
-workload|shop/Deployment/operator|operator||<no value>
-workload|shop/Deployment/silent|operator||false
-workload|shop/DaemonSet/agent|operator|OnDelete|<no value>
-workload|ci/StatefulSet/runner|<no value>|RollingUpdate|true
-pod|shop/Pod/operator-1|operator|ReplicaSet|<no value>
-pod|shop/Pod/job|operator|Job|<no value>
-pod|shop/Pod/alone|operator||<no value>
-pod|shop/Pod/plain|default||<no value>
-pod|kube-system/Pod/etcd-cp-1|default|Node|<no value>
-`;
+const named = (path: string, more: object = {}) => {
+  const [namespace, name] = path.split('/');
+  return { metadata: { namespace, name, ...more } };
+};
+const workload = (path: string, spec: object, type?: string) => ({
+  ...named(path),
+  spec: { template: { spec }, updateStrategy: { type } },
+});
+const pod = (path: string, serviceAccountName: string, kind?: string) => ({
+  ...named(path, kind === undefined ? {} : { ownerReferences: [{ kind, controller: true }] }),
+  spec: { serviceAccountName },
+});
+const EVERY_ACCOUNT = [{ kind: 'Group', name: 'system:serviceaccounts' }];
+const OPERATOR = { serviceAccountName: 'operator' };
+
+function clientsWith(...more: readonly object[]) {
+  const subjects = [
+    { kind: 'ServiceAccount', namespace: 'kube-system', name: 'kube-proxy' },
+    { kind: 'Group', name: 'system:serviceaccounts:ci' },
+    { kind: 'User', name: 'jane' },
+  ];
+  const answer = encodeLists(API_CLIENT_LISTS, {
+    // An account without a namespace is in that of the binding.
+    bindings: [{ ...named('shop/b'), subjects: [{ kind: 'ServiceAccount', name: 'operator' }] }],
+    clusterBindings: [
+      { ...named('/a'), subjects },
+      { ...named('/b', { labels: { 'kubernetes.io/bootstrapping': 'rbac-defaults' } }), subjects: EVERY_ACCOUNT },
+      ...more,
+    ],
+    deployments: [
+      workload('shop/web', {}),
+      workload('shop/operator', OPERATOR),
+      workload('shop/silent', { ...OPERATOR, automountServiceAccountToken: false }),
+    ],
+    daemonSets: [
+      workload('kube-system/kube-proxy', { serviceAccountName: 'kube-proxy' }, 'RollingUpdate'),
+      workload('shop/agent', OPERATOR, 'OnDelete'),
+    ],
+    statefulSets: [workload('ci/runner', { automountServiceAccountToken: true }, 'RollingUpdate')],
+    pods: [
+      pod('shop/operator-1', 'operator', 'ReplicaSet'),
+      pod('shop/job', 'operator', 'Job'),
+      pod('shop/alone', 'operator'),
+      pod('shop/plain', 'default'),
+      pod('ci/etcd-cp-1', 'default', 'Node'),
+    ],
+  });
+  return apiClientsOf(new ListReader(API_CLIENT_LISTS).take(answer).whole());
+}
 
 it('finds the workloads whose service accounts have permissions, and pods that nobody would start again', () =>
-  expect(parseApiClients(ANSWER)).toEqual({
+  expect(clientsWith()).toEqual({
     workloads: ['ci/StatefulSet/runner', 'kube-system/DaemonSet/kube-proxy', 'shop/Deployment/operator'],
     others: ['shop/DaemonSet/agent', 'shop/Pod/alone', 'shop/Pod/job'],
   }));
 
 it('takes every workload if all service accounts have permissions', () =>
-  expect(parseApiClients(`subject|Group||system:serviceaccounts|<no value>\n${ANSWER}`).workloads).toContain(
-    'shop/Deployment/web',
-  ));
+  expect(clientsWith({ ...named('/c'), subjects: EVERY_ACCOUNT }).workloads).toContain('shop/Deployment/web'));

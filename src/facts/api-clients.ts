@@ -1,6 +1,7 @@
-import { OWN_API_SERVER, kubectl } from '../shell/kubectl.ts';
-import { timeFlag } from '../shell/time-limit.ts';
-import { linesOf } from './observe/sections.ts';
+import type { DaemonSet, Deployment, StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
+import type { Pod, PodSpec } from 'kubernetes-types/core/v1.d.ts';
+import type { RoleBinding } from 'kubernetes-types/rbac/v1.d.ts';
+import type { ApiLists, Listed, Named } from './api/api-lists.ts';
 
 /** Pods that may use the API: their service accounts have permissions. All others have nothing to ask. */
 export interface ApiClients {
@@ -13,79 +14,75 @@ export interface ApiClients {
   readonly others: readonly string[];
 }
 
-const get = (template: string, ...words: readonly string[]): string =>
-  kubectl(timeFlag('--request-timeout', 60), 'get', '-A', ...words, '-o', `go-template=${template}`);
-
-/** Kubernetes gives all service accounts a few permissions to look around. Such bindings have the label. */
-const SUBJECTS = [
-  '{{range .items}}{{$own := and .metadata.labels (index .metadata.labels "kubernetes.io/bootstrapping")}}',
-  '{{range .subjects}}subject|{{.kind}}|{{.namespace}}|{{.name}}|{{$own}}{{"\\n"}}{{end}}{{end}}',
-].join('');
-const WORKLOADS = [
-  '{{range .items}}workload|{{.metadata.namespace}}/{{.kind}}/{{.metadata.name}}|' +
-    '{{.spec.template.spec.serviceAccountName}}|',
-  '{{with .spec.updateStrategy}}{{.type}}{{end}}|{{.spec.template.spec.automountServiceAccountToken}}{{"\\n"}}{{end}}',
-].join('');
-const PODS = [
-  '{{range .items}}pod|{{.metadata.namespace}}/Pod/{{.metadata.name}}|{{.spec.serviceAccountName}}|',
-  '{{range .metadata.ownerReferences}}{{.kind}}{{end}}|{{.spec.automountServiceAccountToken}}{{"\\n"}}{{end}}',
-].join('');
-
-export const API_CLIENTS_SCRIPT = [
-  'set -eu',
-  OWN_API_SERVER,
-  get(SUBJECTS, 'rolebindings,clusterrolebindings'),
-  get(WORKLOADS, 'deployments,daemonsets,statefulsets'),
-  get(PODS, 'pods', '--field-selector=status.phase=Running'),
-].join('\n');
+/** A workload or a pod that gets the token of its service account. */
+interface TokenHolder {
+  /** `namespace/Kind/name`. */
+  readonly name: string;
+  readonly namespace: string;
+  readonly account: string;
+  readonly canRestart: boolean;
+}
 
 /** Controllers of pods that are among the workloads, and the kubelet with its static pods. */
 const CONTROLLERS = ['ReplicaSet', 'DaemonSet', 'StatefulSet', 'Node'];
 const NAME = /^[a-z0-9.-]+\/[A-Za-z]+\/[a-z0-9.-]+$/;
 const ALL_ACCOUNTS = ['system:serviceaccounts', 'system:authenticated'];
+const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 
-export function parseApiClients(answer: string): ApiClients {
-  const lines = linesOf(answer).map((line) => line.split('|'));
-  const of = (what: string): readonly (readonly string[])[] =>
-    lines.filter(([first]) => first === what).map(([, ...rest]) => rest);
-  const allowed = new Set(
-    of('subject').flatMap(([kind = '', namespace = '', name = '', own = '']) =>
-      subjectOf({ kind, namespace, name, isDefault: own === 'rbac-defaults' }),
-    ),
-  );
-  const isClient = ([name = '', account = '', , mounts = '']: readonly string[]): boolean => {
-    const [namespace = ''] = name.split('/');
-    const used = account === '' || account === NO_VALUE ? 'default' : account;
-    return (
-      NAME.test(name) &&
-      mounts !== 'false' &&
-      [`${namespace}/${used}`, `${namespace}/*`, '*'].some((each) => allowed.has(each))
-    );
-  };
-  const workloads = of('workload').filter(isClient);
-  const pods = of('pod').filter((pod) => isClient(pod) && !CONTROLLERS.includes(pod[2] ?? ''));
-  const isOnDelete = ([, , strategy]: readonly string[]): boolean => strategy === 'OnDelete';
-  const names = (all: readonly (readonly string[])[]): readonly string[] => all.map(([name = '']) => name).sort();
-  return {
-    workloads: names(workloads.filter((each) => !isOnDelete(each))),
-    others: names([...workloads.filter(isOnDelete), ...pods]),
-  };
+function holderOf(
+  kind: string,
+  { metadata }: Named,
+  spec: PodSpec | undefined,
+  canRestart: boolean,
+): readonly TokenHolder[] {
+  const { namespace = '' } = metadata;
+  const name = `${namespace}/${kind}/${metadata.name}`;
+  if (!NAME.test(name) || spec?.automountServiceAccountToken === false) return [];
+  return [{ name, namespace, account: spec?.serviceAccountName || 'default', canRestart }];
 }
 
-/** What a template prints for a field that is absent. */
-const NO_VALUE = '<no value>';
+const ofSet = (kind: string) => (set: Named<DaemonSet | StatefulSet>) =>
+  holderOf(kind, set, set.spec?.template.spec, set.spec?.updateStrategy?.type !== 'OnDelete');
 
-interface Subject {
-  readonly kind: string;
-  readonly namespace: string;
-  readonly name: string;
-  readonly isDefault: boolean;
+function ofPod(pod: Named<Pod>): readonly TokenHolder[] {
+  const owner = pod.metadata.ownerReferences?.find(({ controller }) => controller === true);
+  return CONTROLLERS.includes(owner?.kind ?? '') ? [] : holderOf('Pod', pod, pod.spec, false);
 }
 
 /** `NAMESPACE/ACCOUNT`, `NAMESPACE/*` or `*`. */
-function subjectOf({ kind, namespace, name, isDefault }: Subject): readonly string[] {
-  if (kind === 'ServiceAccount') return [`${namespace}/${name}`];
-  if (kind !== 'Group' || isDefault) return [];
-  if (ALL_ACCOUNTS.includes(name)) return ['*'];
-  return name.startsWith('system:serviceaccounts:') ? [`${name.slice('system:serviceaccounts:'.length)}/*`] : [];
+function accountsOf({ metadata, subjects = [] }: Named<RoleBinding>): readonly string[] {
+  // Kubernetes gives all service accounts a few permissions to look around.
+  const isDefault = metadata.labels?.['kubernetes.io/bootstrapping'] === 'rbac-defaults';
+  return subjects.flatMap(({ kind, namespace = metadata.namespace ?? '', name }) => {
+    if (kind === 'ServiceAccount') return [`${namespace}/${name}`];
+    if (kind !== 'Group' || isDefault) return [];
+    if (ALL_ACCOUNTS.includes(name)) return ['*'];
+    return name.startsWith('system:serviceaccounts:') ? [`${name.slice('system:serviceaccounts:'.length)}/*`] : [];
+  });
+}
+
+export const API_CLIENT_LISTS = {
+  bindings: { path: `${RBAC}/rolebindings`, keep: accountsOf },
+  clusterBindings: { path: `${RBAC}/clusterrolebindings`, keep: accountsOf },
+  deployments: {
+    path: '/apis/apps/v1/deployments',
+    keep: (each: Named<Deployment>) => holderOf('Deployment', each, each.spec?.template.spec, true),
+  },
+  daemonSets: { path: '/apis/apps/v1/daemonsets', keep: ofSet('DaemonSet') },
+  statefulSets: { path: '/apis/apps/v1/statefulsets', keep: ofSet('StatefulSet') },
+  pods: { path: '/api/v1/pods', fields: 'status.phase=Running', keep: ofPod },
+} satisfies ApiLists;
+
+export function apiClientsOf({ bindings, clusterBindings, ...holders }: Listed<typeof API_CLIENT_LISTS>): ApiClients {
+  const allowed = new Set([...bindings, ...clusterBindings]);
+  const clients = Object.values(holders)
+    .flat()
+    .filter(({ namespace, account }) =>
+      [`${namespace}/${account}`, `${namespace}/*`, '*'].some((each) => allowed.has(each)),
+    );
+  const names = (some: readonly TokenHolder[]): readonly string[] => some.map(({ name }) => name).sort();
+  return {
+    workloads: names(clients.filter(({ canRestart }) => canRestart)),
+    others: names(clients.filter(({ canRestart }) => !canRestart)),
+  };
 }

@@ -1,5 +1,6 @@
 import { RESTORE_GATE } from '../facts/restore-gate.ts';
 import { addonRecordName, ADDON_LABEL, type AddonRecord } from '../addons/facts/addon-records.ts';
+import { encodePage } from '../facts/api/testing/encode-lists.ts';
 import { DEPARTED_NODES } from '../facts/departed-nodes.ts';
 import { recordName } from '../facts/node-record.ts';
 import { DNS_SERVICE } from '../facts/kubeadm-addons.ts';
@@ -90,7 +91,10 @@ function addonRecord(name: string, { about, digest }: AddonRecord): object {
 
 /** The answer to `liveAddonsScript`. Without kinds, a plan makes no dry run. */
 export const encodeLiveAddons = (): string =>
-  answer({ objects: '', releases: '{}', core: '{}', groups: '{}', images: '' }, new Map());
+  answer(
+    { objects: '', releases: `#list releases\n${encodePage({ items: [] })}`, core: '{}', groups: '{}' },
+    new Map(),
+  );
 
 function addons({ objects }: ClusterFacts): Readonly<Record<string, string>> {
   return objects === undefined

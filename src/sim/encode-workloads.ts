@@ -1,8 +1,11 @@
-import { gzipSync } from 'node:zlib';
-import { listNames, type ListName } from '../facts/workloads/workloads-script.ts';
+import { ListReader } from '../facts/api/api-lists.ts';
+import { listsScript } from '../facts/api/lists-script.ts';
+import { encodeLists } from '../facts/api/testing/encode-lists.ts';
+import { WORKLOAD_LISTS, workloadsOf } from '../facts/workloads/parse-workloads.ts';
+import type { WorkloadFacts } from '../facts/workloads/workload-facts.ts';
 
 /** Objects as the API lists them. */
-export type ListedWorkloads = Readonly<Partial<Record<ListName, readonly object[]>>>;
+export type ListedWorkloads = Readonly<Partial<Record<keyof typeof WORKLOAD_LISTS, readonly object[]>>>;
 
 export const encodePodSecurity = (output: string | undefined): string =>
   JSON.stringify({
@@ -10,9 +13,10 @@ export const encodePodSecurity = (output: string | undefined): string =>
     'namespaces.exit': output === undefined ? 1 : 0,
   });
 
+export const WORKLOADS_SCRIPT = listsScript(WORKLOAD_LISTS);
+
 /** The answer of `WORKLOADS_SCRIPT` for these objects. */
-export function encodeWorkloads(lists: ListedWorkloads): string {
-  return gzipSync(listNames.map((name) => `${name} ${JSON.stringify({ items: lists[name] ?? [] })}\n`).join(''), {
-    level: 1,
-  }).toString('base64');
-}
+export const encodeWorkloads = (lists: ListedWorkloads): string => encodeLists(WORKLOAD_LISTS, lists);
+
+export const parseWorkloads = (answer: string): WorkloadFacts =>
+  workloadsOf(new ListReader(WORKLOAD_LISTS).take(answer).whole());

@@ -3,7 +3,9 @@ import { liveAddonsScript } from '../addons/facts/live-addons.ts';
 import { SURVEY_MARK } from '../adoptable/facts/survey.ts';
 import type { Fleet } from '../app/fleet/fleet.ts';
 import { AppError } from '../errors/app-error.ts';
-import { API_CLIENTS_SCRIPT } from '../facts/api-clients.ts';
+import { API_CLIENT_LISTS } from '../facts/api-clients.ts';
+import { listsScript } from '../facts/api/lists-script.ts';
+import { encodeLists } from '../facts/api/testing/encode-lists.ts';
 import { BOOT_AGE_SCRIPT } from '../facts/boot-age.ts';
 import { SEARCH_MARK } from '../facts/dependents/search-script.ts';
 import { ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
@@ -14,7 +16,6 @@ import { clusterScript, etcdScript, overviewScript } from '../facts/observe/clus
 import { NEVER_STARTED_SCRIPT } from '../facts/observe/readiness-script.ts';
 import { statusScript } from '../facts/observe/status-view.ts';
 import { conditionsScript } from '../facts/workloads/conditions.ts';
-import { WORKLOADS_SCRIPT } from '../facts/workloads/workloads-script.ts';
 import { hostPrograms } from '../hosts/host-programs.ts';
 import type { Host, HostRunEvent, LockAnswer, LockHolder, RunRequest } from '../hosts/host.ts';
 import type { FetchOutcome, FetchRequest } from '../hosts/shared-files.ts';
@@ -28,7 +29,7 @@ import { encodeCluster, encodeLiveAddons, encodeNoCluster } from './encode-clust
 import { askedBy, encodeHost } from './encode-host.ts';
 import { encodeMembersAt, encodeSurvey } from './encode-survey.ts';
 import { encodeLosses, encodeUpgrade, upgradeScripts } from './encode-upgrade.ts';
-import { encodePodSecurity, encodeWorkloads } from './encode-workloads.ts';
+import { encodePodSecurity, encodeWorkloads, WORKLOADS_SCRIPT } from './encode-workloads.ts';
 import { startScript } from './run-script.ts';
 import { useSecrets } from './secrets-in-use.ts';
 import type { SimMember } from './sim-cluster.ts';
@@ -47,9 +48,13 @@ import { encodeAnswers } from './encode-answers.ts';
 const DEAD_PID = 'pid 4194305';
 
 /** The answer about pods that may use the API. */
-const API_CLIENTS =
-  'subject|ServiceAccount|kube-system|kube-proxy|<no value>\n' +
-  'workload|kube-system/DaemonSet/kube-proxy|kube-proxy|RollingUpdate|<no value>\n';
+const KUBE_PROXY = { namespace: 'kube-system', name: 'kube-proxy' };
+const API_CLIENTS = encodeLists(API_CLIENT_LISTS, {
+  clusterBindings: [
+    { metadata: { name: 'kubeadm:node-proxier' }, subjects: [{ kind: 'ServiceAccount', ...KUBE_PROXY }] },
+  ],
+  daemonSets: [{ metadata: KUBE_PROXY, spec: { template: { spec: { serviceAccountName: 'kube-proxy' } } } }],
+});
 
 const PROGRAMS = hostPrograms(hostLayout);
 
@@ -68,7 +73,7 @@ function answererOf(script: string): ((machine: SimMachine) => string) | undefin
 
 const FIXED_ANSWERS: ReadonlyMap<string, string> = new Map([
   // The simulation has no workloads of users.
-  [API_CLIENTS_SCRIPT, API_CLIENTS],
+  [listsScript(API_CLIENT_LISTS), API_CLIENTS],
   [TOKEN_SECRETS_SCRIPT, 'secret|default/build|2026-12-01\n'],
   // Simulated pods need no time to start after a boot.
   [BOOT_AGE_SCRIPT, '86400\n'],

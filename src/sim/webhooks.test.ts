@@ -5,7 +5,6 @@ import { judgeBackends } from '../app/workloads/judge-backends.ts';
 import type { Action } from '../actions/action.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { whyNotTogether } from '../facts/workloads/judge-batch.ts';
-import { parseWorkloads } from '../facts/workloads/parse-workloads.ts';
 import { Places } from '../facts/workloads/placement.ts';
 import { budgetJson, guardedBy, nodeJson, ownedBy, podJson } from '../facts/workloads/testing/api-objects.ts';
 import { WorkloadIndex } from '../facts/workloads/workload-index.ts';
@@ -13,7 +12,7 @@ import { planNodeCordons, planNodeReboots } from '../operations/reboot/run/plan-
 import { goal, type DeployPlan } from '../planners/board/step-types.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, madeFor, planOn } from './deployment.ts';
-import { encodeWorkloads, type ListedWorkloads } from './encode-workloads.ts';
+import { encodeWorkloads, type ListedWorkloads, parseWorkloads } from './encode-workloads.ts';
 import { copyWorld } from './grow-world.ts';
 import { planWithArtifacts } from './plan-with-artifacts.ts';
 import { SimOperator } from './sim-operator.ts';

@@ -3,11 +3,10 @@ import { ASKED_ARTIFACTS } from '../../src/app/releases/release-programs.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { encoded, recorded } from '../../src/facts/testing/recorded-answers.ts';
-import { WORKLOADS_SCRIPT } from '../../src/facts/workloads/workloads-script.ts';
 import type { Host } from '../../src/hosts/host.ts';
 import { auditUpgrade } from '../../src/operations/audit/run/audit-upgrade.ts';
 import { ALL, base64, world } from '../../src/operations/audit/testing/answering-machines.ts';
-import { encodeWorkloads } from '../../src/sim/encode-workloads.ts';
+import { encodeWorkloads, WORKLOADS_SCRIPT } from '../../src/sim/encode-workloads.ts';
 
 const { signal } = new AbortController();
 const KUBELET = 'kubelet\0--kubeconfig=/etc/kubernetes/kubelet.conf\0';

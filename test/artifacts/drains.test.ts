@@ -9,8 +9,7 @@ import { SICKNESS_SECTIONS, parseSickness } from '../../src/facts/pod-view/sickn
 import { NAMESPACE_INPUT, takeNamespace } from '../../src/facts/pod-view/take-namespace.ts';
 import { conditionsScript, unmetConditions } from '../../src/facts/workloads/conditions.ts';
 import { judgeMaintenance } from '../../src/facts/workloads/judge-maintenance.ts';
-import { parseWorkloads } from '../../src/facts/workloads/parse-workloads.ts';
-import { WORKLOADS_SCRIPT } from '../../src/facts/workloads/workloads-script.ts';
+import { parseWorkloads, WORKLOADS_SCRIPT } from '../../src/sim/encode-workloads.ts';
 import { DEFAULT_DRAIN, type DrainPolicy } from '../../src/model/rollout.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { readOn, serveAsControlPlane } from './local-control-plane.ts';
@@ -302,7 +301,7 @@ it(
     'which ends only if the plan names it',
   async () => {
     create(node('bare'), pod('bare-owned', { ownerReferences: [OWNER] }));
-    const facts = parseWorkloads(sh(WORKLOADS_SCRIPT.replace('limit=500', 'limit=2')));
+    const facts = parseWorkloads(sh(WORKLOADS_SCRIPT.replaceAll('limit=500', 'limit=2')));
     expect(facts.nodes.map(({ name }) => `node/${name}`)).toEqual(
       local.kubectl('get', 'nodes', '-o', 'name').trim().split('\n'),
     );

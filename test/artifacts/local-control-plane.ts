@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
 import type { LocalPrograms } from './local-programs.ts';
+import { movedScript } from './moved-script.ts';
 import { openssl } from '../lab-support/openssl.ts';
 
 /** Starts an API server with the CA and the kubeconfigs that scripts find on a control plane. */
@@ -49,10 +50,7 @@ export async function serveAsControlPlane(local: LocalPrograms, flags: Record<st
 
 /** Runs a script that only reads, with the directories of the node moved. */
 export function readOn({ root }: LocalPrograms, script: string): string {
-  const moved = script
-    .replaceAll(/\/(etc\/kubernetes|run\/kubewright)/g, `${root.path}/$1`)
-    .replace(/PATH=\/usr\/local\S*/, `PATH=${root.at('bin')}:/usr/bin:/bin`);
-  const { status, stdout, stderr } = spawnSync('sh', ['-c', moved], {
+  const { status, stdout, stderr } = spawnSync('sh', ['-c', movedScript(root.path, script)], {
     encoding: 'utf8',
     env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, KW_IN: root.path, HOME: root.path },
   });

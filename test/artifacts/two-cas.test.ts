@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
-import { parseApiClients, API_CLIENTS_SCRIPT } from '../../src/facts/api-clients.ts';
 import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { RSA_KEY, selfSigned } from '../lab-support/openssl.ts';
@@ -81,17 +80,8 @@ it('a controller manager signs with one CA, and publishes both; an API server fo
   expect(kubectl(...EXTENSIONS)).toBe(readFileSync(at('new.crt'), 'utf8'));
 });
 
-it('finds workloads that may use the API, and restarts their pods', async () => {
-  for (const name of ['web', 'operator']) kubectl('create', 'deployment', name, '--image=none', '--replicas=0');
-  kubectl('create', 'serviceaccount', 'operator');
-  kubectl('set', 'serviceaccount', 'deployment/operator', 'operator');
-  kubectl('create', 'rolebinding', 'operator', '--clusterrole=view', '--serviceaccount=default:operator');
-  const script = API_CLIENTS_SCRIPT.replaceAll(/(?<![\w/.-])\/(etc\/kubernetes|run\/kubewright)/g, `${root.path}/$1`);
-  const answer = execFileSync('sh', ['-c', script], {
-    encoding: 'utf8',
-    env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, HOME: root.path },
-  });
-  expect(parseApiClients(answer)).toEqual({ workloads: ['default/Deployment/operator'], others: [] });
+it('restarts the pods of a workload that may use the API', async () => {
+  kubectl('create', 'deployment', 'operator', '--image=none', '--replicas=0');
   await run({ kind: 'api-clients-restarted', workloads: ['default/Deployment/operator'], digest: 'CA after x' });
   expect(kubectl('get', 'deployment', 'operator', '-o', 'jsonpath={.spec.template.metadata.annotations}')).toContain(
     'CA after x',

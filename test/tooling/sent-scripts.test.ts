@@ -8,6 +8,7 @@ import { apiAdditionsAfter } from '../../src/catalogue/api-additions.ts';
 import { mergeProbes, type ProbeRequest } from '../../src/facts/probe-request.ts';
 import { runsShell } from '../../src/facts/probes/runs.ts';
 import { paths } from '../../src/facts/surroundings/survey.ts';
+import { WORKLOAD_LISTS } from '../../src/facts/workloads/parse-workloads.ts';
 import { keyFilesShell, MEMBER_SHELL, revisionShell } from '../../src/operations/backup/facts/backup-shell.ts';
 import { watchedObjects } from '../../src/parts/lists-of.ts';
 import { hostLayout } from '../../src/shell/remote-paths.ts';
@@ -80,7 +81,8 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   ],
   installedObjectsScript: [['/api/v1/services']],
   listenScript: ['0123abcd', ADDRESS, [PORT, { ...PORT, protocol: 'udp' }]],
-  liveAddonsScript: [{}, { withImages: true, more: [OBJECT] }],
+  listsScript: [WORKLOAD_LISTS],
+  liveAddonsScript: [{}, [OBJECT]],
   podSecurityScript: ['baseline', ['kube-system']],
   lossesScript: [apiAdditionsAfter['1.36']],
   nextStartScript: [['containerd.service', 'kubelet.service'], true],

@@ -50,7 +50,7 @@ export const kubeProxyReplacedKind: MeansKind<KubeProxyReplacedAction> = {
   writes: ({ node }) => [
     {
       ...deletionOf(coreRef('Pod', MANY)),
-      among: ['-l', 'k8s-app=kube-proxy', `--field-selector=spec.nodeName=${node}`],
+      among: { labels: 'k8s-app=kube-proxy', fields: `spec.nodeName=${node}` },
     },
     newPodOf(KUBEADM_ADDONS['kube-proxy'].workload),
   ],

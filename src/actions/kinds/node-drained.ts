@@ -101,8 +101,7 @@ export function drainShell(action: NodeDrainedAction): string {
 }
 
 function podWrites(action: NodeDrainedAction): readonly ApiWrite[] {
-  const selector = evictedPods(action);
-  const among = [`--field-selector=spec.nodeName=${action.node}`, ...(selector === undefined ? [] : ['-l', selector])];
+  const among = { fields: `spec.nodeName=${action.node}`, labels: evictedPods(action) };
   return [
     { verb: 'evict', object: coreRef('Pod', MANY), among },
     ...(action.keepsSystemPods === true ? [] : [newBuiltInPods('Deployment')]),

@@ -107,7 +107,7 @@ export const tokensRevokedKind: Kind<TokensRevokedAction> = {
       (value) => value.length === 0,
     ),
   writes: () => [
-    { ...deletionOf(coreRef('Secret', MANY)), among: [`--field-selector=type=${TRIED_TOKEN.type}`], isRough: true },
+    { ...deletionOf(coreRef('Secret', MANY)), among: { fields: `type=${TRIED_TOKEN.type}` }, isRough: true },
   ],
   script: () => ({ shell: REVOKE }),
   predict: (_action, view) =>

@@ -1,3 +1,4 @@
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { ApiKind } from '../../model/api-kinds.ts';
 import { below, identityOf, itemsOf, textOf } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
@@ -6,7 +7,8 @@ import { API_ACCESS, apiAs } from '../../shell/api-requests.ts';
 import { kubectl, OWN_API_SERVER } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import { linesOf, sectionsOf, unreadable } from '../../facts/observe/sections.ts';
+import { LIST_FUNCTION, ListReader, listShell, type ApiList, type Named } from '../../facts/api/api-lists.ts';
+import { sectionsOf, unreadable } from '../../facts/observe/sections.ts';
 import { sectionScript, whyUnanswered } from '../../facts/section-script.ts';
 import { recordedRefs, type AddonRecords } from './addon-records.ts';
 import { parseListing, type ListedObject } from './object-listing.ts';
@@ -35,8 +37,6 @@ export interface LiveAddons {
    */
   readonly inherited?: ReadonlyMap<string, readonly ObjectRef[]>;
   readonly kinds: readonly ApiKind[];
-  /** Images of all pods. Empty unless asked for. */
-  readonly images: readonly string[];
 }
 
 /** A release of Helm. Other namespaces may have releases of the same name. */
@@ -47,11 +47,9 @@ export interface ReleaseName {
 
 export const releaseKey = ({ namespace, name }: ReleaseName): string => `${namespace}/${name}`;
 
-export const NOTHING_LIVE: LiveAddons = { objects: new Map(), releases: new Map(), kinds: [], images: [] };
+export const NOTHING_LIVE: LiveAddons = { objects: new Map(), releases: new Map(), kinds: [] };
 
 export const DISCOVERY = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
-/** The contents of Helm's Secrets stay on the API server. */
-const METADATA = 'application/json;g=meta.k8s.io;v=v1;as=PartialObjectMetadataList';
 const TIMEOUT = timeFlag('--request-timeout', 30);
 
 function askedFor({ apiVersion, kind, name, namespace }: ObjectRef): string {
@@ -66,28 +64,32 @@ function listingShell(refs: readonly ObjectRef[]): string {
 [ -s "$d/complaints" ] && ! ${command('grep', '-vE', ONLY_UNSERVED)} "$d/complaints" >&2`;
 }
 
-interface Extras {
-  readonly withImages?: boolean;
-  /** Objects to list besides those of the records. */
-  readonly more?: readonly ObjectRef[];
+/** Of the Secrets in which Helm keeps its revisions. Their contents stay on the API server. */
+const REVISIONS = {
+  path: '/api/v1/secrets',
+  labels: 'owner=helm',
+  isMetadata: true,
+  keep: ({ metadata: { namespace = '', labels = {} } }: Named): readonly Revision[] => [{ namespace, labels }],
+} satisfies ApiList;
+
+interface Revision {
+  readonly namespace: string;
+  readonly labels: Readonly<Record<string, string>>;
 }
 
-/** One script for all add-ons. It changes nothing. */
-export function liveAddonsScript(records: AddonRecords, { withImages = false, more = [] }: Extras = {}): string {
-  const images = kubectl(
-    TIMEOUT,
-    'get',
-    'pods',
-    '-A',
-    '-o',
-    String.raw`jsonpath={range .items[*].spec['containers','initContainers'][*]}{.image}{"\n"}{end}`,
-  );
+export const POD_IMAGES = {
+  path: '/api/v1/pods',
+  keep: ({ spec }: Named<Pod>) =>
+    [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].flatMap(({ image }) => image ?? []),
+} satisfies ApiList;
+
+/** One script for all add-ons. It changes nothing. `more` are objects to list besides those of the records. */
+export function liveAddonsScript(records: AddonRecords, more: readonly ObjectRef[] = []): string {
   const sections = [
     { name: 'objects', shell: listingShell([...Object.values(records).flatMap(recordedRefs), ...more]) },
-    { name: 'releases', shell: apiAs(METADATA, '/api/v1/secrets?labelSelector=owner%3Dhelm') },
+    { name: 'releases', shell: `${LIST_FUNCTION}\n${listShell('releases', REVISIONS)}` },
     { name: 'core', shell: apiAs(DISCOVERY, '/api') },
     { name: 'groups', shell: apiAs(DISCOVERY, '/apis') },
-    { name: 'images', shell: withImages ? `${images} > "$d/all-images" && sort -u "$d/all-images"` : ':' },
   ];
   return `${OWN_API_SERVER}\n${sectionScript(sections, API_ACCESS)}`;
 }
@@ -95,7 +97,7 @@ export function liveAddonsScript(records: AddonRecords, { withImages = false, mo
 /** Throws `remote-failed` if a part of the answer is missing. */
 export function parseLiveAddons(answer: string): LiveAddons {
   const sections = sectionsOf(answer);
-  const why = whyUnanswered(sections, ['objects', 'releases', 'core', 'groups', 'images']);
+  const why = whyUnanswered(sections, ['objects', 'releases', 'core', 'groups']);
   if (why !== undefined) throw unreadable(`the add-ons could not be read: ${why}`);
   const items = (name: string): readonly unknown[] => {
     try {
@@ -106,18 +108,17 @@ export function parseLiveAddons(answer: string): LiveAddons {
   };
   return {
     objects: new Map(parseListing(sections.get('objects') ?? '').map((object) => [identityOf(object.ref), object])),
-    releases: releasesOf(items('releases')),
+    releases: releasesOf(new ListReader({ releases: REVISIONS }).take(sections.get('releases') ?? '').whole().releases),
     kinds: [...items('core'), ...items('groups')].flatMap(kindsOf),
-    images: linesOf(sections.get('images') ?? ''),
   };
 }
 
-function releasesOf(secrets: readonly unknown[]): ReadonlyMap<string, ReleaseFact> {
-  const label = (secret: unknown, key: string): string => textOf(below(secret, 'metadata', 'labels', key));
-  const revisionOf = (secret: unknown): number => Number(label(secret, 'version')) || 0;
+function releasesOf(secrets: readonly Revision[]): ReadonlyMap<string, ReleaseFact> {
+  const label = ({ labels }: Revision, key: string): string => textOf(labels[key]);
+  const revisionOf = (secret: Revision): number => Number(label(secret, 'version')) || 0;
   const releases = new Map<string, ReleaseFact>();
   for (const secret of secrets.toSorted((a, b) => revisionOf(a) - revisionOf(b))) {
-    const key = `${textOf(below(secret, 'metadata', 'namespace'))}/${label(secret, 'name')}`;
+    const key = `${secret.namespace}/${label(secret, 'name')}`;
     const status = label(secret, 'status');
     releases.set(key, {
       revision: revisionOf(secret),

@@ -1,5 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { encodePage } from '../../facts/api/testing/encode-lists.ts';
 import { EXAMPLE_ABOUT } from '../testing/addon-examples.ts';
 import type { AddonRecord, AddonRecords } from '../facts/addon-records.ts';
 import type { DryRun } from '../facts/dry-run.ts';
@@ -63,19 +64,22 @@ describe('a revision whose objects no record lists', () => {
   ): Promise<LiveAddons & { readonly roundTrips: number }> {
     const manifest = '# Source: claim.yaml\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: { name: data }\n';
     const secret = {
-      metadata: { namespace: 'shop', labels: { name: 'shop', version: '1', status: 'deployed', ...labels } },
+      metadata: {
+        namespace: 'shop',
+        name: 'sh.helm.release.v1.shop.v1',
+        labels: { name: 'shop', version: '1', status: 'deployed', ...labels },
+      },
       data: { release: base64(base64(gzipSync(JSON.stringify({ manifest })))) },
     };
     const secrets = JSON.stringify({ items: [secret] });
+    const releases = `#list releases\n${encodePage({ items: [{ metadata: secret.metadata }] })}`;
     let roundTrips = 0;
     const read = (script: string): Promise<string> => {
       roundTrips += 1;
       const objects = script.includes('{"name":"data","namespace":"shop"}')
         ? 'v1\tPersistentVolumeClaim\tshop\tdata\tu1\t1\tshop/shop\t\t\t\t\n'
         : '';
-      return Promise.resolve(
-        answer({ objects, releases: secrets, core: '{}', groups: '{}', images: '', release0: secrets }),
-      );
+      return Promise.resolve(answer({ objects, releases, core: '{}', groups: '{}', release0: secrets }));
     };
     return {
       ...(await readLive({ read }, { entries, records }, new AbortController().signal)),

@@ -65,7 +65,7 @@ export async function readLive(host: Pick<Host, 'read'>, addons: Addons, signal:
     }),
   );
   return {
-    ...parseLiveAddons(await read(liveAddonsScript(addons.records, { more: [...inherited.values()].flat() }))),
+    ...parseLiveAddons(await read(liveAddonsScript(addons.records, [...inherited.values()].flat()))),
     inherited,
   };
 }

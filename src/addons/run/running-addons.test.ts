@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { FakeRoot } from '../../actions/testing/run-compiled.ts';
+import { encodePage } from '../../facts/api/testing/encode-lists.ts';
 import type { AddonRecords } from '../facts/addon-records.ts';
 import { parseListing } from '../facts/object-listing.ts';
 import { addonActions } from '../plan/addon-actions.ts';
@@ -49,12 +50,12 @@ function answerOf({ listing = '', status, secrets = '', live = {}, applied = liv
     conflict === undefined
       ? []
       : [{ reason: 'FieldManagerConflict', field: conflict, message: 'conflict with "kubectl"' }];
+  const revision = { metadata: { namespace: 'shop', name: 'sh.helm.release.v1.shop.v1', labels } };
   const sections = {
     objects: listing,
-    releases: JSON.stringify({ items: status === undefined ? [] : [{ metadata: { namespace: 'shop', labels } }] }),
+    releases: `#list releases\n${encodePage({ items: status === undefined ? [] : [revision] })}`,
     core: JSON.stringify({ items: [{ versions: [{ version: 'v1', resources }] }] }),
     groups: '{}',
-    images: '',
     live: packed(settings(live)),
     polite: packed({ kind: 'Status', details: { causes } }),
     forced: packed(settings(applied)),

@@ -4,7 +4,7 @@ import { PRESET_GATEWAY } from '../../catalogue/presets.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { addonHealth, type AddonHealth } from '../../addons/facts/addon-health.ts';
 import type { AddonRecords } from '../../addons/facts/addon-records.ts';
-import { liveAddonsScript, parseLiveAddons, type LiveAddons } from '../../addons/facts/live-addons.ts';
+import { liveAddonsScript, parseLiveAddons, POD_IMAGES, type LiveAddons } from '../../addons/facts/live-addons.ts';
 import {
   parsePresetProofs,
   presetProofScript,
@@ -19,6 +19,7 @@ import { fullImageName } from '../../model/image-name.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { VerifyInput } from '../../rules/verify/verify-input.ts';
 import { bystanderFence } from '../look/observe-pod-view.ts';
+import { readLists } from '../look/read-lists.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 
 interface AddonLook {
@@ -34,13 +35,17 @@ const VERIFY_TIMEOUT_MS = 90_000;
 const PROOF_SECONDS = 90;
 const PRESETS: readonly PresetKey[] = ['loadBalancer', 'gateway', 'storage'];
 
-async function observeLive(
-  { host, records, signal }: AddonLook,
-  timeoutMs: number,
-  withImages = false,
-): Promise<Fact<LiveAddons>> {
+async function observeLive({ host, records, signal }: AddonLook, timeoutMs: number): Promise<Fact<LiveAddons>> {
   try {
-    return known(parseLiveAddons(await host.read(liveAddonsScript(records, { withImages }), { signal, timeoutMs })));
+    return known(parseLiveAddons(await host.read(liveAddonsScript(records), { signal, timeoutMs })));
+  } catch (error) {
+    return unseenFact(error, signal);
+  }
+}
+
+async function observeImages({ host, signal }: AddonLook): Promise<Fact<readonly string[]>> {
+  try {
+    return known([...new Set((await readLists(host, { pods: POD_IMAGES }, signal)).pods)].sort());
   } catch (error) {
     return unseenFact(error, signal);
   }
@@ -62,18 +67,18 @@ export async function observeAddons(
   const { cluster, records } = look;
   if (cluster.addonSpecs === undefined) return {};
   const abouts = Object.values(records).map(({ about }) => about);
-  const live = await observeLive(
-    look,
-    VERIFY_TIMEOUT_MS,
-    abouts.some(({ isBundled }) => isBundled),
-  );
+  const [live, images] = await Promise.all([
+    observeLive(look, VERIFY_TIMEOUT_MS),
+    abouts.some(({ isBundled }) => isBundled) ? observeImages(look) : known<readonly string[]>([]),
+  ]);
   if (live.state !== 'known') return { addons: live };
+  if (images.state !== 'known') return { addons: images };
   const health = addonHealth(withKeptPlugin(cluster, records), records, live.value, look.heldDown);
   const own = makerNames.flatMap((maker) =>
     Object.values(releasesFrom(maker, release)).flatMap(({ images }) => Object.values(images)),
   );
   const bundled = new Set([...own.map(fullImageName), ...abouts.flatMap(({ pinned }) => pinned)]);
-  const unbundled = [...new Set(live.value.images.map(fullImageName))].filter((image) => !bundled.has(image));
+  const unbundled = [...new Set(images.value.map(fullImageName))].filter((image) => !bundled.has(image));
   // A preset that is not even ready would only let its proof wait in vain.
   const isBroken = health.some(
     ({ name, problems }) =>

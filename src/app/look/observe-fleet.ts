@@ -1,4 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
+import { LOOK_LIMIT_BYTES } from '../../facts/api/api-lists.ts';
 import { overviewScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
 import { hostScript } from '../../facts/observe/host-script.ts';
 import { parseCluster, parseMembers, parseOverviewAnswer } from '../../facts/observe/parse-cluster.ts';
@@ -22,6 +23,7 @@ import type { Fleet } from '../fleet/fleet.ts';
 
 const HOST_TIMEOUT_MS = 30_000;
 const CLUSTER_TIMEOUT_MS = 30_000;
+const CLUSTER_LIMITS = { timeoutMs: CLUSTER_TIMEOUT_MS, limitBytes: LOOK_LIMIT_BYTES };
 
 /**
  * Looks at every host in one round trip each. Reads the cluster in one more,
@@ -104,7 +106,7 @@ export function askForOverview(
 ): Promise<Fact<ClusterOverview & Pick<ClusterFacts, 'via'>>> {
   return firstWholeAnswer(hostIds, async (via) => {
     try {
-      const answer = await fleet.get(via)?.read(overviewScript(), { signal, timeoutMs: CLUSTER_TIMEOUT_MS });
+      const answer = await fleet.get(via)?.read(overviewScript(), { signal, ...CLUSTER_LIMITS });
       const seen = answer === undefined ? unknown(`${via} is not in the fleet`) : parseOverviewAnswer(answer, via);
       return seen.state === 'known' ? known({ ...seen.value, via }) : seen;
     } catch (error) {
@@ -138,7 +140,7 @@ export async function askForMembers(
 export async function readCluster(hostId: HostId, host: Host, signal: AbortSignal): Promise<Fact<ClusterFacts>> {
   try {
     return parseCluster(
-      await host.read(clusterScript(watchedObjects()), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }),
+      await host.read(clusterScript(watchedObjects()), { signal, ...CLUSTER_LIMITS }),
       hostId,
       watchedObjects(),
     );

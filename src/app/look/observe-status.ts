@@ -1,3 +1,4 @@
+import { LOOK_LIMIT_BYTES } from '../../facts/api/api-lists.ts';
 import { CONTROL_PLANE_TRACES } from '../../facts/decisions/control-plane-authorities.ts';
 import { parseStatusView, statusScript, type StatusView } from '../../facts/observe/status-view.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
@@ -56,7 +57,8 @@ export function observeStatus({
 
 async function readView(hostId: HostId, host: Host, signal: AbortSignal): Promise<Fact<StatusView>> {
   try {
-    return parseStatusView(await host.read(statusScript(), { signal, timeoutMs: STATUS_LOOK_MS }), hostId);
+    const options = { signal, timeoutMs: STATUS_LOOK_MS, limitBytes: LOOK_LIMIT_BYTES };
+    return parseStatusView(await host.read(statusScript(), options), hostId);
   } catch (error) {
     return unseenFact(error, signal);
   }

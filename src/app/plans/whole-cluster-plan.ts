@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { API_CLIENTS_SCRIPT, parseApiClients, type ApiClients } from '../../facts/api-clients.ts';
+import { API_CLIENT_LISTS, apiClientsOf, type ApiClients } from '../../facts/api-clients.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
@@ -10,6 +10,7 @@ import { count } from '../../util/count.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { observeStarted } from '../look/observe-started.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
+import { readLists } from '../look/read-lists.ts';
 import { unseenLines } from '../look/unseen-fact.ts';
 import { runnableFor, type RunnablePlan } from './runnable-plan.ts';
 import { checkWellFormed, toJson } from './plan-json.ts';
@@ -58,10 +59,11 @@ export async function lookAtWholeCluster(
       `no API server answers, so kubewright cannot ${deed}: ${snapshot.cluster.why}`,
       { retry: 'safe' },
     );
-  const asked = fleet.get(snapshot.cluster.value.via);
-  const ask = async (script: string): Promise<string> =>
-    asked === undefined ? '' : asked.read(script, { signal, timeoutMs: TIMEOUT_MS });
-  return { snapshot, clients: parseApiClients(await ask(API_CLIENTS_SCRIPT)), ask };
+  const { via } = snapshot.cluster.value;
+  const asked = fleet.get(via);
+  if (asked === undefined) throw new AppError('internal', `${via} is not in the fleet`);
+  const ask = (script: string): Promise<string> => asked.read(script, { signal, timeoutMs: TIMEOUT_MS });
+  return { snapshot, clients: apiClientsOf(await readLists(asked, API_CLIENT_LISTS, signal)), ask };
 }
 
 /** Returns the plan, ready to run. Throws `refused` if there is an obstacle. */

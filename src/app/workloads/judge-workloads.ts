@@ -3,9 +3,8 @@ import { AppError } from '../../errors/app-error.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { conditionsScript, unmetConditions } from '../../facts/workloads/conditions.ts';
 import { judgeMaintenance, type NodeVerdict } from '../../facts/workloads/judge-maintenance.ts';
-import { parseWorkloads } from '../../facts/workloads/parse-workloads.ts';
+import { WORKLOAD_LISTS, workloadsOf } from '../../facts/workloads/parse-workloads.ts';
 import { idOf, type Place, type WorkloadFacts } from '../../facts/workloads/workload-facts.ts';
-import { WORKLOADS_SCRIPT } from '../../facts/workloads/workloads-script.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
@@ -17,6 +16,7 @@ import type { Removal } from '../../planners/changes/departures.ts';
 import type { Consent } from '../consents/consents.ts';
 import { checkWorkloadConsents, workloadConsents, SECOND_POD } from '../consents/workload-consents.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
+import { readLists } from '../look/read-lists.ts';
 import { maintenanceOf } from './maintenance-of.ts';
 import { rebootEdits } from './reboot-edits.ts';
 import { workloadsJson } from './workloads-json.ts';
@@ -120,7 +120,7 @@ async function readWorkloads(
   { signal, onProgress }: Context,
 ): Promise<WorkloadFacts | undefined> {
   try {
-    return parseWorkloads(await host.read(WORKLOADS_SCRIPT, { signal, timeoutMs: TIMEOUT_MS }));
+    return workloadsOf(await readLists(host, WORKLOAD_LISTS, signal));
   } catch (cause) {
     if (signal.aborted || !(cause instanceof Error)) throw cause;
     if (isNeeded) {

@@ -22,6 +22,7 @@ async function ask(
   questions: readonly ApiQuestion[],
   answers: Readonly<Record<string, object | string>>,
   busy: Record<string, number> = {},
+  busyStatus = 429,
 ) {
   const root = mkdtempSync(join(tmpdir(), 'kw-questions-'));
   const seen = { connections: 0, requests: 0 };
@@ -30,7 +31,7 @@ async function ask(
     const answer = answers[url];
     response.statusCode = answer === undefined ? 404 : 200;
     busy[url] = (busy[url] ?? 0) - 1;
-    if (busy[url] >= 0) response.writeHead(429).end('Too many requests, please try again later.');
+    if (busy[url] >= 0) response.writeHead(busyStatus).end('Too many requests, please try again later.');
     else if (answer === 'hangs') response.write('{"items":[');
     else if (typeof answer === 'string') response.end(answer);
     else response.end(`${JSON.stringify(answer ?? { kind: 'Status', code: 404 })}\n`);
@@ -130,6 +131,22 @@ it('reads all pages of a list, and fails if one is missing', async () => {
     },
   );
   expect(['a', 'a.exit', 'b.exit'].map((name) => sections.get(name))).toEqual(['1\n2\n3\n', '0', '22']);
+});
+
+it.each([
+  [1, '0', '1\n2\n'],
+  [4, '22', '1\n'],
+])('starts a list again whose token has expired %i times', async (times, exitCode, rows) => {
+  const { sections } = await ask(
+    [{ name: 'a', form: ['.name'], paths: ['/a'] }],
+    {
+      '/a?limit=500': { metadata: { continue: 'x' }, items: [{ name: '1' }] },
+      '/a?continue=x&limit=500': { items: [{ name: '2' }] },
+    },
+    { '/a?continue=x&limit=500': times },
+    410,
+  );
+  expect([sections.get('a.exit'), sections.get('a')]).toEqual([exitCode, rows]);
 });
 
 it('selects fields, whatever the texts in an object are', async () => {

@@ -1,6 +1,7 @@
 import { CURL_TIMED_OUT, urlOf } from '../../shell/api-requests.ts';
 import { command, type Word } from '../../shell/quote.ts';
 import { programText, shellFile } from '../../shell/shell-file.ts';
+import { LIST_FUNCTION, listShell, pathWith, type ApiList } from './api-lists.ts';
 
 /** A section that the API server answers. All questions of a script share one client and one connection. */
 export interface ApiQuestion {
@@ -10,14 +11,30 @@ export interface ApiQuestion {
    * - `object`: the answer for the only path. It fails if there is nothing at the path.
    * - `list`: all answers, in the form that `listedObjects` reads.
    * - `lines`: one answer a line, whatever its status, except 429.
+   * - `items`: see `itemsQuestion`.
    * - columns (see `list-rows.awk`): one line for each item of the only path. Other fields stay on the node.
    */
-  readonly form: 'object' | 'list' | 'lines' | readonly string[];
+  readonly form: 'object' | 'list' | 'lines' | 'items' | readonly string[];
   /** Shell through which the answer passes. */
   readonly filter?: string;
+  /** For `items`: shell that prints all pages. */
+  readonly whole?: string;
 }
 
-const SORT_ANSWERS = `${programText('facts/api/list-rows.awk')}\n${programText('facts/api/sort-answers.awk')}`;
+/** At 25 KB for a Node, this leaves most of the 16 MiB of an answer to the other sections. */
+const SHORT_LIST = 100;
+
+/**
+ * A list in a look, for `itemsIn`. A short one comes over the shared connection, and costs no process. The script prints
+ * a longer one in pages before its sections, so it must be read with `LOOK_LIMIT_BYTES`.
+ */
+export function itemsQuestion(name: string, list: Omit<ApiList, 'keep' | 'isMetadata'>): ApiQuestion {
+  return { name, form: 'items', paths: [pathWith(list.path, list, SHORT_LIST)], whole: listShell(name, list) };
+}
+
+const SORT_ANSWERS = ['json-tokens', 'list-rows', 'sort-answers']
+  .map((name) => programText(`facts/api/${name}.awk`))
+  .join('\n');
 
 export const ASK_FUNCTION = shellFile('facts/api/ask.sh', {
   values: { SORT_ANSWERS, API_URL: urlOf(''), CURL_TIMED_OUT },
@@ -34,9 +51,18 @@ export function askShell(questions: readonly ApiQuestion[]): string {
       ? []
       : [`[ ! -s "$d/${name}" ] || { kept=$(${filter} < "$d/${name}"); printf '%s\\n' "$kept" > "$d/${name}"; }`],
   );
+  const pages = questions.flatMap(({ name, whole }) =>
+    whole === undefined
+      ? []
+      : [
+          LIST_FUNCTION,
+          `[ ! -s "$d/${name}.long" ] || { true > "$d/${name}.long"; ${whole} 2> "$d/${name}.error"; echo $? > "$d/${name}.exit"; }`,
+        ],
+  );
   return [
     `for f in ${names}; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done`,
     command('kw_ask', ...requests),
+    ...pages,
     ...filters,
   ].join('\n');
 }

@@ -1,6 +1,6 @@
 # `rows(FILE, COLUMNS, OUT)` for awk appends one line for each item of a JSON list, and leaves the list's metadata in
 # `head`. It returns whether the list was complete.
-# It reads from quote to quote, so its time is linear. It reads only strings.
+# It needs `json-tokens.awk`, and reads only strings and `true`.
 #
 # `|` separates the columns. Several values of a column are separated by blanks. A column has these forms:
 # - `.spec.nodeName` or `.metadata.ownerReferences.0.kind`: one field
@@ -38,27 +38,24 @@ function row(columns,   count, each, at, text, out) {
   split("", value)
   return out
 }
-function rows(file, columns, out,   piece, text, depth, key, path, isList, at, size, sign) {
-  RS = "\""; depth = 0; split("", head); split("", value)
-  while ((getline piece < file) > 0) {
-    if (piece ~ /^:/) key[depth] = text
-    else if (depth > 2) value[path[depth] "." key[depth]] = text
-    else if (depth == 2) head[key[2]] = text
-    size = piece == ":" || piece == ":{}," ? 0 : length(piece)
-    for (at = 1; at <= size; at++) {
-      sign = substr(piece, at, 1)
-      if (sign == ",") { if (isList[depth]) key[depth]++ }
-      else if (sign == "{" || sign == "[") {
-        path[depth + 1] = depth < 3 ? "" : path[depth] "." key[depth]
-        if (isList[depth]) value[path[depth + 1]] = ""
-        depth++; key[depth] = 0; isList[depth] = sign == "["
-      } else if ((sign == "}" || sign == "]") && --depth == 2 && key[1] == "items") print row(columns) >> out
-    }
-    text = ""
-    while ((getline piece < file) > 0 && index(piece, "\\") && match(piece, /\\+$/) && RLENGTH % 2)
-      if (length(text) < 4096) text = text substr(piece, 1, length(piece) - 1) "\""
-    text = text piece
-  }
-  close(file)
-  return depth == 0 && (1 in key)
+function onOpen() {
+  place[depth] = depth <= 3 ? "" : place[depth - 1] "." key[depth - 1]
+  if (isArray[depth - 1]) value[place[depth]] = ""
+}
+function onClose() {
+  if (depth == 2 && key[1] == "items") print row(rowColumns) >> rowFile
+  isComplete = depth == 0
+}
+function onFlag(isTrue) { if (isTrue) onText("true") }
+function onText(text, isKey, goesOn) {
+  if (isKey) return
+  if (goesOn) { if (length(begun) < 4096) begun = begun substr(text, 1, length(text) - 1) "\""; return }
+  if (depth > 2) value[place[depth] "." key[depth]] = begun text
+  else if (depth == 2) head[key[2]] = begun text
+  begun = ""
+}
+function rows(file, columns, out) {
+  rowColumns = columns; rowFile = out; isComplete = 0; begun = ""; split("", head); split("", value)
+  tokens(file); close(file)
+  return isComplete && depth == 0
 }

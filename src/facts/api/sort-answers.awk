@@ -17,6 +17,12 @@ function copy(file, out,   piece, comma) {
   while ((getline piece < file) > 0) { printf "%s%s", comma, piece >> out; comma = "," }
   close(file)
 }
+# Empties a page that is not the whole list, and marks it. The token comes before the items.
+function markLong(file,   start) {
+  RS = "["; getline start < file; close(file)
+  if (start !~ /"continue":"[^"]/) return
+  print start "[]}" > file; print "yes" > (file ".long")
+}
 function fail(out, code, why) { exits[out] = code; print why > (out ".error") }
 function refused(out, code) { fail(out, 22, "curl: (22) The requested URL returned error: " code) }
 BEGIN {
@@ -34,7 +40,12 @@ BEGIN {
     else if (status[n] == 429) refused(out, 429)
     else if (form == "lines") { copy(body, out); print "" >> out }
     else if (form == "list") { copy(body, out); printf "%s", (asked[n * 3 + 1] == name ? "," : "]}") >> out }
+    else if (status[n] == 410 && retries > 0 && sub(/[?&]continue=.*/, "", url)) {
+      # The token has expired, so the list starts again.
+      printf "" > out; delete exits[out]; isBusy = 1; print name, form, url
+    }
     else if (status[n] != 200) refused(out, status[n])
+    else if (form == "items") markLong(out)
     else if (form != "object") {
       if (!rows(body, form, out)) { fail(out, 1, "the API server sent an incomplete list"); continue }
       printf "" > body

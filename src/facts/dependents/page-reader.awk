@@ -1,5 +1,5 @@
-# Reads pages of lists as a stream of JSON, split at its quotes. Nodes have no other parser in
-# common. It prints names and never a value. For CustomResourceDefinitions, it prints the paths of their lists.
+# Reads pages of lists as a stream of JSON. It needs `json-tokens.awk`.
+# It prints names and never a value. For CustomResourceDefinitions, it prints the paths of their lists.
 # Variables: `wanted` from `wantedWords`, and two files with a line for each page. `listFile` has the path of its list.
 # `tokenFile` gets the token for the next page, once the page is complete.
 
@@ -83,30 +83,25 @@ function endPage() {
   print token > tokenFile
   token = kind = ""; list = lists[++page]
 }
-function structure(text,   i, n, c) {
-  # The stored version needs no webhook that converts it.
-  if (depth == 6 && key[4] == "versions") {
-    if (key[6] == "served") isServed = text ~ /true/
-    if (key[6] == "storage" && isServed && (text ~ /true/ || own["served"] == "")) own["served"] = version
-  }
-  n = length(text)
-  for (i = 1; i <= n; i++) {
-    c = substr(text, i, 1)
-    if (c == ":") isKey = 0
-    else if (c == ",") { isKey = !isArray[depth]; if (!isKey) key[depth]++ }
-    else if (c == "{" || c == "[") { isKey = c == "{"; isArray[++depth] = !isKey; key[depth] = 0; named[depth] = "" }
-    else if (c == "}" || c == "]") {
-      key[depth--] = ""
-      if (depth == 2) { report(); split("", own); split("", hits); split("", fields); split("", last) }
-      if (depth == 0) endPage()
-    }
-  }
+function onOpen() { named[depth] = "" }
+function onClose() {
+  if (depth == 2) { report(); split("", own); split("", hits); split("", fields); split("", last) }
+  if (depth == 0) endPage()
+}
+# The stored version needs no webhook that converts it.
+function onFlag(isTrue) {
+  if (depth != 6 || key[4] != "versions") return
+  if (key[6] == "served") isServed = isTrue
+  if (key[6] == "storage" && isServed && (isTrue || own["served"] == "")) own["served"] = version
+}
+function onText(text, isKey, goesOn) {
+  if (!isKey) note(text)
+  if (depth > 2 && length(text) > 4) search(text, !isKey)
 }
 
 BEGIN {
   while ((getline list < listFile) > 0) lists[++pages] = list
   list = lists[page = 1]
-  RS = "\""
   BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
   COPIES = "last-applied|^kapp[.]k14s[.]io/original|^kubewright[.]dev/|^cni[.]projectcalico[.]org/"
   NAMED = "^(env|containers|initContainers|volumes|webhooks)$"
@@ -117,12 +112,5 @@ BEGIN {
     if (gsub(/[.]/, "[.]", pattern)) whole[a] = "([^0-9.]|[^0-9][.])" pattern "([^0-9.]|[.][^0-9])"
     else whole[a] = "[^0-9a-f:]" pattern "[^0-9a-f:]"
   }
-}
-!inText { structure($0); inText = 1; next }
-{
-  if (isKey) key[depth] = $0; else note($0)
-  size = length($0)
-  if (depth > 2 && size > 4) search($0, !isKey)
-  # After an odd number of backslashes, the quote is a part of the text.
-  for (inText = 0; size > 0 && substr($0, size, 1) == "\\"; size--) inText = !inText
+  tokens("/dev/stdin")
 }

@@ -1,6 +1,6 @@
 import { programText } from '../../shell/shell-file.ts';
 
-export const PAGE_READER = programText('facts/dependents/page-reader.awk');
+export const PAGE_READER = `${programText('facts/api/json-tokens.awk')}\n${programText('facts/dependents/page-reader.awk')}`;
 
 /** Each address with its three traces: the characters that it has in base64, at each offset within three bytes. */
 export function wantedWords(addresses: readonly string[]): string {

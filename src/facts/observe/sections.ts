@@ -1,4 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
+import { LIST_START, LISTS_SECTION } from '../api/api-lists.ts';
 import { PACKED, unpackSections } from './packed-sections.ts';
 
 /** The lines of a section, without empty ones. */
@@ -49,6 +50,11 @@ export function unreadable(why: string): AppError {
  * Throws `remote-failed` if the answer does not have the script's format.
  */
 export function sectionsOf(answer: string): ReadonlyMap<string, string> {
+  if (answer.startsWith(LIST_START)) {
+    const end = answer.indexOf('\n{') + 1;
+    if (end === 0) throw unreadable('it has no sections');
+    return new Map([...sectionsOf(answer.slice(end)), [LISTS_SECTION, answer.slice(0, end)]]);
+  }
   const parsed = parseObject(answer);
   return new Map(
     Object.entries(parsed).flatMap(([name, value]): readonly (readonly [string, string])[] => {

@@ -1,3 +1,4 @@
+import type { Node, NodeCondition, NodeSystemInfo } from 'kubernetes-types/core/v1.d.ts';
 import { PROVIDED_ADDRESSES } from '../../model/cloud-provider.ts';
 import { canonicalIPv6 } from '../../model/ipv6.ts';
 import { parseReported, reportedIn } from '../../model/reported.ts';
@@ -5,7 +6,8 @@ import { NO_NETWORK, NODE_PRESSURES, type ClusterFacts, type NodeFact } from '..
 import { plainLine } from '../diagnosis/plain-line.ts';
 import { withServingRequests } from '../serving-requests.ts';
 import { parseEtcdMembers } from './etcd-members.ts';
-import type { ApiQuestion } from '../api/api-questions.ts';
+import { itemsIn, type Named } from '../api/api-lists.ts';
+import { itemsQuestion, type ApiQuestion } from '../api/api-questions.ts';
 
 /** The facts that every look at a cluster reads. */
 export type ClusterOverview = Pick<ClusterFacts, 'version' | 'nodes' | 'apiEndpoints' | 'etcdMembers'>;
@@ -15,27 +17,7 @@ const ENDPOINTS_PATH =
   '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes';
 const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane';
 
-/** The fields of API objects that are read here. */
-interface NodeJson {
-  readonly metadata: {
-    readonly name: string;
-    readonly creationTimestamp?: string;
-    readonly labels?: Record<string, string>;
-    readonly annotations?: Record<string, string>;
-    readonly finalizers?: readonly string[];
-    readonly managedFields?: readonly { readonly manager?: string; readonly fieldsV1?: StatusFields }[];
-  };
-  readonly spec: {
-    readonly podCIDR?: string;
-    readonly unschedulable?: boolean;
-    readonly taints?: readonly { key: string; value?: string; effect: string }[];
-  };
-  readonly status: {
-    readonly conditions?: readonly Condition[];
-    readonly addresses?: readonly { type: string; address: string }[];
-    readonly nodeInfo?: { readonly kubeletVersion: string; readonly containerRuntimeVersion?: string };
-  };
-}
+type NodeJson = Named<Node>;
 interface StatusFields {
   readonly 'f:status'?: { readonly 'f:conditions'?: Readonly<Record<string, { readonly 'f:status'?: object }>> };
 }
@@ -49,7 +31,7 @@ export interface SliceJson {
 /** `etcdMemberSections` asks for the rest of the overview. */
 export const OVERVIEW_SECTIONS: readonly ApiQuestion[] = [
   { name: 'version', form: 'object', paths: ['/version'] },
-  { name: 'nodes', form: 'object', paths: [NODES_PATH] },
+  itemsQuestion('nodes', { path: NODES_PATH }),
   { name: 'slices', form: 'object', paths: [ENDPOINTS_PATH] },
 ];
 
@@ -59,7 +41,7 @@ export function parseOverview(sections: ReadonlyMap<string, string>): ClusterOve
   return {
     version: json<{ gitVersion: string }>('version').gitVersion,
     nodes: withServingRequests(
-      nodesOf(json<{ items?: readonly NodeJson[] }>('nodes').items ?? []),
+      Object.fromEntries(itemsIn(sections, 'nodes', { path: NODES_PATH, keep: entryOf })),
       sections.get('requests'),
     ),
     apiEndpoints: (json<{ items?: readonly SliceJson[] }>('slices').items ?? []).flatMap(readyAddresses).sort(),
@@ -67,39 +49,37 @@ export function parseOverview(sections: ReadonlyMap<string, string>): ClusterOve
   };
 }
 
-/** Nodes by name. Throws for a name that no API server accepts, because the whole answer is then not trustworthy. */
-function nodesOf(nodes: readonly NodeJson[]): Readonly<Record<string, NodeFact>> {
-  return Object.fromEntries(
-    nodes.map((node) => {
-      if (parseReported('node-name', node.metadata.name) === undefined)
-        throw new Error('it lists a node whose name is not a node name');
-      return [node.metadata.name, nodeFact(node)];
-    }),
-  );
+/** Throws for a name that no API server accepts, because the whole answer is then not trustworthy. */
+function entryOf(node: NodeJson): readonly (readonly [name: string, fact: NodeFact])[] {
+  if (parseReported('node-name', node.metadata.name) === undefined)
+    throw new Error('it lists a node whose name is not a node name');
+  return [[node.metadata.name, nodeFact(node)]];
 }
 
 /** A qualified name. A kubelet can add any number of them to its Node. */
 const FINALIZER = /^[\w./-]{1,317}$/;
 const MOST_FINALIZERS = 10;
+const NO_INFO: Partial<NodeSystemInfo> = {};
 
 function nodeFact(node: NodeJson): NodeFact {
+  const { spec = {}, status = {} } = node;
   const labels = node.metadata.labels ?? {};
   const finalizers = (node.metadata.finalizers ?? []).filter((name) => FINALIZER.test(name)).slice(0, MOST_FINALIZERS);
-  const runtimeVersion = node.status.nodeInfo?.containerRuntimeVersion;
+  const { kubeletVersion, containerRuntimeVersion: runtimeVersion } = status.nodeInfo ?? NO_INFO;
   return {
     name: node.metadata.name,
-    ...conditionsOf(node.status.conditions ?? []),
+    ...conditionsOf(status.conditions ?? []),
     ...networkUnavailableOf(node),
     ...(wasNeverReady(node) && { wasNeverReady: true }),
-    ...(node.spec.unschedulable === true && { isCordoned: true }),
+    ...(spec.unschedulable === true && { isCordoned: true }),
     isControlPlane: CONTROL_PLANE_LABEL in labels,
     ...addressFacts(node),
     labels,
     annotations: node.metadata.annotations ?? {},
-    taints: (node.spec.taints ?? []).map(({ key, value, effect }) => ({ key, value: value ?? '', effect })),
+    taints: (spec.taints ?? []).map(({ key, value, effect }) => ({ key, value: value ?? '', effect })),
     ...(finalizers.length > 0 && { finalizers }),
-    podCIDR: node.spec.podCIDR ?? '',
-    kubeletVersion: node.status.nodeInfo?.kubeletVersion ?? '',
+    podCIDR: spec.podCIDR ?? '',
+    kubeletVersion: kubeletVersion ?? '',
     ...(runtimeVersion !== undefined && { runtimeVersion }),
   };
 }
@@ -110,7 +90,7 @@ const MOST_ADDRESSES = 32;
 /** Each kubelet writes its own addresses. A wrong one counts only against that node. */
 function addressFacts({
   metadata,
-  status: { addresses = [] },
+  status: { addresses = [] } = {},
 }: NodeJson): Pick<NodeFact, 'internalIPs' | 'otherAddresses' | 'hasWrongAddress'> {
   const ofType = (wanted: string): readonly string[] =>
     addresses.flatMap(({ type, address }) => (type === wanted ? [address] : []));
@@ -132,19 +112,11 @@ function addressFacts({
   };
 }
 
-interface Condition {
-  readonly type: string;
-  readonly status: string;
-  readonly reason?: string;
-  readonly message?: string;
-  readonly lastTransitionTime?: string;
-}
-
 /** The kubelet dates the condition, and the API server dates the object. Preflight lets their clocks differ by 30 s. */
 const REGISTRATION_MS = 60_000;
 
 function wasNeverReady({ metadata, status }: NodeJson): boolean {
-  const ready = status.conditions?.find(({ type }) => type === 'Ready');
+  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   return (
     ready?.status === 'False' &&
     Date.parse(ready.lastTransitionTime ?? '') - Date.parse(metadata.creationTimestamp ?? '') < REGISTRATION_MS
@@ -152,7 +124,7 @@ function wasNeverReady({ metadata, status }: NodeJson): boolean {
 }
 
 function conditionsOf(
-  conditions: readonly Condition[],
+  conditions: readonly NodeCondition[],
 ): Pick<NodeFact, 'isReady' | 'isSilent' | 'lacksNetwork' | 'pressures'> {
   const { status: ready, message = '' } = conditions.find(({ type }) => type === 'Ready') ?? {};
   const pressures = NODE_PRESSURES.filter((pressure) =>
@@ -168,11 +140,12 @@ function conditionsOf(
 
 /** Network plugins and cloud controllers set this condition. It stays when they are removed. */
 function networkUnavailableOf({ metadata, status }: NodeJson): Pick<NodeFact, 'networkUnavailable'> {
-  const condition = status.conditions?.find(({ type }) => type === 'NetworkUnavailable');
+  const condition = status?.conditions?.find(({ type }) => type === 'NetworkUnavailable');
   if (condition?.status !== 'True') return {};
   const { manager } =
     metadata.managedFields?.find(
-      ({ fieldsV1 }) => fieldsV1?.['f:status']?.['f:conditions']?.['k:{"type":"NetworkUnavailable"}']?.['f:status'],
+      ({ fieldsV1 }: { readonly fieldsV1?: StatusFields }) =>
+        fieldsV1?.['f:status']?.['f:conditions']?.['k:{"type":"NetworkUnavailable"}']?.['f:status'],
     ) ?? {};
   const { reason, message, lastTransitionTime: since } = condition;
   const words = Object.entries({ 'set by': manager, reason, message, since }).flatMap(([label, text]) =>

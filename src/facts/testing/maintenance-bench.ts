@@ -1,8 +1,7 @@
 import { expect } from 'vitest';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
-import { encodeWorkloads, type ListedWorkloads } from '../../sim/encode-workloads.ts';
+import { encodeWorkloads, type ListedWorkloads, parseWorkloads } from '../../sim/encode-workloads.ts';
 import { judgeMaintenance, type Maintenance, type NodeMaintenance } from '../workloads/judge-maintenance.ts';
-import { parseWorkloads } from '../workloads/parse-workloads.ts';
 import { nodeJson, podJson } from '../workloads/testing/api-objects.ts';
 
 export const drain: NodeMaintenance = { node: 'w-1', drain: { how: 'evicts', together: '', canWait: false } };

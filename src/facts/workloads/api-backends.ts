@@ -1,8 +1,9 @@
+import type { ValidatingWebhook } from 'kubernetes-types/admissionregistration/v1.d.ts';
 import { below, groupOf, isMap } from '../../model/api-object.ts';
 import { resourceOfKind, type ApiWrite, MANY } from '../writes/api-write.ts';
-import type { MetadataJson } from './parse-pod.ts';
+import type { Named } from '../api/api-lists.ts';
 import { selects } from './selectors.ts';
-import type { ApiBackend, ApiRule, Labels, LabelSelector, Pod, WorkloadFacts } from './workload-facts.ts';
+import type { ApiBackend, ApiRule, Labels, Pod, WorkloadFacts } from './workload-facts.ts';
 import type { WorkloadIndex } from './workload-index.ts';
 import { plainLine } from '../diagnosis/plain-line.ts';
 
@@ -11,41 +12,26 @@ interface ServiceRef {
   readonly name: string;
 }
 
-export interface ServiceJson {
-  readonly metadata: MetadataJson;
-  readonly spec?: { readonly selector?: Labels };
-}
-
-export interface WebhooksJson {
-  readonly webhooks?: readonly {
-    readonly name: string;
-    readonly failurePolicy?: string;
-    readonly clientConfig: { readonly service?: ServiceRef };
-    readonly rules?: readonly ApiRule[];
-    readonly namespaceSelector?: LabelSelector;
-    readonly objectSelector?: LabelSelector;
-  }[];
-}
-
+/** The published types lack this API. */
 export interface ApiServiceJson {
-  readonly metadata: MetadataJson;
   readonly spec: { readonly group?: string; readonly service?: ServiceRef | null };
 }
 
-/** Leaves out what has no pods that kubewright could find: a URL, or a service without a selector. */
+/**
+ * Leaves out what has no pods that kubewright could find: a URL, or a service without a selector.
+ * `selectors` has those of the services, by `namespace/name`.
+ */
 export function parseBackends(
-  configurations: readonly WebhooksJson[],
-  apis: readonly ApiServiceJson[],
-  services: readonly ServiceJson[],
+  all: readonly ValidatingWebhook[],
+  apis: readonly Named<ApiServiceJson>[],
+  selectors: ReadonlyMap<string, Labels>,
 ): readonly ApiBackend[] {
-  const selectors = new Map(services.map(({ metadata, spec }) => [`${metadata.namespace}/${metadata.name}`, spec]));
   const behind = (service: ServiceRef | null | undefined, rest: Omit<ApiBackend, 'namespace' | 'selector'>) => {
-    const { selector = {} } = selectors.get(`${service?.namespace}/${service?.name}`) ?? {};
+    const selector = selectors.get(`${service?.namespace}/${service?.name}`) ?? {};
     const isFound = service !== undefined && service !== null && Object.keys(selector).length > 0;
     return isFound ? [{ ...rest, title: plainLine(rest.title), namespace: service.namespace, selector }] : [];
   };
-  const webhooks = configurations
-    .flatMap((configuration) => configuration.webhooks ?? [])
+  const webhooks = all
     .filter(({ failurePolicy, rules = [] }) => failurePolicy !== 'Ignore' && rules.length > 0)
     .flatMap(({ name, clientConfig, rules = [], namespaceSelector = {}, objectSelector = {} }) =>
       behind(clientConfig.service, { title: `the webhook ${name}`, rules, namespaceSelector, objectSelector }),

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
-import { encodeWorkloads, type ListedWorkloads } from '../../sim/encode-workloads.ts';
+import { encodeWorkloads, type ListedWorkloads, parseWorkloads } from '../../sim/encode-workloads.ts';
 import { judgeMaintenance, type NodeMaintenance } from './judge-maintenance.ts';
-import { parseWorkloads } from './parse-workloads.ts';
 import {
   HOSTNAME,
   avoiding,

@@ -1,62 +1,18 @@
+import type {
+  Pod as PodJson,
+  PodAffinity,
+  PodSpec,
+  PodStatus,
+  ResourceRequirements,
+  TopologySpreadConstraint,
+} from 'kubernetes-types/core/v1.d.ts';
+import type { ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
+import type { Named } from '../api/api-lists.ts';
 import { amountsOf, larger, plus } from './amounts.ts';
-import type { Amounts, Labels, LabelSelector, NodeTerm, Pod, PodTerm, Spread, Toleration } from './workload-facts.ts';
+import type { Amounts, Labels, LabelSelector, Pod, PodTerm, Spread } from './workload-facts.ts';
 
-export interface MetadataJson {
-  readonly name: string;
-  readonly namespace?: string;
-  readonly labels?: Labels;
-  readonly annotations?: Labels;
-  readonly creationTimestamp?: string;
-  readonly deletionTimestamp?: string;
-  readonly finalizers?: readonly string[];
-  readonly ownerReferences?: readonly {
-    readonly apiVersion: string;
-    readonly kind: string;
-    readonly name: string;
-    readonly controller?: boolean;
-  }[];
-}
-
-interface ContainerJson {
-  readonly restartPolicy?: string;
-  readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
-  readonly resources?: { readonly requests?: Labels };
-  readonly ports?: readonly { readonly hostPort?: number; readonly hostIP?: string; readonly protocol?: string }[];
-}
-
-interface SpecJson extends ConstraintsJson {
-  readonly nodeName?: string;
-  readonly priority?: number;
-  readonly terminationGracePeriodSeconds?: number;
-  readonly containers?: readonly ContainerJson[];
-  readonly initContainers?: readonly ContainerJson[];
-  readonly resources?: { readonly requests?: Labels };
-  readonly overhead?: Labels;
-  readonly volumes?: readonly {
-    readonly name: string;
-    readonly emptyDir?: { readonly medium?: string };
-    readonly ephemeral?: object;
-    readonly persistentVolumeClaim?: { readonly claimName: string };
-  }[];
-}
-
-interface ContainerStatusJson {
-  readonly state?: { readonly waiting?: { readonly reason?: string } };
-}
-
-interface StatusJson {
-  readonly phase?: string;
-  readonly qosClass?: string;
-  readonly conditions?: readonly { readonly type: string; readonly status: string }[];
-  readonly initContainerStatuses?: readonly ContainerStatusJson[];
-  readonly containerStatuses?: readonly ContainerStatusJson[];
-}
-
-export interface PodJson {
-  readonly metadata: MetadataJson;
-  readonly spec?: SpecJson;
-  readonly status?: StatusJson;
-}
+/** The published types are older than the requests of a whole pod. */
+type SpecJson = Partial<PodSpec> & { readonly resources?: ResourceRequirements };
 
 const MIRROR = 'kubernetes.io/config.mirror';
 const FAULTS: ReadonlySet<string> = new Set([
@@ -67,7 +23,8 @@ const FAULTS: ReadonlySet<string> = new Set([
 ]);
 const GRACE_SECONDS = 30;
 
-export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
+export function parsePod({ metadata, spec: given, status = {} }: Named<PodJson>): Pod {
+  const spec: SpecJson = given ?? {};
   const { name, namespace = '', labels = {}, finalizers = [] } = metadata;
   const controller = metadata.ownerReferences?.find((owner) => owner.controller === true);
   const { volumes = [] } = spec;
@@ -93,7 +50,7 @@ export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
   };
 }
 
-function sortOf({ annotations = {}, ownerReferences = [] }: MetadataJson): Pod['sort'] {
+function sortOf({ annotations = {}, ownerReferences = [] }: ObjectMeta): Pod['sort'] {
   if (MIRROR in annotations) return 'static';
   return ownerReferences.some(
     ({ controller, kind, apiVersion }) => controller === true && kind === 'DaemonSet' && apiVersion === 'apps/v1',
@@ -108,7 +65,7 @@ function stateOf({
   conditions = [],
   initContainerStatuses = [],
   containerStatuses = [],
-}: StatusJson): Pick<Pod, 'phase' | 'qos' | 'isReady' | 'fault'> {
+}: PodStatus): Pick<Pod, 'phase' | 'qos' | 'isReady' | 'fault'> {
   return {
     phase,
     qos: qosClass,
@@ -153,45 +110,10 @@ function hostPortsOf({ containers = [] }: SpecJson): Pod['hostPorts'] {
   );
 }
 
-interface PodTermJson {
-  readonly labelSelector?: LabelSelector;
-  readonly namespaces?: readonly string[];
-  readonly namespaceSelector?: LabelSelector;
-  readonly topologyKey: string;
-}
-
-interface PodAffinityJson {
-  readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly PodTermJson[];
-}
-
-interface SpreadJson {
-  readonly labelSelector?: LabelSelector;
-  readonly matchLabelKeys?: readonly string[];
-  readonly topologyKey: string;
-  readonly whenUnsatisfiable: string;
-  readonly maxSkew: number;
-  readonly minDomains?: number;
-  readonly nodeAffinityPolicy?: string;
-  readonly nodeTaintsPolicy?: string;
-}
-
-export interface ConstraintsJson {
-  readonly nodeSelector?: Labels;
-  readonly tolerations?: readonly Toleration[];
-  readonly affinity?: {
-    readonly nodeAffinity?: {
-      readonly requiredDuringSchedulingIgnoredDuringExecution?: { readonly nodeSelectorTerms?: readonly NodeTerm[] };
-    };
-    readonly podAffinity?: PodAffinityJson;
-    readonly podAntiAffinity?: PodAffinityJson;
-  };
-  readonly topologySpreadConstraints?: readonly SpreadJson[];
-}
-
 type Constraints = Pick<Pod, 'nodeSelector' | 'nodeTerms' | 'tolerations' | 'affinity' | 'antiAffinity' | 'spread'>;
 
 /** The rules of a pod that the scheduler must follow. Preferences never leave a pod without a node. */
-function parseConstraints(spec: ConstraintsJson, namespace: string, labels: Labels): Constraints {
+function parseConstraints(spec: SpecJson, namespace: string, labels: Labels): Constraints {
   const { nodeSelector = {}, tolerations = [], affinity = {}, topologySpreadConstraints = [] } = spec;
   return {
     nodeSelector,
@@ -206,7 +128,7 @@ function parseConstraints(spec: ConstraintsJson, namespace: string, labels: Labe
 }
 
 /** The API server has already merged `matchLabelKeys` and `mismatchLabelKeys` into the selector. */
-function termsOf(affinity: PodAffinityJson | undefined, own: string): readonly PodTerm[] {
+function termsOf(affinity: PodAffinity | undefined, own: string): readonly PodTerm[] {
   return (affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).flatMap(
     ({ labelSelector, namespaces = [], namespaceSelector, topologyKey }) => {
       const named = namespaces.length === 0 && namespaceSelector === undefined ? [own] : [...new Set(namespaces)];
@@ -217,7 +139,7 @@ function termsOf(affinity: PodAffinityJson | undefined, own: string): readonly P
   );
 }
 
-function spreadOf(constraint: SpreadJson, labels: Labels): Spread {
+function spreadOf(constraint: TopologySpreadConstraint, labels: Labels): Spread {
   const { topologyKey, maxSkew, minDomains = 1, nodeAffinityPolicy, nodeTaintsPolicy } = constraint;
   return {
     selector: countedBy(constraint, labels),
@@ -233,7 +155,10 @@ function spreadOf(constraint: SpreadJson, labels: Labels): Spread {
  * An empty selector counts no pod here (podtopologyspread/common.go).
  * Pods from before Kubernetes 1.34 lack `matchLabelKeys` in their selector.
  */
-function countedBy({ labelSelector, matchLabelKeys = [] }: SpreadJson, labels: Labels): LabelSelector | undefined {
+function countedBy(
+  { labelSelector, matchLabelKeys = [] }: TopologySpreadConstraint,
+  labels: Labels,
+): LabelSelector | undefined {
   if (labelSelector === undefined) return undefined;
   const { matchLabels = {}, matchExpressions = [] } = labelSelector;
   const own = Object.entries(labels).flatMap(([key, value]) =>

@@ -1,95 +1,56 @@
-import { gunzipSync } from 'node:zlib';
+import type { ValidatingWebhookConfiguration } from 'kubernetes-types/admissionregistration/v1.d.ts';
+import type { Node, PersistentVolume, Pod, Service } from 'kubernetes-types/core/v1.d.ts';
+import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
+import type { ApiLists, Listed, Named } from '../api/api-lists.ts';
 import { DRAINED_ANNOTATION } from '../cluster-facts.ts';
 import { amountsOf } from './amounts.ts';
-import { parsePod, type MetadataJson, type PodJson } from './parse-pod.ts';
-import type {
-  Budget,
-  LabelSelector,
-  Labels,
-  NodeTaint,
-  NodeTerm,
-  Place,
-  Volume,
-  WorkloadFacts,
-} from './workload-facts.ts';
-import { listNames, type ListName } from './workloads-script.ts';
-import { parseBackends, type ApiServiceJson, type ServiceJson, type WebhooksJson } from './api-backends.ts';
+import { parseBackends, type ApiServiceJson } from './api-backends.ts';
+import { parsePod } from './parse-pod.ts';
+import type { Budget, Place, Volume, WorkloadFacts } from './workload-facts.ts';
 
-/** About 100,000 pods. */
-const MOST_BYTES = 1024 ** 3;
-const NEWLINE = 10;
+const ADMISSION = '/apis/admissionregistration.k8s.io/v1';
 
-interface NodeJson {
-  readonly metadata: MetadataJson;
-  readonly spec?: { readonly taints?: readonly NodeTaint[]; readonly unschedulable?: boolean };
-  readonly status?: { readonly capacity?: Labels; readonly allocatable?: Labels };
-}
+const nameOf = ({ metadata }: Named): string => `${metadata.namespace ?? ''}/${metadata.name}`;
+const webhooksOf = ({ webhooks = [] }: Named<ValidatingWebhookConfiguration>) => webhooks;
 
-interface BudgetJson {
-  readonly metadata: MetadataJson;
-  readonly spec: { readonly selector?: LabelSelector; readonly unhealthyPodEvictionPolicy?: string };
-  readonly status?: Partial<
-    Pick<Budget, 'disruptionsAllowed' | 'expectedPods' | 'currentHealthy' | 'desiredHealthy'>
-  > & {
-    readonly conditions?: readonly { readonly reason: string; readonly message: string }[];
-  };
-}
+/** A drain needs the pods of all nodes, because they decide where there is room. */
+export const WORKLOAD_LISTS = {
+  nodes: { path: '/api/v1/nodes', keep: (node: Named<Node>) => [parseNode(node)] },
+  pods: { path: '/api/v1/pods', keep: (pod: Named<Pod>) => [parsePod(pod)] },
+  budgets: {
+    path: '/apis/policy/v1/poddisruptionbudgets',
+    keep: (budget: Named<PodDisruptionBudget>) => [parseBudget(budget)],
+  },
+  volumes: { path: '/api/v1/persistentvolumes', keep: parseVolume },
+  daemonSets: { path: '/apis/apps/v1/daemonsets', isMetadata: true, keep: (set: Named) => [nameOf(set)] },
+  namespaces: {
+    path: '/api/v1/namespaces',
+    isMetadata: true,
+    keep: ({ metadata }: Named) => [[metadata.name, metadata.labels ?? {}] as const],
+  },
+  services: {
+    path: '/api/v1/services',
+    keep: (service: Named<Service>) => [[nameOf(service), service.spec?.selector ?? {}] as const],
+  },
+  validating: { path: `${ADMISSION}/validatingwebhookconfigurations`, keep: webhooksOf },
+  mutating: { path: `${ADMISSION}/mutatingwebhookconfigurations`, keep: webhooksOf },
+  apis: { path: '/apis/apiregistration.k8s.io/v1/apiservices', keep: (api: Named<ApiServiceJson>) => [api] },
+} satisfies ApiLists;
 
-interface VolumeJson {
-  readonly metadata: MetadataJson;
-  readonly spec: {
-    readonly claimRef?: { readonly namespace?: string; readonly name?: string };
-    readonly local?: { readonly path: string };
-    readonly hostPath?: { readonly path: string };
-    readonly nodeAffinity?: { readonly required?: { readonly nodeSelectorTerms?: readonly NodeTerm[] } };
-  };
-}
-
-/** Reads the answer of `WORKLOADS_SCRIPT`. Throws if it is not one. Only one page is kept as JSON at a time. */
-export function parseWorkloads(answer: string): WorkloadFacts {
-  const pages = pagesOf(gunzipSync(Buffer.from(answer, 'base64'), { maxOutputLength: MOST_BYTES }));
-  const list = <Json, T>(name: ListName, parse: (item: Json) => T | readonly T[]): readonly T[] =>
-    (pages.get(name) ?? []).flatMap((page) =>
-      (JSON.parse(page.toString()) as { readonly items: readonly Json[] }).items.flatMap((item) => parse(item)),
-    );
-  const missing = listNames.find((name) => !pages.has(name));
-  if (missing !== undefined) throw new SyntaxError(`the answer has no ${missing}`);
+export function workloadsOf(listed: Listed<typeof WORKLOAD_LISTS>): WorkloadFacts {
+  const { nodes, pods, budgets, volumes, daemonSets, namespaces, services, validating, mutating, apis } = listed;
   return {
-    nodes: list('nodes', parseNode),
-    pods: list('pods', (pod: PodJson) => parsePod(pod)),
-    budgets: list('budgets', parseBudget),
-    volumes: list('volumes', parseVolume),
-    daemonSets: new Set(
-      list(
-        'daemonSets',
-        ({ metadata }: { readonly metadata: MetadataJson }) => `${metadata.namespace ?? ''}/${metadata.name}`,
-      ),
-    ),
-    namespaces: new Map(
-      list('namespaces', ({ metadata }: { readonly metadata: MetadataJson }) => [
-        [metadata.name, metadata.labels ?? {}] as const,
-      ]),
-    ),
-    backends: parseBackends(
-      [...list('validating', (item: WebhooksJson) => item), ...list('mutating', (item: WebhooksJson) => item)],
-      list('apis', (item: ApiServiceJson) => item),
-      list('services', (item: ServiceJson) => item),
-    ),
+    nodes,
+    pods,
+    budgets,
+    volumes,
+    daemonSets: new Set(daemonSets),
+    namespaces: new Map(namespaces),
+    backends: parseBackends([...validating, ...mutating], apis, new Map(services)),
   };
 }
 
-function pagesOf(lines: Buffer): ReadonlyMap<string, readonly Buffer[]> {
-  const pages = new Map<string, Buffer[]>();
-  for (let start = 0, end = lines.indexOf(NEWLINE); end >= 0; start = end + 1, end = lines.indexOf(NEWLINE, start)) {
-    const line = lines.subarray(start, end);
-    const name = line.subarray(0, Math.max(0, line.indexOf(' '))).toString();
-    if (!pages.has(name)) pages.set(name, []);
-    pages.get(name)?.push(line.subarray(name.length));
-  }
-  return pages;
-}
-
-function parseNode({ metadata, spec = {}, status = {} }: NodeJson): Place {
+function parseNode({ metadata, spec = {}, status = {} }: Named<Node>): Place {
   return {
     name: metadata.name,
     labels: metadata.labels ?? {},
@@ -101,10 +62,10 @@ function parseNode({ metadata, spec = {}, status = {} }: NodeJson): Place {
   };
 }
 
-function parseBudget({ metadata: { namespace = '', name }, spec, status = {} }: BudgetJson): Budget {
-  const { disruptionsAllowed = 0, expectedPods = 0, currentHealthy = 0, desiredHealthy = 0 } = status;
+function parseBudget({ metadata: { namespace = '', name }, spec = {}, status }: Named<PodDisruptionBudget>): Budget {
+  const { disruptionsAllowed = 0, expectedPods = 0, currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
   const evictsUnready = spec.unhealthyPodEvictionPolicy === 'AlwaysAllow';
-  const failure = status.conditions?.find(({ reason }) => reason === 'SyncFailed')?.message;
+  const failure = status?.conditions?.find(({ reason }) => reason === 'SyncFailed')?.message;
   return {
     namespace,
     name,
@@ -118,7 +79,10 @@ function parseBudget({ metadata: { namespace = '', name }, spec, status = {} }: 
   };
 }
 
-function parseVolume({ metadata, spec: { claimRef, local, hostPath, nodeAffinity } }: VolumeJson): readonly Volume[] {
+function parseVolume({
+  metadata,
+  spec: { claimRef, local, hostPath, nodeAffinity } = {},
+}: Named<PersistentVolume>): readonly Volume[] {
   if (claimRef === undefined) return [];
   return [
     {

@@ -1,6 +1,7 @@
 import { parseAllDocuments } from 'yaml';
 import { refOf, type ApiObject } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
+import type { Selectors } from '../api/api-lists.ts';
 
 /** A request that changes something in the API, and that admission may reject. */
 export interface ApiWrite {
@@ -11,8 +12,7 @@ export interface ApiWrite {
   readonly verb: 'create' | 'apply' | 'patch' | 'delete' | 'evict' | 'start';
   /** The name `MANY` stands for all objects that `among` selects. For `start`, it stands for the built-in workloads. */
   readonly object: ObjectRef;
-  /** Flags of `kubectl get`. */
-  readonly among?: readonly string[];
+  readonly among?: Selectors;
   /** The object, a strategic patch or a JSON patch. For `start`, the workload, if the plan replaces its template. */
   readonly body?: unknown;
   /** The real request has another content or sender. So only a webhook that does not answer is sure to reject it. */

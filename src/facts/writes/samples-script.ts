@@ -1,29 +1,48 @@
-import { kubectl, OWN_API_SERVER } from '../../shell/kubectl.ts';
-import { command } from '../../shell/quote.ts';
-import { timeFlag } from '../../shell/time-limit.ts';
+import { API_ACCESS } from '../../shell/api-requests.ts';
+import { command, quote } from '../../shell/quote.ts';
+import { METADATA_LIST, pathWith } from '../api/api-lists.ts';
+import { ASK_FUNCTION, askShell, type ApiQuestion } from '../api/api-questions.ts';
 import { linesOf } from '../observe/sections.ts';
+import { OWN_DIRECTORY } from '../section-script.ts';
 import { resourceOfKind, workloadRef, type ApiWrite } from './api-write.ts';
 
 export const SAMPLES_MARK = '# one object of each namespace';
 
-/** The running pods that a controller replaces from a template, each with the kind and name of that controller. */
-const REPLACED_PODS =
-  'go-template={{range .items}}{{$pod := .metadata}}{{if eq (or .status.phase "") "Running"}}' +
-  '{{range .metadata.ownerReferences}}{{if and .controller (eq .apiVersion "apps/v1") (ne .kind "DaemonSet")}}' +
-  '{{$pod.namespace}} {{$pod.name}} {{.kind}} {{.name}}{{"\\n"}}{{end}}{{end}}{{end}}{{end}}';
+const CONTROLLER = ['apiVersion', 'kind', 'name'].map((field) => `.metadata.ownerReferences[controller=true].${field}`);
+
+function questionOf({ verb, object, among = {} }: ApiWrite, index: number): ApiQuestion {
+  const root = object.apiVersion === 'v1' ? '/api' : '/apis';
+  const fields = [among.fields, verb === 'evict' ? 'status.phase=Running' : undefined].filter(Boolean).join();
+  return {
+    name: `samples${index}`,
+    form: ['.metadata.namespace', '.metadata.name', ...CONTROLLER],
+    paths: [
+      pathWith(`${root}/${object.apiVersion}/${resourceOfKind(object.kind)}`, {
+        ...among,
+        fields: fields || undefined,
+      }),
+    ],
+  };
+}
 
 /**
  * For a control plane. Lists one object in each namespace for these writes of many objects, or `failed`.
- * A table has only names, so kubectl does not read the content of Secrets.
+ * Only names leave the node, because an annotation of a Secret may repeat its content.
  */
 export function samplesScript(writes: readonly ApiWrite[]): string {
-  const lists = writes.map(({ verb, object, among = [] }, index) => {
-    const form = verb === 'evict' ? ['-o', REPLACED_PODS] : ['--no-headers'];
-    const get = kubectl(timeFlag('--request-timeout', 20), 'get', resourceOfKind(object.kind), '-A', ...among, ...form);
-    const first = `!seen[$1]++ { print ${index}, $1, $2${verb === 'evict' ? ', $3, $4' : ''} }`;
-    return `{ ${get} 2> /dev/null || echo '- failed'; } | ${command('awk', first)}`;
+  const firsts = writes.map(({ verb }, index) => {
+    // Only pods that a controller replaces from a template.
+    const first =
+      verb === 'evict'
+        ? `$3 == "apps/v1" && $4 != "DaemonSet" && !seen[$1]++ { print ${index}, $1, $2, $4, $5 }`
+        : `!seen[$1]++ { print ${index}, $1, $2 }`;
+    return (
+      `read -r code < "$d/samples${index}.exit" && [ "$code" = 0 ] && ` +
+      `${command('awk', '-F|', first)} "$d/samples${index}" || echo '${index} - failed'`
+    );
   });
-  return [SAMPLES_MARK, OWN_API_SERVER, ...lists].join('\n');
+  const asking = [ASK_FUNCTION, `kw_accept=${quote(METADATA_LIST)}`, askShell(writes.map(questionOf))];
+  return [SAMPLES_MARK, OWN_DIRECTORY, API_ACCESS, ...asking, ...firsts].join('\n');
 }
 
 const NAME = '[a-z\\d][a-z\\d.-]*';

@@ -168,11 +168,7 @@ describe('a chart from a server', () => {
     expect(images.get('amd64')?.get('images-addon/remote')?.images).toEqual([{ name: IMAGE, digest }]);
     expect(pins).toMatchObject([{ images: [{ name: IMAGE, architecture: 'amd64', digest }] }]);
     const records = await bench.records();
-    const health = addonHealth(
-      [],
-      records,
-      parseLiveAddons(await bench.read(liveAddonsScript(records, { withImages: true }))),
-    );
+    const health = addonHealth([], records, parseLiveAddons(await bench.read(liveAddonsScript(records))));
     expect(health.find(({ name }) => name === 'remote')).toMatchObject({
       version: '1.0.0',
       state: 'unhealthy',

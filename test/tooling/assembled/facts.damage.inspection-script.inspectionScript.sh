@@ -15,7 +15,31 @@ api() {
   [ -s "$d/admin" ] || { echo 'there is no /etc/kubernetes/admin.conf' >&2; return 1; }
   curl -sS -g -A kubewright --noproxy '*' --max-time $((8 * ${KW_FACTOR:-1})) --cacert /etc/kubernetes/pki/ca.crt --cert "$d/admin" --connect-to "kubernetes:443:$own" "$@"
 }
-SORT_ANSWERS='function encoded(text,   out, at, one) {
+SORT_ANSWERS='function tokens(file,   piece, isKey, size, at, sign, goesOn) {
+  RS = "\""; depth = 0
+  while ((getline piece < file) > 0) {
+    if (piece == ":") isKey = 0
+    else if (piece != ":{},") {
+      if (piece ~ /^: *[tf]/) onFlag(piece ~ /^: *t/)
+      size = length(piece)
+      for (at = 1; at <= size; at++) {
+        sign = substr(piece, at, 1)
+        if (sign == ":") isKey = 0
+        else if (sign == ",") { isKey = !isArray[depth]; if (!isKey) key[depth]++ }
+        else if (sign == "{" || sign == "[") { isKey = sign == "{"; isArray[++depth] = !isKey; key[depth] = 0; onOpen() }
+        else if (sign == "}" || sign == "]") { key[depth--] = ""; onClose() }
+      }
+    }
+    goesOn = 0
+    while ((getline piece < file) > 0) {
+      if (isKey && !goesOn) key[depth] = piece
+      goesOn = index(piece, "\\") && match(piece, /\\+$/) && RLENGTH % 2
+      onText(piece, isKey, goesOn)
+      if (!goesOn) break
+    }
+  }
+}
+function encoded(text,   out, at, one) {
   if (!("%" in hex)) for (at = 1; at < 256; at++) hex[sprintf("%c", at)] = sprintf("%%%02X", at)
   for (at = 1; at <= length(text); at++) {
     one = substr(text, at, 1)
@@ -42,29 +66,26 @@ function row(columns,   count, each, at, text, out) {
   split("", value)
   return out
 }
-function rows(file, columns, out,   piece, text, depth, key, path, isList, at, size, sign) {
-  RS = "\""; depth = 0; split("", head); split("", value)
-  while ((getline piece < file) > 0) {
-    if (piece ~ /^:/) key[depth] = text
-    else if (depth > 2) value[path[depth] "." key[depth]] = text
-    else if (depth == 2) head[key[2]] = text
-    size = piece == ":" || piece == ":{}," ? 0 : length(piece)
-    for (at = 1; at <= size; at++) {
-      sign = substr(piece, at, 1)
-      if (sign == ",") { if (isList[depth]) key[depth]++ }
-      else if (sign == "{" || sign == "[") {
-        path[depth + 1] = depth < 3 ? "" : path[depth] "." key[depth]
-        if (isList[depth]) value[path[depth + 1]] = ""
-        depth++; key[depth] = 0; isList[depth] = sign == "["
-      } else if ((sign == "}" || sign == "]") && --depth == 2 && key[1] == "items") print row(columns) >> out
-    }
-    text = ""
-    while ((getline piece < file) > 0 && index(piece, "\\") && match(piece, /\\+$/) && RLENGTH % 2)
-      if (length(text) < 4096) text = text substr(piece, 1, length(piece) - 1) "\""
-    text = text piece
-  }
-  close(file)
-  return depth == 0 && (1 in key)
+function onOpen() {
+  place[depth] = depth <= 3 ? "" : place[depth - 1] "." key[depth - 1]
+  if (isArray[depth - 1]) value[place[depth]] = ""
+}
+function onClose() {
+  if (depth == 2 && key[1] == "items") print row(rowColumns) >> rowFile
+  isComplete = depth == 0
+}
+function onFlag(isTrue) { if (isTrue) onText("true") }
+function onText(text, isKey, goesOn) {
+  if (isKey) return
+  if (goesOn) { if (length(begun) < 4096) begun = begun substr(text, 1, length(text) - 1) "\""; return }
+  if (depth > 2) value[place[depth] "." key[depth]] = begun text
+  else if (depth == 2) head[key[2]] = begun text
+  begun = ""
+}
+function rows(file, columns, out) {
+  rowColumns = columns; rowFile = out; isComplete = 0; begun = ""; split("", head); split("", value)
+  tokens(file); close(file)
+  return isComplete && depth == 0
 }
 function chooseRepeats(   n) {
   if (retries == 0 || (failed && (failed != timedOut || answered < 2))) return
@@ -78,6 +99,11 @@ function copy(file, out,   piece, comma) {
   RS = ","
   while ((getline piece < file) > 0) { printf "%s%s", comma, piece >> out; comma = "," }
   close(file)
+}
+function markLong(file,   start) {
+  RS = "["; getline start < file; close(file)
+  if (start !~ /"continue":"[^"]/) return
+  print start "[]}" > file; print "yes" > (file ".long")
 }
 function fail(out, code, why) { exits[out] = code; print why > (out ".error") }
 function refused(out, code) { fail(out, 22, "curl: (22) The requested URL returned error: " code) }
@@ -96,7 +122,11 @@ BEGIN {
     else if (status[n] == 429) refused(out, 429)
     else if (form == "lines") { copy(body, out); print "" >> out }
     else if (form == "list") { copy(body, out); printf "%s", (asked[n * 3 + 1] == name ? "," : "]}") >> out }
+    else if (status[n] == 410 && retries > 0 && sub(/[?&]continue=.*/, "", url)) {
+      printf "" > out; delete exits[out]; isBusy = 1; print name, form, url
+    }
     else if (status[n] != 200) refused(out, status[n])
+    else if (form == "items") markLong(out)
     else if (form != "object") {
       if (!rows(body, form, out)) { fail(out, 1, "the API server sent an incomplete list"); continue }
       printf "" > body
@@ -123,14 +153,15 @@ kw_ask() {
     while [ "$request" -lt "$requests" ]; do
       request=$((request + 1)); body=$d/$1.$request; url=$API_URL$3
       case $2:$3 in
-        object:*) body=$d/$1 ;;
+        object:* | items:*) body=$d/$1 ;;
         list:* | lines:*) ;;
         *'?'*) url="$url&limit=$PAGE" ;;
         *) url="$url?limit=$PAGE" ;;
       esac
       shift 3; set -- "$@" -o "$body" "$url"
     done
-    api --fail-early -w '%{http_code}\n' "$@" > "$batch.statuses" 2> "$batch.failure" < /dev/null; failed=$?
+    api --fail-early -H "Accept: ${kw_accept:-*/*}" -w '%{http_code}\n' "$@" \
+      > "$batch.statuses" 2> "$batch.failure" < /dev/null; failed=$?
     asked=$(export asked; exec awk -v d="$d" -v failed="$failed" -v failure="$batch.failure" -v retries="$retries" \
       -v timedOut="$CURL_TIMED_OUT" -v busyExit="$BUSY_EXIT" "$SORT_ANSWERS" < "$batch.statuses")
     [ "$?" != "$BUSY_EXIT" ] || { retries=$((retries - 1)); sleep 1; }
@@ -141,7 +172,7 @@ kw_ask() {
 { for f in validatingwebhookconfiguration mutatingwebhookconfiguration pods.kube-system; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done
 kw_ask validatingwebhookconfiguration '.metadata.name|.webhooks[].name' /apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations mutatingwebhookconfiguration '.metadata.name|.webhooks[].name' /apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations pods.kube-system '.status.conditions[type=Ready].status|.metadata.name|.spec.nodeName|.status.containerStatuses.0.state.waiting.reason|.status.containerStatuses.0.lastState.terminated.reason' /api/v1/namespaces/kube-system/pods
 } &
-( ( timeout -k 1 $((40 * ${KW_FACTOR:-1})) sh -c 'kw_foreign() {
+( ( { timeout -k 1 $((40 * ${KW_FACTOR:-1})) sh -c 'kw_foreign() {
   while read -r group; do
     case $group in *pod????????[-_]????[-_]????[-_]????[-_]????????????*|*/user-[1-9]*.slice/*) return 0 ;; esac
   done < "$1/cgroup"
@@ -293,15 +324,15 @@ while read -r path sums; do
   else sum=$(sha256sum < "$path"); case $sums in *"${sum%% *}"*) ;; *) echo "own|$path|changed" ;; esac
   fi
 done
-echo "now|$(date +%s)"' | tail -c 24000
+echo "now|$(date +%s)"'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/node" 2> "$d/node.error" </dev/null; echo $? > "$d/node.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'systemctl show --no-pager -p Id,LoadState,ActiveState,SubState,Result,NRestarts,Job containerd.service kubelet.service kubewright-api-proxy.service' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'systemctl show --no-pager -p Id,LoadState,ActiveState,SubState,Result,NRestarts,Job containerd.service kubelet.service kubewright-api-proxy.service'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/services" 2> "$d/services.error" </dev/null; echo $? > "$d/services.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'journalctl --no-pager -q -o cat --since '\''-60s'\'' _SYSTEMD_UNIT=kubelet.service | grep -E '\''^[EF][0-9]{4} |^Error|^panic|[Ff]ailed'\'' | cut -c1-2000 | tail -n 30' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'journalctl --no-pager -q -o cat --since '\''-60s'\'' _SYSTEMD_UNIT=kubelet.service | grep -E '\''^[EF][0-9]{4} |^Error|^panic|[Ff]ailed'\'' | cut -c1-2000 | tail -n 30'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/kubeletlog" 2> "$d/kubeletlog.error" </dev/null; echo $? > "$d/kubeletlog.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'journalctl --no-pager -q -o cat --since '\''-60s'\'' _SYSTEMD_UNIT=containerd.service | grep -E '\''level=(error|fatal|panic)|trying next host|^containerd: '\'' | cut -c1-2000 | tail -n 30' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'journalctl --no-pager -q -o cat --since '\''-60s'\'' _SYSTEMD_UNIT=containerd.service | grep -E '\''level=(error|fatal|panic)|trying next host|^containerd: '\'' | cut -c1-2000 | tail -n 30'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/runtimelog" 2> "$d/runtimelog.error" </dev/null; echo $? > "$d/runtimelog.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'kw_last_error() {
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'kw_last_error() {
   awk '\''/^F[0-9]+ |^panic|^Error: |^containerd: |"level":"(fatal|panic)"|level=fatal|command failed|ALERT/ { fatal = $0 } /^E[0-9]+ |"level":"(error|warn)"|level=error|ERROR|[Ee]rror|[Ff]ailed|forbidden/ && !/^I[0-9]+ |"level":"info"|level=info/ { error = $0 } NF { last = $0 }
     END { line = fatal != "" ? fatal : error != "" ? error : last; if (line != "") print substr(line, 1, 2000) }'\''
 }
@@ -313,52 +344,59 @@ for id in $(crictl ps -a -q --state exited --last 8); do
   printf '\''ended|%s\n'\'' "$line"
   { tail -n 5 "${line##*|}" 2>/dev/null | cut -d'\'' '\'' -f4-; kw_pod_error "${line##*|}"; } | cut -c1-1000 |
     awk '\''!seen[$0]++ { print "log|" $0 }'\''
-done' | tail -c 24000
+done'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/containers" 2> "$d/containers.error" </dev/null; echo $? > "$d/containers.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'df -Pk / /etc /run /tmp /usr/local /var/lib /var/lib/containerd /var/lib/etcd /var/lib/kubelet /var/lib/kubewright /var/log | sort -u' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'df -Pk / /etc /run /tmp /usr/local /var/lib /var/lib/containerd /var/lib/etcd /var/lib/kubelet /var/lib/kubewright /var/log | sort -u'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/disks" 2> "$d/disks.error" </dev/null; echo $? > "$d/disks.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'df -Pi / /etc /run /tmp /usr/local /var/lib /var/lib/containerd /var/lib/etcd /var/lib/kubelet /var/lib/kubewright /var/log | sort -u' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'df -Pi / /etc /run /tmp /usr/local /var/lib /var/lib/containerd /var/lib/etcd /var/lib/kubelet /var/lib/kubewright /var/log | sort -u'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/inodes" 2> "$d/inodes.error" </dev/null; echo $? > "$d/inodes.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'command -v ss >/dev/null && { s=$(ss -Hlntup); printf '\''%s\n'\'' "$s" | sed '\''s/^/socket|/'\''; for p in $(printf '\''%s\n'\'' "$s" | grep -o '\''pid=[0-9]*'\'' | cut -d= -f2 | sort -u); do printf '\''unit|%s|%s\n'\'' "$p" "$(tail -n 1 /proc/$p/cgroup)"; done; echo '\''sockets|complete'\''; }' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'command -v ss >/dev/null && { s=$(ss -Hlntup); printf '\''%s\n'\'' "$s" | sed '\''s/^/socket|/'\''; for p in $(printf '\''%s\n'\'' "$s" | grep -o '\''pid=[0-9]*'\'' | cut -d= -f2 | sort -u); do printf '\''unit|%s|%s\n'\'' "$p" "$(tail -n 1 /proc/$p/cgroup)"; done; echo '\''sockets|complete'\''; }'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/sockets" 2> "$d/sockets.error" </dev/null; echo $? > "$d/sockets.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'grep -HsoE -e '\''--[a-z][a-z0-9-]+'\'' /etc/default/kubelet /etc/sysconfig/kubelet /var/lib/kubelet/kubeadm-flags.env /etc/systemd/system/kubelet.service.d/*.conf' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'grep -HsoE -e '\''--[a-z][a-z0-9-]+'\'' /etc/default/kubelet /etc/sysconfig/kubelet /var/lib/kubelet/kubeadm-flags.env /etc/systemd/system/kubelet.service.d/*.conf'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/kubeletflags" 2> "$d/kubeletflags.error" </dev/null; echo $? > "$d/kubeletflags.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '[ -f /etc/kubernetes/admin.conf ] || exit 0
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '[ -f /etc/kubernetes/admin.conf ] || exit 0
 kubectl() {
   own=$(sed -n '\''s/^ *server: *//p'\'' /etc/kubernetes/controller-manager.conf 2>/dev/null | head -n 1)
   if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; else command kubectl "$@"; fi
 }
-kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((4 * ${KW_FACTOR:-1}))s get events -A --field-selector type=Warning -o '\''go-template={{range .items}}{{if .series}}{{.series.lastObservedTime}}{{else}}{{or .lastTimestamp .eventTime .metadata.creationTimestamp}}{{end}}|{{.involvedObject.kind}}/{{.involvedObject.name}}|{{.reason}}|{{printf "%.900q" .message}}{{"\n"}}{{end}}'\'' | awk -F'\''|'\'' -v since="$(date -u -d '\''-5 min'\'' +%Y-%m-%dT%H:%M:%SZ)" '\''$1 >= since'\'' | sort | tail -n 40' | tail -c 24000
+{ kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((4 * ${KW_FACTOR:-1}))s get events -A --field-selector type=Warning -o '\''go-template={{range .items}}{{if .series}}{{.series.lastObservedTime}}{{else}}{{or .lastTimestamp .eventTime .metadata.creationTimestamp}}{{end}}|{{.involvedObject.kind}}/{{.involvedObject.name}}|{{.reason}}|{{printf "%.900q" .message}}{{"\n"}}{{end}}'\'' || echo '\''kubewright: no answer'\'' >&2; } | awk -F'\''|'\'' -v since="$(date -u -d '\''-5 min'\'' +%Y-%m-%dT%H:%M:%SZ)" '\''$1 >= since'\'' | sort | tail -n 40'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/warnings" 2> "$d/warnings.error" </dev/null; echo $? > "$d/warnings.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '[ -f /etc/kubernetes/admin.conf ] || exit 0
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '[ -f /etc/kubernetes/admin.conf ] || exit 0
 kubectl() {
   own=$(sed -n '\''s/^ *server: *//p'\'' /etc/kubernetes/controller-manager.conf 2>/dev/null | head -n 1)
   if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; else command kubectl "$@"; fi
 }
-kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((4 * ${KW_FACTOR:-1}))s get nodes -o '\''go-template={{range .items}}{{$node := .metadata.name}}{{range .status.conditions}}{{if ne .status (or (and (eq .type "Ready") "True") "False")}}{{$node}}|{{.type}}|{{.reason}}|{{printf "%.500q" .message}}{{"\n"}}{{end}}{{end}}{{end}}'\'' | head -n 100' | tail -c 24000
+{ kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((4 * ${KW_FACTOR:-1}))s get events --namespace=kube-system --field-selector type=Warning -o '\''go-template={{range .items}}{{if .series}}{{.series.lastObservedTime}}{{else}}{{or .lastTimestamp .eventTime .metadata.creationTimestamp}}{{end}}|{{.involvedObject.kind}}/{{.involvedObject.name}}|{{.reason}}|{{printf "%.900q" .message}}{{"\n"}}{{end}}'\'' || echo '\''kubewright: no answer'\'' >&2; } | awk -F'\''|'\'' -v since="$(date -u -d '\''-5 min'\'' +%Y-%m-%dT%H:%M:%SZ)" '\''$1 >= since'\'' | sort | tail -n 40'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
+) > "$d/systemwarnings" 2> "$d/systemwarnings.error" </dev/null; echo $? > "$d/systemwarnings.exit" ) &
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '[ -f /etc/kubernetes/admin.conf ] || exit 0
+kubectl() {
+  own=$(sed -n '\''s/^ *server: *//p'\'' /etc/kubernetes/controller-manager.conf 2>/dev/null | head -n 1)
+  if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; else command kubectl "$@"; fi
+}
+{ kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((4 * ${KW_FACTOR:-1}))s get nodes -o '\''go-template={{range .items}}{{$node := .metadata.name}}{{range .status.conditions}}{{if ne .status (or (and (eq .type "Ready") "True") "False")}}{{$node}}|{{.type}}|{{.reason}}|{{printf "%.500q" .message}}{{"\n"}}{{end}}{{end}}{{end}}'\'' || echo '\''kubewright: no answer'\'' >&2; } | head -n 100'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/conditions" 2> "$d/conditions.error" </dev/null; echo $? > "$d/conditions.exit" ) &
 ( ( [ ! -f /etc/kubernetes/admin.conf ] || api -o /dev/null -w '%{http_code}' https://kubernetes/api/v1/namespaces/kube-system
 ) > "$d/login" 2> "$d/login.error" </dev/null; echo $? > "$d/login.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key --dial-timeout=$((2 * ${KW_FACTOR:-1}))s --command-timeout=$((4 * ${KW_FACTOR:-1}))s get --consistency=s --prefix --keys-only /registry/clusterrolebindings/ | sed -n '\''s,.*/,,; /^kubeadm:/p; /^cluster-admin$/p'\''' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key --dial-timeout=$((2 * ${KW_FACTOR:-1}))s --command-timeout=$((4 * ${KW_FACTOR:-1}))s get --consistency=s --prefix --keys-only /registry/clusterrolebindings/ | sed -n '\''s,.*/,,; /^kubeadm:/p; /^cluster-admin$/p'\'''; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/bindings" 2> "$d/bindings.error" </dev/null; echo $? > "$d/bindings.exit" ) &
-( ( timeout -k 1 $((40 * ${KW_FACTOR:-1})) sh -c 'for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do
+( ( { timeout -k 1 $((40 * ${KW_FACTOR:-1})) sh -c 'for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do
   [ ! -e "/etc/kubernetes/manifests/$name.yaml" ] || continue
   for place in /etc/kubernetes /root /tmp /home /var/tmp /var/backups /opt /srv /mnt /etc /; do
     copy=$(find "$place" -xdev -maxdepth 3 -path /etc/kubernetes/tmp -prune -o -type f -size -64k \
       '\''('\'' -name '\''*.y*ml*'\'' -o -name "*${name#kube-}*" '\'')'\'' -exec grep -lE "^ +component: $name$" {} + | head -n 1)
     [ -z "$copy" ] || { printf '\''%s|%s\n'\'' "$name" "$copy"; break; }
   done
-done' | tail -c 24000
+done'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/moved" 2> "$d/moved.error" </dev/null; echo $? > "$d/moved.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'find /etc/kubernetes/manifests -type f -newer /etc/kubewright/applied.json' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'find /etc/kubernetes/manifests -type f -newer /etc/kubewright/applied.json'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/edited" 2> "$d/edited.error" </dev/null; echo $? > "$d/edited.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'stat -c %Y /etc/kubernetes/manifests/etcd.yaml && stat -c %Y /var/lib/etcd/member/wal/*.wal | sort -n | tail -n 1' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'stat -c %Y /etc/kubernetes/manifests/etcd.yaml && stat -c %Y /var/lib/etcd/member/wal/*.wal | sort -n | tail -n 1'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/written" 2> "$d/written.error" </dev/null; echo $? > "$d/written.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'stat -c %W /var/lib/etcd/member' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'stat -c %W /var/lib/etcd/member'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/born" 2> "$d/born.error" </dev/null; echo $? > "$d/born.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'ls /var/lib/etcd/member/wal/*.wal > /dev/null || echo none' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'ls /var/lib/etcd/member/wal/*.wal > /dev/null || echo none'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/log" 2> "$d/log.error" </dev/null; echo $? > "$d/log.exit" ) &
-( ( timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '{ find /var/lib/kubewright/snapshots /var/lib/kubewright/etcd-snapshots -maxdepth 1 -name '\''*.db'\'' ! -name '\''new.*'\'' -printf '\''%p %s %T@\n'\'' 2> /dev/null | sort; :; } | sort -k 3n | tail -n 50' | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '{ find /var/lib/kubewright/snapshots /var/lib/kubewright/etcd-snapshots -maxdepth 1 -name '\''*.db'\'' ! -name '\''new.*'\'' -printf '\''%p %s %T@\n'\'' 2> /dev/null | sort; :; } | sort -k 3n | tail -n 50'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/snapshots" 2> "$d/snapshots.error" </dev/null; echo $? > "$d/snapshots.exit" ) &
 ( ( kw_last_error() {
   awk '/^F[0-9]+ |^panic|^Error: |^containerd: |"level":"(fatal|panic)"|level=fatal|command failed|ALERT/ { fatal = $0 } /^E[0-9]+ |"level":"(error|warn)"|level=error|ERROR|[Ee]rror|[Ff]ailed|forbidden/ && !/^I[0-9]+ |"level":"info"|level=info/ { error = $0 } NF { last = $0 }
@@ -395,7 +433,7 @@ log="https://kubernetes/api/v1/namespaces/kube-system/pods/${pod%%|*}/log?sinceS
 ) > "$d/workload.0" 2> "$d/workload.0.error" </dev/null; echo $? > "$d/workload.0.exit" ) &
 wait
 printf '{'
-for f in node services kubeletlog runtimelog containers disks inodes sockets kubeletflags warnings conditions login bindings moved edited written born log snapshots lease.kube-controller-manager lease.kube-scheduler validatingwebhookconfiguration mutatingwebhookconfiguration pods.kube-system workload.0; do
+for f in node services kubeletlog runtimelog containers disks inodes sockets kubeletflags warnings systemwarnings conditions login bindings moved edited written born log snapshots lease.kube-controller-manager lease.kube-scheduler validatingwebhookconfiguration mutatingwebhookconfiguration pods.kube-system workload.0; do
   { read -r x < "$d/$f.exit"; } 2>/dev/null && printf '"%s.exit":%s,' "$f" "$x"
   [ ! -s "$d/$f.error" ] || { printf '"%s.error":"' "$f"; tail -c 2000 "$d/$f.error" | base64 -w0; printf '",'; }
 done
@@ -404,7 +442,7 @@ printf '"packed":"'
 read -r kw_mark < /proc/sys/kernel/random/uuid || exit 1
 echo "$kw_mark"
 set --
-for f in node services kubeletlog runtimelog containers disks inodes sockets kubeletflags warnings conditions login bindings moved edited written born log snapshots lease.kube-controller-manager lease.kube-scheduler validatingwebhookconfiguration mutatingwebhookconfiguration pods.kube-system workload.0; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
+for f in node services kubeletlog runtimelog containers disks inodes sockets kubeletflags warnings systemwarnings conditions login bindings moved edited written born log snapshots lease.kube-controller-manager lease.kube-scheduler validatingwebhookconfiguration mutatingwebhookconfiguration pods.kube-system workload.0; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
 exec cat "$@"
 } 2>/dev/null </dev/null | base64 -w0
 printf '"'

@@ -18,7 +18,31 @@ api() {
 }
 own=10.0.0.11:6443
 wanted='10.0.0.11 MTAuMC4wLjEx EwLjAuMC4xM xMC4wLjAuMT'
-reader='function has(text, a) {
+reader='function tokens(file,   piece, isKey, size, at, sign, goesOn) {
+  RS = "\""; depth = 0
+  while ((getline piece < file) > 0) {
+    if (piece == ":") isKey = 0
+    else if (piece != ":{},") {
+      if (piece ~ /^: *[tf]/) onFlag(piece ~ /^: *t/)
+      size = length(piece)
+      for (at = 1; at <= size; at++) {
+        sign = substr(piece, at, 1)
+        if (sign == ":") isKey = 0
+        else if (sign == ",") { isKey = !isArray[depth]; if (!isKey) key[depth]++ }
+        else if (sign == "{" || sign == "[") { isKey = sign == "{"; isArray[++depth] = !isKey; key[depth] = 0; onOpen() }
+        else if (sign == "}" || sign == "]") { key[depth--] = ""; onClose() }
+      }
+    }
+    goesOn = 0
+    while ((getline piece < file) > 0) {
+      if (isKey && !goesOn) key[depth] = piece
+      goesOn = index(piece, "\\") && match(piece, /\\+$/) && RLENGTH % 2
+      onText(piece, isKey, goesOn)
+      if (!goesOn) break
+    }
+  }
+}
+function has(text, a) {
   if (index(address[a], ":")) text = tolower(text)
   if (!index(text, address[a])) return 0
   gsub(/\\(u....|[nrt])/, " ", text)
@@ -95,29 +119,24 @@ function endPage() {
   print token > tokenFile
   token = kind = ""; list = lists[++page]
 }
-function structure(text,   i, n, c) {
-  if (depth == 6 && key[4] == "versions") {
-    if (key[6] == "served") isServed = text ~ /true/
-    if (key[6] == "storage" && isServed && (text ~ /true/ || own["served"] == "")) own["served"] = version
-  }
-  n = length(text)
-  for (i = 1; i <= n; i++) {
-    c = substr(text, i, 1)
-    if (c == ":") isKey = 0
-    else if (c == ",") { isKey = !isArray[depth]; if (!isKey) key[depth]++ }
-    else if (c == "{" || c == "[") { isKey = c == "{"; isArray[++depth] = !isKey; key[depth] = 0; named[depth] = "" }
-    else if (c == "}" || c == "]") {
-      key[depth--] = ""
-      if (depth == 2) { report(); split("", own); split("", hits); split("", fields); split("", last) }
-      if (depth == 0) endPage()
-    }
-  }
+function onOpen() { named[depth] = "" }
+function onClose() {
+  if (depth == 2) { report(); split("", own); split("", hits); split("", fields); split("", last) }
+  if (depth == 0) endPage()
+}
+function onFlag(isTrue) {
+  if (depth != 6 || key[4] != "versions") return
+  if (key[6] == "served") isServed = isTrue
+  if (key[6] == "storage" && isServed && (isTrue || own["served"] == "")) own["served"] = version
+}
+function onText(text, isKey, goesOn) {
+  if (!isKey) note(text)
+  if (depth > 2 && length(text) > 4) search(text, !isKey)
 }
 
 BEGIN {
   while ((getline list < listFile) > 0) lists[++pages] = list
   list = lists[page = 1]
-  RS = "\""
   BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
   COPIES = "last-applied|^kapp[.]k14s[.]io/original|^kubewright[.]dev/|^cni[.]projectcalico[.]org/"
   NAMED = "^(env|containers|initContainers|volumes|webhooks)$"
@@ -128,13 +147,7 @@ BEGIN {
     if (gsub(/[.]/, "[.]", pattern)) whole[a] = "([^0-9.]|[^0-9][.])" pattern "([^0-9.]|[.][^0-9])"
     else whole[a] = "[^0-9a-f:]" pattern "[^0-9a-f:]"
   }
-}
-!inText { structure($0); inText = 1; next }
-{
-  if (isKey) key[depth] = $0; else note($0)
-  size = length($0)
-  if (depth > 2 && size > 4) search($0, !isKey)
-  for (inText = 0; size > 0 && substr($0, size, 1) == "\\"; size--) inText = !inText
+  tokens("/dev/stdin")
 }'
 search() {
   failure=$1; shift

@@ -15,7 +15,31 @@ api() {
   [ -s "$d/admin" ] || { echo 'there is no /etc/kubernetes/admin.conf' >&2; return 1; }
   curl -sS -g -A kubewright --noproxy '*' --max-time $((8 * ${KW_FACTOR:-1})) --cacert /etc/kubernetes/pki/ca.crt --cert "$d/admin" --connect-to "kubernetes:443:$own" "$@"
 }
-SORT_ANSWERS='function encoded(text,   out, at, one) {
+SORT_ANSWERS='function tokens(file,   piece, isKey, size, at, sign, goesOn) {
+  RS = "\""; depth = 0
+  while ((getline piece < file) > 0) {
+    if (piece == ":") isKey = 0
+    else if (piece != ":{},") {
+      if (piece ~ /^: *[tf]/) onFlag(piece ~ /^: *t/)
+      size = length(piece)
+      for (at = 1; at <= size; at++) {
+        sign = substr(piece, at, 1)
+        if (sign == ":") isKey = 0
+        else if (sign == ",") { isKey = !isArray[depth]; if (!isKey) key[depth]++ }
+        else if (sign == "{" || sign == "[") { isKey = sign == "{"; isArray[++depth] = !isKey; key[depth] = 0; onOpen() }
+        else if (sign == "}" || sign == "]") { key[depth--] = ""; onClose() }
+      }
+    }
+    goesOn = 0
+    while ((getline piece < file) > 0) {
+      if (isKey && !goesOn) key[depth] = piece
+      goesOn = index(piece, "\\") && match(piece, /\\+$/) && RLENGTH % 2
+      onText(piece, isKey, goesOn)
+      if (!goesOn) break
+    }
+  }
+}
+function encoded(text,   out, at, one) {
   if (!("%" in hex)) for (at = 1; at < 256; at++) hex[sprintf("%c", at)] = sprintf("%%%02X", at)
   for (at = 1; at <= length(text); at++) {
     one = substr(text, at, 1)
@@ -42,29 +66,26 @@ function row(columns,   count, each, at, text, out) {
   split("", value)
   return out
 }
-function rows(file, columns, out,   piece, text, depth, key, path, isList, at, size, sign) {
-  RS = "\""; depth = 0; split("", head); split("", value)
-  while ((getline piece < file) > 0) {
-    if (piece ~ /^:/) key[depth] = text
-    else if (depth > 2) value[path[depth] "." key[depth]] = text
-    else if (depth == 2) head[key[2]] = text
-    size = piece == ":" || piece == ":{}," ? 0 : length(piece)
-    for (at = 1; at <= size; at++) {
-      sign = substr(piece, at, 1)
-      if (sign == ",") { if (isList[depth]) key[depth]++ }
-      else if (sign == "{" || sign == "[") {
-        path[depth + 1] = depth < 3 ? "" : path[depth] "." key[depth]
-        if (isList[depth]) value[path[depth + 1]] = ""
-        depth++; key[depth] = 0; isList[depth] = sign == "["
-      } else if ((sign == "}" || sign == "]") && --depth == 2 && key[1] == "items") print row(columns) >> out
-    }
-    text = ""
-    while ((getline piece < file) > 0 && index(piece, "\\") && match(piece, /\\+$/) && RLENGTH % 2)
-      if (length(text) < 4096) text = text substr(piece, 1, length(piece) - 1) "\""
-    text = text piece
-  }
-  close(file)
-  return depth == 0 && (1 in key)
+function onOpen() {
+  place[depth] = depth <= 3 ? "" : place[depth - 1] "." key[depth - 1]
+  if (isArray[depth - 1]) value[place[depth]] = ""
+}
+function onClose() {
+  if (depth == 2 && key[1] == "items") print row(rowColumns) >> rowFile
+  isComplete = depth == 0
+}
+function onFlag(isTrue) { if (isTrue) onText("true") }
+function onText(text, isKey, goesOn) {
+  if (isKey) return
+  if (goesOn) { if (length(begun) < 4096) begun = begun substr(text, 1, length(text) - 1) "\""; return }
+  if (depth > 2) value[place[depth] "." key[depth]] = begun text
+  else if (depth == 2) head[key[2]] = begun text
+  begun = ""
+}
+function rows(file, columns, out) {
+  rowColumns = columns; rowFile = out; isComplete = 0; begun = ""; split("", head); split("", value)
+  tokens(file); close(file)
+  return isComplete && depth == 0
 }
 function chooseRepeats(   n) {
   if (retries == 0 || (failed && (failed != timedOut || answered < 2))) return
@@ -78,6 +99,11 @@ function copy(file, out,   piece, comma) {
   RS = ","
   while ((getline piece < file) > 0) { printf "%s%s", comma, piece >> out; comma = "," }
   close(file)
+}
+function markLong(file,   start) {
+  RS = "["; getline start < file; close(file)
+  if (start !~ /"continue":"[^"]/) return
+  print start "[]}" > file; print "yes" > (file ".long")
 }
 function fail(out, code, why) { exits[out] = code; print why > (out ".error") }
 function refused(out, code) { fail(out, 22, "curl: (22) The requested URL returned error: " code) }
@@ -96,7 +122,11 @@ BEGIN {
     else if (status[n] == 429) refused(out, 429)
     else if (form == "lines") { copy(body, out); print "" >> out }
     else if (form == "list") { copy(body, out); printf "%s", (asked[n * 3 + 1] == name ? "," : "]}") >> out }
+    else if (status[n] == 410 && retries > 0 && sub(/[?&]continue=.*/, "", url)) {
+      printf "" > out; delete exits[out]; isBusy = 1; print name, form, url
+    }
     else if (status[n] != 200) refused(out, status[n])
+    else if (form == "items") markLong(out)
     else if (form != "object") {
       if (!rows(body, form, out)) { fail(out, 1, "the API server sent an incomplete list"); continue }
       printf "" > body
@@ -123,14 +153,15 @@ kw_ask() {
     while [ "$request" -lt "$requests" ]; do
       request=$((request + 1)); body=$d/$1.$request; url=$API_URL$3
       case $2:$3 in
-        object:*) body=$d/$1 ;;
+        object:* | items:*) body=$d/$1 ;;
         list:* | lines:*) ;;
         *'?'*) url="$url&limit=$PAGE" ;;
         *) url="$url?limit=$PAGE" ;;
       esac
       shift 3; set -- "$@" -o "$body" "$url"
     done
-    api --fail-early -w '%{http_code}\n' "$@" > "$batch.statuses" 2> "$batch.failure" < /dev/null; failed=$?
+    api --fail-early -H "Accept: ${kw_accept:-*/*}" -w '%{http_code}\n' "$@" \
+      > "$batch.statuses" 2> "$batch.failure" < /dev/null; failed=$?
     asked=$(export asked; exec awk -v d="$d" -v failed="$failed" -v failure="$batch.failure" -v retries="$retries" \
       -v timedOut="$CURL_TIMED_OUT" -v busyExit="$BUSY_EXIT" "$SORT_ANSWERS" < "$batch.statuses")
     [ "$?" != "$BUSY_EXIT" ] || { retries=$((retries - 1)); sleep 1; }

@@ -104,6 +104,7 @@ export const guardedBy = (resources: readonly string[], more: object = {}) => ({
   services: [{ metadata: { namespace: 'shop', name: 'guard' }, spec: { selector: { app: 'guard' } } }],
   validating: [
     {
+      metadata: { name: 'guard' },
       webhooks: [
         {
           name: 'guard.example.com',

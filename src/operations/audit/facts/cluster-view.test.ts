@@ -189,7 +189,7 @@ describe('clusterViewScript', () => {
       `printf '%s\\n' "$*" >> ${at('calls')}
 case "$*" in *expired.conf*) echo 'error: You must be logged in to the server (Unauthorized)' >&2; exit 1;; esac
 case "$*" in
-  *namespaces/kube-system) echo '{}';; */version) cat ${at('version')};; */nodes) cat ${at('nodes')};; \
+  *namespaces/kube-system) echo '{}';; */version) cat ${at('version')};; */nodes?limit=100) cat ${at('nodes')};; \
 *kubeadm-config*) cat ${at('system')};; *cluster-info*) cat ${at('public')};;
   *service-name*) cat ${at('slices')};; \
 *managed-by*) echo '{"items":[{"metadata":{"name":"etcd"},"endpoints":[{"addresses":["10.0.0.1"]}]}]}';; \
@@ -284,7 +284,7 @@ esac`,
   it('says what could not be read', () => {
     program(
       'bin/kubectl',
-      `case "$*" in *namespaces/kube-system) exit 0;; *nodes) echo 'forbidden' >&2; exit 1;; *) echo '{}';; esac`,
+      `case "$*" in *namespaces/kube-system) exit 0;; *nodes?limit=100) echo 'forbidden' >&2; exit 1;; *) echo '{}';; esac`,
     );
     expect(parseClusterView(run(), 'cp-1')).toEqual({ state: 'unknown', why: 'cp-1: forbidden' });
   });

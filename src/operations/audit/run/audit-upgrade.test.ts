@@ -1,11 +1,10 @@
 import { expect, it } from 'vitest';
 import { encoded, recorded } from '../../../facts/testing/recorded-answers.ts';
 import { nodeJson, podJson, budgetJson } from '../../../facts/workloads/testing/api-objects.ts';
-import { WORKLOADS_SCRIPT } from '../../../facts/workloads/workloads-script.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { auditUpgrade } from './audit-upgrade.ts';
 import { ALL, world } from '../testing/answering-machines.ts';
-import { encodeWorkloads } from '../../../sim/encode-workloads.ts';
+import { encodeWorkloads, WORKLOADS_SCRIPT } from '../../../sim/encode-workloads.ts';
 
 const stateful = {
   metadata: { ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', controller: true }] },

@@ -4,8 +4,8 @@ import { OWN_CONFIG_MAP } from '../../../facts/adoption/adoption-state.ts';
 import { parseApiUse } from '../../../facts/upgrade/parse-upgrade.ts';
 import { apiUseScript } from '../../../facts/upgrade/upgrade-script.ts';
 import { judgeMaintenance } from '../../../facts/workloads/judge-maintenance.ts';
-import { parseWorkloads } from '../../../facts/workloads/parse-workloads.ts';
-import { WORKLOADS_SCRIPT } from '../../../facts/workloads/workloads-script.ts';
+import { WORKLOAD_LISTS, workloadsOf } from '../../../facts/workloads/parse-workloads.ts';
+import { readLists } from '../../../app/look/read-lists.ts';
 import { compareVersions, minorsBetween, minorsOnTheWay, nextMinor } from '../../../model/kubernetes-version.ts';
 import { DEFAULT_DRAIN } from '../../../model/rollout.ts';
 import { auditView } from '../rules/audit-view.ts';
@@ -86,7 +86,7 @@ function targetOf(from: string, version: string): string {
 
 function lookAtDrains({ host }: RunningServer, signal: AbortSignal): Promise<UpgradeView['drains']> {
   return factOf(host, signal, async () => {
-    const facts = parseWorkloads(await host.read(WORKLOADS_SCRIPT, { signal, timeoutMs: TIMEOUT_MS }));
+    const facts = workloadsOf(await readLists(host, WORKLOAD_LISTS, signal));
     const takers = facts.nodes
       .filter((node) => !node.isCordoned && takesSystemPods(node.taints))
       .map(({ name }) => name);

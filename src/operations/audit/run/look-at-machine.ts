@@ -1,3 +1,4 @@
+import { LOOK_LIMIT_BYTES } from '../../../facts/api/api-lists.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { clusterAccess } from '../facts/cluster-access.ts';
 import type { ClusterView } from '../facts/cluster-view.ts';
@@ -53,8 +54,9 @@ export async function readClusterThrough(
   const access = clusterAccess(found);
   if (access === undefined) return undefined;
   const { name } = host.target;
+  const options = { signal, timeoutMs: CLUSTER_TIMEOUT_MS, limitBytes: LOOK_LIMIT_BYTES };
   const answer = await factOf(host, signal, async () =>
-    parseClusterView(await host.read(clusterViewScript(access), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), name),
+    parseClusterView(await host.read(clusterViewScript(access), options), name),
   );
   return answer.state === 'known' ? answer.value : answer;
 }

@@ -122,7 +122,7 @@ export const secretTokensKind: MeansKind<SecretTokensAction> = {
   writes: () => [
     {
       ...patchOf(coreRef('Secret', MANY), { data: { token: null } }),
-      among: ['--field-selector=type=kubernetes.io/service-account-token'],
+      among: { fields: 'type=kubernetes.io/service-account-token' },
     },
   ],
   script: ({ oldKeys }) => ({ shell: [TOKEN_KEY_SHELL, isOld(oldKeys), RENEW_SECRETS].join('\n') }),

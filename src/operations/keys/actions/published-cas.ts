@@ -71,7 +71,7 @@ export const publishedCasKind: MeansKind<PublishedCasAction> = {
     entriesPatch(CLUSTER_INFO.join('/')),
     entriesPatch('kube-system/extension-apiserver-authentication'),
     // The controller manager writes these.
-    { ...entriesPatch(MANY), among: ['--field-selector=metadata.name=kube-root-ca.crt'], isRough: true },
+    { ...entriesPatch(MANY), among: { fields: 'metadata.name=kube-root-ca.crt' }, isRough: true },
   ],
   script: ({ isLast }) => ({
     shell: [

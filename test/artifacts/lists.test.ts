@@ -1,0 +1,148 @@
+// Lists that are longer than a page, from a real API server.
+import { writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { liveAddonsScript, parseLiveAddons, POD_IMAGES } from '../../src/addons/facts/live-addons.ts';
+import { API_CLIENT_LISTS, apiClientsOf } from '../../src/facts/api-clients.ts';
+import { ListReader, type ApiLists, type Named } from '../../src/facts/api/api-lists.ts';
+import { listsScript } from '../../src/facts/api/lists-script.ts';
+import { parseTrouble } from '../../src/facts/diagnosis/parse-trouble.ts';
+import { TROUBLE_SCRIPT } from '../../src/facts/diagnosis/trouble-script.ts';
+import { ADMIN_CONF } from '../../src/facts/kubernetes-paths.ts';
+import { parseStatusView, statusScript } from '../../src/facts/observe/status-view.ts';
+import { coreRef, MANY, patchOf, type ApiWrite } from '../../src/facts/writes/api-write.ts';
+import { parseSamples, samplesScript } from '../../src/facts/writes/samples-script.ts';
+import { clusterViewScript } from '../../src/operations/audit/facts/cluster-view-script.ts';
+import { parseClusterView } from '../../src/operations/audit/facts/parse-cluster-view.ts';
+import { toHostId } from '../../src/plan/plan.ts';
+import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { LocalPrograms } from './local-programs.ts';
+
+const local = new LocalPrograms();
+const NODES = Array.from({ length: 101 }, (_, index) => `w-${index}`).sort();
+const SECRET = 'must-stay-on-the-node';
+
+const read = (script: string): string =>
+  readOn(
+    local,
+    script.replaceAll(/limit=500|(?<=^PAGE=)500/gm, (size) => size.replace('500', '2')),
+  );
+const list = <Lists extends ApiLists>(lists: Lists) => new ListReader(lists).take(read(listsScript(lists))).whole();
+const object = (kind: string, metadata: object, rest: object = {}) => ({ apiVersion: 'v1', kind, metadata, ...rest });
+
+beforeAll(async () => {
+  // Without a cache, a token expires when etcd compacts.
+  await serveAsControlPlane(local, { 'watch-cache': 'false', 'etcd-compaction-interval': '30s' });
+  const revisions = [1, 2, 3].map((version) =>
+    object('Secret', {
+      name: `release-${version}`,
+      labels: { owner: 'helm', name: 'web', version: `${version}`, status: version === 3 ? 'failed' : 'superseded' },
+    }),
+  );
+  const pod = (name: string, kind: string, controller: boolean) =>
+    object(
+      'Pod',
+      { name, ownerReferences: [{ apiVersion: 'apps/v1', kind, name: `of-${name}`, uid: '1', controller }] },
+      { spec: { nodeName: 'w-1', containers: [{ name: 'p', image: name }] } },
+    );
+  const warning = (namespace: string) =>
+    object(
+      'Event',
+      { name: 'e', namespace },
+      { type: 'Warning', reason: namespace, message: 'm', involvedObject: { kind: 'Pod', name: 'p', namespace } },
+    );
+  const items = [
+    ...NODES.map((name) => object('Node', { name })),
+    ...revisions,
+    object(
+      'Secret',
+      { name: 'z', namespace: 'kube-system', annotations: { copy: SECRET } },
+      { stringData: { key: SECRET } },
+    ),
+    ...[
+      pod('a', 'DaemonSet', true),
+      pod('b', 'ReplicaSet', false),
+      pod('c', 'ReplicaSet', true),
+      pod('d', 'ReplicaSet', true),
+    ],
+    ...['default', 'kube-system'].map(warning),
+  ];
+  writeFileSync(local.root.at('objects.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  local.kubectl('create', '--validate=false', '-f', local.root.at('objects.json'));
+  local.kubectl(
+    'patch',
+    'pod',
+    'a',
+    'b',
+    'd',
+    '--subresource=status',
+    '--type=merge',
+    '-p',
+    '{"status":{"phase":"Running"}}',
+  );
+});
+afterAll(() => local.remove());
+
+it('a status and an audit see all Nodes, the audit also without curl', () => {
+  const server = `https://127.0.0.1:${local.ports.api}`;
+  const audit = clusterViewScript({ server, kubeconfigs: [ADMIN_CONF], etcd: undefined });
+  const views = [
+    parseStatusView(readOn(local, statusScript()), toHostId('cp-1')),
+    ...['curl', 'kubectl'].map((program) =>
+      parseClusterView(readOn(local, `${program}() { false; }\n${audit}`), 'cp-1'),
+    ),
+  ];
+  for (const view of views) expect(view.state === 'known' ? Object.keys(view.value.nodes) : view).toEqual(NODES);
+});
+
+it('finds workloads that may use the API', () => {
+  for (const name of ['operator', 'web', 'zeta']) local.kubectl('create', 'deployment', name, '--image=none');
+  local.kubectl('set', 'serviceaccount', 'deployment/zeta', 'operator');
+  local.kubectl('create', 'rolebinding', 'operator', '--clusterrole=view', '--serviceaccount=default:operator');
+  expect(apiClientsOf(list(API_CLIENT_LISTS))).toEqual({ workloads: ['default/Deployment/zeta'], others: [] });
+});
+
+it("reads Helm's last revision, and the images of all pods", () => {
+  expect(parseLiveAddons(read(liveAddonsScript({}))).releases.get('default/web')).toMatchObject({
+    revision: 3,
+    status: 'failed',
+    wasDeployed: true,
+  });
+  expect(list({ pods: POD_IMAGES }).pods).toEqual(['a', 'b', 'c', 'd']);
+});
+
+it('samples one object of each namespace, and sends only names', () => {
+  const writes: readonly ApiWrite[] = [
+    patchOf(coreRef('Secret', MANY)),
+    { verb: 'evict', object: coreRef('Pod', MANY), among: { fields: 'spec.nodeName=w-1', labels: 'app notin (x, y)' } },
+    { ...patchOf(coreRef('Secret', MANY)), among: { labels: 'none' } },
+    { ...patchOf(coreRef('Secret', MANY)), among: { fields: 'unsupported=1' } },
+  ];
+  const answer = read(samplesScript(writes));
+  expect(
+    parseSamples(answer, writes).map((some) => some?.map(({ object: { namespace, name } }) => `${namespace}/${name}`)),
+  ).toEqual([['default/release-1', 'kube-system/z'], ['default/d', 'default/of-d'], [], undefined]);
+  expect(answer).not.toContain(SECRET);
+});
+
+it('an explanation has the warnings of all namespaces', () => {
+  const { warnings, unread } = parseTrouble(readOn(local, `export KW_FACTOR=10\n${TROUBLE_SCRIPT}`));
+  expect([warnings.map(({ reason }) => reason).sort(), unread]).toEqual([['default', 'kube-system'], undefined]);
+});
+
+it('starts a list again whose token has expired', () => {
+  const lists = { nodes: { path: '/api/v1/nodes', keep: ({ metadata }: Named) => [metadata.name] } };
+  // The second request waits until etcd has compacted. A Node goes meanwhile, which the first page had.
+  const kubectl = `kubectl --kubeconfig ${ADMIN_CONF}`;
+  const late = `curl() {
+  case $* in *continue=*) if mkdir "$d/waited" 2> /dev/null; then
+    ${kubectl} delete node w-0 > /dev/null
+    while command curl -f "$@" > /dev/null 2>&1; do sleep 1; done
+  fi ;; esac
+  command curl "$@"
+}`;
+  const answer = readOn(local, `${late}\n${listsScript(lists).replace('limit=500', 'limit=60')}`);
+  expect([answer.match(/#list/g)?.length, new ListReader(lists).take(answer).whole().nodes]).toEqual([
+    2,
+    NODES.slice(1),
+  ]);
+});
