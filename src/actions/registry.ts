@@ -107,6 +107,7 @@ import { nodesReadyKind, rolledOutKind } from './kinds/wait.ts';
 import { changeKeptKind, loginCheckedKind, rollbackArmedKind } from './kinds/step-rollback.ts';
 import { workloadRestartedKind } from './kinds/workload-restarted.ts';
 import { etcdDowngradeKind } from './kinds/etcd-downgrade.ts';
+import { trustStoreKind } from './kinds/trust-store.ts';
 
 /** All kinds of actions. The type `Action` and the tests of all kinds follow from this table. */
 export const registry = {
@@ -229,6 +230,7 @@ export const registry = {
   'file-recorded': fileRecordedKind,
   'file-restored': fileRestoredKind,
   'units-restarted': unitsRestartedKind,
+  'trust-store': trustStoreKind,
   'sysctl-restored': sysctlRestoredKind,
   'token-create': tokenCreateKind,
   'token-generate': tokenGenerateKind,

@@ -11,6 +11,10 @@ export interface NodeSystem {
   readonly sysctls: Readonly<Record<string, string>>;
   /** Sorted by path. Absent if there are none. */
   readonly files?: readonly UserFile[];
+  /** Sorted by id. Absent if there are none. `unread`: a file is missing, and the command works without it. */
+  readonly trustedCAs?: readonly TrustedCa[] | 'unread';
+  /** Absent if there are none. */
+  readonly hosts?: HostNames;
   /** The text of kubewright's drop-in for containerd. Absent if the node needs none. */
   readonly containerdConfig?: string;
   /** Absent for `DATA_DIRS.containerd`. */
@@ -18,6 +22,18 @@ export interface NodeSystem {
   /** Absent for `DATA_DIRS.kubelet`. */
   readonly kubeletDataDir?: string;
 }
+
+/** A certificate of `os.trustedCAs`. */
+export interface TrustedCa {
+  /** The start of its SHA-256 fingerprint. */
+  readonly id: string;
+  /** Its common name, in plain characters. */
+  readonly name: string;
+  readonly pem: string;
+}
+
+/** `os.hosts`: addresses by name. */
+export type HostNames = Readonly<Record<string, readonly string[]>>;
 
 /** An entry of `os.files`. */
 export interface UserFile {

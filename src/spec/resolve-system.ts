@@ -1,5 +1,6 @@
 import { clusterScoped } from '../model/cluster-scoped.ts';
 import type { ClusterWide } from '../model/cluster.ts';
+import { canonicalIPv6 } from '../model/ipv6.ts';
 import { ALL_NODES } from '../model/kubelet-filter.ts';
 import type { FirewallSettings, MachineSettings } from '../model/machines.ts';
 import { membership } from '../model/membership.ts';
@@ -50,16 +51,24 @@ function merged(levels: readonly Level[]): NodeSystem | undefined {
       Object.entries(os.sysctls).map(([name, value]) => [name, sysctlValue(String(value))] as const),
     ),
   );
+  const hosts = new Map(
+    oses.flatMap((os) => Object.entries(os.hosts ?? {}).map(([name, given]) => [name, addressesOf(given)] as const)),
+  );
   const system: NodeSystem = {
     packages: sortedSet(oses.flatMap(({ packages }) => packages)),
     modules: sortedSet(oses.flatMap(({ modules }) => modules.map((name) => name.replaceAll('-', '_')))),
     sysctls: Object.fromEntries([...sysctls].toSorted(([a], [b]) => compareStrings(a, b))),
+    ...(hosts.size > 0 && { hosts: Object.fromEntries([...hosts].toSorted(([a], [b]) => compareStrings(a, b))) }),
     ...(containerdConfig !== undefined && { containerdConfig }),
     ...(containerdDataDir !== undefined && { containerdDataDir }),
     ...(kubeletDataDir !== undefined && { kubeletDataDir }),
   };
   return canonicalJson(system) === canonicalJson(PLAIN_SYSTEM) ? undefined : system;
 }
+
+const addressesOf = (given: string | readonly string[]): readonly string[] => [
+  ...new Set([given].flat().map(canonicalIPv6)),
+];
 
 const sortedSet = (names: readonly string[]): readonly string[] => [...new Set(names)].toSorted(compareStrings);
 

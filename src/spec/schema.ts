@@ -157,7 +157,7 @@ const spec = z.strictObject({
     })
     .prefault({})
     .describe('configuration and flags of every kubelet'),
-  os: osSchema.optional().describe('packages, files and kernel settings for every node'),
+  os: osSchema.optional().describe('packages, files, CAs, host names and kernel settings for every node'),
   containerd: clusterContainerdSchema.optional().describe('containerd on every node'),
   proxy: proxy.optional().describe('HTTP proxy for the container runtime and the kubelet of every node'),
   backup: backup

@@ -1,5 +1,5 @@
 import { runtimeMinors } from '../catalogue/runtime-patches.ts';
-import { error, form, warning } from './problem-code-entry.ts';
+import { error, form, notice, warning } from './problem-code-entry.ts';
 
 /** The part of `problemCodes` for the operating system and the runtime. */
 export const systemProblemCodes = {
@@ -62,6 +62,16 @@ export const systemProblemCodes = {
     'a file for nodes has a path with another purpose',
     'the file would not last, or would break the node',
     'another path, such as that of a drop-in',
+  ),
+  'os-file-untrusted': notice(
+    'a file for nodes is in the folder for CAs, and nothing updates the trust store',
+    'the node does not trust the CA',
+    'list the certificate under os.trustedCAs instead',
+  ),
+  'os-hosts-invalid': form(
+    'does not fit a line of /etc/hosts',
+    'each entry gives a name its addresses. kubewright itself writes localhost and the name of the API endpoint',
+    'a name in lower case with an IP address, like git.example.com: 192.0.2.80',
   ),
   'unit-invalid': form(
     'is not the name of a unit',

@@ -2,7 +2,9 @@ import { z } from 'zod';
 import { isRuntimePatch, runtimeMinors } from '../catalogue/runtime-patches.ts';
 import { UNIT_NAME, USER_FILE_PATH } from '../model/node-system.ts';
 import { certificatesIn } from '../model/pem.ts';
-import { isLabelValue } from '../model/object-names.ts';
+import { isLabelValue, isSubdomain } from '../model/object-names.ts';
+import { isIPv6Address } from '../model/ipv6.ts';
+import { isIPv4Address } from '../model/ranges.ts';
 import type { RuntimeComponent } from '../model/runtime-versions.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { secret } from './secret-schema.ts';
@@ -54,6 +56,13 @@ const userFile = z.strictObject({
 
 export type WrittenFile = z.output<typeof userFile>;
 
+const NO_HOST = { error: 'os-hosts-invalid' satisfies ProblemCode };
+/** kubewright writes the lines for `localhost` and for the API endpoint itself. */
+const hostName = z
+  .string()
+  .refine((text) => isSubdomain(text) && !/^[\d.]+$|^localhost$|\.kubewright\.internal$/.test(text), NO_HOST);
+const hostAddress = z.string(NO_HOST).refine((text) => isIPv4Address(text) || isIPv6Address(text), NO_HOST);
+
 /** `os` of the cluster, a pool or a node. */
 export const osSchema = z.strictObject({
   packages: z
@@ -76,6 +85,16 @@ export const osSchema = z.strictObject({
     .record(form('os-file-path-invalid', USER_FILE_PATH), userFile)
     .optional()
     .describe('files by their path on the node. A file that you remove gets its earlier content back, or is deleted'),
+  trustedCAs: z
+    .array(z.string().refine(isUsablePath, { error: 'secret-path-invalid' satisfies ProblemCode }))
+    .optional()
+    .describe(
+      "PEM files on your workstation with CAs for the node's trust store. A change restarts containerd, and containers keep running",
+    ),
+  hosts: z
+    .record(hostName, z.union([hostAddress, z.array(hostAddress).min(1, NO_HOST)], NO_HOST))
+    .optional()
+    .describe("names for /etc/hosts, each with an address or a list of addresses. The machine's own lines stay"),
 });
 
 /** Unit files, TOML and the table of mounts take such a path without escapes. */

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,7 +29,11 @@ export interface RegistryRequest {
 }
 
 /** A registry with one image, named `pause`, which has one file. */
-export async function startRegistry(scratch: string, address = '127.0.0.1'): Promise<SmallRegistry> {
+export async function startRegistry(
+  scratch: string,
+  address = '127.0.0.1',
+  tls?: { readonly key: Buffer; readonly cert: Buffer },
+): Promise<SmallRegistry> {
   const tar = join(scratch, 'layer.tar');
   // The content is unique, because a runtime does not download what it already has.
   writeFileSync(join(scratch, 'file'), randomUUID());
@@ -53,7 +58,7 @@ export async function startRegistry(scratch: string, address = '127.0.0.1'): Pro
   });
   const files = new Map([config, layer, manifest].map((bytes) => [digestOf(bytes), bytes]));
   const requests: RegistryRequest[] = [];
-  const server = createServer(({ url = '', headers, socket }, response) => {
+  const answer: RequestListener = ({ url = '', headers, socket }, response) => {
     requests.push({ from: socket.remoteAddress ?? '', path: url, authorization: headers.authorization });
     const [, kind = '', digest = ''] = /^\/v2\/pause\/(manifests|blobs)\/([^?]+)/.exec(url) ?? [];
     const bytes = files.get(digest);
@@ -64,7 +69,8 @@ export async function startRegistry(scratch: string, address = '127.0.0.1'): Pro
       'docker-content-digest': digest,
     });
     return void response.end(bytes);
-  });
+  };
+  const server = tls === undefined ? createServer(answer) : createTlsServer(tls, answer);
   await new Promise<void>((resolve) => server.listen(0, address, resolve));
   return {
     host: `${address}:${(server.address() as AddressInfo).port}`,

@@ -18,6 +18,7 @@ import { withHost } from '../predict.ts';
 import { asPlanned, isSame } from './as-planned.ts';
 import { machineState } from '../../shell/machine-shell.ts';
 import { ACCEPT_REDIRECTS } from '../../shell/ledger-shell.ts';
+import { isTrustPath, TRUSTED_CA_LIST, UPDATE_TRUST_SHELL } from '../../shell/trust-store.ts';
 
 /**
  * Restores paths of the ledger to their state before the first change. New files are removed, and old ones get their
@@ -140,6 +141,17 @@ function sideBySide(shells: readonly string[]): string {
   ].join('\n');
 }
 
+/** The list of CAs goes last. While it exists, a repeated run knows that the trust store may still have them. */
+function removing(paths: readonly string[]): readonly string[] {
+  const remove = (each: readonly string[]): string => command('rm', '-f', '--', ...each);
+  if (!paths.some(isTrustPath)) return [remove(paths)];
+  const [list, others] = [
+    paths.filter((path) => path === TRUSTED_CA_LIST),
+    paths.filter((path) => path !== TRUSTED_CA_LIST),
+  ];
+  return [remove(others), UPDATE_TRUST_SHELL, 'kw_update_trust', remove(list)];
+}
+
 function shownOf(item: LedgerItem): string {
   const { path, existed, was } = item;
   switch (formOf(item)) {
@@ -196,7 +208,7 @@ export const givenBackKind: Kind<GivenBackAction> = {
       others.flatMap((item) => (forms.includes(formOf(item)) ? [shellOf(item)] : []));
     const shell = [
       ...[GIVE_BACK_SHELL, asPlanned(items), ...shellsOf('unit')],
-      ...[asPlanned(made), command('rm', '-f', '--', ...made.map(({ path }) => path)), ...shellsOf('file')],
+      ...[asPlanned(made), ...removing(made.map(({ path }) => path)), ...shellsOf('file')],
       // Both mostly wait, for the disk and for systemd.
       sideBySide([...shellsOf('tree'), 'systemctl daemon-reload']),
       ...shellsOf('directory', 'setting', 'state'),

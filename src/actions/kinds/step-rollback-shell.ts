@@ -17,6 +17,7 @@ import { DRIFTED_EXIT } from '../kind.ts';
 import { firewallCommands, type FirewallChange } from './firewall-rules.ts';
 import { withoutStates, type KubeletState } from './kubelet-settings.ts';
 import { shellFile } from '../../shell/shell-file.ts';
+import { isTrustPath, UPDATE_TRUST_SHELL } from '../../shell/trust-store.ts';
 
 /** What a step changes on a node, and restores if the change fails. */
 export interface StepRollback {
@@ -67,6 +68,7 @@ function undoLines({ paths, units, states, firewalls }: StepRollback): readonly 
     ...paths.map(quote).map((path, index) => `restore ${path} ${index} || lost="$lost "${path}`),
     // A file that keeps the new content also keeps its record.
     `[ -n "$lost" ] || restore_ledger || lost=' ${LEDGER}'`,
+    ...(paths.some(isTrustPath) ? [UPDATE_TRUST_SHELL, 'kw_update_trust || lost="$lost the trust store"'] : []),
     ...firewalls
       .flatMap(({ firewall, add, remove }) => firewallCommands({ firewall, add: remove, remove: add }))
       .map((line) => `{ ${line}; } > /dev/null 2>&1`),

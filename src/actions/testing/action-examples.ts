@@ -349,6 +349,11 @@ export const actionExamples: readonly Action[] = [
   { kind: 'runtime-restarted', inputs: ['/etc/containerd/config.toml'] },
   { kind: 'file-recorded', path: '/etc/motd', isSecret: false },
   { kind: 'file-restored', path: '/etc/motd' },
+  {
+    kind: 'trust-store',
+    anchors: ['/usr/local/share/ca-certificates/kubewright-0a.crt'],
+    bundle: '/etc/ssl/certs/ca-certificates.crt',
+  },
   { kind: 'units-restarted', units: ['chrony.service'], ifRunning: [] },
   { kind: 'sysctl-restored', name: 'vm.max_map_count' },
   { kind: 'swap-off' },

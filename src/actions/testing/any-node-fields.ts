@@ -13,6 +13,7 @@ export const anyNodeFields = {
   'commands-due': fc.record({ node, isDue: fc.boolean() }),
   'file-recorded': fc.record({ path: word, isSecret: fc.boolean() }),
   'file-restored': fc.record({ path: word }),
+  'trust-store': fc.record({ anchors: fc.array(word), bundle: word }),
   'units-restarted': fc.record({ units: fc.array(word), ifRunning: fc.array(word) }),
   'cluster-info-access': fc.record({ isPrivate: fc.boolean() }),
   'etcd-folder': fc.record({ folder: path, hasMember: fc.boolean() }),

@@ -47,6 +47,7 @@ import { waitingCommands, type WaitingCommands } from '../drains/user-commands.t
 import { deletedObjects, hopelessNodes, NO_DAMAGE_LEFT, ofNodeItself, skippedRepairs } from '../repair/left-damage.ts';
 import { takeAccount, type NodeChoices } from './take-account.ts';
 import { blockedByUntil } from './until.ts';
+import { TRUSTED_CA_LIST } from '../../shell/trust-store.ts';
 
 export interface DeployInput extends NodeChoices {
   readonly cluster: Cluster;
@@ -134,6 +135,7 @@ const startProbes: readonly ProbeRequest[] = [
   { probe: 'file', path: CLUSTER_CA, text: true },
   { probe: 'file', path: REGISTRY_LIST, text: true },
   { probe: 'file', path: USER_FILE_LIST, text: true },
+  { probe: 'file', path: TRUSTED_CA_LIST, text: true },
   ...patchPaths.map((path) => ({ probe: 'file', path, text: true }) as const),
 ];
 

@@ -8,6 +8,7 @@ import { REGISTRIES_DIR } from './registries.ts';
 import type { Features } from '../../model/features.ts';
 import { CONTAINERD_CONFIG, DROP_INS_DIR, OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
 import type { NodeSystem } from '../../model/node-system.ts';
+import { TRUSTED_CA_LIST } from '../../shell/trust-store.ts';
 
 export const CONTAINERD_UNIT = 'containerd.service';
 export const UNIT_PATH = `/etc/systemd/system/${CONTAINERD_UNIT}`;
@@ -24,6 +25,7 @@ export function containerdInputs({ proxy, system }: RuntimeChoices): readonly st
     ...INPUTS,
     ...(proxy === undefined ? [] : [proxyDropIn(CONTAINERD_UNIT)]),
     ...(system?.containerdConfig === undefined ? [] : [OWN_DROP_IN]),
+    ...(system?.trustedCAs === undefined ? [] : [TRUSTED_CA_LIST]),
   ];
 }
 

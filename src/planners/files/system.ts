@@ -4,6 +4,8 @@ import type { ClusterScoped } from '../../model/scope.ts';
 import { INPUTS_DIR, RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import type { NodeFile } from '../documents/patches.ts';
 import { ADOPTED_REMARK } from '../../facts/adoption/adoption-record.ts';
+import { isNameLine, nameLines } from '../../facts/machine/host-names.ts';
+import type { HostNames } from '../../model/node-system.ts';
 
 /** Modules that containers and their network need. A machine that is a container uses those of its host. */
 const MODULES = ['overlay', 'br_netfilter', 'nf_conntrack'] as const;
@@ -77,6 +79,15 @@ export function hostsText(now: string, endpoint: { readonly host: EndpointHost }
   return [...lines, wanted, ''].join('\n');
 }
 
+/** Gives the text the lines of `os.hosts`. They follow the machine's own, which so keep the name of each address. */
+export function withNames(now: string, names: HostNames | undefined): string {
+  const [lines, wanted] = [now.split('\n'), nameLines(names)];
+  if (lines.filter(isNameLine).join('\n') === wanted.join('\n')) return now;
+  const others = lines.filter((line) => !isNameLine(line));
+  if (others.at(-1) === '') others.pop();
+  return [...others, ...wanted, ''].join('\n');
+}
+
 const LOCALHOST_MARK = '# kubewright: kubeadm and the health checks need this name';
 const HAS_LOCALHOST = /^[ \t]*127(\.\d+){3}([ \t]+[^\s#]+)*?[ \t]+localhost(?![^\s#])/im;
 
@@ -93,6 +104,7 @@ export function withoutEndpoint(now: string): string {
   return now
     .split('\n')
     .filter((line) => !line.endsWith(HOSTS_MARK) && !line.endsWith(LOCALHOST_MARK) && line !== ADOPTED_REMARK)
+    .filter((line) => !isNameLine(line))
     .join('\n');
 }
 

@@ -7,7 +7,7 @@ import type { HostTraits } from '../../facts/host-traits.ts';
 import { fileKey, unitKey } from '../../facts/keys.ts';
 import { KUBELET_STATE_FILES } from '../../facts/machine/kubelet-data.ts';
 import { RENEWAL_TIMER } from '../../facts/renewal-timer.ts';
-import type { NodeContext } from '../../model/cluster.ts';
+import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
 import { goal, means } from '../board/step-types.ts';
@@ -50,6 +50,8 @@ import {
 } from './system-actions.ts';
 import { fileConflict, userFileActions } from './user-files.ts';
 import { copyActions, newVersions } from './applied-copy.ts';
+import type { Actions } from './step-rollback.ts';
+import { trustActions } from './trusted-cas.ts';
 
 export type ActionsOrObstacle = readonly Planned<Action>[] | string;
 
@@ -80,13 +82,19 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   const joinState = joinStateOf(planning, context);
   const isMember = joinState === 'joined';
   const userFiles = userFileActions(planning, context);
-  const outdated = outdatedBy(planning, context, [...userFiles, ...ownDropIns(planning, context, isRuntimeKept)]);
+  const trust = trustActions(planning, context, family);
+  const own = ownInputs(planning, context, isRuntimeKept, trust);
+  const outdated = outdatedBy(planning, context, [...userFiles, ...own]);
+  const hasNames = systemOf(context.node).hosts !== undefined;
   // In an adoption, the kubelet restarts in a step of its own.
   const restartsKubelet = outdated.kubelet && isMember && planning.isAdopting !== true;
   const actions: Planned<Action>[] = [];
 
   actions.push(...needrestartActions(planning, context));
   if (joinState === 'absent') actions.push(...leftoverActions(planning, context));
+  // The mirror of the packages may need both.
+  if (hasNames) actions.push(...hostsActions(planning, context));
+  actions.push(...trust);
   actions.push(packagesGoal(planning, context, machine, isMember));
   actions.push(...extraPackages(context, family), ...keepalivedActions(context, family));
   actions.push(...userFiles);
@@ -109,7 +117,7 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   if (!isMember) actions.push(...copyActions(planning, context, newVersions(planning)));
   // Members get these in the step that reloads their proxy. Control planes then do not wait for each other.
   if (!isMember) actions.push(...fileGoals(planning, context, apiProxyFiles(apiProxyOf(context))));
-  actions.push(...hostsActions(planning, context));
+  if (!hasNames) actions.push(...hostsActions(planning, context));
 
   actions.push(...approverActions(planning, context));
   actions.push(...renewalTimerActions(planning, context));
@@ -118,10 +126,11 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   return fileConflict(context, actions) ?? actions;
 }
 
-/** kubewright's optional drop-ins for containerd and the kubelet. Those of an adoption repeat what the node has. */
-function ownDropIns(planning: Planning, context: NodeContext, isRuntimeKept: boolean): readonly Planned<Action>[] {
+/** kubewright's optional files for containerd and the kubelet. Those of an adoption repeat what the node has. */
+function ownInputs(planning: Planning, context: NodeContext, isRuntimeKept: boolean, trust: Actions): Actions {
   if (planning.isAdopting === true) return [];
   return [
+    ...trust,
     ...[CONTAINERD_UNIT, KUBELET_UNIT].map((unit) => proxyGoal(planning, context, unit)),
     ...(isRuntimeKept ? [] : runtimeSlice(planning, context)),
     ...kubeletSlices(planning, context),

@@ -36,6 +36,7 @@ import { canariesOf, hasTrace, oneOfEachPool, provingPods } from './proving-pods
 import { settingsOf } from './settings-of.ts';
 import { isOpenOn, type Actions } from './step-rollback.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
+import { isTrustPath } from '../../shell/trust-store.ts';
 
 /** The steps that prepare one machine. */
 export interface Preparation {
@@ -187,7 +188,8 @@ function draftPrepare(
   const later = sendsProgramsLast(planning, context) ? actions.filter(isOnlyForJoin) : [];
   const standing = board.account.standingOf(name);
   const first = actions.filter((action) => !later.includes(action));
-  const ofMember = joinStateOf(planning, context) === 'joined' && { titleFor: updateTitle };
+  const titleFor = (goals: readonly Action[]): string => updateTitle(goals, planning.machineKeys?.get(name));
+  const ofMember = joinStateOf(planning, context) === 'joined' && { titleFor };
   const draft = { id: prepareId, title: 'prepare the machine', on: { hostId }, ...ofMember, needs, actions: first };
   const changes = change === undefined ? [] : [change];
   const machine =
@@ -259,6 +261,8 @@ export function imageActions(
 const RUNTIME = 'the container runtime';
 const KERNEL = 'kernel settings';
 const FILES = 'os.files';
+const CAS = 'os.trustedCAs';
+const ENDPOINT = "the endpoint's name";
 const KUBELET = "the kubelet's service";
 const OTHER = "kubewright's files and services";
 
@@ -273,7 +277,7 @@ const TOPICS: readonly (readonly [RegExp, string])[] = [
   [/\/patches\//, "the node's settings for kubeadm"],
   [/snapshot|upload/, 'snapshots of etcd'],
   [/renew-certificates|certificate-renewal/, 'the timer for certificates'],
-  [/hosts/, "the endpoint's name"],
+  [/hosts/, ENDPOINT],
 ];
 
 const OF_KINDS: Readonly<Partial<Record<ActionKind, string>>> = {
@@ -281,12 +285,15 @@ const OF_KINDS: Readonly<Partial<Record<ActionKind, string>>> = {
   sysctl: KERNEL,
   'sysctl-restored': KERNEL,
   'runtime-restarted': RUNTIME,
+  'trust-store': CAS,
   packages: 'packages',
   selinux: 'SELinux',
   'swap-off': 'swap',
 };
 
-const topicOfName = sharedByKey((name) => TOPICS.find(([pattern]) => pattern.test(name))?.[1] ?? OTHER);
+const topicOfName = sharedByKey((name) =>
+  isTrustPath(name) ? CAS : (TOPICS.find(([pattern]) => pattern.test(name))?.[1] ?? OTHER),
+);
 
 /** The part of a machine that an action of its preparation changes. */
 function topicOf(action: Action): string {
@@ -296,13 +303,15 @@ function topicOf(action: Action): string {
 }
 
 /** Whether the action can keep new pods from starting. */
-const concernsPods = (action: Action): boolean => [RUNTIME, KERNEL, FILES].includes(topicOf(action));
+const concernsPods = (action: Action): boolean => [RUNTIME, KERNEL, FILES, CAS].includes(topicOf(action));
 
 const concernsKubelet = (action: Action): boolean => topicOf(action) === KUBELET;
 
 /** The title of the step that changes the machine of a member. */
-function updateTitle(goals: readonly Action[]): string {
-  const topics = goals.map(topicOf);
+function updateTitle(goals: readonly Action[], keys: readonly string[] = []): string {
+  const topics = goals
+    .map(topicOf)
+    .map((topic) => (topic === ENDPOINT && keys.includes('os.hosts') ? 'os.hosts' : topic));
   // The user's files, with any paths, stand between two changes of their list.
   const own = topics.filter((_topic, index) => index <= topics.indexOf(FILES) || index > topics.lastIndexOf(FILES));
   return `update ${[...new Set(own)].join(', ')}`;

@@ -8,6 +8,7 @@ import { goal } from '../board/step-types.ts';
 import { KUBELET_UNIT, kubeletInputs, ownFlags } from '../files/kubelet.ts';
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { isOpenOn, type Actions } from './step-rollback.ts';
+import { isTrustPath } from '../../shell/trust-store.ts';
 
 /** What a service reads only when it starts. */
 interface Reader {
@@ -44,7 +45,9 @@ export function outdatedBy(
   const flags = [ownFlags(context), dropIn?.type === 'file' ? (dropIn.text ?? '') : ''];
   const config = JSON.stringify([wide.kubeletConfig.entries, node.kubeletConfig.openFor(node.name)]);
   return {
-    runtime: paths.some(isReadBy({ reads: OF_CONTAINERD, settings: [containerdConfig] }, files)),
+    // Go reads the trust store once in the life of a process.
+    runtime:
+      paths.some(isTrustPath) || paths.some(isReadBy({ reads: OF_CONTAINERD, settings: [containerdConfig] }, files)),
     kubelet: paths.some(isReadBy({ reads: OF_KUBELET, settings: [...flags, config] }, files)),
   };
 }

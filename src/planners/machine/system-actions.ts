@@ -13,7 +13,7 @@ import type { Planned } from '../../plan/plan.ts';
 import { CLUSTER_LINKS } from '../../shell/ledger-shell.ts';
 import { goal, means } from '../board/step-types.ts';
 import type { NodeFile } from '../documents/patches.ts';
-import { HOSTS_FILE, hostsText, withLocalhost } from '../files/system.ts';
+import { HOSTS_FILE, hostsText, withLocalhost, withNames } from '../files/system.ts';
 import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.ts';
 import { fileOfNode } from './file-of-node.ts';
 
@@ -162,20 +162,22 @@ export function hostsActions(planning: Planning, context: NodeContext): readonly
       fileOfNode(planning, context, {
         path: HOSTS_FILE,
         mode: now?.type === 'file' ? now.mode : '644',
-        text: hostsText(withLocalhost(text), context.wide.endpoint),
+        text: withOwnLines(withLocalhost(text), context),
       }),
     ),
     ...CLOUD_HOSTS_TEMPLATES.flatMap((path) => templateActions(planning, context, path)),
   ];
 }
 
-/** Adds the endpoint's line to the template from which cloud-init may write `/etc/hosts` at the next boot. */
+/** Adds the endpoint's line and those of `os.hosts`. */
+export const withOwnLines = (text: string, { node, wide }: NodeContext): string =>
+  withNames(hostsText(text, wide.endpoint), systemOf(node).hosts);
+
+/** Adds the same lines to the template from which cloud-init may write `/etc/hosts` at the next boot. */
 function templateActions(planning: Planning, context: NodeContext, path: string): readonly Planned<Action>[] {
   const now = planning.board.read(hostIdOfNode(context), fileKey(path));
   if (now?.type !== 'file' || now.text === undefined) return [];
-  return [
-    goal(fileOfNode(planning, context, { path, mode: now.mode, text: hostsText(now.text, context.wide.endpoint) })),
-  ];
+  return [goal(fileOfNode(planning, context, { path, mode: now.mode, text: withOwnLines(now.text, context) }))];
 }
 
 const MAIN_FILE = '/etc/needrestart/needrestart.conf';

@@ -32,6 +32,7 @@ import { valueAt } from '../../rules/damage/field-differences.ts';
 import { isFields } from '../../util/fields.ts';
 import { componentPatch, KUBELET_PATCH } from '../documents/patches.ts';
 import { agreedOn, appliedTo, seenControlPlanes } from './applied-source.ts';
+import { isTrustPath } from '../../shell/trust-store.ts';
 
 /** What the search for damage and its repair need of each node. */
 export const repairProbes: readonly ProbeRequest[] = [
@@ -104,8 +105,9 @@ function defaultsOnNodes(cluster: Cluster, snapshot: Snapshot): Features {
   return new Set(traces.flatMap(([feature, isSeen]) => (isSeen ? [feature] : [])));
 }
 
+/** The usual plan writes these, together with the restarts that they need. */
 const isUserFile = ({ node }: NodeContext, path: string): boolean =>
-  node.system?.openFor(node.name).files?.some((file) => file.path === path) === true;
+  isTrustPath(path) || node.system?.openFor(node.name).files?.some((file) => file.path === path) === true;
 
 /** kubewright's own files, as the usual plan would write them. A file for another version gives no new content. */
 export function ownFiles(each: Recipient, paths: readonly string[]): Written {

@@ -6,6 +6,8 @@ const EFFECTS: readonly (readonly [RegExp, string])[] = [
   [/^containerd\./, 'restarts containerd, and containers keep running'],
   [/^os\.sysctls\./, 'changes the kernel at once'],
   [/^os\.files/, 'restarts only the units that this plan names'],
+  [/^os\.trustedCAs/, 'updates the trust store and restarts containerd, and containers keep running'],
+  [/^os\.hosts/, 'changes /etc/hosts at once'],
   [/^os\.modules/, 'loads new modules at once, and removed ones stay until a reboot'],
   [/^spec\.proxy\./, 'restarts containerd and the kubelet'],
   [/^os\.packages/, 'installs the missing packages'],

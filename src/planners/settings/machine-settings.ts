@@ -17,6 +17,10 @@ import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
 import { hasRegistry } from '../machine/registry-actions.ts';
 import { hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
+import { HOSTS_FILE } from '../../facts/kubernetes-paths.ts';
+import { isNameLine, namesIn } from '../../facts/machine/host-names.ts';
+import { parseCaList, shownCa } from '../../facts/machine/trusted-ca-list.ts';
+import { TRUSTED_CA_LIST } from '../../shell/trust-store.ts';
 
 /** Values by their keys in the cluster file. A key without `spec.` may stand in the cluster, a pool or a node. */
 export type Settings = Readonly<Record<string, unknown>>;
@@ -32,6 +36,8 @@ export function wantedOn(planning: Planning, context: NodeContext): Settings {
     ...below('os.sysctls', system.sysctls),
     'os.modules': system.modules,
     'os.files': system.files?.map(({ path }) => path),
+    'os.trustedCAs': system.trustedCAs === 'unread' ? undefined : system.trustedCAs?.map(shownCa),
+    ...hostKeys(Object.entries(system.hosts ?? {})),
     'kubelet.extraArgs': kubeletFlagsIn(ownFlags(context)),
     ...versionKeys(planning),
     ...runtimeKeys(system.containerdConfig ?? ''),
@@ -62,6 +68,9 @@ export function foundOn(planning: Planning, context: NodeContext, parsed: Map<st
     ...Object.fromEntries(sysctls.map(([, name, value]) => [`os.sysctls.${name}`, value])),
     'os.modules': textOf(OWN_MODULES).match(/^\w+$/gm) ?? [],
     'os.files': parseFileList(textOf(USER_FILE_LIST)).map(({ path }) => path),
+    'os.trustedCAs':
+      systemOf(context.node).trustedCAs === 'unread' ? undefined : parseCaList(textOf(TRUSTED_CA_LIST)).map(shownCa),
+    ...hostKeys([...namesIn(textOf(HOSTS_FILE).split('\n').filter(isNameLine))]),
     'kubelet.extraArgs': kubeletFlagsIn(flagsOfDropIn(textOf(KUBELET_DROP_IN)) ?? ownFlags(context)),
     ...versionKeys(planning, isForeign ? {} : planning.board.peekHost(hostIdOfNode(context))?.runtimeVersions),
     ...runtimeKeys(runtime ?? ''),
@@ -71,6 +80,9 @@ export function foundOn(planning: Planning, context: NodeContext, parsed: Map<st
     ...flagKeys((component) => flagsIn(patchAt(componentPatch(component)))),
   };
 }
+
+const hostKeys = (names: readonly (readonly [string, readonly string[]])[]): Settings =>
+  Object.fromEntries(names.map(([name, addresses]) => [`os.hosts[${name}]`, addresses]));
 
 const kubeletFlagsIn = (words: string): readonly string[] =>
   words.split(' --').filter((flag) => flag !== '' && !flag.startsWith('cloud-provider='));

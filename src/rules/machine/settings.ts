@@ -9,27 +9,37 @@ import { CONTAINERD_PROGRAM, isFromStore } from '../../facts/runtime-program.ts'
 import { knownHosts } from '../../facts/snapshot.ts';
 import type { Feature, Features } from '../../model/features.ts';
 import { overridesOf, sysctlsUnder } from '../../model/kernel-settings.ts';
-import { sysctlValue, systemOn, type NodeSystem, type UserFile } from '../../model/node-system.ts';
+import { sysctlValue, systemOn, type NodeSystem, type TrustedCa, type UserFile } from '../../model/node-system.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { dataFolderProbes, otherDataFolders } from '../evidence/data-folders.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import type { ExpectedCluster } from '../verify/expected-cluster.ts';
 import { onHost } from '../verify/identity-rule.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
+import { HOSTS_FILE } from '../../facts/kubernetes-paths.ts';
+import { namesIn } from '../../facts/machine/host-names.ts';
+import { shownCa } from '../../facts/machine/trusted-ca-list.ts';
+import { anchorPaths } from '../../shell/trust-store.ts';
 
 /** The probes of this rule follow from the cluster file. */
 export function nodeSettingsProbes({ nodes, registryCas = {} }: ExpectedCluster): readonly ProbeRequest[] {
   const systems = [...new Set(nodes.flatMap(({ system }) => system ?? []))];
   return [
     ...Object.keys(registryCas).map((name) => ({ probe: 'file', path: registryCaPath(name), text: false }) as const),
-    ...systems.flatMap(({ packages, modules, sysctls, files = [] }): readonly ProbeRequest[] => [
-      ...files.map(({ path }) => ({ probe: 'file', path, text: false }) as const),
-      ...packages.map((name) => ({ probe: 'package', name }) as const),
-      ...modules.map((name) => ({ probe: 'module', name }) as const),
-      ...Object.keys(sysctls).map((name) => ({ probe: 'sysctl', name }) as const),
-      ...dataFolderProbes,
-      { probe: 'file', path: CONTAINERD_PROGRAM, text: false },
-    ]),
+    ...systems.flatMap(
+      ({ packages, modules, sysctls, files = [], trustedCAs = [], hosts }): readonly ProbeRequest[] => [
+        ...(trustedCAs === 'unread' ? [] : trustedCAs)
+          .flatMap(({ id }) => anchorPaths(id))
+          .map((path) => ({ probe: 'file', path, text: false }) as const),
+        ...(hosts === undefined ? [] : [{ probe: 'file', path: HOSTS_FILE, text: true } as const]),
+        ...files.map(({ path }) => ({ probe: 'file', path, text: false }) as const),
+        ...packages.map((name) => ({ probe: 'package', name }) as const),
+        ...modules.map((name) => ({ probe: 'module', name }) as const),
+        ...Object.keys(sysctls).map((name) => ({ probe: 'sysctl', name }) as const),
+        ...dataFolderProbes,
+        { probe: 'file', path: CONTAINERD_PROGRAM, text: false },
+      ],
+    ),
   ];
 }
 
@@ -41,30 +51,73 @@ function hasOldRuntime(host: HostFacts): boolean {
   return isAdopted(host) && program !== undefined && !isFromStore(program);
 }
 
-function systemDifferences(system: NodeSystem, host: HostFacts): readonly string[] {
-  const { packages, modules, sysctls, containerdConfig } = systemOn(system, host.platform);
-  const runtime = host.units[NODE_SERVICES.containerd];
-  const isStale =
-    containerdConfig !== undefined &&
-    runtime?.active === 'active' &&
-    runtime.startedWith?.includes(`${OWN_DROP_IN} ${sha256(containerdConfig)}\n`) !== true;
-  return [
-    ...packages.flatMap((name) => (host.packages[name] === undefined ? [`package ${name} is not installed`] : [])),
-    ...modules.flatMap((name) =>
+type Differences = (system: NodeSystem, host: HostFacts) => readonly string[];
+
+/** A new setting of nodes does not compile without its check. */
+const DIFFERENCES: Readonly<Record<keyof NodeSystem, Differences>> = {
+  packages: ({ packages }, host) =>
+    packages.flatMap((name) => (host.packages[name] === undefined ? [`package ${name} is not installed`] : [])),
+  modules: ({ modules }, host) =>
+    modules.flatMap((name) =>
       host.platform.kernelModules.includes(name) ? [] : [`kernel module ${name} is not loaded`],
     ),
-    ...Object.entries(sysctls).flatMap(([entry, wanted]) =>
+  sysctls: ({ sysctls }, host) =>
+    Object.entries(sysctls).flatMap(([entry, wanted]) =>
       sysctlsUnder(entry, overridesOf(entry, sysctls), host.sysctls).flatMap((name) => {
         const found = sysctlValue(host.sysctls[name] ?? 'missing');
         return found === wanted ? [] : [`${name} is ${found}, not ${wanted}`];
       }),
     ),
-    ...(isStale && !hasOldRuntime(host)
-      ? ['containerd was started with other settings than those of the cluster file']
-      : []),
-    ...otherDataFolders(system, host),
-    ...(system.files ?? []).flatMap((file) => fileDifferences(file, host)),
-  ];
+  containerdConfig: runtimeDifferences,
+  containerdDataDir: otherDataFolders,
+  kubeletDataDir: otherDataFolders,
+  files: ({ files = [] }, host) => files.flatMap((file) => fileDifferences(file, host)),
+  trustedCAs: trustDifferences,
+  hosts: nameDifferences,
+};
+
+function systemDifferences(system: NodeSystem, host: HostFacts): readonly string[] {
+  const applying = systemOn(system, host.platform);
+  return [...new Set(Object.values(DIFFERENCES))].flatMap((differences) => differences(applying, host));
+}
+
+function runtimeDifferences({ containerdConfig }: NodeSystem, host: HostFacts): readonly string[] {
+  const runtime = host.units[NODE_SERVICES.containerd];
+  const isStale =
+    containerdConfig !== undefined &&
+    runtime?.active === 'active' &&
+    runtime.startedWith?.includes(`${OWN_DROP_IN} ${sha256(containerdConfig)}\n`) !== true;
+  return isStale && !hasOldRuntime(host)
+    ? ['containerd was started with other settings than those of the cluster file']
+    : [];
+}
+
+function trustDifferences({ trustedCAs = [] }: NodeSystem, { files }: HostFacts): readonly string[] {
+  if (trustedCAs === 'unread') return [];
+  const has = ({ id, pem }: TrustedCa): boolean =>
+    anchorPaths(id).some((path) => files[path]?.type === 'file' && files[path].sha256 === sha256(pem));
+  return trustedCAs.flatMap((ca) => (has(ca) ? [] : [`it does not have the CA ${shownCa(ca)}`]));
+}
+
+/** Distributions give the machine's own name a loopback address, which is no conflict. */
+function nameDifferences({ hosts = {} }: NodeSystem, { files }: HostFacts): readonly string[] {
+  const file = files[HOSTS_FILE];
+  const found = namesIn(file?.type === 'file' ? (file.text ?? '').split('\n') : []);
+  return Object.entries(hosts).flatMap(([name, wanted]) => {
+    const addresses = found.get(name) ?? [];
+    const isRival = (address: string): boolean =>
+      !wanted.includes(address) &&
+      !/^127\.|^::1$/.test(address) &&
+      wanted.some((own) => own.includes(':') === address.includes(':'));
+    return [
+      ...wanted
+        .filter((address) => !addresses.includes(address))
+        .map((address) => `${HOSTS_FILE} lacks ${address} ${name}`),
+      ...addresses
+        .filter(isRival)
+        .map((address) => `${HOSTS_FILE} also has ${address} ${name}. Remove that line if apply leaves it`),
+    ];
+  });
 }
 
 /** `verify` needs no secrets, so only `plan` compares their texts. */
@@ -98,15 +151,18 @@ export const nodeSettings: VerifyRule = defineRule({
     input.expected.nodes
       .filter(({ system }) => system !== undefined || input.expected.registryCas !== undefined)
       .flatMap((node) =>
-        onHost(node, input, 'its settings', (host) =>
-          complainOf(
+        onHost(node, input, 'its settings', (host) => [
+          ...(node.system?.trustedCAs === 'unread'
+            ? [{ node: node.name, what: 'its CAs', why: 'a file of os.trustedCAs could not be read' }]
+            : []),
+          ...complainOf(
             [
               ...(node.system === undefined ? [] : systemDifferences(node.system, host)),
               ...missingCas(input.expected, host),
             ],
             { node: node.name },
           ),
-        ),
+        ]),
       ),
 });
 

@@ -5,9 +5,10 @@ import type { WrittenFile } from '../system-schema.ts';
 import type { Check } from './check.ts';
 import { levelsOf } from './system.ts';
 
-const TAKEN: readonly (readonly [paths: RegExp, says: string])[] = [
+const TAKEN: readonly (readonly [paths: RegExp, says: string, fix?: string])[] = [
+  [/^\/etc\/hosts$/, 'also has lines of kubewright and of the machine', 'write your names under os.hosts'],
   [/^\/(dev|proc|run|sys|tmp|var\/run)(\/|$)/, 'does not survive a reboot'],
-  [/kubewright|^\/etc\/(hosts|containerd\/config\.toml)$/, 'belongs to kubewright'],
+  [/kubewright|^\/etc\/containerd\/config\.toml$/, 'belongs to kubewright'],
   [/^\/etc\/systemd\/system\/(kubelet|containerd)\.service(\.d\/10-kubeadm\.conf)?$/, 'belongs to kubewright'],
   [
     /^\/etc\/kubernetes\/(pki\/|manifests\/(etcd|kube-(apiserver|controller-manager|scheduler))\.)/,
@@ -23,6 +24,8 @@ const TAKEN: readonly (readonly [paths: RegExp, says: string])[] = [
   [/^\/(etc(\/containerd|\/kubernetes(\/manifests|\/pki)?)?|var\/lib\/kubelet)$/, 'is a folder, not a file in it'],
 ];
 
+const ANCHORS = /^\/(usr\/local\/share\/ca-certificates|etc\/pki\/ca-trust\/source\/anchors)\//;
+
 const OWN_UNITS = /^((kubelet|containerd)(\.service)?$|kubewright-)/;
 
 /** Each entry of `os.files` has one text, and leaves the files and units of the cluster alone. */
@@ -32,8 +35,17 @@ export const checkUserFiles: Check = (file, { isRefused }) => {
   return entries.flatMap(({ target, written, path }) => {
     const findings: SpecFinding[] = [];
     const inner = targets.find((other) => other.startsWith(`${target}/`));
-    const says = inner === undefined ? TAKEN.find(([paths]) => paths.test(target))?.[1] : `is the folder of ${inner}`;
-    if (says !== undefined) findings.push({ code: 'os-file-taken', path, at: 'key', message: `${target} ${says}` });
+    const [, taken, fix] = TAKEN.find(([paths]) => paths.test(target)) ?? [];
+    const says = inner === undefined ? taken : `is the folder of ${inner}`;
+    if (says !== undefined)
+      findings.push({ code: 'os-file-taken', path, at: 'key', message: `${target} ${says}`, ...(fix && { fix }) });
+    else if (ANCHORS.test(target) && written.restart === undefined)
+      findings.push({
+        code: 'os-file-untrusted',
+        path,
+        at: 'key',
+        message: `${target} does not enter the trust store`,
+      });
     const texts = (['content', 'source', 'secret'] as const).filter(
       (key) => written[key] !== undefined || isRefused([...path, key]),
     );

@@ -1,5 +1,5 @@
 import { systemOf, type Cluster } from '../../model/cluster.ts';
-import type { UserFile } from '../../model/node-system.ts';
+import type { NodeSystem, TrustedCa, UserFile } from '../../model/node-system.ts';
 import { NodeScoped } from '../../model/scope.ts';
 import type { SecretSource } from '../../model/secret-source.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
@@ -10,6 +10,7 @@ import type { ClusterFile, NodeEntry } from '../schema.ts';
 import { secretIn } from '../shown-value.ts';
 import type { WrittenFile } from '../system-schema.ts';
 import { unchanged, type ReadFile } from './read-files.ts';
+import { readCas } from './trusted-cas.ts';
 
 interface Workstation {
   readonly absolute: (path: string) => string;
@@ -24,7 +25,7 @@ interface Found extends Workstation {
 }
 
 /**
- * Gives the nodes their `os.files`. For each path, the node precedes its pool, and that the cluster.
+ * Gives the nodes their `os.files` and `os.trustedCAs`. For each path, the node precedes its pool, and that the cluster.
  * There are findings only with `whyMissing`, so that a missing text blocks no command that works without it.
  */
 export function withUserFiles(
@@ -41,23 +42,54 @@ export function withUserFiles(
       content: contentOf(found, written, `${path} of ${level}`, ['spec', ...under, 'os', 'files', path]),
       ...(written.restart !== undefined && { restart: written.restart }),
     }));
-  const shared = filesOf(spec, 'all nodes', []);
+  const levelOf = (entry: Pick<NodeEntry, 'os'>, level: string, under: DocumentPath) => ({
+    files: filesOf(entry, level, under),
+    cas: (entry.os?.trustedCAs ?? []).flatMap((source, index) =>
+      casOf(found, source, ['spec', ...under, 'os', 'trustedCAs', index]),
+    ),
+  });
+  const shared = levelOf(spec, 'all nodes', []);
   const ofPools = new Map(
-    Object.entries(spec.pools).map(([name, pool]) => [name, filesOf(pool, `the pool ${name}`, ['pools', name])]),
+    Object.entries(spec.pools).map(([name, pool]) => [name, levelOf(pool, `the pool ${name}`, ['pools', name])]),
   );
-  const ofNodes = new Map(spec.nodes.map((node, index) => [node.name, filesOf(node, node.name, ['nodes', index])]));
+  const ofNodes = new Map(spec.nodes.map((node, index) => [node.name, levelOf(node, node.name, ['nodes', index])]));
   const nodes = cluster.nodes.map((node) => {
-    const all = [...shared, ...(ofPools.get(node.pool ?? '') ?? []), ...(ofNodes.get(node.name) ?? [])];
-    const files = [...new Map(all.map((file) => [file.path, file])).values()].sort((a, b) =>
-      compareStrings(a.path, b.path),
+    const levels = [shared, ofPools.get(node.pool ?? ''), ofNodes.get(node.name)].filter((each) => each !== undefined);
+    const files = lastOfEach(
+      levels.flatMap((level) => level.files),
+      ({ path }) => path,
     );
-    return files.length === 0 ? node : { ...node, system: new NodeScoped(node.name, { ...systemOf(node), files }) };
+    const cas = levels.flatMap((level) => level.cas);
+    if (files.length + cas.length === 0) return node;
+    const trustedCAs = cas.every((ca) => ca !== 'unread') ? lastOfEach(cas, ({ id }) => id) : 'unread';
+    const system: NodeSystem = {
+      ...systemOf(node),
+      ...(files.length > 0 && { files }),
+      ...(cas.length > 0 && { trustedCAs }),
+    };
+    return { ...node, system: new NodeScoped(node.name, system) };
   });
   const { secrets, originals, findings } = found;
   return {
     cluster: { ...cluster, nodes, ...(secrets.size + originals.size > 0 && { userFiles: { secrets, originals } }) },
     findings: workstation.whyMissing === undefined ? [] : findings,
   };
+}
+
+function lastOfEach<T>(items: readonly T[], keyOf: (item: T) => string): readonly T[] {
+  const byKey = new Map(items.map((item) => [keyOf(item), item]));
+  return [...byKey.values()].sort((a, b) => compareStrings(keyOf(a), keyOf(b)));
+}
+
+function casOf(found: Found, written: string, path: DocumentPath): readonly (TrustedCa | 'unread')[] {
+  const source = found.absolute(written);
+  const read = readCas(source, found.readFile);
+  if ('code' in read) {
+    found.findings.push({ ...read, path });
+    return ['unread'];
+  }
+  found.originals.set(source, read.text);
+  return read.cas;
 }
 
 function contentOf(

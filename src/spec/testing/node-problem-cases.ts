@@ -42,6 +42,19 @@ export const nodeCases = {
   'os-file-mode-invalid': ['¦0644', '¦"4755"'].map((mode) => file(`mode: ${mode}`)),
   'os-file-owner-invalid': [file('owner: ¦"0:0"')],
   'os-file-source': ['{}', '{ content: a, source: b }'].map((entry) => spec(`os: { files: { ¦/etc/motd: ${entry} } }`)),
+  'os-file-untrusted': ['/usr/local/share/ca-certificates/a.crt', '/etc/pki/ca-trust/source/anchors/a.pem'].map(
+    (path) => spec(`os: { files: { ¦${path}: { content: a } } }`),
+  ),
+  'os-hosts-invalid': [
+    '¦localhost: 10.0.0.1',
+    '¦api.demo.kubewright.internal: 10.0.0.1',
+    '¦"a.io b.io": 10.0.0.1',
+    '¦10.0.0.2: 10.0.0.1',
+    'a.io: ¦b.io',
+    'a.io: ¦"10.0.0.1\\n10.0.0.2"',
+    'a.io: ¦[]',
+    'a.io: ¦1',
+  ].map((entry) => spec(`os: { hosts: { ${entry} } }`)),
   'os-file-taken': [
     '/etc/hosts',
     '/etc/kubernetes/pki/ca.crt',

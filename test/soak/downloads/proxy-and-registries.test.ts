@@ -1,4 +1,5 @@
-import { writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventSchema } from '../../../src/contract/event.ts';
@@ -200,5 +201,28 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
       expect((await ask(machine, `timeout 30 crictl pull ${image}`)).exitCode).not.toBe(0);
     }
     expect(registry.requests).toHaveLength(seen);
+  });
+
+  it("pull from a registry of the company's CA under a name of os.hosts, until the keys leave", async () => {
+    const certificates = `make() { openssl req -x509 -newkey rsa:2048 -nodes -days 2 "$@"; }
+      make -subj '/CN=Company Root' -keyout ca.key -out ca.pem
+      make -subj /CN=server -CA ca.pem -CAkey ca.key -keyout server.key -out server.pem \
+        -addext subjectAltName=DNS:${REGISTRY} -addext basicConstraints=CA:FALSE`;
+    execFileSync('sh', ['-ec', certificates], { cwd: directory, stdio: 'ignore' });
+    const tls = { key: readFileSync(join(directory, 'server.key')), cert: readFileSync(join(directory, 'server.pem')) };
+    const own = await startRegistry(directory, gateway, tls);
+    servers.push(own);
+    const image = `${own.host.replace(gateway, REGISTRY)}/pause@${own.digest}`;
+    const pull = `crictl rmi ${image} > /dev/null 2>&1; timeout 30 crictl pull ${image} 2>&1`;
+    const hosts = { [REGISTRY]: gateway };
+    const before = await startsOf([...GET_NO_PROXY, 'kubelet']);
+
+    await change({ os: { hosts, trustedCAs: ['ca.pem'] } });
+    for (const machine of machines) await read(machine, pull);
+    await change({ os: { hosts } });
+    for (const machine of machines) expect((await ask(machine, pull)).stdout).toContain('unknown authority');
+    await change({});
+    for (const machine of machines) expect(await read(machine, 'cat /etc/hosts')).not.toContain(REGISTRY);
+    expect(await startsOf([...GET_NO_PROXY, 'kubelet'])).toEqual(before);
   });
 });
