@@ -1,3 +1,5 @@
+import { controlPlaneComponents } from '../model/control-plane-components.ts';
+
 /** The meaning of a key from another tool. */
 export interface KeyMeaning {
   /**
@@ -7,6 +9,8 @@ export interface KeyMeaning {
   readonly to: readonly string[];
   /** What to write, if the path does not explain it. */
   readonly how?: string;
+  /** The meaning was written down for this very place. */
+  readonly isLocal?: true;
 }
 
 const to = (...places: readonly string[]): KeyMeaning => ({ to: places });
@@ -48,7 +52,10 @@ const KUBELET_FIELDS: KeyMeaning = {
  * The keys are from Kubespray, k0sctl, KubeOne, Talos, RKE and kubeadm, or are common guesses.
  */
 const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
-  ...each(['hosts', 'servers', 'instances', 'inventory', 'all', 'children', 'k8scluster'], ALL_NODES),
+  ...each(['servers', 'instances', 'inventory', 'all', 'children', 'k8scluster'], ALL_NODES),
+  hosts: { ...ALL_NODES, how: `${ALL_NODES.how}. Names for /etc/hosts belong under os.hosts` },
+  ...each(['etchosts', 'nodeetchosts', 'extrahosts', 'extrahostentries'], to('os.hosts')),
+  ...each(['cacerts', 'cacertificates', 'trustedroots', 'trustedcertificates'], to('os.trustedCAs')),
   machines: {
     to: ['spec.machines'],
     how: 'write swap, selinux and firewall under spec.machines, and the list of machines under spec.nodes',
@@ -109,7 +116,7 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
     ],
     to('ssh.identityFile'),
   ),
-  ...each(['bastion', 'bastionhost', 'proxyjump', 'jumphost', 'gateway'], to('ssh.jump')),
+  ...each(['bastion', 'bastionhost', 'proxyjump', 'jumphost'], to('ssh.jump')),
   ...each(['knownhosts'], to('ssh.knownHostsFile')),
 
   ...each(['kubernetesversion', 'kubeversion', 'k8sversion', 'versions'], to('kubernetes.version')),
@@ -187,6 +194,21 @@ const ofSwitch =
   (meaning: KeyMeaning) =>
   (key: string): KeyMeaning | undefined =>
     /^(en|dis)abled?$/.test(key) ? meaning : undefined;
+const ofFile = (key: string): KeyMeaning | undefined => {
+  if (/^(user|group)$/.test(key)) return { to: [], how: 'write both as owner: USER:GROUP' };
+  const how = 'kubewright runs no command for a file. To restart a unit of systemd after a change, name it as restart';
+  return /^(run|exec|command|cmd|notify|reload)$/.test(key) ? { to: [], how } : undefined;
+};
+const NOT_IN_POD: KeyMeaning = {
+  to: [],
+  how: 'remove it: kubewright has no such setting for the pods of the control plane',
+};
+const ofComponent =
+  (name: string) =>
+  (key: string): KeyMeaning | undefined => {
+    if (key === 'certsans') return name === 'apiServer' ? to('controlPlane.certSANs') : NOT_IN_POD;
+    return /^(resources|(extra)?envs?|image|replicas|nodeselector|tolerations)$/.test(key) ? NOT_IN_POD : undefined;
+  };
 const FORCED_DRAIN: KeyMeaning = {
   to: ['drain.podsThatStay'],
   how: 'to delete pods despite their PodDisruptionBudgets after the time limit, write podsThatStay: delete',
@@ -205,6 +227,14 @@ const MEANINGS_AT: Readonly<Record<string, (key: string) => KeyMeaning | undefin
     key.endsWith('port') ? ENDPOINT_PORT : key.endsWith('interface') ? ENDPOINT_INTERFACE : ENDPOINT,
   ...Object.fromEntries(['spec', 'spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.os`, ofOs])),
   ...Object.fromEntries(['spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.containerd`, ofRuntime])),
+  ...Object.fromEntries(['spec', 'spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.os.files.PATH`, ofFile])),
+  ...Object.fromEntries(
+    controlPlaneComponents.flatMap((name) =>
+      ['controlPlane', 'nodes'].map((owner) => [`spec.${owner}.${name}`, ofComponent(name)]),
+    ),
+  ),
+  'spec.ssh': (key) => (key === 'proxy' ? to('ssh.jump') : undefined),
+  'spec.nodes.kubeVip': (key) => (key === 'image' ? to('endpoint.kubeVip.image') : undefined),
   'spec.nodes': (key) => (key === 'maxunavailable' ? LIMIT_OF_NODE : undefined),
   'spec.kubeProxy': ofSwitch({ to: [], how: 'remove it. For a cluster without kube-proxy, write mode: none' }),
   'spec.dns': ofSwitch({ to: [], how: 'remove it. For a cluster without CoreDNS, write provider: none' }),
@@ -225,10 +255,12 @@ const plain = (word: string): string => word.toLowerCase().replaceAll(/[-_]/g, '
 export function meaningOfKey(key: string, place: string): KeyMeaning | undefined {
   const word = plain(key);
   if (place.startsWith('spec.registries.') && /^(insecure|skipverify|plainhttp)/.test(word)) return INSECURE_REGISTRY;
-  return (
-    MEANINGS_AT[place.replace(/^spec\.pools\.[^.]+/, 'spec.pools.NAME')]?.(word) ??
-    (Object.hasOwn(MEANINGS, word) ? MEANINGS[word] : undefined)
-  );
+  if (place.startsWith('spec.registries.') && /^(user(name)?|login)$/.test(word))
+    return { ...to('credentials.username'), isLocal: true };
+  const general = place.replace(/^spec\.pools\.[^.]+/, 'spec.pools.NAME').replace(/\.files\.\/.*/, '.files.PATH');
+  const local = MEANINGS_AT[general]?.(word);
+  if (local !== undefined) return { ...local, isLocal: true };
+  return Object.hasOwn(MEANINGS, word) ? MEANINGS[word] : undefined;
 }
 
 const CONTROL_PLANE_WORDS = [
@@ -249,7 +281,7 @@ export function meaningOfValue(key: string, value: string): string | undefined {
   if (key === 'role' && word === 'etcd')
     return 'remove this node: kubewright has no separate machines for etcd, and every control plane runs a member';
   if (key === 'podSecurity' && word === 'restricted')
-    return 'write baseline, and give your namespaces the label pod-security.kubernetes.io/enforce=restricted. kubewright cannot make restricted the default';
+    return 'to make restricted the default, remove podSecurity, and configure PodSecurity in a file under spec.controlPlane.files.admission. For single namespaces, use the label pod-security.kubernetes.io/enforce=restricted';
   if (key === 'role' && CONTROL_PLANE_WORDS.includes(word)) return 'write control-plane';
   if (key === 'role' && WORKER_WORDS.includes(word)) return 'write worker';
   if (key === 'plugin' && OTHER_PLUGINS.includes(word))

@@ -158,6 +158,7 @@ it.each([
 it.each([
   [node('{ name: e-1, address: 10.0.0.31, role: etcd }'), 'no separate machines for etcd'],
   [inSpec('podSecurity: restricted'), 'enforce=restricted'],
+  [inSpec('os: { files: { /etc/hosts: { content: a } } }'), 'write your names under os.hosts'],
   [inSpec('registries: { r.example.com: { insecure: true } }'), 'mirrors: [http://HOST:PORT]'],
   [inSpec('controlPlane: { apiServer: { extraArgs: { encryption-provider-config: /a } } }'), 'encrypts the Secrets'],
 ])('the hint for %j leads to what its author wants', (parts, words) => {
@@ -173,3 +174,41 @@ it("fields with kubewright's own values are valid, and change nothing", () => {
   });
   expect(repeated).toBe(plain);
 });
+
+const inApiServer = (settings: string): Parts => inSpec(`controlPlane: { apiServer: { ${settings} } }`);
+
+it.each([
+  [inApiServer('resources: { requests: { cpu: 2 } }'), '"resources" -> remove it: kubewright has no such setting'],
+  [inApiServer('extraEnvs: { GOMEMLIMIT: 7GiB }'), '"extraEnvs" -> remove it: kubewright has no such setting'],
+  [inApiServer('certSANs: [a.io]'), 'write it as spec.controlPlane.certSANs'],
+  [inSpec('controlPlane: { etcd: { certSANs: [a.io] } }'), '"certSANs" -> remove it: kubewright has no such setting'],
+  [inSpec('ssh: { proxy: a.io }'), 'write it as spec.ssh.jump'],
+  [inNode('kubeVip: { image: a }'), 'write it as spec.endpoint.kubeVip.image'],
+  [inSpec('os: { files: { /etc/a.conf: { content: a, run: b } } }'), '"run" -> kubewright runs no command for a file'],
+  [inSpec('os: { files: { /etc/a.conf: { content: a, user: b } } }'), 'owner: USER:GROUP'],
+  [inSpec('registries: { r.io: { username: a } }'), 'did you mean credentials.username?'],
+  [inSpec('podSecurity: restricted'), 'spec.controlPlane.files.admission'],
+  [inSpec('nodeEtcHosts: []'), 'write it as spec.os.hosts'],
+  [inSpec('os: { caCerts: [] }'), 'write it as spec.os.trustedCAs'],
+  [inSpec('network: { dnsDomain: a.local }'), 'write it as spec.dns.domain'],
+  [inSpec('podCIDR: 10.1.0.0/16'), 'write it as spec.network.podCIDR'],
+  [inNode('proxy: {}'), 'write it as spec.proxy, if it may apply to the whole cluster'],
+  [inNode('rloe: a'), 'did you mean role?'],
+])('the hint for %j keeps the meaning', (parts, words) =>
+  expect(unknownKeysOf(parts)).toEqual([expect.stringContaining(words)]),
+);
+
+it.each([
+  inSpec('resources: {}'),
+  inSpec('replicas: 3'),
+  inSpec('controlPlane: { version: 3.6.1 }'),
+  inSpec('network: { port: 8472 }'),
+  inSpec('network: { gateway: 10.0.0.1 }'),
+  inSpec('os: { user: ops }'),
+  inSpec('dns: { hosts: { a.io: 10.0.0.1 } }'),
+  inSpec('backup: { timeoutSeconds: 5 }'),
+  inSpec('addons: { metricsServer: { enabled: true, nodeSelector: {} } }'),
+  inNode('zone: a'),
+])('suggests no key of something else for %j', (parts) =>
+  expect(unknownKeysOf(parts)).toEqual([expect.stringMatching(/^unknown key "\w+" -> remove it; the keys here/)]),
+);

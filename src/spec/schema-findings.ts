@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isFields } from '../util/fields.ts';
 import { formatPath, valueAt, type DocumentPath } from './document-path.ts';
 import { meaningOfKey, meaningOfValue } from './key-meanings.ts';
 import { isProblemCode, problemCodes } from './problem-codes.ts';
@@ -9,6 +10,7 @@ import { shown } from './shown-value.ts';
 import { editDistance, suggest } from './suggest.ts';
 
 const SHOWN_KEYS = 3;
+const SHORT_WORD = 5;
 
 const TYPE_WORDS: Readonly<Record<string, string>> = {
   object: 'a map',
@@ -207,29 +209,79 @@ function meantKey(path: DocumentPath, raw: unknown): MeantKey {
   // The nearest key of this name would switch another add-on.
   if (key === 'enabled' && around[1] === 'addons' && around.length > 2)
     return { fix: 'remove it; an add-on is installed as long as it is in the file' };
-  return meantElsewhere(key, around, raw) ?? alikeHere(key, around, known);
+  return meantElsewhere(key, around, raw) ?? alikeHere(key, around, raw);
 }
 
-function alikeHere(key: string, around: DocumentPath, known: readonly string[]): MeantKey {
-  const alike = suggest(key, known);
+function alikeHere(key: string, around: DocumentPath, raw: unknown): MeantKey {
+  const known = keysAt(clusterFileSchema, around);
+  const alike = known.find((candidate) => isTypo(key.toLowerCase(), candidate.toLowerCase()));
   if (alike !== undefined) return { meant: alike, fix: `write ${alike}` };
   const free = freeMapAt(clusterFileSchema, around);
-  if (free !== undefined) return { meant: `${free}.${key}`, fix: `write it as ${formatPath([...around, free, key])}` };
+  const isFlagWithMap = free === 'extraArgs' && isFields(valueAt(raw, [...around, key]));
+  if (free !== undefined && !isFlagWithMap)
+    return { meant: `${free}.${key}`, fix: `write it as ${formatPath([...around, free, key])}` };
   return { fix: `remove it; the keys here are ${known.join(', ')}` };
+}
+
+/** Two other letters turn a short word into another one, such as `zone` into `role`. */
+function isTypo(written: string, known: string): boolean {
+  const sorted = (word: string): string => [...word].toSorted().join('');
+  return editDistance(written, known) <= 2 && (known.length > SHORT_WORD || sorted(written) === sorted(known));
 }
 
 function meantElsewhere(key: string, around: DocumentPath, raw: unknown): MeantKey | undefined {
   const meaning = meaningOfKey(key, withoutPositions(around));
-  const kinds =
-    meaning === undefined ? [candidatesFor(key, around)] : meaning.to.map((end) => candidatesFor(end, around));
-  const found = kinds.flatMap((candidates) => candidates.slice(0, 1));
+  const found =
+    meaning === undefined
+      ? onlyNearest(candidatesFor(key, around).filter((each) => keepsMeaning(each, around)))
+      : meaning.to.flatMap((end) =>
+          candidatesFor(end, around)
+            .filter((each) => meaning.isLocal === true || fitsMeaning(key, each, around))
+            .slice(0, 1),
+        );
   const free = found.find(
     ({ path, isOpen }) => isOpen || valueAt(raw, path) === undefined || meaning?.how !== undefined,
   );
   if (free !== undefined) return written(free, around, meaning?.how);
-  if (meaning?.how !== undefined) return { fix: meaning.how };
+  if (meaning?.how !== undefined && meaning.to.length === 0) return { fix: meaning.how };
   const [taken] = found;
   return taken && { fix: `remove it: ${formatPath(taken.path)} already has this setting` };
+}
+
+/** These only sort settings. Any other section stands for a component or an entry, and its keys are its own. */
+const GROUPS = /^(spec|metadata|kubernetes|network|endpoint|ssh|machines|os|proxy|distribution|rollout|drain|addons)$/;
+/** The places that say to which nodes a setting applies. */
+const SCOPES = /^spec\.(nodes|pools\.[^.]+|controlPlane)$/;
+
+const isGroup = (part: string | number): boolean => GROUPS.test(String(part));
+
+/** The sections that a move of the key leaves and enters. */
+function moveOf({ path, shared }: Candidate, around: DocumentPath) {
+  return { left: around.slice(shared).filter((part) => part !== 'spec'), entered: path.slice(shared, -1) };
+}
+
+/** From a node, a pool or the control planes to a section of the whole cluster. */
+const widens = ({ path }: Candidate, around: DocumentPath): boolean =>
+  SCOPES.test(withoutPositions(around)) && path.length === 2 && path[0] === 'spec';
+
+/** Whether a key of the same name there is the same setting. `resources` of CoreDNS are not those of the API server. */
+function keepsMeaning(candidate: Candidate, around: DocumentPath): boolean {
+  const { left, entered } = moveOf(candidate, around);
+  if (left.length === 0)
+    return entered.every((part) => isGroup(part) || /^(controlPlane|credentials)$/.test(`${part}`));
+  return entered.length === 0 && (left.every(isGroup) || widens(candidate, around));
+}
+
+/** The same for a key of another tool. Only one of several words, such as `dnsDomain`, names its section itself. */
+function fitsMeaning(key: string, candidate: Candidate, around: DocumentPath): boolean {
+  const { left, entered } = moveOf(candidate, around);
+  if (left.length === 0 || widens(candidate, around)) return true;
+  return left.every(isGroup) && (entered.length === 0 || /.[A-Z_-]/.test(key));
+}
+
+/** None if two places are equally near. */
+function onlyNearest([first, second]: readonly Candidate[]): readonly Candidate[] {
+  return first === undefined || first.shared === second?.shared ? [] : [first];
 }
 
 /** Places whose path ends with `end`. The place nearest to the original one is first. */
@@ -259,10 +311,11 @@ function withoutPositions(path: DocumentPath): string {
   return path.filter((part) => typeof part === 'string').join('.');
 }
 
-function written({ path, shared, isOpen }: Candidate, around: DocumentPath, how: string | undefined): MeantKey {
+function written(candidate: Candidate, around: DocumentPath, how: string | undefined): MeantKey {
+  const { path, shared, isOpen } = candidate;
   const whole = isOpen ? formatPath(path).replace(`[${ANY_ITEM}]`, '[]') : formatPath(path);
   return {
     meant: shared === around.length ? formatPath(path.slice(shared)) : whole,
-    fix: how ?? `write it as ${whole}`,
+    fix: how ?? `write it as ${whole}${widens(candidate, around) ? ', if it may apply to the whole cluster' : ''}`,
   };
 }
