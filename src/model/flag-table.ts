@@ -7,7 +7,7 @@ import { etcdFlags } from './flag-table-etcd.ts';
 import { kubeApiserverFlags } from './flag-table-kube-apiserver.ts';
 import { kubeProxyConfigurationFields } from './flag-table-kube-proxy-configuration.ts';
 import { kubeletConfigurationFields } from './flag-table-kubelet-configuration.ts';
-import { kubeletFlags } from './flag-table-kubelet.ts';
+import { JUDGED_KUBELET_FIELDS, kubeletFlags } from './flag-table-kubelet.ts';
 import type { ClusterScoped } from './scope.ts';
 
 const flags = {
@@ -53,6 +53,13 @@ export function flagName(written: string): string {
 export function classifyFlag(component: ClassifiedComponent, written: string): Classification {
   const name = flagName(written);
   return { name, ...ruleOf(flags[component], name) };
+}
+
+/** Whether `adopt` writes this flag of a kubelet into `kubelet.extraArgs`. Its report would show a password. */
+export function isAdoptedKubeletFlag(name: string): boolean {
+  const { scope, isFixed, setFrom } = classifyFlag('kubelet', name);
+  const isFree = scope !== 'managed' && isFixed !== true && setFrom === undefined;
+  return isFree && !JUDGED_KUBELET_FIELDS.has(name) && !/^cloud-provider$|password/.test(name);
 }
 
 /** The rule for a field, such as `authentication.anonymous`. The rule of a field also holds for all fields below it. */

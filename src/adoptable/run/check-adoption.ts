@@ -29,10 +29,10 @@ import { readHardening } from '../plan/checks/read-hardening.ts';
 import { readKubeProxy } from '../plan/checks/read-kube-proxy.ts';
 import { readKubeVip } from '../plan/checks/read-kube-vip.ts';
 import { readKubelets } from '../plan/checks/read-kubelets.ts';
-import { readNodeNeeds } from '../plan/checks/read-node-needs.ts';
+import { noteNamesAndCas, readNodeNeeds } from '../plan/checks/read-node-needs.ts';
 import { readRuntimes } from '../plan/checks/read-runtime.ts';
 import type { FoundCluster } from '../plan/found-cluster.ts';
-import { completeFile, type CompletedFile } from './complete-file.ts';
+import { completeFile, poolsOf, type CompletedFile } from './complete-file.ts';
 import { afterEtcdMove, lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
 
 /** As in `--allow api-pause`. */
@@ -131,6 +131,7 @@ export function readCluster(
   notes: Notes,
 ): CompletedFile {
   const held = configurationOf(found);
+  notes.pools = poolsOf(given);
   checkMachines(found, given.cluster.wide.endpoint.port, notes);
   checkMembers(found, notes);
   checkEtcdMove(found, notes);
@@ -157,6 +158,7 @@ export function readCluster(
   readEtcdFolders(found, notes);
   readKubeProxy(found, notes);
   readNodeNeeds(found, notes);
+  noteNamesAndCas(found, given.cluster, notes);
   readRuntimes(found, notes);
   const completed = completeFile(given, notes);
   if (completed.loaded !== undefined)

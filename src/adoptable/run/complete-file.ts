@@ -2,7 +2,8 @@ import { homedir } from 'node:os';
 import { isMap, isSeq, parseDocument, type Document } from 'yaml';
 import { minorOf, minors } from '../../catalogue/catalogue.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
-import type { FileSetting, Notes } from '../plan/checks/notes.ts';
+import { certificatesIn } from '../../model/pem.ts';
+import type { FileSetting, GivenPool, Notes } from '../plan/checks/notes.ts';
 import { isFields } from '../../util/fields.ts';
 import type { Finding } from '../../rules/finding.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
@@ -24,23 +25,32 @@ export interface CompletedFile {
  * Keys that an adoption carries out, or that describe only the workstation.
  * Any other would change the cluster in a way that `--undo` does not know.
  */
-const OF_NODES = 'role|labels|taints|ssh';
+const OF_NODES = 'role|labels|taints|ssh|os\\.(sysctls|hosts|trustedCAs)';
 const CARRIED_OUT = new RegExp(
   `^(apiVersion|kind|metadata|spec\\.(${[
     'kubernetes|ssh|network|dns|proxy|registries|rollout|distribution|defaults|kubeProxy|controlPlane',
     'cloudProvider|(nodes\\.)?kubelet\\.extraArgs|nodes\\.extraAddresses',
     `os\\.files\\.${KUBESPRAYS_RESOLVED}`,
-    'os\\.sysctls|(containerd|kubelet)\\.(config|dataDir)|' +
+    'os\\.(sysctls|hosts|trustedCAs)|(containerd|kubelet)\\.(config|dataDir)|' +
       'addons\\.metricsServer|endpoint\\.(mode|workerPort|kubeVip|external)',
     'kubelet\\.(allowedAddresses|listenOn)|machines\\.(selinux|reservedCgroups)',
     `nodes\\.(${OF_NODES}|name|address|ipv6Address|kubeVip|pool|apiServer|controllerManager|` +
-      'scheduler|etcd|os\\.sysctls|(containerd|kubelet)\\.(config|dataDir))',
-    `pools\\.[^.]+\\.(${OF_NODES}|maxUnavailable)`,
+      'scheduler|etcd|(containerd|kubelet)\\.(config|dataDir))',
+    `pools\\.[^.]+\\.(${OF_NODES}|maxUnavailable|kubelet|containerd)`,
   ].join('|')}))(\\.|$)`,
 );
 const SHOWN_CHARACTERS = 160;
 /** The comment of `import` above a key without a value. A valid file has no such key. */
 const TODO_LINE = /^ *# TODO: fill in .*\n/gm;
+
+export function poolsOf({ text, cluster }: LoadedCluster): readonly GivenPool[] {
+  const written = valueAt(parseDocument(text, { merge: true }).toJS(), ['spec', 'pools']);
+  return [...new Set(cluster.nodes.flatMap(({ pool }) => pool ?? []))].map((name) => ({
+    name,
+    members: cluster.nodes.filter(({ pool }) => pool === name).map((node) => node.name),
+    written: valueAt(written, [name]),
+  }));
+}
 
 /** Writes what the check has read into the text of the file. The running cluster wins over the file. Comments stay. */
 export function completeFile({ path, text, cluster }: LoadedCluster, notes: Notes): CompletedFile {
@@ -67,7 +77,10 @@ export function completeFile({ path, text, cluster }: LoadedCluster, notes: Note
     why: 'the cluster runs with them, and the file must describe it',
     fix: 'nothing. You can change them after adopt --finish',
   };
-  return { loaded: load(path, { before: text, after }, notes), findings: evidence.length === 0 ? [] : [change] };
+  return {
+    loaded: load(path, { before: text, after }, cluster.userFiles?.originals, notes),
+    findings: evidence.length === 0 ? [] : [change],
+  };
 }
 
 function keysOf(value: unknown, above = ''): readonly string[] {
@@ -111,12 +124,16 @@ function write(document: Document, { node, path: below, value }: FileSetting, no
 function load(
   path: string,
   { before, after }: { readonly before: string; readonly after: string },
+  named: ReadonlyMap<string, string> | undefined,
   notes: Notes,
 ): LoadedCluster | undefined {
   // The texts come from nodes. A path in one of them must not lead to a file of the workstation.
-  const readFile: ReadFile = () => ({
-    why: 'adopt copies only the files that flags name. Put its content into the file that refers to it',
-  });
+  // Only the user's own `os.trustedCAs` are known, and they are public.
+  const readFile: ReadFile = (source) => {
+    const text = named?.get(source) ?? '';
+    if (certificatesIn(text) !== undefined) return { text, isSecret: false };
+    return { why: 'adopt copies only the files that flags name. Put its content into the file that refers to it' };
+  };
   const result = loadCluster(after, path, { minors, home: homedir(), readFile, whyMissing: () => undefined });
   const minor = result.ok ? minorOf(result.cluster.wide.kubernetesVersion) : undefined;
   if (result.ok && minor !== undefined)

@@ -11,6 +11,7 @@ import {
   type FoundNode,
 } from '../found-cluster.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
+import { VOLUME_PLUGINS } from './kubelet-flags.ts';
 
 interface Place {
   readonly component: ControlPlaneComponent;
@@ -78,6 +79,7 @@ function ofApiServer(flag: Flag, { node, found }: Place): Converted {
 
 function ofControllerManager(flag: Flag, { held }: Place): Converted {
   const [name, value] = flag;
+  if (name === 'flex-volume-plugin-dir' && value.replace(/\/$/, '') === VOLUME_PLUGINS) return {};
   // The cluster file has the size as spec.network.nodePodPrefix, and the name as metadata.name.
   if (/^node-cidr-mask-size(-ipv[46])?$/.test(name) || (name === 'cluster-name' && value === held.clusterName))
     return {};

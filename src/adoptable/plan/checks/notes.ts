@@ -83,12 +83,20 @@ export interface FileSetting {
   readonly value: unknown;
 }
 
+/** A pool of the cluster file that has nodes. */
+export interface GivenPool {
+  readonly name: string;
+  readonly members: readonly string[];
+  readonly written: unknown;
+}
+
 /**
  * Collects what the check finds: settings for the cluster file, reasons against the adoption,
  * and what changes or stays.
  */
 export class Notes {
   readonly settings: FileSetting[] = [];
+  pools: readonly GivenPool[] = [];
   readonly #reasons: Finding[] = [];
   readonly #lists = { 'adopt-converts': new Map<string, Set<string>>(), 'adopt-keeps': new Map<string, Set<string>>() };
 

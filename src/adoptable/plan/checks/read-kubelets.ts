@@ -1,4 +1,3 @@
-import { BOOTSTRAP_KUBELET_CONF, KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
 import { kubeletConfigPath } from '../../../facts/machine/kubelet-files.ts';
 import { classifyField, classifyFlag, withValue } from '../../../model/flag-table.ts';
 import { KERNEL_DEFAULTS } from '../../../model/kernel-settings.ts';
@@ -8,10 +7,11 @@ import { readYaml } from '../../../facts/read-yaml.ts';
 import { isFields, type Fields } from '../../../util/fields.ts';
 import { kubeletZeros } from '../../../planners/settings/kubelet-zeros.ts';
 import { KUBELET_DROP_IN } from '../../../shell/remote-paths.ts';
-import { KUBELET_DROP_INS, KUBELET_ENVIRONMENTS } from '../../facts/survey.ts';
-import { runningFlag, runningFlags, withUsualPki, type FoundCluster, type FoundNode } from '../found-cluster.ts';
+import { KUBELET_DROP_INS } from '../../facts/survey.ts';
+import { runningFlag, withUsualPki, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import { KUBELET_UNIT_PATH } from '../wanted-kubelet.ts';
 import { carryFile } from './carry-file.ts';
+import { extraWordsIn, fieldsOfFlags, keptKubeletFlags } from './kubelet-flags.ts';
 import { meantFields } from './meant-fields.ts';
 import type { Notes } from './notes.ts';
 import { spread, spreadValue } from './spread.ts';
@@ -53,6 +53,7 @@ export function runningKubelet(node: FoundNode): Fields {
     healthzBindAddress: '127.0.0.1',
     healthzPort: 10_248,
     ...writtenConfig(node),
+    ...fieldsOfFlags(node),
   });
   const verbosity = Number(runningFlag(node, 'kubelet', 'v') ?? 0);
   return meantFields(
@@ -73,6 +74,11 @@ export function readKubelets(found: FoundCluster, notes: Notes): void {
       nodes.filter(({ survey }) => survey.texts.has(path)),
       notes,
     );
+  spread(notes, new Map(nodes.map((node) => [node.name, keptKubeletFlags(node, writtenConfig(node) ?? {}, notes)])), {
+    shared: ['spec', 'kubelet', 'extraArgs'],
+    own: ['kubelet', 'extraArgs'],
+    mayShare: (flag) => classifyFlag('kubelet', flag).scope === 'cluster',
+  });
   readCloud(nodes, notes);
   const running = new Map(nodes.map((node) => [node.name, runningKubelet(node)]));
   const isFree = (node: FoundNode, [field, value]: readonly [string, unknown]): boolean => {
@@ -135,7 +141,6 @@ function checkKubelet(node: FoundNode, notes: Notes): void {
     name,
   );
   if (written['failSwapOn'] !== false) notes.converts('the kubelet also starts if swap is on', name);
-  checkFlags(node, notes);
   checkUnit(node, reject, notes);
   checkReplacedUnits(node, reject);
 }
@@ -180,10 +185,8 @@ function checkUnit({ name, survey }: FoundNode, reject: (seen: string, fix: stri
         `${path} changes how the kubelet starts`,
         'move its settings into the configuration file of the kubelet, and remove it',
       );
-    const extra = KUBELET_ENVIRONMENTS.includes(path)
-      ? (/^KUBELET_EXTRA_ARGS=(.*)$/m.exec(text)?.[1] ?? '').replaceAll(/["']/g, '').split(/\s+/)
-      : [];
-    if (extra.some((word) => word !== '' && !args.includes(word)))
+    const extra = extraWordsIn(path, text);
+    if (extra.some((word) => !args.includes(word)))
       reject(
         `${path} has flags with which the kubelet does not run`,
         "remove them, because kubewright's unit reads that file",
@@ -193,6 +196,8 @@ function checkUnit({ name, survey }: FoundNode, reject: (seen: string, fix: stri
         `${path} has --pod-infra-container-image`,
         'remove it. It has no effect, and the kubelet of 1.35 does not start with it',
       );
+    else if (extra.length > 0)
+      notes.keeps(`the flags in ${path}. They override the cluster file, so remove them after adopt --finish`, name);
   }
   if (args[0]?.startsWith('/usr/bin/') === true)
     notes.keeps(
@@ -201,61 +206,8 @@ function checkUnit({ name, survey }: FoundNode, reject: (seen: string, fix: stri
     );
 }
 
-/** Flags that kubewright's unit gives the same meaning. */
-function isSameInUnit({ name, address }: FoundNode, flag: string, value: string): boolean {
-  // The file gets the second address from the Node object.
-  if (flag === 'node-ip') return value.split(',')[0] === address;
-  const same = {
-    kubeconfig: KUBELET_CONF,
-    'bootstrap-kubeconfig': BOOTSTRAP_KUBELET_CONF,
-    'hostname-override': name,
-  };
-  return (
-    ['config', 'root-dir', 'v', 'container-runtime-endpoint'].includes(flag) ||
-    Object.entries(same).some((entry) => entry[0] === flag && entry[1] === value)
-  );
-}
-
-/** Flags that go, with the reason why the node works as before. */
-const DROPPED: Readonly<Record<string, string>> = {
-  'runtime-cgroups': "it adds only containerd's own figures to the statistics",
-  'pod-infra-container-image': 'containerd names that image itself',
-  'node-labels': 'the Node object has the labels',
-  'register-with-taints': 'the Node object has the taints',
-};
-
-function checkFlags(node: FoundNode, notes: Notes): void {
-  for (const [flag, value] of runningFlags(node, 'kubelet')) {
-    if (isSameInUnit(node, flag, value) || isCloudFlag(flag, value)) continue;
-    if (Object.hasOwn(DROPPED, flag)) notes.converts(`the kubelet loses --${flag}: ${DROPPED[flag] ?? ''}`, node.name);
-    else
-      notes.reject('adopt-setting', `the kubelet runs with --${flag}`, {
-        node: node.name,
-        fix: 'use the field of its configuration file instead, or remove the flag',
-      });
-  }
-}
-
-/** Flags that kubelets in clouds usually have. They go into `kubelet.extraArgs`. */
-const KEPT = /^(provider-id|image-credential-provider-(config|bin-dir))$/;
-
-/** Whether `readCloud` gives this flag of a kubelet its place in the cluster file. */
-function isCloudFlag(flag: string, value: string): boolean {
-  return KEPT.test(flag) || (flag === 'cloud-provider' && (value === 'external' || value === ''));
-}
-
 /** Reads `spec.cloudProvider` into the cluster file. Further addresses stay out, because a node can claim any. */
 function readCloud(nodes: readonly FoundNode[], notes: Notes): void {
-  const flagsOf = (node: FoundNode): Fields =>
-    Object.fromEntries(runningFlags(node, 'kubelet').filter(([flag]) => KEPT.test(flag)));
-  spread(notes, new Map(nodes.map((node) => [node.name, flagsOf(node)])), {
-    shared: ['spec', 'kubelet', 'extraArgs'],
-    own: ['kubelet', 'extraArgs'],
-    mayShare: (flag) => classifyFlag('kubelet', flag).scope === 'cluster',
-  });
-  for (const node of nodes)
-    if ('image-credential-provider-config' in flagsOf(node))
-      notes.keeps('the credential provider for images. Machines that join later must have its files too', node.name);
   const outside = nodes.filter((node) => runningFlag(node, 'kubelet', 'cloud-provider') !== 'external');
   notes.set(['spec', 'cloudProvider'], outside.length === 0 ? 'external' : undefined);
   if (outside.length === 0)

@@ -1,11 +1,14 @@
 import { networkAgentsOf } from '../../../facts/network-agents.ts';
-import { API_SERVER_PORT } from '../../../model/cluster.ts';
+import { API_SERVER_PORT, systemOf, type Cluster } from '../../../model/cluster.ts';
 import { mainPluginOf } from '../../../model/network-agent.ts';
 import { balancersOf, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 import { MORE_CNI_PROGRAMS } from '../../../model/cni-programs.ts';
 import { cacheLoop } from '../../../rules/dns/cache.ts';
 import { KUBESPRAYS_RESOLVED } from '../../../shell/resolver-shell.ts';
+import { HOSTS_FILE } from '../../../facts/kubernetes-paths.ts';
+import { namesIn } from '../../../facts/machine/host-names.ts';
+import { PLAIN_SYSTEM } from '../../../model/node-system.ts';
 
 /** Kubespray sets these on every node. Each comes with the kernel's default. */
 export const CARRIED_SYSCTLS = { 'fs.inotify.max_user_instances': '128', 'net.ipv4.ip_local_reserved_ports': '' };
@@ -61,4 +64,25 @@ function readResolvers({ facts, nodes }: FoundCluster, notes: Notes): void {
     "the node's own lookup of services. Nodes that join later need it in os.files, if they pull images or mount volumes by such names";
   for (const node of nodes)
     if (dropInOf(node) !== '' || /^search.* svc\./m.test(textOf(node, RESOLV_CONF))) notes.keeps(words, node.name);
+}
+
+const SHOWN_NAMES = 5;
+
+/** Tells of names that only `/etc/hosts` of the running nodes has, and of CAs that containerd does not read yet. */
+export function noteNamesAndCas({ nodes }: FoundCluster, given: Cluster, notes: Notes): void {
+  const ofNodes = new Set(nodes.map(({ address }) => address));
+  const isOutside = (address: string): boolean => !ofNodes.has(address) && !/^(127\.|::1$|f[ef]0\d::)/.test(address);
+  for (const { name: node, host } of nodes) {
+    const entry = given.nodes.find(({ name }) => name === node);
+    const { hosts = {}, trustedCAs } = entry === undefined ? PLAIN_SYSTEM : systemOf(entry);
+    const file = host.files[HOSTS_FILE];
+    const names = [...namesIn(file?.type === 'file' ? (file.text ?? '').split('\n') : [])]
+      .filter(([name, addresses]) => addresses.every(isOutside) && !Object.hasOwn(hosts, name))
+      .map(([name]) => name);
+    const shown = `${names.slice(0, SHOWN_NAMES).join(', ')}${names.length > SHOWN_NAMES ? ' and more' : ''}`;
+    if (names.length > 0)
+      notes.keeps(`${shown} in ${HOSTS_FILE}. Nodes that join later get such names only from os.hosts`, node);
+    if (trustedCAs !== undefined)
+      notes.converts('the trust store gets os.trustedCAs. containerd reads new CAs only at its next start', node);
+  }
 }

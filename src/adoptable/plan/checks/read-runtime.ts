@@ -65,7 +65,13 @@ export function readRuntimes(found: FoundCluster, notes: Notes): void {
     if (others.length > inPool.length) notes.converts(BASE_SPEC_ENDS, node.name);
     byNode.set(node.name, entryOf(leaves.filter((leaf) => !others.includes(leaf))));
   }
-  spread(notes, byNode, { shared: ['spec', 'containerd'], own: ['containerd'], mayShare: () => true });
+  spread(notes, byNode, {
+    shared: ['spec', 'containerd'],
+    own: ['containerd'],
+    mayShare: () => true,
+    // A pool that gets the base spec has only that in its config.
+    mayPool: (name) => name !== 'config' || isOnAll || levels.length === 0,
+  });
   const isShared = isOnAll && new Set([...byNode.values()].map(({ config }) => config)).size === 1;
   for (const {
     path,

@@ -1,5 +1,6 @@
 import { canonicalJson } from '../../../util/canonical-json.ts';
-import type { Fields } from '../../../util/fields.ts';
+import { valueAt } from '../../../rules/damage/field-differences.ts';
+import { isFields, type Fields } from '../../../util/fields.ts';
 import type { Notes } from './notes.ts';
 import { ON_NODE_ADDRESS } from '../../../model/listen-on.ts';
 import type { FoundNode } from '../found-cluster.ts';
@@ -10,11 +11,13 @@ interface Spread {
   /** The place below a node. */
   readonly own: readonly string[];
   readonly mayShare: (name: string, value: unknown) => boolean;
+  /** Whether a pool keeps a setting on which its nodes agree. By default, it keeps those that it has. */
+  readonly mayPool?: (name: string) => boolean;
   /** The setting that `listenOn` next to `shared` stands for, and the nodes that have this component. */
   readonly listener?: { readonly setting: string; readonly nodes: readonly FoundNode[] };
 }
 
-/** Writes what all nodes have in common once, and the rest below each node. */
+/** Writes what all nodes have in common once, what a pool has and its nodes agree on there, and the rest below each node. */
 export function spread(notes: Notes, found: ReadonlyMap<string, Fields>, places: Spread): void {
   const { shared, own, mayShare } = places;
   const byNode = withoutOwnAddresses(notes, found, places);
@@ -23,8 +26,22 @@ export function spread(notes: Notes, found: ReadonlyMap<string, Fields>, places:
     mayShare(name, value) &&
     all.every((other) => Object.hasOwn(other, name) && canonicalJson(other[name]) === canonicalJson(value));
   notes.set(shared, Object.fromEntries(Object.entries(all[0] ?? {}).filter(isCommon)));
+  const pooled = new Map<string, Fields>();
+  for (const { name: pool, members, written } of notes.pools) {
+    const given = valueAt(written, ...own);
+    if (!isFields(given)) continue;
+    const { mayPool = (name: string) => Object.hasOwn(given, name) } = places;
+    const [first = {}, ...others] = members.map((node) => byNode.get(node) ?? {});
+    const isAgreed = ([name, value]: readonly [string, unknown]): boolean =>
+      others.every((other) => Object.hasOwn(other, name) && canonicalJson(other[name]) === canonicalJson(value));
+    const kept = Object.entries(first).filter((entry) => mayPool(entry[0]) && isAgreed(entry) && !isCommon(entry));
+    notes.set(['spec', 'pools', pool, ...own], Object.fromEntries(kept));
+    for (const node of members) pooled.set(node, Object.fromEntries(kept));
+  }
   for (const [node, fields] of byNode) {
-    const entries = Object.entries(fields).filter((entry) => !isCommon(entry));
+    const entries = Object.entries(fields).filter(
+      (entry) => !isCommon(entry) && !Object.hasOwn(pooled.get(node) ?? {}, entry[0]),
+    );
     notes.set(own, Object.fromEntries(entries), node);
     for (const [name] of entries)
       notes.keeps(`${[...own, name].join('.')}. A node that joins later gets it only from its own entry`, node);
@@ -53,5 +70,12 @@ export function spreadValue(
 ): void {
   const [first, ...others] = new Set(byNode.values());
   notes.set(['spec', ...path], others.length === 0 ? first : undefined);
-  for (const [node, value] of byNode) notes.set(path, others.length === 0 ? undefined : value, node);
+  const covered = new Set(others.length === 0 ? byNode.keys() : []);
+  for (const { name, members, written } of notes.pools) {
+    if (valueAt(written, ...path) === undefined) continue;
+    const [value, ...rest] = new Set(members.map((node) => byNode.get(node)));
+    notes.set(['spec', 'pools', name, ...path], rest.length === 0 ? value : undefined);
+    if (rest.length === 0) for (const node of members) covered.add(node);
+  }
+  for (const [node, value] of byNode) notes.set(path, covered.has(node) ? undefined : value, node);
 }

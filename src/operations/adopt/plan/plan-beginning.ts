@@ -18,11 +18,12 @@ import { CONTROL_PLANES, goal, means } from '../../../planners/board/step-types.
 import { phaseConfiguration } from '../../../planners/documents/kubeadm-node.ts';
 import { clusterConfiguration } from '../../../planners/documents/kubeadm-shared.ts';
 import { nodeText } from '../../../planners/documents/shared-text.ts';
-import { endpointsIn, HOSTS_FILE, hostsText, withLocalhost } from '../../../planners/files/system.ts';
+import { endpointsIn, HOSTS_FILE, withLocalhost } from '../../../planners/files/system.ts';
 import { fileOfNode } from '../../../planners/machine/file-of-node.ts';
 import { checksLogin, keepingLogin } from '../../../planners/machine/keeping-login.ts';
 import { actionsOrObstacle } from '../../../planners/machine/prepare-actions.ts';
 import { imageActions } from '../../../planners/machine/prepare.ts';
+import { withOwnLines } from '../../../planners/machine/system-actions.ts';
 import { artifactRef, blobOf } from '../../../planners/planning/artifact-refs.ts';
 import {
   artifactsOf,
@@ -169,7 +170,7 @@ function withAdoptedHosts(
     fileOfNode(planning, context, {
       path: HOSTS_FILE,
       mode: now.mode,
-      text: hostsText(withLocalhost([text.trimEnd(), ADOPTED_REMARK, ...earlier].join('\n')), endpoint),
+      text: withOwnLines(withLocalhost([text.trimEnd(), ADOPTED_REMARK, ...earlier].join('\n')), context),
     }),
   );
 }

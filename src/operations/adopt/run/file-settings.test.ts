@@ -1,0 +1,134 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { rootCertificates } from 'node:tls';
+import { expect, it, vi } from 'vitest';
+import { parse } from 'yaml';
+import { HOSTS_FILE, KUBELET_CONFIG, KUBELET_FLAGS } from '../../../facts/kubernetes-paths.ts';
+import { CONTAINERD_CONFIG } from '../../../facts/machine/runtime-config.ts';
+import { KUBELET_DROP_IN } from '../../../shell/remote-paths.ts';
+import { TRUST_STORES } from '../../../shell/trust-store.ts';
+import { settleWorld } from '../../../sim/sim-controllers.ts';
+import type { SimWorld } from '../../../sim/sim-world.ts';
+import { folderWith } from '../../import/testing/import-bench.ts';
+import {
+  adopted,
+  checkOn,
+  completedFile,
+  fileOf,
+  foreign,
+  layoutOf,
+  nodeEntry,
+  NODES,
+  reasonsAgainst,
+  run,
+  undoOn,
+} from '../testing/adopting.ts';
+
+vi.setConfig({ testTimeout: 300_000 });
+
+function withFlags(world: SimWorld, flags: string, only?: string): SimWorld {
+  for (const machine of world.machines.values()) {
+    if (only !== undefined && machine.name !== only) continue;
+    machine.write(KUBELET_FLAGS, machine.text(KUBELET_FLAGS).replace('="', `="${flags} `));
+    machine.start('kubelet.service');
+  }
+  settleWorld(world);
+  return world;
+}
+
+const specOf = ({ text }: { readonly text: string }) => (parse(text) as { spec: Record<string, object> }).spec;
+
+it('keeps the flags that the cluster file takes, and drops those that change nothing', async () => {
+  const same = '--volume-plugin-dir=/usr/libexec/kubernetes/kubelet-plugins/volume/exec/ --cgroup-driver=systemd';
+  const world = withFlags(foreign('kubeadm'), `${same} --housekeeping-interval=20s --contention-profiling`);
+  const loaded = await completedFile(world);
+  expect(specOf(loaded)['kubelet']).toHaveProperty('extraArgs', {
+    'housekeeping-interval': '20s',
+    'contention-profiling': 'true',
+  });
+  expect(await adopted(world, loaded)).toEqual([]);
+  expect(world.machine('w-1').text(KUBELET_DROP_IN)).toContain('--housekeeping-interval=20s');
+});
+
+it('turns flags into the fields that they override', async () => {
+  const reserved = '--kube-reserved=cpu=200m --kube-reserved=memory=1Gi --eviction-hard=memory.available<5%';
+  const world = withFlags(withFlags(foreign('kubeadm'), '--max-pods=17'), reserved, 'w-1');
+  const loaded = await completedFile(world);
+  const { kubelet, nodes } = specOf(loaded);
+  expect(kubelet).toHaveProperty('config.maxPods', 17);
+  expect(nodes).toHaveProperty('3.kubelet', {
+    config: { kubeReserved: { cpu: '200m', memory: '1Gi' }, evictionHard: { 'memory.available': '5%' } },
+  });
+  expect(await adopted(world, loaded)).toEqual([]);
+  expect(parse(world.machine('w-1').text(KUBELET_CONFIG))).toMatchObject({
+    maxPods: 17,
+    kubeReserved: { cpu: '200m' },
+  });
+  expect(world.machine('w-1').text(KUBELET_FLAGS)).not.toContain('--max-pods');
+});
+
+it('says that the flags in /etc/default/kubelet stay', async () => {
+  const world = withFlags(foreign('kubeadm'), '--max-pods=17 --pods-per-core=9', 'w-1');
+  world.machine('w-1').write('/etc/default/kubelet', 'KUBELET_EXTRA_ARGS="--max-pods=17"\n');
+  const report = JSON.stringify((await checkOn(world)).report);
+  expect(report).toContain('w-1: the flags in /etc/default/kubelet. They override the cluster file');
+  expect(report.match(/loses --(max-pods|pods-per-core)/g)).toEqual(['loses --pods-per-core']);
+});
+
+// The kubelet reads 017 as an octal number.
+it.each(['cgroup-driver=cgroupfs', 'max-pods=017', 'cert-dir=/data/pki', 'storage-driver-password=hunter2'])(
+  'rejects --%s, which has an effect and no place',
+  async (flag) => {
+    const world = withFlags(foreign('kubeadm'), `--${flag}`);
+    expect(await reasonsAgainst(world)).toContain(`the kubelet runs with --${flag.split('=')[0]}`);
+    expect(JSON.stringify((await checkOn(world)).report)).not.toContain('hunter2');
+  },
+);
+
+it('keeps a pool, with the values that its nodes run', async () => {
+  const world = withFlags(foreign('kubeadm'), '--housekeeping-interval=30s --event-qps=7', 'w-1');
+  const worker = world.machine('w-1');
+  worker.write(CONTAINERD_CONFIG, `root = "/data/containerd"\n${worker.text(CONTAINERD_CONFIG)}`);
+  const given = await fileOf({
+    nodes: [...NODES.slice(0, 3), { ...nodeEntry('w-1', 21), pool: 'batch' }],
+    pools: {
+      batch: {
+        taints: ['a:NoSchedule'],
+        kubelet: { extraArgs: { 'housekeeping-interval': '20s' }, config: { maxPods: 17 } },
+        containerd: { dataDir: '/data/other', runtimes: { a: {} } },
+      },
+    },
+  });
+  const loaded = await completedFile(world, given);
+  const { pools, nodes } = specOf(loaded);
+  expect(pools).toEqual({
+    batch: {
+      taints: ['a:NoSchedule'],
+      kubelet: { extraArgs: { 'housekeeping-interval': '30s' } },
+      containerd: { dataDir: '/data/containerd' },
+    },
+  });
+  expect(nodes).toContainEqual({
+    ...nodeEntry('w-1', 21),
+    pool: 'batch',
+    kubelet: { extraArgs: { 'event-qps': '7' } },
+  });
+  expect(await adopted(world, loaded)).toEqual([]);
+});
+
+it('gives the nodes os.hosts and os.trustedCAs, tells of other names, and undoes both', async () => {
+  const ca = join(await folderWith({}), 'company.pem');
+  writeFileSync(ca, rootCertificates[0]!);
+  const world = foreign('kubeadm');
+  const worker = world.machine('w-1');
+  worker.write(HOSTS_FILE, `${worker.text(HOSTS_FILE)}192.0.2.80 git.example.com\n192.0.2.81 nfs.example.com\n`);
+  const before = layoutOf(world);
+  const given = await fileOf({ os: { trustedCAs: [ca], hosts: { 'git.example.com': '192.0.2.80' } } });
+  expect(JSON.stringify((await checkOn(world, given)).report)).toContain('"w-1: nfs.example.com in /etc/hosts. Nodes');
+  const loaded = await completedFile(world, given);
+  expect(await adopted(world, loaded)).toEqual([]);
+  expect(worker.text(HOSTS_FILE)).toContain('192.0.2.80 git.example.com # kubewright');
+  expect(worker.paths(`${TRUST_STORES.apt.folder}/`)).toHaveLength(1);
+  expect(await run(undoOn, world, loaded)).toEqual([]);
+  expect(layoutOf(world)).toEqual(before);
+});
