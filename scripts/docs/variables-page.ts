@@ -23,6 +23,12 @@ function changedPaths(before: unknown, after: unknown, path: string): readonly s
   return below.length === 0 ? [path] : [...new Set(below)];
 }
 
+/** The name of a pool is that of a group in the inventory, and each pool has a role and its nodes. */
+const withAnyPool = (paths: readonly string[]): readonly string[] =>
+  paths
+    .map((path) => path.replace(/^spec\.pools\.[^.]+/, 'spec.pools.NAME'))
+    .filter((path) => !['spec.pools.NAME.role', 'spec.nodes[].pool'].includes(path));
+
 /** Many keys of one section become that section. */
 function shortened(paths: readonly string[]): readonly string[] {
   const depth = Math.max(...paths.map((path) => path.split('.').length));
@@ -34,7 +40,7 @@ function shortened(paths: readonly string[]): readonly string[] {
 export function variablesPage(): string {
   const rows = readVariables().flatMap(([name, reading]) => {
     const [without, text] = (effectOf(name, reading) ?? []).map((file) => (parse(file) as Tree)['spec']);
-    const paths = shortened(changedPaths(without, text, 'spec'));
+    const paths = shortened(withAnyPool(changedPaths(without, text, 'spec')));
     return paths.length === 0 ? [] : [[`\`${name}\``, paths.map((path) => `\`${path}\``).join(', ')]];
   });
   const blocks = [

@@ -6,7 +6,7 @@ import { Notes } from '../../../adoptable/plan/checks/notes.ts';
 import type { FoundCluster } from '../../../adoptable/plan/found-cluster.ts';
 import { readCluster } from '../../../adoptable/run/check-adoption.ts';
 import { lookAtAll, surveyNodes, withSurveys } from '../../../adoptable/run/look-for-adoption.ts';
-import { KUBELET_CONFIG, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
+import { KUBELET_CONFIG, manifestPath, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { foreignObjects } from '../../../model/foreign.ts';
 import { preflightProbes } from '../../../rules/preflight/preflight-rules.ts';
 import { FOREIGN_KEYS } from '../../../sim/secrets-in-use.ts';
@@ -84,6 +84,18 @@ const otherPeers: Change = ({ facts, nodes }) => {
   const text = JSON.stringify(facts.etcdMembers).replace('10.0.0.11:2380', '10.1.0.11:2380');
   return { nodes, facts: { ...facts, etcdMembers: JSON.parse(text) as typeof facts.etcdMembers } };
 };
+const volumePlugins = (path: string): Change =>
+  both(
+    flag('kubelet', 'volume-plugin-dir', path),
+    both(
+      flag('kube-controller-manager', 'flex-volume-plugin-dir', path),
+      survey(({ texts }) => {
+        const file = manifestPath('kube-controller-manager');
+        const text = texts.get(file)?.replace(/("command":\[[^\]]*)/, `$1,"--flex-volume-plugin-dir=${path}"`);
+        return { texts: text === undefined ? texts : new Map(texts).set(file, text) };
+      }),
+    ),
+  );
 const ENCRYPTS = { kube_encrypt_secret_data: true };
 
 type Case = readonly [value: unknown, change: Change, reason: string, others?: object];
@@ -127,8 +139,7 @@ const CASES: Readonly<Record<keyof typeof BLOCKERS, Case>> = {
   kubelet_healthz_port: [1024, kubelet({ healthzPort: 1024 }), 'healthzPort'],
   kubelet_healthz_bind_address: ['0.0.0.0', kubelet({ healthzBindAddress: '0.0.0.0' }), 'healthzBindAddress'],
   kubelet_cgroup_driver: ['cgroupfs', kubelet({ cgroupDriver: 'cgroupfs' }), 'cgroupDriver'],
-  kubelet_flexvolumes_plugins_dir: ['/opt', flag('kubelet', 'volume-plugin-dir', '/opt'), '--volume-plugin-dir'],
-  kubelet_custom_flags: [['--cert-dir=/data/k'], flag('kubelet', 'cert-dir', '/data/k'), '--cert-dir'],
+  kubelet_flexvolumes_plugins_dir: ['/opt', volumePlugins('/opt'), '--flex-volume-plugin-dir'],
   containerd_state_dir: ['/data/c', containerd(/^/, 'state = "/data/c"\n'), 'setting state'],
   containerd_metrics_address: [':1338', containerd(/^/, 'metrics.address = ":1338"\n'), 'metrics.address'],
   containerd_debug_address: ['/run/d', containerd(/^/, 'debug.address = "/run/d"\n'), 'debug.address'],
@@ -188,4 +199,15 @@ it("neither import nor adopt asks for an --allow with Kubespray's defaults", asy
   const { report } = await importWith({});
   expect(report).not.toContain('--allow');
   expect((await checkOn(world)).consents).toEqual([]);
+});
+
+it('import and adopt agree that a default and a flag of the cluster file do not block', async () => {
+  const usual = '/usr/libexec/kubernetes/kubelet-plugins/volume/exec';
+  const { text, report } = await importWith({
+    kubelet_flexvolumes_plugins_dir: usual,
+    kubelet_custom_flags: ['--housekeeping-interval=20s'],
+  });
+  expect(report).toContain('found nothing that blocks');
+  const cluster = both(volumePlugins(usual), flag('kubelet', 'housekeeping-interval', '20s'))(found);
+  expect(reasons(cluster, await load(text))).toBe('');
 });

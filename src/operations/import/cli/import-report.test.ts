@@ -41,9 +41,13 @@ it('starts with what a new cluster lacks, and only counts variables with no effe
 });
 
 it.each([
-  ['my_ipv6_gateway: "fd00::1", ipv6_stack: true', /my_ipv6_gateway .*no setting/],
-  ['my_dns: a, my_dir: /a, my_csi_class: b', /my_dns, my_dir, my_csi_class .*no setting/],
+  ['my_ipv6_gateway: "fd00::1", ipv6_stack: true', /1 variable that import does not know .* my_ipv6_gateway/],
+  ['my_dns: a, my_dir: /a, my_csi_class: b', /3 variables that import does not know .* my_dns, my_dir, my_csi_class/],
   ['calico_version: 3.30.2', /calico_version .*version of its chart/],
+  ['ansible_ssh_user: root', /left out: ansible_user .* ansible_ssh_user has precedence/],
+  ['ansible_ssh_user: ops', /^(?![^]*ansible_user)/],
+  ['kubelet_custom_flags: [--max-pods=17]', /as kubelet.config.maxPods[^]*found nothing that blocks/],
+  ['kubelet_custom_flags: [--cert-dir=/data/k]', /may block adopt.*\n {2}kubelet_custom_flags/],
   ['helm_enabled: true', /helm_enabled .*installs no/],
   ['registry_host: a.example, github_url: "https://a.example"', /registry_host, github_url .*spec.registries/],
   ['ansible_become_method: su', /ansible_become_method .*with sudo/],
@@ -111,4 +115,27 @@ it('takes --name', async () => {
 it('has one line for all values that adopt fills in', async () => {
   const report = await reportOf('kube_version: ""', THREE.replaceAll(/ ip=.*/g, ''));
   expect(report.match(/.*(TODO|no ip).*/g)).toEqual([expect.stringMatching(/version, address \(4 times\).*adopt/)]);
+});
+
+it("lists Kubespray's variables first, each with its place, and counts those of other playbooks", async () => {
+  const others = (stem: string) => Array.from({ length: 20 }, (_, index) => `${stem}_${index}: "{{ a | lower }}"`);
+  const lines = [
+    ...others('batch'),
+    'persistent_volumes_enabled: true',
+    'pod_infra_image_tag: "3.9"',
+    ...others('mail'),
+  ];
+  const { report } = await imported({ 'hosts.ini': THREE, 'group_vars/all.yml': lines.join('\n') });
+  expect(report.split('\n').filter((line) => line.startsWith('left out'))).toEqual([
+    'left out: persistent_volumes_enabled  group_vars/all.yml:21  import does not convert this variable',
+    'left out: pod_infra_image_tag  group_vars/all.yml:22  import does not convert this variable',
+    "left out: 40 variables that import does not know as Kubespray's  group_vars/all.yml  batch_0, batch_1, batch_2, ...",
+  ]);
+});
+
+it('asks for another range of MetalLB if it contains a node', async () => {
+  const pools = '{ address_pools: { a: { ip_range: [192.0.2.0/25] } }, layer2: [a] }';
+  expect(await reportOf(`metallb_enabled: true, metallb_config: ${pools}`)).toMatch(
+    /TODO: 192.0.2.0\/25 contains the address of node cp-1/,
+  );
 });

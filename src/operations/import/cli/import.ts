@@ -14,17 +14,17 @@ export interface ImportFlags {
 }
 
 const STANDARD_OUTPUT = '-';
+const EXAMPLES = 3;
 
 export async function runImport(this: CliContext, { out, ...flags }: ImportFlags, inventory: string): Promise<void> {
   const { terminal } = this;
   const { importInventory } = await this.verbs.import();
   const imported = await importInventory(inventory, { ...flags, signal: this.interruption.signal });
-  const { text, nodeCount, leftOut, notes, otherDefaults, converted } = imported;
+  const { text, nodeCount, notes, otherDefaults, converted } = imported;
   const isFile = out !== STANDARD_OUTPUT;
   if (isFile) await writeNewClusterFile(out, text);
   else terminal.stdout.write(text);
-  for (const { names, places, why } of leftOut)
-    say(terminal, `left out: ${names.join(', ')}  ${placeOf(places)}  ${why}`);
+  for (const line of leftOutLines(imported)) say(terminal, line);
   for (const note of notes) say(terminal, `note: ${note}`);
   if (otherDefaults.length > 0) say(terminal, 'note: a new cluster differs from these defaults of Kubespray');
   for (const line of otherDefaults) say(terminal, `  ${line}`);
@@ -41,6 +41,17 @@ export async function runImport(this: CliContext, { out, ...flags }: ImportFlags
       `wrote ${out} with ${count(nodeCount, 'node')}${imported.isVersionRejected ? '' : `; next: ${next}`}`,
     );
   for (const line of verdictLines(imported)) say(terminal, line);
+}
+
+function leftOutLines({ leftOut, foreign }: Imported): readonly string[] {
+  const counted = foreign.map(({ file, names }) => {
+    const examples = `${names.slice(0, EXAMPLES).join(', ')}${names.length > EXAMPLES ? ', ...' : ''}`;
+    return `left out: ${count(names.length, 'variable')} that import does not know as Kubespray's  ${file}  ${examples}`;
+  });
+  return [
+    ...leftOut.map(({ names, places, why }) => `left out: ${names.join(', ')}  ${placeOf(places)}  ${why}`),
+    ...counted,
+  ];
 }
 
 const placeOf = (places: readonly string[]): string =>

@@ -1,3 +1,5 @@
+import { isAdoptedKubeletFlag } from '../../../../model/flag-table.ts';
+import { kubeletFieldOf } from '../../../../model/kubelet-flag-fields.ts';
 import { fieldOf, isList, itemsIn, textOf, type Value } from '../ansible/variable.ts';
 import { admissionPluginsOf } from './draft-files.ts';
 import { isControlPlane, isEtcdMember } from './draft-nodes.ts';
@@ -33,10 +35,13 @@ function hasLocalBalancer(node: Machine): boolean {
   return isChosen ? node.isOn('loadbalancer_apiserver_localhost') : node.peek('loadbalancer_apiserver') === undefined;
 }
 
-const ADOPTED_KUBELET_FLAG = new RegExp(
-  '^--(v|root-dir|node-labels|register-with-taints|runtime-cgroups|pod-infra-container-image|' +
-    'provider-id|image-credential-provider-(config|bin-dir))[= ]',
-);
+const CONVERTED_KUBELET_FLAG = /^(root-dir|node-labels|register-with-taints)$/;
+
+function isAdoptedFlag(written: Value): boolean {
+  const [, name, value = 'true'] = /^--([a-z\d-]+)(?:[= ](.*))?$/.exec(textOf(written) ?? '') ?? [];
+  if (name === undefined) return false;
+  return CONVERTED_KUBELET_FLAG.test(name) || isAdoptedKubeletFlag(name) || kubeletFieldOf(name, [value]) !== undefined;
+}
 
 /**
  * Variables that make a cluster which `adopt` rejects. `import-verdict.test.ts` shows the real checks such a cluster
@@ -68,14 +73,13 @@ export const BLOCKERS = {
   kubelet_rotate_certificates: { what: 'kubelets that do not renew their certificates' },
   kubelet_authentication_token_webhook: { what: 'kubelets that accept no tokens' },
   kubelet_authorization_mode_webhook: { what: 'kubelets that allow every request' },
+  kubelet_flexvolumes_plugins_dir: {
+    what: 'another folder for FlexVolume in the controller manager',
+    on: isControlPlane,
+  },
   kubelet_healthz_port: { what: 'another health port of the kubelet' },
   kubelet_healthz_bind_address: { what: 'another health address of the kubelet' },
   kubelet_cgroup_driver: { what: 'the driver cgroupfs', when: (driver) => driver !== 'systemd' },
-  kubelet_flexvolumes_plugins_dir: { what: 'custom kubelet flags' },
-  kubelet_custom_flags: {
-    what: 'custom kubelet flags',
-    when: (flags) => !isList(flags) || flags.some((flag) => !ADOPTED_KUBELET_FLAG.test(textOf(flag) ?? '')),
-  },
   containerd_state_dir: { what: 'other folders of containerd', on: hasContainerd },
   containerd_metrics_address: { what: 'further addresses of containerd', on: hasContainerd },
   containerd_debug_address: { what: 'further addresses of containerd', on: hasContainerd },
@@ -98,6 +102,10 @@ export const DOUBTS: Readonly<Record<string, Blocker>> = {
   kubeadm_patches: {
     what: 'most changes of static pods',
     when: (patches) => !isList(patches) || !patches.every(changesOnlyMetadata),
+  },
+  kubelet_custom_flags: {
+    what: 'flags without a place in the cluster file, unless they repeat the value in effect',
+    when: (flags) => !isList(flags) || !flags.every(isAdoptedFlag),
   },
   kube_token_auth: { what: 'static tokens, which older releases of Kubespray turn on', on: isControlPlane },
   kube_apiserver_admission_control_config_file: {

@@ -4,18 +4,19 @@ import type { LoadOptions } from '../../../../spec/load-cluster.ts';
 import { count } from '../../../../util/count.ts';
 import { sha256 } from '../../../../util/sha256.ts';
 import { readHostVariables, type VariableFiles } from '../ansible/host-variables.ts';
-import type { Inventory } from '../ansible/inventory.ts';
-import { textOf } from '../ansible/variable.ts';
+import type { Host, Inventory } from '../ansible/inventory.ts';
+import { textOf, type Dictionary, type Variable } from '../ansible/variable.ts';
 import { draftCluster } from './draft-cluster.ts';
 import { draftComponents } from './draft-components.ts';
 import { draftNodes, isControlPlane, isEtcdMember, isNode } from './draft-nodes.ts';
+import { draftPools, type Newcomer } from './draft-pools.ts';
 import { draftPresets } from './draft-presets.ts';
 import { draftDualStack, draftKubeProxy } from './draft-services.ts';
 import { draftSsh, sshHostOf } from './draft-ssh.ts';
 import { draftSystem } from './draft-system.ts';
 import { Draft, withText } from './draft.ts';
 import { isDefault } from './is-default.ts';
-import { leftOutOf, shownName, type LeftOut } from './left-out.ts';
+import { leftOutOf, shownName, type Foreign, type LeftOut } from './left-out.ts';
 import { Machine, type Found } from './machine.ts';
 import { otherDefaultsOf } from './other-defaults.ts';
 import { consentsOf, obstaclesOf, type NeededConsent, type Obstacle } from './verdict.ts';
@@ -32,6 +33,7 @@ export interface Imported extends WrittenDraft {
   /** Defaults of Kubespray that a new cluster does not have, one line each. */
   readonly otherDefaults: readonly string[];
   readonly leftOut: readonly LeftOut[];
+  readonly foreign: readonly Foreign[];
   /** The number of definitions that only repeat a default of Kubespray. */
   readonly defaultCount: number;
   /** The number of other definitions without which a new cluster lacks nothing. */
@@ -73,6 +75,7 @@ export function convertInventory(
         dictionaries: dictionariesOf(host),
         folder,
         used: draft.used,
+        shadowed: draft.shadowed,
         onAsked,
       }),
   );
@@ -96,6 +99,7 @@ export function convertInventory(
   draftDualStack(draft, nodes, first);
   draftPresets(draft, first);
   draftSystem(draft, nodes, first);
+  draftPools(draft, nodes, ({ name }) => newcomerIn(inventory, name, dictionariesOf, folder));
   draftVersions(draft, nodes, etcd, installedWith(kubernetesOf(first)));
   const written = writeDraft(draft, loadOptions);
   const isVersionRejected = draft.rejected.some(({ code }) => code === 'version-unknown');
@@ -113,12 +117,43 @@ export function convertInventory(
   };
 }
 
+/** A host in the groups of this one, without variables of its own. */
+function newcomerIn(
+  inventory: Inventory,
+  like: string,
+  dictionariesOf: (host: Host) => readonly Dictionary[],
+  folder: string,
+): Newcomer {
+  const draft = new Draft();
+  const model = inventory.hosts.get(like);
+  if (model === undefined) throw new Error(`the inventory has no host ${like}`);
+  const host = { ...model, name: '', variables: new Map() };
+  const groups = inventory.groupsOf(host);
+  const names = new Set(groups.map(({ name }) => name));
+  const { used, shadowed } = draft;
+  const machine = new Machine({ host, groups: names, dictionaries: dictionariesOf(host), folder, used, shadowed });
+  draftNodes(draft, [machine]);
+  draftSsh(draft, [machine], undefined);
+  draftComponents(draft, [machine], machine);
+  draftSystem(draft, [machine], machine);
+  // A group also has the variables of its parents, and these come before it.
+  const positionOf = (variable: Variable): number =>
+    groups.findIndex((group) =>
+      dictionariesOf({ ...host, parents: new Set([group]) }).some((each) => each.get(variable.name) === variable),
+    );
+  const groupOf = (variables: readonly Variable[]): string | undefined => {
+    const name = groups[Math.max(...[...new Set(variables)].map(positionOf))]?.name;
+    return name === 'all' || name === 'k8s_cluster' ? undefined : name;
+  };
+  return { draft, groupOf };
+}
+
 function fatesOf(
   { definitions }: Inventory,
   draft: Draft,
   nodes: readonly Machine[],
   members: readonly Machine[],
-): Pick<Imported, 'defaultCount' | 'harmlessCount' | 'converted' | 'leftOut'> {
+): Pick<Imported, 'defaultCount' | 'harmlessCount' | 'converted' | 'leftOut' | 'foreign'> {
   const effectiveOn = (machine: Machine) => machine.effective().map((variable) => [variable, machine] as const);
   const effective = new Map([
     ...nodes.flatMap(effectiveOn),

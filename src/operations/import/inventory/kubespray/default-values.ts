@@ -293,6 +293,7 @@ const OTHERS: Readonly<Record<string, Value>> = {
   kubeadm_patches_dir: '{{ kube_config_dir }}/patches',
   kubelet_enforce_node_allocatable: '""',
   kubelet_event_record_qps: 50,
+  kubelet_flexvolumes_plugins_dir: '/usr/libexec/kubernetes/kubelet-plugins/volume/exec',
   kubelet_healthz_bind_address: '127.0.0.1',
   kubelet_healthz_port: 10248,
   kubelet_kubelet_cgroups_cgroupfs: '/system.slice/kubelet.service',

@@ -15,24 +15,26 @@ export function draftPresets(draft: Draft, first: Machine): void {
   draft.asksFor([...ADDONS, 'storage'], first, 'local_path_provisioner_enabled');
   if (!first.takeSwitch('local_path_provisioner_enabled')) return;
   const root = first.takeOrDefault('local_path_provisioner_claim_root');
-  draft.set([...ADDONS, 'storage', 'path'], root && withText(root, (path) => path.replace(/\/+$/, '')));
+  draft.set([...ADDONS, 'storage', 'path'], root && withText(root, (path) => path.replace(/\/+$/, '')), 'needed');
 }
 
 function draftMetalLb(draft: Draft, first: Machine): void {
   const config = new Map(draft.entriesOf(first.take('metallb_config')));
   for (const [key, found] of config) if (!['address_pools', 'layer2'].includes(key)) draft.leave(found, ONE_POOL);
+  const ranges: Found[] = [];
   for (const [name, pool] of draft.entriesOf(config.get('address_pools'))) {
     const fields = new Map(draft.entriesOf(pool));
     if (!isTrue(fields.get('auto_assign')?.value ?? true) || !isOnLayer2(name, config)) {
       draft.leave(pool, ONE_POOL);
       continue;
     }
-    first.take('metallb_enabled');
     if (isTrue(fields.get('avoid_buggy_ips')?.value))
       draft.leave({ ...pool, part: `${name}.avoid_buggy_ips` }, ONE_POOL);
-    for (const range of draft.itemsOf(fields.get('ip_range')))
-      draft.set([...ADDONS, 'loadBalancer', 'addresses'], range, 'item');
+    for (const range of draft.itemsOf(fields.get('ip_range'))) ranges.push(range);
   }
+  const before = draft.settings.length;
+  for (const range of ranges) draft.set([...ADDONS, 'loadBalancer', 'addresses'], range, 'item');
+  if (draft.settings.length > before) first.take('metallb_enabled');
 }
 
 /** An inventory that names no protocol gets layer 2. */

@@ -1,4 +1,5 @@
 import { classifyFlag } from '../../../../model/flag-table.ts';
+import { kubeletFieldOf } from '../../../../model/kubelet-flag-fields.ts';
 import { parseRange } from '../../../../model/ranges.ts';
 import { isSecretName } from '../ansible/resolve-references.ts';
 import { textOf, type Value } from '../ansible/variable.ts';
@@ -112,7 +113,10 @@ function kubeletFlagsOf(draft: Draft, node: Machine): readonly Setting[] {
   const byName = new Map<string, Setting>();
   for (const flag of draft.itemsOf(node.take('kubelet_custom_flags'))) {
     const [, name, value = 'true'] = /^--([a-z][a-z\d-]*)(?:[= ]([^\s"']+))?$/.exec(textOf(flag.value) ?? '') ?? [];
+    const [field] = kubeletFieldOf(name ?? '', [value]) ?? [];
     if (name === undefined) draft.leave(flag, 'it is not one plain flag. Write it under kubelet.extraArgs');
+    else if (field !== undefined)
+      draft.leave(flag, `for a new cluster, write it as kubelet.config.${field}. adopt does that itself`);
     else if (isSecretName(name.replace('credential-provider', '')) || name.endsWith('-header'))
       draft.leave(flag, 'it may be a secret');
     else if (byName.has(name))

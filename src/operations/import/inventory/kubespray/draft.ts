@@ -14,7 +14,7 @@ import {
   type Value,
   type Variable,
 } from '../ansible/variable.ts';
-import type { Found, Machine } from './machine.ts';
+import type { Found, Machine, Shadow } from './machine.ts';
 
 const UNWRITABLE = new RegExp(`${HIDDEN_CHARACTER}|[\\n\\t]|\\$\\{|\\{\\{|^__proto__$`, 'u');
 
@@ -46,6 +46,8 @@ export class Draft {
   /** Settings for which the loader has an error. */
   readonly rejected: { readonly setting: Setting; readonly code: string }[] = [];
   readonly used = new Set<Variable>();
+  /** Variables that another one with the same purpose overrides, each with that one. */
+  readonly shadowed = new Map<Variable, Shadow>();
   readonly left: { readonly variable: Variable; readonly part: string | undefined; readonly why: string }[] = [];
 
   set(path: DocumentPath, found: Found | undefined, kind?: Setting['kind']): void {
@@ -55,6 +57,12 @@ export class Draft {
     if (why === undefined) return void this.settings.push({ path, found, ...(kind !== undefined && { kind }) });
     this.leave(found, why);
     if (kind === 'needed') this.ask(path, `${found.variable?.name ?? 'Its variable'} was left out, because ${why}`);
+  }
+
+  remove(settings: ReadonlySet<Setting>): void {
+    const kept = this.settings.filter((setting) => !settings.has(setting));
+    this.settings.length = 0;
+    for (const setting of kept) this.settings.push(setting);
   }
 
   /** Writes a key without a value, so that no command accepts the file until the user fills it in. */

@@ -3,6 +3,7 @@ import { isSecretName } from '../ansible/resolve-references.ts';
 import { isUnknown, placeWords, textOf, type Value, type Variable } from '../ansible/variable.ts';
 import type { Draft } from './draft.ts';
 import type { Machine } from './machine.ts';
+import { mayBeKubesprays } from './known-names.ts';
 
 /** Whether Kubespray may use a part on this node. */
 type IsUsed = (node: Machine) => boolean;
@@ -79,6 +80,12 @@ export interface LeftOut {
   readonly names: readonly string[];
   /** `FILE:LINE` of each definition. */
   readonly places: readonly string[];
+}
+
+/** The variables of one file that import does not know as Kubespray's. Other playbooks may use them. */
+export interface Foreign {
+  readonly file: string;
+  readonly names: readonly string[];
 }
 
 /** The definitions that apply to a node, each with one such node. */
@@ -167,6 +174,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     /^etcd_/,
     'import takes only some flags, and only from the hosts of etcd. Set further flags in spec.controlPlane.etcd',
   ],
+  [/^(populate_\w+_to_hosts_file$|etc_hosts_)/, 'write the names that nodes need in /etc/hosts under spec.os.hosts'],
   [/^ntp_/, 'the files of a time service depend on the distribution. Write them under spec.os.files'],
   [
     /^external_\w*(cloud|openstack|vsphere|oci)/,
@@ -188,7 +196,7 @@ export function leftOutOf(
   definitions: readonly Variable[],
   effective: Effective,
   nodes: readonly Machine[],
-): { readonly leftOut: readonly LeftOut[]; readonly harmlessCount: number } {
+): { readonly leftOut: readonly LeftOut[]; readonly foreign: readonly Foreign[]; readonly harmlessCount: number } {
   const named = new Set(draft.left.map(({ variable }) => variable));
   const usedNames = new Set([...draft.used].map(({ name }) => name));
   const isHarmless = harmlessOn(nodes);
@@ -198,20 +206,42 @@ export function leftOutOf(
     // Without a value, another definition overrides it, or it applies to no node.
     const value = effective.get(variable)?.peek(name);
     if (value === undefined || isHarmless(name, value)) return [];
-    return [{ variable, part: undefined, why: whyUnused(name, value, usedNames) }];
+    const shadow = draft.shadowed.get(variable);
+    if (shadow?.isSame === true) return [];
+    const why = shadow === undefined ? whyUnused(name, value, usedNames) : `${shadow.by} has precedence over it`;
+    return [{ variable, part: undefined, why }];
   });
-  const byReason = new Map<string, { readonly names: Set<string>; readonly places: Set<string> }>();
-  for (const { variable, part, why } of [...draft.left, ...lost]) {
-    const group = byReason.get(why) ?? { names: new Set(), places: new Set() };
+  const isForeign = ({ variable }: (typeof lost)[number]): boolean =>
+    !mayBeKubesprays(variable.name) &&
+    !usedNames.has(variable.name) &&
+    !REASONS.some(([names]) => names.test(variable.name));
+  const byReason = new Map<
+    string,
+    { readonly why: string; readonly names: Set<string>; readonly places: Set<string> }
+  >();
+  for (const { variable, part, why } of [...draft.left, ...lost.filter((each) => !isForeign(each))]) {
+    // Variables without a reason of their own have nothing in common, so each gets its line and its place.
+    const key = why === NOT_CONVERTED ? variable.name : why;
+    const group = byReason.get(key) ?? { why, names: new Set(), places: new Set() };
     group.names.add(part === undefined ? shownName(variable.name) : `${shownName(variable.name)} (${shownName(part)})`);
     group.places.add(placeWords(variable.place));
-    byReason.set(why, group);
+    byReason.set(key, group);
   }
   return {
-    leftOut: [...byReason].map(([why, { names, places }]) => ({ why, names: [...names], places: [...places] })),
+    leftOut: [...byReason.values()].map(({ why, names, places }) => ({ why, names: [...names], places: [...places] })),
+    foreign: byFile(lost.filter(isForeign).map(({ variable }) => variable)),
     harmlessCount: unused.length - lost.length,
   };
 }
+
+function byFile(variables: readonly Variable[]): readonly Foreign[] {
+  const names = new Map<string, Set<string>>();
+  for (const { name, place } of variables)
+    names.set(place.file, (names.get(place.file) ?? new Set<string>()).add(name));
+  return [...names].map(([file, all]) => ({ file, names: [...all].map(shownName) }));
+}
+
+const NOT_CONVERTED = 'import does not convert this variable';
 
 function whyUnused(name: string, value: Value, usedNames: ReadonlySet<string>): string {
   if (/^ansible_(ssh_)?pass(word)?$/.test(name)) return 'kubewright logs in only with an SSH key';
@@ -219,9 +249,7 @@ function whyUnused(name: string, value: Value, usedNames: ReadonlySet<string>): 
   if (isSecretName(name)) return 'it may be a secret';
   if (isUnknown(value)) return value.unknown;
   if (usedNames.has(name)) return 'the file has the value of another host';
-  return (
-    REASONS.find(([names]) => names.test(name))?.[1] ?? 'kubewright has no setting that it takes from this variable'
-  );
+  return REASONS.find(([names]) => names.test(name))?.[1] ?? NOT_CONVERTED;
 }
 
 /** A broken line can turn a secret into a name. */

@@ -1,6 +1,14 @@
 import type { Host } from '../ansible/inventory.ts';
 import { resolveReferences } from '../ansible/resolve-references.ts';
-import { isTrue, isUnknown, type Dictionary, type Place, type Value, type Variable } from '../ansible/variable.ts';
+import {
+  isTrue,
+  isUnknown,
+  textOf,
+  type Dictionary,
+  type Place,
+  type Value,
+  type Variable,
+} from '../ansible/variable.ts';
 import { DEFAULT_VALUES } from './default-values.ts';
 import { isDefault } from './is-default.ts';
 
@@ -39,6 +47,11 @@ export interface Found {
   readonly part?: string;
 }
 
+export interface Shadow {
+  readonly by: string;
+  readonly isSame: boolean;
+}
+
 interface MachineInput {
   readonly host: Host;
   readonly groups: ReadonlySet<string>;
@@ -48,6 +61,8 @@ interface MachineInput {
   readonly folder: string;
   /** Gets every variable that is read for the cluster file. */
   readonly used: Set<Variable>;
+  /** Gets every variable that `take` passes over for an earlier name. */
+  readonly shadowed: Map<Variable, Shadow>;
   /** Receives the name of each variable that could go into the cluster file. */
   readonly onAsked?: ((name: string) => void) | undefined;
 }
@@ -70,9 +85,16 @@ export class Machine {
   /** The first of these variables that has a value. It counts as imported. */
   take(...names: readonly string[]): Found | undefined {
     for (const name of names) this.#input.onAsked?.(name);
-    for (const name of names) {
+    for (const [index, name] of names.entries()) {
       const found = this.#find(name, this.#input.used);
-      if (found !== undefined && found.value !== null && found.value !== '') return found;
+      if (found === undefined || found.value === null || found.value === '') continue;
+      for (const later of names.slice(index + 1)) {
+        const { variable, value } = this.#find(later, new Set()) ?? {};
+        const isSame = textOf(value) !== undefined && textOf(value) === textOf(found.value);
+        if (variable !== undefined && this.#input.shadowed.get(variable)?.isSame !== false)
+          this.#input.shadowed.set(variable, { by: name, isSame });
+      }
+      return found;
     }
     return undefined;
   }

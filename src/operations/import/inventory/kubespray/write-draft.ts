@@ -81,10 +81,10 @@ function withoutRejected(draft: Draft, settings: readonly Setting[], options: Lo
   );
   const kept = settings.flatMap((setting, index): readonly Setting[] => {
     const path = paths[index] ?? [];
-    // Errors at the whole list of nodes, or at a whole node, are no reason to remove their settings.
+    // Errors at the whole list of nodes, or at a whole node or pool, are no reason to remove their settings.
     const around = path
       .map((_, last) => path.slice(0, last + 1))
-      .filter((part) => part.length > (part[1] === 'nodes' ? 3 : 1));
+      .filter((part) => part.length > (part[1] === 'nodes' || part[1] === 'pools' ? 3 : 1));
     const problem = [...around.map((part) => errors.get(formatPath(part))), inside.get(formatPath(path))].find(
       (found) => found !== undefined,
     );
@@ -111,6 +111,8 @@ function withoutRejected(draft: Draft, settings: readonly Setting[], options: Lo
 function staysDespite({ path, kind, found }: Setting, { code }: Problem): boolean {
   // The address of the node may be the wrong one of the two.
   if (code === 'endpoint-of-node' && path.at(-1) === 'virtualAddress') return true;
+  // Without the range, the cluster would have no load balancer, or one with fewer addresses.
+  if (path.at(-2) === 'loadBalancer') return true;
   return kind === 'needed' && (found.value === null || !code.startsWith('ssh-'));
 }
 
