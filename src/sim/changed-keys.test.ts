@@ -8,6 +8,8 @@ import { applyOn, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { SimWorld } from './sim-world.ts';
 import { fileWith, workerLine } from './testing/small-file.ts';
+import { clusterFileJsonSchema } from '../spec/cluster-file-json-schema.ts';
+import { keysBelow, type KeySchema } from '../spec/explain/find-key.ts';
 
 /** Lines that start with this belong to the worker. */
 const NODE = 'node: ';
@@ -22,6 +24,7 @@ beforeAll(async () => void (await applyOn(deployed, plain)));
 beforeEach(() => void vi.stubEnv('OLD', 'hunter1').stubEnv('NEW', 'hunter2'));
 
 const RECIPIENT = 'age14up96v5x6a8u7yr8un4m54ycdzafveydj704x8j45nvc9qw4naes7e57du';
+const OTHER_RECIPIENT = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p';
 const file = (fields: string): string => `os: { files: { /etc/a: { ${fields} } } }`;
 const registry = (fields: string): string => `registries: { r.io: { ${fields} } }`;
 const MIRROR = 'mirrors: ["https://m.io"]';
@@ -35,6 +38,19 @@ const upload = (name: string, variable: string): string =>
 /** The lines of the plan, the new file, and the file that the cluster has. */
 const CASES: readonly (readonly [lines: readonly string[], after: string, before?: string])[] = [
   [['os.packages: not set -> jq'], 'os: { packages: [jq] }'],
+  [['os.modules: not set -> iscsi_tcp'], 'os: { modules: [iscsi_tcp] }'],
+  [['os.sysctls.net.ipv4.ip_forward: not set -> 1'], 'os: { sysctls: { net.ipv4.ip_forward: 1 } }'],
+  [['os.trustedCAs: not set -> '], 'os: { trustedCAs: [0.pem] }'],
+  [['os.hosts[a.io]: 10.1.0.1 -> 10.1.0.2'], 'os: { hosts: { a.io: 10.1.0.2 } }', 'os: { hosts: { a.io: 10.1.0.1 } }'],
+  [
+    [
+      'containerd.config[oom_score]: ',
+      'containerd.defaultRuntime: ',
+      'containerd.runtimes.a.options.B: ',
+      'containerd.runtimes.a.type: ',
+    ],
+    'containerd: { config: "oom_score = 1", defaultRuntime: a, runtimes: { a: { options: { B: c } } } }',
+  ],
   [['os.files: not set -> /etc/a'], file('content: a')],
   [['os.files[/etc/a].content changes'], file('content: b'), file('content: a')],
   [
@@ -83,6 +99,11 @@ const CASES: readonly (readonly [lines: readonly string[], after: string, before
     upload('two', 'NEW'),
     upload('one', 'OLD'),
   ],
+  [
+    ['spec.backup.upload.recipients: '],
+    upload('one', 'OLD').replace(RECIPIENT, `${RECIPIENT}, ${OTHER_RECIPIENT}`),
+    upload('one', 'OLD'),
+  ],
   [['spec.dns.replicas: 2 -> 3'], 'dns: { replicas: 3 }', 'dns: { replicas: 2 }'],
   [
     ['spec.dns.nodeSelector: ', 'spec.dns.resources: ', 'spec.dns.tolerations: '],
@@ -114,7 +135,20 @@ const CASES: readonly (readonly [lines: readonly string[], after: string, before
   [['spec.kubelet.config.maxPods: not set -> 50'], 'kubelet: { config: { maxPods: 50 } }'],
   [['kubelet.extraArgs: not set -> v=3'], 'kubelet: { extraArgs: { v: 3 } }'],
   [['spec.kubelet.allowedAddresses: not set -> 10.1.0.0/24'], 'kubelet: { allowedAddresses: [10.1.0.0/24] }'],
-  [['spec.proxy.httpProxy: not set -> http://p.io:3128'], 'proxy: { httpProxy: "http://p.io:3128" }'],
+  [
+    [
+      'spec.proxy.httpProxy: not set -> http://p.io:3128',
+      'spec.proxy.httpsProxy: ',
+      'spec.proxy.noProxy: not set -> a.io',
+    ],
+    'proxy: { httpProxy: "http://p.io:3128", httpsProxy: "http://p.io:3128", noProxy: [a.io] }',
+  ],
+  ...['apiServer', 'controllerManager'].map(
+    (name) =>
+      [[`spec.controlPlane.${name}.extraArgs: `], `controlPlane: { ${name}: { extraArgs: { v: 3 } } }`] as const,
+  ),
+  [['spec.controlPlane.etcd.extraArgs: '], 'controlPlane: { etcd: { extraArgs: { log-level: warn } } }'],
+  [['spec.kubeProxy.config.configSyncPeriod: '], 'kubeProxy: { config: { configSyncPeriod: 20m } }'],
   [['spec.machines.swap: not set -> disable'], 'machines: { swap: disable }'],
   [
     ['spec.addons.metricsServer.enabled: false -> true'],
@@ -132,8 +166,50 @@ it.for(CASES)('the plan says %j, with an effect and without secrets', async ([li
   const world = copyWorld(deployed, plain.cluster);
   if (before !== '') await applyOn(world, fileOf(before));
   const { json } = await planOn(world, fileOf(after));
+  expect(json.steps).not.toEqual([]);
   const shown = changeRows(json).flatMap(({ label, work }) => (label === 'setting' ? work : []));
   expect(shown).toEqual(lines.map((line): unknown => expect.stringContaining(line)));
   expect(json.settings?.filter(({ effect }) => effect === undefined)).toEqual([]);
   expect(JSON.stringify(json)).not.toMatch(new RegExp(`hunter|${sha256('hunter1').slice(0, 12)}`));
+});
+
+/** The keys that need no case above, by the reason. Each also stands for the keys below it. */
+const WITHOUT_CASE = {
+  'it cannot change in a cluster, or on a node that has joined': `apiVersion kind metadata.name endpoint.mode
+    cloudProvider network.plugin network.podCIDR network.nodePodPrefix network.serviceCIDR network.ipv6 dns.domain
+    dns.address controlPlane.etcd.dataDir kubelet.dataDir containerd.dataDir`,
+  'it only controls runs': `ssh rollout distribution nodesFrom hold maxUnavailable`,
+  'the plan lists nodes, add-ons and upgrades apart from the settings': `name address ipv6Address extraAddresses role
+    pool kubernetes.version defaults dns.provider addons.loadBalancer addons.gateway addons.storage addons.charts
+    addons.manifests`,
+  'the plan shows it under another key': `monitoring.exposeMetrics kubelet.listenOn controlPlane.apiServer.listenOn
+    controlPlane.controllerManager.listenOn controlPlane.scheduler.listenOn os.files.source backup.upload.endpoint`,
+  'it needs other machines or artifacts than this test has': `endpoint.virtualAddress endpoint.kubeVip kubeVip
+    controlPlane.files controlPlane.etcd.version containerd.version containerd.runcVersion machines.selinux
+    machines.kernelModules machines.reservedCgroups machines.firewall machines.nodeNetworks machines.apiClients`,
+};
+
+function leavesOf(schema: KeySchema, key = ''): readonly string[] {
+  const below = Object.entries(keysBelow(schema));
+  return below.length === 0 ? [key] : below.flatMap(([name, child]) => leavesOf(child, key ? `${key}.${name}` : name));
+}
+
+/** A key is the same in the cluster, a pool and a node. */
+const shortKey = (key: string): string =>
+  key
+    .replace(/^spec\.(pools\.|nodes\.)?/, '')
+    .replace(/^(apiServer|controllerManager|scheduler|etcd)\./, 'controlPlane.$&');
+
+it('has a case for every key of the cluster file, or a reason against one', () => {
+  const keys = [...new Set(leavesOf(clusterFileJsonSchema([])).map(shortKey))];
+  const isWithin = (inner: string, outer: string): boolean => `${inner}.`.startsWith(`${outer}.`);
+  const shown = CASES.flatMap(([lines]) => lines).map((line) =>
+    shortKey(line.replaceAll(/\[.*?\]|(?<=runtimes)\.a|(:| changes).*/g, '')),
+  );
+  // These show a whole section, and say nothing about a new key in it.
+  const exact = shown.filter((key) => !['os.files', 'registries', 'backup'].includes(key));
+  const excused = Object.values(WITHOUT_CASE).flatMap((words) => words.split(/\s+/));
+  const hasCase = (key: string): boolean => exact.some((each) => isWithin(key, each) || isWithin(each, key));
+  expect(keys.filter((key) => !hasCase(key) && !excused.some((each) => isWithin(key, each)))).toEqual([]);
+  expect(excused.filter((each) => !keys.some((key) => isWithin(key, each) && !hasCase(key)))).toEqual([]);
 });
