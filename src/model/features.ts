@@ -26,6 +26,7 @@ const SINCE = {
   'hubble-renewal': 8,
   'no-empty-etcd': 9,
   'reserved-resources': 10,
+  'proportional-rollouts': 11,
 } as const;
 
 export type Feature = keyof typeof SINCE;
@@ -63,6 +64,7 @@ const ONE_WAY: readonly Feature[] = [
   'kube-proxy-cpu-request',
   'certificate-timer',
   'hubble-renewal',
+  'proportional-rollouts',
 ];
 
 export const canBeTried = (name: Feature): boolean => !ONE_WAY.includes(name);

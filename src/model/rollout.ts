@@ -64,3 +64,11 @@ export type RolloutCommands = Readonly<Record<'beforeDrain' | 'afterReturn', rea
 
 /** A Node has it from before its first command until after its last one. So a later run knows what is still due. */
 export const COMMANDS_DUE_ANNOTATION = 'kubewright.dev/commands-due';
+
+/**
+ * For the DaemonSets of the default `proportional-rollouts`. The controller rounds up, so up to ten nodes still restart
+ * one pod at a time.
+ */
+export const PROPORTIONAL_ROLLOUT = {
+  updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: '10%' } },
+} as const;

@@ -102,7 +102,9 @@ it('after a trial of all defaults, only those stay that cannot be undone', async
   const direct = copyWorld(older, old.cluster);
   await apply(
     direct,
-    fileWith('defaults: [encrypted-secrets, kube-proxy-cpu-request, certificate-timer, hubble-renewal]'),
+    fileWith(
+      'defaults: [encrypted-secrets, kube-proxy-cpu-request, certificate-timer, hubble-renewal, proportional-rollouts]',
+    ),
   );
   expect(stateOf(world)).toEqual(stateOf(direct));
 });

@@ -17,7 +17,9 @@ function planNetwork(planning: Planning, context: PartContext, needs: readonly D
   const isInstalled = kindOf(plugin.action).progress(board.reading()) === 'done';
   return board.add({
     id: 'cluster/network',
-    title: isInstalled ? 'set the CPU request of kube-proxy, which restarts its pods' : 'install the pod network',
+    title: isInstalled
+      ? 'apply the defaults of kube-proxy. A new CPU request restarts its pods'
+      : 'install the pod network',
     on: { anyOf: CONTROL_PLANES },
     needs,
     actions: [plugin, ...applyPart(planning, parts.kubeProxy, context)],

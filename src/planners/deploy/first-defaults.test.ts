@@ -146,12 +146,12 @@ it('keeps the pods of flannel and kube-proxy in such a cluster', () => {
 });
 
 it.each([
-  [undefined, 10],
+  [undefined, 11],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":2}', 3],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":3}', 3],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":4}', 4],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":5}', 5],
-  ['{"networkPlugin":"flannel","kubelet":{},"defaults":99}', 10],
+  ['{"networkPlugin":"flannel","kubelet":{},"defaults":99}', 11],
 ])('a cluster with encrypted Secrets and the record %s has the defaults %i', (record, defaults) => {
   const recorded = withCluster(runningSnapshot(cluster), ({ configMaps }) => ({
     configMaps: {

@@ -1,4 +1,6 @@
-import { sharedDocument } from '../../../model/scope.ts';
+import type { Features } from '../../../model/features.ts';
+import { PROPORTIONAL_ROLLOUT } from '../../../model/rollout.ts';
+import { sharedDocument, type SharedDocument } from '../../../model/scope.ts';
 import { objectRefs } from '../../object-refs.ts';
 import type { AppliedPart } from '../../part.ts';
 import type { KubeProxyMode } from '../../../model/kube-proxy-mode.ts';
@@ -9,18 +11,26 @@ import type { Owner } from '../../../model/part-lists.ts';
  * pods that have ended, such as the replica of CoreDNS that a drain has moved.
  * Older clusters get no request unasked, because on a full node it would push out another pod.
  */
-const REQUEST = sharedDocument({
-  apiVersion: 'apps/v1',
-  kind: 'DaemonSet',
-  metadata: { name: 'kube-proxy', namespace: 'kube-system' },
-  spec: { template: { spec: { containers: [{ name: 'kube-proxy', resources: { requests: { cpu: '100m' } } }] } } },
-});
+const REQUEST = {
+  template: { spec: { containers: [{ name: 'kube-proxy', resources: { requests: { cpu: '100m' } } }] } },
+} as const;
+
+function changesOf(defaults: Features): readonly SharedDocument[] {
+  const spec = {
+    ...(defaults.has('kube-proxy-cpu-request') && REQUEST),
+    ...(defaults.has('proportional-rollouts') && PROPORTIONAL_ROLLOUT),
+  };
+  const metadata = { name: 'kube-proxy', namespace: 'kube-system' } as const;
+  return Object.keys(spec).length === 0
+    ? []
+    : [sharedDocument({ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata, spec })];
+}
 
 /** kubeadm creates it. The documents are kubewright's changes. */
 export const kubeProxy: AppliedPart = {
   name: 'kube-proxy',
   owner: 'kubewright',
-  title: 'the CPU request of kube-proxy',
+  title: 'the defaults of kube-proxy',
   artifacts: { nodeImages: ['kube-proxy'] },
   ports: [
     { port: 10249, protocol: 'tcp', owner: "kube-proxy's figures", on: 'all', from: 'itself' },
@@ -29,7 +39,7 @@ export const kubeProxy: AppliedPart = {
   objects: objectRefs('kube-system', [['DaemonSet', 'kube-proxy']]),
   workloads: [{ name: 'kube-system/DaemonSet/kube-proxy', check: 'kubeadm', isOfNetwork: true }],
   leftovers: { links: ['kube-ipvs0'], chains: ['KUBE-FORWARD', 'KUBE-SERVICES'] },
-  documents: ({ defaults }) => (defaults.has('kube-proxy-cpu-request') ? [REQUEST] : []),
+  documents: ({ defaults }) => changesOf(defaults),
 };
 
 /** The user's own network plugin may replace kube-proxy, so the user decides about it after kubeadm has created it. */

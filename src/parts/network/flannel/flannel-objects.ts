@@ -1,6 +1,7 @@
 import type { Release } from '../../../catalogue/release.ts';
 import type { ClusterWide } from '../../../model/cluster.ts';
 import type { Features } from '../../../model/features.ts';
+import { PROPORTIONAL_ROLLOUT } from '../../../model/rollout.ts';
 import { sharedDocument, sharedJson, text, type SharedDocument } from '../../../model/scope.ts';
 
 const NAMESPACE = 'kube-flannel';
@@ -163,6 +164,7 @@ function daemonSet(
     metadata: { name: 'kube-flannel-ds', namespace: NAMESPACE, labels },
     spec: {
       selector: { matchLabels: labels },
+      ...(defaults.has('proportional-rollouts') && PROPORTIONAL_ROLLOUT),
       template: {
         metadata: { labels },
         spec: {
