@@ -65,6 +65,8 @@ export interface Duration {
   readonly usualSeconds?: number;
   /** The action fails after this time. */
   readonly mostSeconds?: number;
+  /** The action fails when its work has stood still, however long that has taken (`kw_progress`). */
+  readonly followsProgress?: true;
 }
 
 /** The node that has the problem if an action fails, although a control plane runs it. */
@@ -123,7 +125,10 @@ export interface MeansKind<A> {
   readonly cures?: (action: A, context: WriteContext) => readonly RejectionCause[];
   /** Workloads whose present pod template does not matter, because the action replaces or deletes it. */
   readonly rewritesPodsOf?: (action: A) => readonly string[];
-  /** The action changes nothing. A step that has only such actions ends with its run. */
+  /**
+   * The action changes nothing, except that it may delete old pods in place of their controller (`rollout.sh`).
+   * A step that has only such actions ends with its run.
+   */
   readonly onlyWaits?: true;
   /** A service of the node does not answer for a moment, although nothing restarts. */
   readonly pausesService?: true;

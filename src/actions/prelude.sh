@@ -9,6 +9,7 @@
 # - `kw_program BLOB SHA256 STORED LINK`: moves a blob into the store and points the link to it.
 # - `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds. The user's factor applies.
 #   `$kw_pause` sets the seconds between tries. A longer wait says WHAT it waits for.
+# - `kw_progress NUMBER WORDS`: lets that command say how far it is. The limit starts again with each higher number.
 # - `kw_deleting kubectl ... delete ...`: runs the command, and names the finalizers that keep its objects.
 # - `kw_fetch URL ARCHIVE_SHA256 [MEMBER SHA256]...`: makes blobs of a published file (`fetch-published.sh`).
 # - `kw_unmount DIRECTORY`: unmounts everything below the directory.
@@ -68,16 +69,21 @@ kw_unmount() {
   done
 }
 kw_until() {
-  kw_began=$(date +%s); end=$((kw_began + $1 * ${KW_FACTOR:-1})); awaited=$2; shift 2
+  kw_limit=$(($1 * ${KW_FACTOR:-1})) kw_most= kw_far= kw_said=
+  kw_began=$(date +%s); end=$((kw_began + kw_limit)); awaited=$2; shift 2
   until "$@"; do
     kw_now=$(date +%s)
-    [ "$kw_now" -lt "$end" ] || { printf 'timed out waiting for: %s\n' "$awaited"; return 1; }
+    [ "$kw_now" -lt "$end" ] || { printf 'timed out waiting for: %s\n' "$awaited$kw_far"; return 1; }
     # A command that has used `tell` knows better.
-    if [ -z "${told:-}" ] && [ "$kw_now" -ge $((kw_began + SILENT_SECONDS)) ]; then
-      printf '%swaiting for %s\n' "$OWN_WORDS" "$awaited"; kw_began=$end
+    if [ -z "${told:-}" ] && [ "$kw_now" -ge $((kw_began + SILENT_SECONDS)) ] && [ "$kw_said" != "$awaited$kw_far" ]
+    then kw_said=$awaited$kw_far kw_began=$kw_now; printf '%swaiting for %s\n' "$OWN_WORDS" "$kw_said"
     fi
     sleep "${kw_pause:-0.5}"
   done
+}
+kw_progress() {
+  kw_far=${2:+: $2}
+  if [ -z "$kw_most" ] || [ "$1" -gt "$kw_most" ]; then kw_most=$1 end=$(($(date +%s) + kw_limit)); fi
 }
 kw_finalizers() {
   kw_verb=delete

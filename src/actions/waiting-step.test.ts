@@ -25,7 +25,7 @@ it('a step that only waits ends with its run, but not with a short loss of the c
   const ends = [
     exitCodeWith(0, WAIT),
     exitCodeWith(0, { kind: 'node-initialized', node: 'w-1', addresses: [], deadlineSeconds: 1 }),
-    exitCodeWith(0, { kind: 'plugin-ready', agents: [], deadlineSeconds: 1 }),
+    exitCodeWith(0, { kind: 'plugin-ready', agents: ['a/DaemonSet/b'], deadlineSeconds: 1 }),
     exitCodeWith(0, { kind: 'upgrade-proven', node: 'cp-1', version: 'v1.36.3', pods: [] }),
     exitCodeWith(now - 200, WAIT),
     exitCodeWith(now - 5, WAIT),

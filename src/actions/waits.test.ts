@@ -28,6 +28,15 @@ it.each([
   expect(withClock(`is_over() { [ "$seconds" -ge ${seconds} ]; }; kw_until 60 'the end' is_over`)).toEqual(lines);
 });
 
+it('a wait goes on while its work does, and says how far that is', () => {
+  const work = `work() { done=$((seconds < 100 ? seconds / 50 : 2)); kw_progress "$done" "$done of 3"; false; }`;
+  expect(withClock(`${work}; kw_until 60 'the end' work || echo "$seconds"`)).toEqual([
+    ...[0, 1, 2].map((done) => `kubewright: waiting for the end: ${done} of 3`),
+    'timed out waiting for: the end: 2 of 3',
+    '160',
+  ]);
+});
+
 it('a deletion gives up on a finalizer, and names it', () => {
   const kubectl = `kubectl() { [ "$1 $2 $3" = 'get node delete' ] && echo '2027-01-01T00:00:00Z Node delete a.io/b'; }`;
   expect(withClock(`${kubectl}; kw_deleting kubectl delete node delete || echo failed`)).toEqual([

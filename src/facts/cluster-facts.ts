@@ -124,6 +124,8 @@ export interface WorkloadFact {
   readonly desired: number;
   readonly ready: number;
   readonly isRolledOut: boolean;
+  /** For a DaemonSet, the number of nodes without its newest pod. Absent if there are none. */
+  readonly outdated?: number;
   /** Names of the nodes that run its pods, sorted. A node appears once for each pod. */
   readonly podNodes: readonly string[];
   /** Images of its containers. Absent if the answer has none. */

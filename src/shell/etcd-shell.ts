@@ -96,3 +96,12 @@ case $(${etcdctl('alarm', 'list')}) in *CORRUPT*) printf 'a member of etcd has c
 ${etcdctl('alarm', 'disarm')} > /dev/null
 left=$(${etcdctl('alarm', 'list')})
 [ -z "$left" ] || { printf '%s\\n' "$left"; exit 1; }`;
+
+/**
+ * Shell function `kw_learner_progress`, for the command of `kw_until`. A learner stores the leader's database while it
+ * receives it. The write-ahead log does not count, because it also grows on a member that never catches up.
+ */
+export const learnerProgressShell = (dataDirectory: string): string => `kw_learner_mib() {
+  du -sm --apparent-size ${quote(`${dataDirectory}/member/snap`)} 2> /dev/null | awk '{ mib = $1 } END { print mib + 0 }'
+}
+kw_learner_progress() { kw_mib=$(kw_learner_mib); kw_progress "$kw_mib" "it has $kw_mib MiB"; }`;

@@ -11,6 +11,7 @@ import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
 import { sha256 } from '../util/sha256.ts';
 import { asksCluster } from './asks-cluster.ts';
+import { awaitRollout, changedWorkloads, outdate, replaceOldPods } from './daemon-set-effects.ts';
 import { programVersions } from './encode-host.ts';
 import { resetPhases } from './kubeadm-reset.ts';
 import { encryptionTextOf } from './pki-texts.ts';
@@ -89,6 +90,7 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'addons-upgraded': (action, work) => {
     if (!action.isRollback) expectNewServers(work.world);
     asPredicted(action, work);
+    return replaceOldPods(work, Object.keys(action.images));
   },
   ...restoreEffects,
   mode: ({ path, mode }, { machine }) => {
@@ -206,8 +208,11 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'kubelet-certificate': ({ deadlineSeconds }, work) =>
     awaitOn(work, deadlineSeconds, () => work.machine.has(KUBELET_SERVING_CERTIFICATE)),
   'plugin-ready': pluginReady,
-  'rolled-out': ({ workload, deadlineSeconds }, work) =>
-    awaitTruth(work, deadlineSeconds, (cluster) => cluster.workloads[workload]?.isRolledOut === true),
+  'rolled-out': ({ workload, deadlineSeconds }, work) => awaitRollout(work, workload, deadlineSeconds),
+  'api-clients-restarted': ({ workloads }, work) => {
+    outdate(work.world, workloads);
+    return replaceOldPods(work, workloads);
+  },
 };
 
 function takeQuota({ world, machine }: Work): void {
@@ -278,6 +283,7 @@ function changeCluster(action: Action, work: Work): void {
   const { cluster: after } = viewAfter(action, work);
   if (after.state !== 'known') return;
   const { nodes, configMaps, workloads, services = [], dnsAddress, bootstrapTokens, addonRecords = {} } = after.value;
+  if (work.world.daemonPodMs > 0) outdate(work.world, changedWorkloads(cluster.workloads, workloads));
   const left = new Set(bootstrapTokens.map(({ id }) => id));
   Object.assign(cluster, {
     nodes,

@@ -177,10 +177,19 @@ function services({ services: all = [DNS_SERVICE], dnsAddress }: ClusterFacts): 
 
 function workload(
   full: string,
-  { annotations, desired, ready, isRolledOut, images: [image] = [], proxyVariables = [], agent }: WorkloadFact,
+  {
+    annotations,
+    desired,
+    ready,
+    isRolledOut,
+    outdated,
+    images: [image] = [],
+    proxyVariables = [],
+    agent,
+  }: WorkloadFact,
 ): object {
   const [namespace, kind, name] = full.split('/');
-  const updated = isRolledOut ? desired : desired + 1;
+  const updated = isRolledOut ? desired : desired - (outdated ?? -1);
   const status =
     kind === 'DaemonSet'
       ? { desiredNumberScheduled: desired, numberReady: ready, updatedNumberScheduled: updated }

@@ -40,12 +40,14 @@ async function runActions(
       job.emit({ type: 'slot.provided', slot: slot.slot.replaceAll('/', '_'), bytes: Buffer.from(text) }),
     pause: () => pause(world, machine, job),
   };
+  const endMs = world.clock.now() + request.deadlineMs;
   try {
     for (const [index, action] of actions.entries()) {
       const evicts = action.kind === 'node-drained' && (index === 0 || !isDrainBatch(actions));
       await pause(world, machine, job, evicts ? world.drainMs : 0);
       job.emit({ type: 'action.started', index });
       await perform(action, work);
+      if (world.daemonPodMs > 0 && world.clock.now() > endMs) throw new ScriptFailed('was stopped at its deadline');
       settleWorld(world);
       if (!job.isRunning) return;
       job.emit({ type: 'action.finished', index });

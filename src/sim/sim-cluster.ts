@@ -33,6 +33,8 @@ export class SimCluster {
   nodes: Readonly<Record<string, NodeFact>> = {};
   configMaps: ClusterFacts['configMaps'] = {};
   workloads: Readonly<Record<string, WorkloadFact>> = {};
+  /** The nodes on which each DaemonSet has an old pod. */
+  oldPods: Readonly<Record<string, readonly string[]>> = {};
   plugin: ClusterFacts['plugin'];
   /** Until then, the agents of the network plugin restart. */
   agentsBusyUntilMs = 0;

@@ -52,6 +52,8 @@ export class SimWorld {
   until: string | undefined;
   /** How long the pods of a node take to end in a drain. */
   drainMs = 0;
+  /** How long the new pod of a DaemonSet takes on each node. */
+  daemonPodMs = 0;
   /** The cluster in the backup that a restore gets. */
   backup: SimCluster | undefined;
   /** Lines that kubewright printed while it planned. */
@@ -237,9 +239,11 @@ export class SimWorld {
       (node) => [node.name, { ...node, isReady: this.isReady(node.name) }] as const,
     );
     const allReady = nodes.length > 0 && nodes.every(([, { isReady }]) => isReady);
-    const workloads = Object.entries(cluster.workloads).map(
-      ([name, workload]) => [name, { ...workload, ...podsOf(workload, allReady), isRolledOut: allReady }] as const,
-    );
+    const workloads = Object.entries(cluster.workloads).map(([name, { outdated: _seen, ...workload }]) => {
+      const outdated = cluster.oldPods[name]?.length ?? 0;
+      const rollout = outdated === 0 ? { isRolledOut: allReady } : { isRolledOut: false, outdated };
+      return [name, { ...workload, ...podsOf(workload, allReady), ...rollout }] as const;
+    });
     return known({
       via: toHostId(machine.name),
       uid: cluster.uid,

@@ -9,21 +9,16 @@ import { upgradeCoreDns } from './coredns-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { resourceOf } from './wait.ts';
-import {
-  AWAIT_COREDNS,
-  AWAIT_KUBE_PROXY,
-  awaitEarlierKubeProxy,
-  PATIENCE_SECONDS,
-} from '../../addons/actions/addon-rollouts-shell.ts';
+import { PATIENCE_SECONDS } from '../../addons/actions/addon-rollouts-shell.ts';
+import { OWN_WARNING } from '../../util/own-words.ts';
+import { awaitRollout, rolloutShell, rolloutWrites, type FollowsRollouts } from './rollout-shell.ts';
 import { entriesPatch, newPodOf, patchOf, workloadRef } from '../../facts/writes/api-write.ts';
 
 /** kubeadm's add-ons, CoreDNS and kube-proxy, have the images of this release. */
-export interface AddonsUpgradedAction {
+export interface AddonsUpgradedAction extends FollowsRollouts {
   readonly kind: 'addons-upgraded';
   /** The image of each workload that exists, by `namespace/Kind/name`. */
   readonly images: Readonly<Record<string, string>>;
-  /** kube-proxy changes on one node after another. */
-  readonly nodeCount: number;
   /** An UpgradeConfiguration. */
   readonly config: Content;
   /** The configuration with which kubeadm prints the objects of CoreDNS. */
@@ -47,10 +42,24 @@ const imageOf = (workload: string): string => {
   return kubectl('-n', namespace, 'get', resource, '-o', 'jsonpath={.spec.template.spec.containers[0].image}');
 };
 
-const setProxyImage = (image: string | undefined): readonly string[] =>
+/** Such a wait only protects clients. The last step of the run judges the add-ons. */
+const awaitOrWarn = (workload: string, words: string): string =>
+  `${awaitRollout(workload, PATIENCE_SECONDS)} || echo ${quote(`${OWN_WARNING}${words}`)}`;
+
+const AWAIT_DNS = awaitOrWarn(COREDNS, 'not all replicas of CoreDNS are ready, so lookups of names may fail');
+const AWAIT_PROXY = awaitOrWarn(
+  KUBE_PROXY,
+  'kube-proxy is not ready on all nodes, so services there may lead to pods that have moved',
+);
+
+/** Pods that fail already do not hold up a rollback. */
+const rollBackProxy = (image: string | undefined): readonly string[] =>
   image === undefined
     ? []
-    : [kubectl('-n', 'kube-system', 'set', 'image', 'daemonset/kube-proxy', `kube-proxy=${image}`)];
+    : [
+        `note_pods ${KUBE_PROXY}`,
+        kubectl('-n', 'kube-system', 'set', 'image', 'daemonset/kube-proxy', `kube-proxy=${image}`),
+      ];
 
 export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
   words: ({ images, isRollback }) =>
@@ -77,18 +86,20 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
       ),
       (value) => value.length === 0,
     ),
-  lasts: ({ nodeCount }) => ({ mostSeconds: (nodeCount + 2) * PATIENCE_SECONDS }),
-  writes: ({ images }) => [
+  lasts: () => ({ followsProgress: true }),
+  writes: ({ images }, context) => [
     ...Object.keys(images).map((workload) => patchOf(workloadRef(workload))),
     entriesPatch(KUBEADM_ADDONS['kube-proxy'].configMap),
     newPodOf(COREDNS),
+    ...rolloutWrites(context),
   ],
-  script: ({ images, config, dnsConfig, kubeProxyPatch, isRollback }) => ({
+  script: ({ images, config, dnsConfig, kubeProxyPatch, isRollback, ...rollouts }) => ({
     shell: [
+      rolloutShell(rollouts),
       kubeadmConfigShell(config),
-      ...(images[COREDNS] === undefined ? [] : [upgradeCoreDns(dnsConfig, images[COREDNS]), AWAIT_COREDNS]),
+      ...(images[COREDNS] === undefined ? [] : [upgradeCoreDns(dnsConfig, images[COREDNS]), AWAIT_DNS]),
       ...(isRollback
-        ? setProxyImage(images[KUBE_PROXY])
+        ? rollBackProxy(images[KUBE_PROXY])
         : [`${CLEAN_ENVIRONMENT} ${PHASE} kube-proxy --config "$KW_IN/kubeadm.yaml"`]),
       ...(kubeProxyPatch === undefined
         ? []
@@ -96,7 +107,8 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
             `cat ${inputWords(kubeProxyPatch)} | ` +
               kubectl('-n', 'kube-system', 'patch', 'daemonset/kube-proxy', '--patch-file=/dev/stdin'),
           ]),
-      isRollback && images[KUBE_PROXY] !== undefined ? awaitEarlierKubeProxy(images[KUBE_PROXY]) : AWAIT_KUBE_PROXY,
+      // No API server may go below kube-proxy.
+      isRollback && KUBE_PROXY in images ? awaitRollout(KUBE_PROXY, PATIENCE_SECONDS) : AWAIT_PROXY,
       // kubeadm succeeds without a change if it takes a control plane for an old one.
       ...Object.entries(images).map(
         ([workload, image]) =>

@@ -6,7 +6,7 @@ import { limit, timeFlag } from '../../shell/time-limit.ts';
 /** The operator rejects a new Installation for a moment, until it has written its defaults. */
 const REJECTED_SECONDS = 20;
 
-export const getLines = (what: readonly string[], output: string): string =>
+const getLines = (what: readonly string[], output: string): string =>
   kubectl(timeFlag('--request-timeout', 30), 'get', ...what, '-o', output);
 
 const degraded = (field: string): string => `.status.conditions[?(@.type=="Degraded")].${field}`;

@@ -142,7 +142,17 @@ mv ${root.at('next')} ${root.at('etcd')}; exit 1`,
     });
     expect(run()).toMatchObject({ exitCode: 0, output: [] });
     expect(stored()).toEqual([by(NEXT)]);
-    expect(root.calls().filter((call) => call.startsWith('kubectl'))).toHaveLength(1);
+    expect(root.calls().filter((call) => call.startsWith('kubectl'))).toHaveLength(5);
+  });
+
+  it.each([
+    ['echo secret/a', 0, 'kubewright: waiting for the Secrets: 4 of 450 are written'],
+    [':', 1, 'timed out waiting for: the Secrets: 0 of 450 are written'],
+  ])('take as long as they need, unless none is written (%s)', (answer, exitCode, line) => {
+    store(Object.fromEntries(Array.from({ length: 450 }, (_, index) => [`default/s-${1000 + index}`, by(OLD)])));
+    root.standIn('kubectl', `${root.read('bin', 'kubectl').split('\n').slice(2).join('\n').replace('exit 1', answer)}`);
+    root.standIn('date', `echo $((200 * $(grep -c ^kubectl ${root.at('calls')})))`);
+    expect(run()).toMatchObject({ exitCode, output: expect.arrayContaining([line]) as unknown });
   });
 
   it('are left alone where there are none', () => {

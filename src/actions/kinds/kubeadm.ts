@@ -298,6 +298,7 @@ export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
     newBuiltInPods('DaemonSet'),
   ],
   cures: () => ['no-answer'],
+  lasts: ({ role }) => (role === 'control-plane' ? { followsProgress: true } : {}),
   script: (action) => kubeadmScript('join', action.config, { meanwhile: [...nextToJoin(action), AWAIT_SIGNATURE] }),
   predict: ({ node, role }, view) => ({
     ...withHost(view, (facts) => joinedHost(facts, role)),

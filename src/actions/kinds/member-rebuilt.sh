@@ -26,7 +26,7 @@ kw_count_ends etcd
 kw_resume
 votes() {
   . "$PROMOTE" "$(own)" > /dev/null 2> "$KW_IN/said" ||
-    grep -q 'only promote a learner member$' "$KW_IN/said"
+    grep -q 'only promote a learner member$' "$KW_IN/said" || { kw_learner_progress; return 1; }
 }
 kw_pause=1
 kw_await_pod "$CATCH_UP_SECONDS" etcd 'to get the data as a new member' votes || { tail -n 1 "$KW_IN/said"; exit 1; }

@@ -16,19 +16,18 @@ afterEach(() => root.remove());
 const WELL = {
   installation: '4|v3.31.7|Iptables',
   status: '4|False|AllObjectsAvailable|All Objects Available',
-  rollout: '2|2|3|3|3|RollingUpdate',
-  nodes: 'True True True',
+  rollout: '2|2|3|3|3|3|RollingUpdate',
   operator: 'v3.31.7',
   bpf: 'false',
 };
 type State = Partial<typeof WELL>;
 
 function answers(state: State): string {
-  const { installation, status, rollout, nodes, operator, bpf } = { ...WELL, ...state };
+  const { installation, status, rollout, operator, bpf } = { ...WELL, ...state };
   return `case "$*" in
   *' installations.'*) echo 'Installation|default|${installation}||||'; echo 'TigeraStatus|calico|1|||${status}' ;;
-  *' daemonsets '*) echo 'calico-system|calico-node|${rollout}'; echo 'shop|logs|1|1|3|3||RollingUpdate' ;;
-  *' nodes '*) printf '%s\\n' ${nodes} ;;
+  *' DaemonSet/calico-node '*) echo '${rollout}|1|0|k8s-app=calico-node,' ;;
+  *' nodes '*) echo 'w-1 Ready,SchedulingDisabled' ;;
   *' pods '*) echo 'ReplicaSet|tigera-operator|of-${operator}|Running' ;;
   *' exec '*) echo 'Calico: ${operator}' ;;
   *' daemonset/'*) printf quay.io/calico/node:v3.31.7 ;;
@@ -48,29 +47,31 @@ function run(states: readonly State[], more: Partial<PluginReadyAction> = {}) {
 
 it.each<[string, State]>([
   ['all is well', {}],
-  [
-    'only a node that is down lacks its pod',
-    { nodes: 'True Unknown True', rollout: '2|2|3|2|2|', status: '4|True|PodFailure|x' },
-  ],
-  ['the user replaces the pods', { rollout: '2|2|3||3|OnDelete' }],
+  ['the operator only reports pods', { status: '4|True|PodFailure|x' }],
+  ['the user replaces the pods', { rollout: '2|2|3|0|3|3|OnDelete' }],
 ])('does not wait if %s', (_, state) => expect(run([state])).toEqual({ exitCode: 0, said: '', pauses: 0 }));
 
 it.each<[string, State]>([
   ['has not read its newest settings', { status: '3|True|InvalidConfigurationError|of the earlier settings' }],
   ['the operator reports: Error querying', { status: '4|True|ResourceReadError|Error querying' }],
   ['has not installed Calico v3.32.1', { operator: 'v3.32.1' }],
-  ['has not started its rollout', { rollout: '3|2|3|3|3|' }],
-  ['2 are new and 3 available', { rollout: '2|2|3|2|3|' }],
-  ['3 are new and 2 available', { rollout: '2|2|3|3|2|' }],
-  ['3 are new and 0 available', { rollout: '2|2|3|3||', nodes: 'False False False' }],
+  ['has not started the rollout', { rollout: '3|2|3|3|3|3|' }],
+  ['2 are new and 3 available', { rollout: '2|2|3|2|3|3|' }],
+  ['3 are new and 2 available', { rollout: '2|2|3|3|2|3|' }],
   ['has not switched eBPF on', { installation: '4|v3.31.7|BPF' }],
 ])('waits, and then says "%s"', (words, state) =>
   expect(run([state])).toEqual({ exitCode: 1, said: expect.stringContaining(words) as unknown, pauses: 2 }),
 );
 
 it('waits beyond its limit while more nodes get new pods', () => {
-  const states = [0, 1, 2, 3, 4].map((updated) => ({ rollout: `2|2|4|${updated}|4|` }));
+  const states = [0, 1, 2, 3, 4].map((updated) => ({ rollout: `2|2|4|${updated}|4|4|` }));
   expect(run(states)).toMatchObject({ exitCode: 0, pauses: 4 });
+});
+
+it('follows a rollout that the operator starts after all pods were ready', () => {
+  const on = { installation: '4|v3.31.7|BPF', bpf: 'true' };
+  const later = [0, 1, 2, 3, 4].map((updated) => ({ ...on, rollout: `3|3|4|${updated}|4|4|` }));
+  expect(run([{ ...on, rollout: '2|2|4|4|4|4|' }, ...later], { servesServices: true }).exitCode).toBe(0);
 });
 
 const REJECTED = { status: '4|True|InvalidConfigurationError|Invalid Installation provided: a | b' };

@@ -1,4 +1,5 @@
 import { ETCD_DATA, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { learnerProgressShell } from '../../shell/etcd-shell.ts';
 import { etcdctlAt, kubectl } from '../../shell/kubectl.ts';
 import { command, quote, type Word } from '../../shell/quote.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
@@ -54,7 +55,13 @@ function memberShell({ node, peerURL, servers }: MemberRebuiltAction): string {
   return shellFile('actions/kinds/member-rebuilt.sh', {
     values: { NODE: node, PEER_URL: peerURL, ETCD_DATA, MANIFEST, ADD_SECONDS, CATCH_UP_SECONDS },
     shell: {
-      FUNCTIONS: [STILL_CONTROL_PLANE, SET_ASIDE_SHELL, JOINING, STATIC_POD_SHELL].join('\n'),
+      FUNCTIONS: [
+        STILL_CONTROL_PLANE,
+        SET_ASIDE_SHELL,
+        JOINING,
+        STATIC_POD_SHELL,
+        learnerProgressShell(ETCD_DATA),
+      ].join('\n'),
       LIST_MEMBERS: others('list'),
       EXPECT_SPACE: expectSpace(DAMAGED_DIR.replace(/\/[^/]*$/, '')),
       ADD_LEARNER: others('add', node, '--learner', `--peer-urls=${peerURL}`),
@@ -74,7 +81,7 @@ export const memberRebuiltKind: MeansKind<MemberRebuiltAction> = {
   }),
   disrupts: () => ['membership'],
   addsEtcdMember: true,
-  lasts: () => ({ usualSeconds: 15, mostSeconds: ADD_SECONDS + CATCH_UP_SECONDS }),
+  lasts: () => ({ usualSeconds: 15, followsProgress: true }),
   script: (action) => ({ shell: memberShell(action) }),
 };
 

@@ -5,6 +5,7 @@ let root: FakeRoot;
 beforeEach(() => {
   root = new FakeRoot();
   root.standIn('sleep');
+  root.standIn('du', 'exit 1');
 });
 afterEach(() => root.remove());
 
@@ -55,4 +56,17 @@ it.each([
 it('does not repeat a phase in which kubeadm has waited itself', () => {
   root.standIn('date', `if grep -q '^kubeadm join' ${root.at('calls')}; then echo 1120; else echo 1000; fi`);
   expect(join(NO_MEMBERS, 1)).toEqual({ exitCode: 3, skipped: [''] });
+});
+
+it.each([
+  ['goes on after a learner that needs twenty minutes', '$((100 * n))', 0],
+  ['ends with a learner that stands still', '500', 3],
+  ['ends at once with a small learner', '1', 3],
+])('%s', (_, mib, exitCode) => {
+  const count = (calls: string): string => `$(grep -c '^${calls}' ${root.at('calls')})`;
+  root.standIn('date', `echo $((120 * ${count('kubeadm join')} + 60 * ${count('etcdctl')}))`);
+  root.standIn('du', `n=$((1 + ${count('etcdctl')})); echo "${mib} snap"`);
+  root.standIn('etcdctl', `[ ${count('etcdctl')} -gt 20 ]`);
+  expect(join(NO_MEMBERS, 1).exitCode).toBe(exitCode);
+  expect(root.calls().some((call) => call.startsWith('etcdctl'))).toBe(mib !== '1');
 });

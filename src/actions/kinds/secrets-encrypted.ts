@@ -16,6 +16,10 @@ export interface SecretsEncryptedAction {
 /** Secrets that change all the time, or that an admission webhook rejects for a moment, need more than one pass. */
 const MOST_PASSES = 5;
 const PAGE = 200;
+/** Secrets for one call of kubectl. */
+const BATCH = 100;
+/** A pass ends if the API has accepted no Secret for this long. */
+const STILL_SECONDS = 300;
 const MOST_NAMED = 10;
 /** First etcd key of the Secrets, and first key after them. */
 const [BEGIN, END] = ['/registry/secrets/', '/registry/secrets0'];
@@ -53,15 +57,24 @@ const FIND_OTHERS = `kw_others() {
   done
 }`;
 
-const PASS = `kw_pass() {
-  sort -u "$KW_IN/others" | while IFS=/ read -r namespace name; do
+const PASS = `kw_batch() {
+  sed -n "$((sent + 1)),$((sent + ${BATCH}))p" "$KW_IN/due" | while IFS=/ read -r namespace name; do
     printf '{"apiVersion":"v1","kind":"Secret","metadata":{"namespace":"%s","name":"%s"}}\\n' "$namespace" "$name"
-  done | ${PATCH} > /dev/null 2> "$KW_IN/complaints" || :
+  done | ${PATCH} ${timeFlag('--request-timeout', 30).shell} > "$KW_IN/written" 2>> "$KW_IN/complaints" || :
+  sent=$((sent + ${BATCH})) written=$((written + $(wc -l < "$KW_IN/written")))
+  kw_progress "$written" "$written of $due are written"
+  [ "$sent" -ge "$due" ]
+}
+kw_pass() {
+  sort -u "$KW_IN/others" > "$KW_IN/due"; : > "$KW_IN/complaints"
+  sent=0 written=0 due=$(wc -l < "$KW_IN/due")
+  kw_pause=0 kw_until ${STILL_SECONDS} 'the Secrets' kw_batch || { tail -n ${MOST_NAMED} "$KW_IN/complaints"; exit 1; }
 }`;
 
 export const secretsEncryptedKind: MeansKind<SecretsEncryptedAction> = {
   words: ({ key }) => `encrypt all other Secrets with ${key}`,
   details: () => ({ command: PATCH }),
+  lasts: () => ({ followsProgress: true }),
   writes: () => [patchOf(coreRef('Secret', MANY))],
   script: ({ key }) => ({
     shell: [

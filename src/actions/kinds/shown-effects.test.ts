@@ -189,7 +189,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     program | ln -sfn /usr/local/lib/kubewright/store/d1/kubelet /usr/local/bin/kubelet
     program | env https_proxy=http://proxy:3128 curl -fsSL --retry 3 --connect-timeout 20 --speed-limit 1 --speed-time 60 -O https://github.com/plugins.tgz; ln -sfn /usr/local/lib/kubewright/store/d1/bridge /opt/cni/bin/bridge
     read-files | cat /etc/kubernetes/pki/ca.crt
-    rolled-out | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system rollout status deployment/coredns --timeout=60s
+    rolled-out | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system get deployment/coredns
     serving-names | kubeadm init phase certs apiserver --config kubeadm.yaml | the machine keeps the old certificate and key | kubeadm.yaml 0600 root:root
     shared-entry | kube-system/kubelet-config: kubelet ConfigMap of all nodes
     static-pod | restarts kube-apiserver by killing it, because it would take an address of others out of the service kubernetes | /etc/kubernetes/manifests/kube-apiserver.yaml 600 root:root

@@ -1,9 +1,10 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import type { Word } from '../../shell/quote.ts';
-import { limit, timeFlag } from '../../shell/time-limit.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
 import { doneIf, type Kind } from '../kind.ts';
 import { withCluster, withNode } from '../predict.ts';
+import { awaitRollout, rolloutShell, type FollowsRollouts } from './rollout-shell.ts';
 
 /** Nodes that must be Ready. This is a goal, because a cluster with a node that is not Ready is not as desired. */
 export interface NodesReadyAction {
@@ -12,16 +13,20 @@ export interface NodesReadyAction {
   readonly deadlineSeconds: number;
 }
 
-/** A Deployment or DaemonSet whose pods are all new and Ready. */
-export interface RolledOutAction {
+/** A Deployment or DaemonSet whose pods are all new and Ready, except on nodes that are down. */
+export interface RolledOutAction extends FollowsRollouts {
   readonly kind: 'rolled-out';
   /** `namespace/Kind/name`. */
   readonly workload: string;
+  /** The rollout may stand still for this long. */
   readonly deadlineSeconds: number;
 }
 
+const MOST_LISTED = 10;
+
 export const nodesReadyKind: Kind<NodesReadyAction> = {
-  words: ({ nodes }) => `wait until ${nodes.join(', ')} ${nodes.length === 1 ? 'is' : 'are'} Ready`,
+  words: ({ nodes }) =>
+    `wait until ${nodes.length > MOST_LISTED ? nameRanges(nodes) : nodes.join(', ')} ${nodes.length === 1 ? 'is' : 'are'} Ready`,
   details: ({ nodes, deadlineSeconds }) => ({
     command: kubectl('wait', '--for=condition=Ready', `--timeout=${deadlineSeconds}s`, 'node', ...nodes),
   }),
@@ -55,21 +60,27 @@ export function resourceOf(workload: string): readonly [namespace: string, resou
 
 export const rolledOutKind: Kind<RolledOutAction> = {
   words: ({ workload }) => `wait until ${workload} is rolled out`,
-  details: ({ workload, deadlineSeconds }) => ({ command: rolloutCommand(workload, `--timeout=${deadlineSeconds}s`) }),
+  details: ({ workload }) => {
+    const [namespace, resource] = resourceOf(workload);
+    return { command: kubectl('-n', namespace, 'get', resource) };
+  },
   progress: ({ workload }, reading) =>
     doneIf(
       reading.read(
         clusterKey(`rollout of ${workload}`, ({ workloads }) => workloads[workload]?.isRolledOut ?? false, String),
       ),
     ),
-  lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
+  lasts: () => ({ followsProgress: true }),
   onlyWaits: true,
-  script: ({ workload, deadlineSeconds }) => {
+  untriedWrites: 'the action goes on without them',
+  script: (action) => {
+    const { workload, deadlineSeconds } = action;
     const [namespace] = resourceOf(workload);
     return {
-      shell:
-        `${awaitRollout(workload, deadlineSeconds)} || { ${kubectl('-n', namespace, 'get', 'pods', '-o', 'wide')}; ` +
-        `${kubectl('-n', namespace, 'get', 'events', '--sort-by=.lastTimestamp')} | tail -n 15; exit 1; }`,
+      shell: `${rolloutShell(action)}
+${awaitRollout(workload, deadlineSeconds)} ||
+  { ${kubectl('-n', namespace, 'get', 'events', '--sort-by=.lastTimestamp')} | tail -n 12; exit 1; }
+[ -n "$workload_line" ] || { echo 'it does not exist'; exit 1; }`,
     };
   },
   predict: ({ workload }, view) =>
@@ -79,23 +90,3 @@ export const rolledOutKind: Kind<RolledOutAction> = {
         : { workloads: { ...workloads, [workload]: { ...workloads[workload], isRolledOut: true } } },
     ),
 };
-
-/**
- * kubectl fails at once for a Deployment that has made no progress for ten minutes.
- * A replica that had to wait that long for its node still starts, so only the limit of the action ends the wait.
- */
-function awaitRollout(workload: string, seconds: number): string {
-  return `rolled_out() {
-  left=${limit(seconds)}; end=$(($(date +%s) + left))
-  until { why=$(${rolloutCommand(workload, { shell: '"--timeout=${left}s"' })} 2>&1 >&3); } 3>&1; do
-    case $why in *'exceeded its progress deadline'*) sleep 1; left=$((end - $(date +%s))) ;; *) left=0 ;; esac
-    [ "$left" -gt 0 ] || { printf '%s\\n' "$why"; return 1; }
-  done
-}
-rolled_out`;
-}
-
-function rolloutCommand(workload: string, timeout: Word): string {
-  const [namespace, resource] = resourceOf(workload);
-  return kubectl('-n', namespace, 'rollout', 'status', resource, timeout);
-}

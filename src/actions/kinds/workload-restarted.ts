@@ -3,11 +3,9 @@ import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { doneIf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
+import { RESTARTED_ANNOTATION } from './rollout-shell.ts';
 import { resourceOf } from './wait.ts';
 import { newPodOf, patchOf, workloadRef, type ApiWrite } from '../../facts/writes/api-write.ts';
-
-/** Annotation of a workload with the digest for which its pods were last restarted. */
-const RESTARTED_ANNOTATION = 'kubewright.dev/restarted-for';
 
 /** A Deployment or DaemonSet whose pods were restarted, or are restarting, because of this digest. */
 export interface WorkloadRestartedAction {

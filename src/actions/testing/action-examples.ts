@@ -25,7 +25,6 @@ export const actionExamples: readonly Action[] = [
   { kind: 'absent', path: '/etc/kubernetes/super-admin.conf', because: 'a key past all RBAC', secret: true },
   {
     kind: 'addons-upgraded',
-    nodeCount: 2,
     images: { 'kube-system/DaemonSet/kube-proxy': 'registry.k8s.io/kube-proxy:v1.37.2' },
     config,
     dnsConfig: config,

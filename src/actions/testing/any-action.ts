@@ -49,7 +49,6 @@ const byKind: AnyFields<ActionKind> = {
     config: content,
     dnsConfig: content,
     kubeProxyPatch: content,
-    nodeCount: fc.nat(9),
   }),
   'addon-begun': fc.record({
     addon: word,

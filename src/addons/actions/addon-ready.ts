@@ -5,14 +5,16 @@ import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../../actions/kind.ts';
+import { awaitRollout, rolloutShell, type FollowsRollouts } from '../../actions/kinds/rollout-shell.ts';
+import { workloadName } from '../../facts/writes/api-write.ts';
 import { addonAdvice, type OfAddon } from './addon-objects.ts';
 import { programText } from '../../shell/shell-file.ts';
 
 /**
  * Waits until the workloads of a chart or of manifests are rolled out, their pods are ready, and their Jobs are
- * complete. A failed Job or pod ends the wait at once. The limit starts again whenever one of them gets ready.
+ * complete. A failed Job or pod ends the wait at once. The limit starts again whenever a pod or Job gets ready.
  */
-export interface AddonReadyAction extends OfAddon {
+export interface AddonReadyAction extends OfAddon, FollowsRollouts {
   readonly kind: 'addon-ready';
   readonly workloads: readonly ObjectRef[];
   /** So many pods of each DaemonSet need not be ready, because their nodes are on hold and down. */
@@ -64,7 +66,9 @@ const PROGRESS = String.raw`has_progressed() {
     reason=$(grep -E '^(Completed|PodFailurePolicy|FailedIndexes|.*Exceeded)$' events | tail -n 1)
     case $reason in '' | Completed) ;; *) echo "failed $space Job $space/$name has failed: $reason" ;; esac
   done < states > open
-  [ "$(wc -l < open)" -lt "$left" ] || grep -q ^failed open
+  [ "$(wc -l < open)" -ge "$left" ] && ! grep -q ^failed open || return 0
+  kw_progress "$(awk -F'|' '{ sum += $7 + $8 } END { print sum + 0 }' live)" "$(head -n 1 open | cut -d ' ' -f 3-)"
+  return 1
 }`;
 
 /** A chart may give its Jobs and pods another name in each rendering. */
@@ -73,10 +77,18 @@ list_applied
 awk '($1 == "batch/v1" && $2 == "Job") || ($1 == "v1" && $2 == "Pod")' "$KW_IN/listing" | cut -f 1-4 >> awaited
 sort -u -o awaited awaited; rm "$KW_IN/listing"`;
 
-function readyShell({ workloads, namespace, deadlineSeconds, nodesDown = 0 }: AddonReadyAction): string {
+/** Nodes that are down would stop the controller of a DaemonSet. */
+function passDownNodes(action: AddonReadyAction): string {
+  const daemonSets = action.workloads.filter(({ kind }) => kind === 'DaemonSet').map(workloadName);
+  return [rolloutShell(action), ...daemonSets.map((each) => awaitRollout(each, action.deadlineSeconds))].join('\n');
+}
+
+function readyShell(action: AddonReadyAction): string {
+  const { workloads, namespace, deadlineSeconds, nodesDown = 0 } = action;
   return `mkdir -p "$KW_IN/ready"; cd "$KW_IN/ready"; : > open; down=${nodesDown}
 ${command('printf', '%s', refLines(workloads))} > awaited
 ${workloads.some(({ kind }) => kind === 'Job' || kind === 'Pod') ? appliedJobsShell(namespace) : ''}
+${nodesDown === 0 ? '' : passDownNodes(action)}
 ${PROGRESS}
 left=$(wc -l < awaited)
 while [ "$left" -gt 0 ]; do
@@ -92,8 +104,9 @@ done`;
 export const addonReadyKind: MeansKind<AddonReadyAction> = {
   words: ({ addon }) => `wait until the workloads of ${addon} are rolled out`,
   details: () => ({}),
-  lasts: ({ deadlineSeconds, workloads }) => ({ mostSeconds: deadlineSeconds * workloads.length }),
+  lasts: () => ({ followsProgress: true }),
   advice: ({ addon }) => addonAdvice(addon),
   onlyWaits: true,
+  untriedWrites: 'the action goes on without them',
   script: (action) => ({ shell: readyShell(action) }),
 };

@@ -1,17 +1,14 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { OWN_WARNING } from '../../util/own-words.ts';
-import { AWAIT_COREDNS, AWAIT_KUBE_PROXY } from './addon-rollouts-shell.ts';
+import { AWAIT_COREDNS } from './addon-rollouts-shell.ts';
 
-describe.each([
-  ['CoreDNS', AWAIT_COREDNS],
-  ['kube-proxy', AWAIT_KUBE_PROXY],
-])('the wait for %s', (name, shell) => {
+describe('the wait for CoreDNS', () => {
   /** `named`: what kubectl does when it is asked for the workload. */
   const said = (rollout: string, named: string): string =>
     execFileSync(
       'sh',
-      ['-euc', `kubectl() { case "$*" in *' rollout '*) ${rollout} ;; *) ${named} ;; esac; }\n${shell}`],
+      ['-euc', `kubectl() { case "$*" in *' rollout '*) ${rollout} ;; *) ${named} ;; esac; }\n${AWAIT_COREDNS}`],
       { encoding: 'utf8' },
     );
 
@@ -21,7 +18,7 @@ describe.each([
   ])('ends with a warning if %s', (_, named) => {
     const line = said('return 1', named);
     expect(line.startsWith(OWN_WARNING)).toBe(true);
-    expect(line).toContain(name);
+    expect(line).toContain('CoreDNS');
   });
 
   it('says nothing if the pods are ready', () => expect(said(':', 'echo workload')).toBe(''));

@@ -1,6 +1,5 @@
-import { fieldLines, kubectl } from '../../shell/kubectl.ts';
+import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import { shellFile } from '../../shell/shell-file.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 
@@ -25,45 +24,3 @@ const warnOf = (workload: string, words: string): string =>
 export const AWAIT_COREDNS =
   `${rollout('deployment/coredns')} || ` +
   warnOf('deployment/coredns', 'not all replicas of CoreDNS are ready, so lookups of names may fail');
-
-const COUNT_UPDATED = kubectl(
-  '-n',
-  'kube-system',
-  'get',
-  'daemonset/kube-proxy',
-  '--ignore-not-found',
-  '-o',
-  'jsonpath={.status.updatedNumberScheduled}',
-);
-
-const WARN_OF_PROXY = warnOf(
-  'daemonset/kube-proxy',
-  'kube-proxy is not ready on all nodes, so services there may lead to pods that have moved',
-);
-
-/**
- * Waits as long as kube-proxy reaches further nodes.
- * While it restarts on a node, services there still lead to pods that have moved.
- */
-export const AWAIT_KUBE_PROXY = `reached=
-until ${rollout('daemonset/kube-proxy')}; do
-  now=$(${COUNT_UPDATED} || echo unknown)
-  [ "$now" != "$reached" ] || { ${WARN_OF_PROXY}; break; }
-  reached=$now
-done`;
-
-const READY = '.status.conditions[?(@.type=="Ready")].status';
-const PROXY_FIELDS = fieldLines('.spec.nodeName', '.metadata.name', READY, '.spec.containers[0].image');
-
-/** Like `AWAIT_KUBE_PROXY`, but fails unless all nodes that are Ready get this image. The API servers depend on that. */
-export function awaitEarlierKubeProxy(image: string): string {
-  return shellFile('addons/actions/kube-proxy-back.sh', {
-    values: { PROXY_TAG: image.slice(image.lastIndexOf(':') + 1), PROXY_SECONDS: PATIENCE_SECONDS },
-    shell: {
-      LIST_NODES: kubectl('get', 'nodes', '-o', fieldLines('.metadata.name', READY)),
-      LIST_PROXIES: kubectl('-n', 'kube-system', 'get', 'pods', '-l', 'k8s-app=kube-proxy', '-o', PROXY_FIELDS),
-      DELETE_POD: kubectl('-n', 'kube-system', 'delete', '--ignore-not-found', '--wait=false', 'pod'),
-      AWAIT_CONTROLLER: AWAIT_KUBE_PROXY,
-    },
-  });
-}

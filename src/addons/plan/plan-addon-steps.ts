@@ -87,7 +87,9 @@ export function planAddonSteps(planning: Planning, before: AddonSteps, turn: Tur
 function despiteHolds({ board }: Planning, actions: readonly Planned<Action>[]): readonly Planned<Action>[] {
   const nodesDown = board.account.stayingDown().length;
   return actions.map((each) =>
-    each.action.kind === 'addon-ready' && nodesDown > 0 ? means({ ...each.action, nodesDown }) : each,
+    each.action.kind === 'addon-ready' && nodesDown > 0
+      ? means({ ...each.action, nodesDown, ...board.account.excusedFromRollouts() })
+      : each,
   );
 }
 

@@ -23,6 +23,8 @@ import { LoginCheck } from './login-check.ts';
  * These must end first, because an action undoes its change when its wait fails.
  */
 const STEP_DEADLINE_MS = 15 * 60_000;
+/** Actions that follow progress have their own limits. This one only ends a script that hangs. */
+const PROGRESS_DEADLINE_MS = 48 * 3_600_000;
 const DETAIL_LINES = 15;
 
 export interface StepWorld {
@@ -124,9 +126,14 @@ function requestOf(step: DeployStep, { texts, cluster }: StepWorld, { outputs, f
     script,
     inputs: new Map(inputs.map((input) => [inputName(input), bytesOf(input)])),
     mode: step.provides.length > 0 ? 'attached' : 'detached',
-    deadlineMs:
-      STEP_DEADLINE_MS + 1000 * sumOf(step.actions.map(({ action }) => kindOf(action).lasts().mostSeconds ?? 0)),
+    deadlineMs: deadlineMsOf(step),
   };
+}
+
+function deadlineMsOf({ actions }: DeployStep): number {
+  const durations = actions.map(({ action }) => kindOf(action).lasts());
+  const baseMs = durations.some(({ followsProgress }) => followsProgress) ? PROGRESS_DEADLINE_MS : STEP_DEADLINE_MS;
+  return baseMs + 1000 * sumOf(durations.map(({ mostSeconds = 0 }) => mostSeconds));
 }
 
 /** Share of all bytes between two progress events. A gigabyte is sent in thousands of pieces. */

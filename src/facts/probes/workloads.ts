@@ -34,6 +34,7 @@ export function workloadFact(workload: WorkloadJson, pods: readonly string[]): W
     desired,
     ready,
     isRolledOut,
+    ...(isDaemonSet && updated < desired && { outdated: desired - updated }),
     podNodes: podNodes(workload, pods),
     ...imagesOf(workload),
     ...proxyVariablesOf(workload),

@@ -1,8 +1,10 @@
 import type { Action } from '../../actions/action.ts';
+import type { FollowsRollouts } from '../../actions/kinds/rollout-shell.ts';
 import { attemptsOn, type ChangeAttempt } from '../../facts/attempts.ts';
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import { isNodeDown } from '../../facts/decisions/down-nodes.ts';
 import { FAILED_CHANGE, UNAVAILABLE } from '../../facts/decisions/rollout-stops.ts';
+import { hostOfNode } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster, Role } from '../../model/cluster.ts';
 import { COMMANDS_DUE_ANNOTATION, type RolloutGroup } from '../../model/rollout.ts';
@@ -38,6 +40,7 @@ export interface NodeEntry {
   readonly isUp: boolean;
   /** It should serve, and does not. A machine that has yet to join is neither up nor down. */
   readonly isDown: boolean;
+  readonly isUnreachable: boolean;
   readonly attempts: readonly ChangeAttempt[];
   /** What earlier runs have left undone. */
   readonly owed: readonly ('uncordon' | 'commands')[];
@@ -123,7 +126,15 @@ export class NodeAccount {
 
   /** Nodes that are down, and for which the plan does nothing. No step waits for their pods. */
   stayingDown(): readonly string[] {
-    return this.named('held', 'left-out').filter((name) => this.of(name)?.isDown);
+    return this.entries().flatMap(({ name, standing, isDown, isUnreachable }) =>
+      isDown && (isUnreachable || ['held', 'left-out'].includes(standing.is)) ? name : [],
+    );
+  }
+
+  /** The field of an action that follows rollouts. Only the user can say that a node is not down because of a change. */
+  excusedFromRollouts(): FollowsRollouts {
+    const excused = [...new Set([...this.named('held'), ...this.excused])].filter((name) => this.of(name)?.isDown);
+    return excused.length === 0 ? {} : { excused };
   }
 
   groupOf(worker: string): RolloutGroup | undefined {
@@ -153,6 +164,7 @@ function entryOf(node: Cluster['nodes'][number], input: AccountInput): NodeEntry
     standing,
     isUp: fact !== undefined && !isIll,
     isDown: fact === undefined ? isKeptOut : isIll,
+    isUnreachable: hostOfNode(snapshot, name).state === 'unreachable',
     attempts: [...recorded, ...more],
     owed: OWED.flatMap(([what, annotation]) => (fact?.annotations?.[annotation] === undefined ? [] : what)),
   };

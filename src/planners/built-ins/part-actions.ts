@@ -51,7 +51,16 @@ export function removePart(planning: Planning, addon: BuiltInAddon, context: Par
   const absent = goal({ kind: 'objects-absent', title, workload, others });
   if (cleanup === undefined) return [absent];
   const { action: replace } = objectsAction(planning, cleanup.title, cleanup.documents(context), workload);
-  return [means(replace), means({ kind: 'rolled-out', workload, deadlineSeconds: CLEANUP_SECONDS }), absent];
+  return [
+    means(replace),
+    means({
+      kind: 'rolled-out',
+      workload,
+      deadlineSeconds: CLEANUP_SECONDS,
+      ...planning.board.account.excusedFromRollouts(),
+    }),
+    absent,
+  ];
 }
 
 /**
@@ -62,7 +71,7 @@ export function awaitedWorkloads(
   { parts, defaults }: Planning,
   { isUpgrade }: { readonly isUpgrade: boolean },
 ): readonly string[] {
-  const isProxyKept = !isUpgrade && !defaults.has('kube-proxy-cpu-request');
+  const isProxyKept = !isUpgrade && !defaults.has('kube-proxy-cpu-request') && !defaults.has('proportional-rollouts');
   const all = listsOf(parts).workloads.filter(
     ({ name }) => !(isProxyKept && name === KUBEADM_ADDONS['kube-proxy'].workload),
   );

@@ -40,5 +40,6 @@ export function awaitPlugin(
   if (names.size === 0) return [];
   const deadlineSeconds = Math.max(AGENT_SECONDS, work?.entry.timeoutSeconds ?? 0);
   const agents = [...names].sort();
-  return [means({ kind: 'plugin-ready', agents, ...(isOperated && { isOperated }), ...how, deadlineSeconds })];
+  const rest = { ...(isOperated && { isOperated }), ...how, ...planning.board.account.excusedFromRollouts() };
+  return [means({ kind: 'plugin-ready', agents, ...rest, deadlineSeconds })];
 }

@@ -1,5 +1,5 @@
 import { configMapEntryKey } from '../../actions/kinds/config-map-entry.ts';
-import { RESTART_DUE_ANNOTATION, type ClusterFacts } from '../../facts/cluster-facts.ts';
+import { RESTART_DUE_ANNOTATION } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { constant, type SharedDocument } from '../../model/scope.ts';
 import { KUBE_PROXY, KUBE_PROXY_WORKLOAD } from '../../facts/shared-names.ts';
@@ -25,12 +25,6 @@ const restartDueKey = clusterKey(
   String,
 );
 
-const notReadyKey = clusterKey(
-  'nodes that are not Ready',
-  ({ nodes }: ClusterFacts) => Object.values(nodes).flatMap(({ name, isReady }) => (isReady ? [] : [name])),
-  (names) => names.join(' ') || 'none',
-);
-
 /** Drafts the settings of kube-proxy and the restart of its pods, one after another. */
 export function planKubeProxySettings(planning: Planning, needs: readonly DraftNeed[]): void {
   const { board, wide } = planning;
@@ -42,16 +36,6 @@ export function planKubeProxySettings(planning: Planning, needs: readonly DraftN
   }
   const { document, change } = kubeProxyChange(planning);
   if (change === undefined && board.read(undefined, restartDueKey) !== true) return;
-  const away = board.read(undefined, notReadyKey) ?? [];
-  if (away.length > 0) {
-    // Pods of a DaemonSet restart one after another. A pod on such a node never ends, and the others would wait for it.
-    board.refuse(
-      SETTINGS_STEP,
-      undefined,
-      `${away.join(', ')} must be Ready before the pods of kube-proxy can restart`,
-    );
-    return;
-  }
   const digest = restartDigest([sharedText(document)]);
   board.add({
     id: SETTINGS_STEP,
@@ -60,7 +44,7 @@ export function planKubeProxySettings(planning: Planning, needs: readonly DraftN
     needs,
     actions: [
       ...(change === undefined ? [] : [goal({ ...change, restartDue: { workload: KUBE_PROXY_WORKLOAD, digest } })]),
-      ...restartOfWorkload(KUBE_PROXY_WORKLOAD, digest),
+      ...restartOfWorkload(KUBE_PROXY_WORKLOAD, digest, board.account.excusedFromRollouts()),
     ],
   });
 }

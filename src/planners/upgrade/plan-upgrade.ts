@@ -219,7 +219,7 @@ export function upgradeBuiltIns(
   const action: Action = {
     kind: 'addons-upgraded',
     images: wanted,
-    nodeCount: contexts.length,
+    ...board.account.excusedFromRollouts(),
     config: board.texts.contentOf(sharedText(configuration)),
     ...patches,
     ...(planning.isRollback && { isRollback: true }),

@@ -13,6 +13,7 @@ PEER_URL=
 
 . "$MEMBER_FUNCTIONS"
 . "$PLACE_MANIFEST"
+. "$LEARNER_PROGRESS"
 export KW_NODE="$NODE"
 . "$WRITE_MANIFEST"
 mv "$KW_IN/new" "$KW_IN/first"
@@ -28,7 +29,8 @@ is_added() {
 }
 is_promoted() {
   look || return 1
-  votes || { [ "$(printf %x "$(own_id)" 2> /dev/null)" = "$id" ] && said=$(ask member promote "$id" 2>&1); }
+  votes || { [ "$(printf %x "$(own_id)" 2> /dev/null)" = "$id" ] && said=$(ask member promote "$id" 2>&1); } ||
+    { kw_learner_progress; return 1; }
 }
 if kw_pause=1 kw_until "$ADD_SECONDS" 'etcd to accept a learner' is_added; then
   said=; place_manifest

@@ -7,7 +7,7 @@ import type { View } from '../../../facts/snapshot.ts';
 import { known, type Reading } from '../../../plan/fact.ts';
 import type { Content } from '../../../plan/plan.ts';
 import { ADOPTION_DIR, ETCD_MOVE_MARK } from '../../../shell/adoption-paths.ts';
-import { takeLeadShell } from '../../../shell/etcd-shell.ts';
+import { learnerProgressShell, takeLeadShell } from '../../../shell/etcd-shell.ts';
 import { etcdctlAt } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { limit } from '../../../shell/time-limit.ts';
@@ -105,6 +105,7 @@ function joinShell(action: EtcdJoinedAction): string {
     shell: {
       MEMBER_FUNCTIONS: membersShell(action),
       PLACE_MANIFEST,
+      LEARNER_PROGRESS: learnerProgressShell(ETCD_DATA),
       WRITE_MANIFEST: etcdManifestShell(config, image),
       REACHES_PEERS,
     },
@@ -150,7 +151,7 @@ export const etcdJoinedKind: Kind<EtcdJoinedAction> = {
     if (votes === undefined) return 'unknown';
     return votes ? 'done' : 'absent';
   },
-  lasts: () => ({ mostSeconds: ADD_SECONDS + CATCH_UP_SECONDS + POD_SECONDS }),
+  lasts: () => ({ followsProgress: true }),
   script: (action) => ({ shell: joinShell(action), inputs: inputsOf(action.config) }),
   predict: ({ node, peerURL }, view) =>
     withMember(withFile(view, ETCD_MANIFEST, { type: 'later', after: 'kubeadm' }), peerURL, [

@@ -1,18 +1,21 @@
 import { kubectl } from '../../../shell/kubectl.ts';
-import { quote } from '../../../shell/quote.ts';
+import { command, quote } from '../../../shell/quote.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
+import { OWN_WARNING } from '../../../util/own-words.ts';
 import { count } from '../../../util/count.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
-import { resourceOf } from '../../../actions/kinds/wait.ts';
+import { rolloutShell, rolloutWrites, type FollowsRollouts } from '../../../actions/kinds/rollout-shell.ts';
 import { restartPatch, restartWrites } from '../../../actions/kinds/workload-restarted.ts';
 
 /** The pods of these workloads started after the cluster had published a new CA or had signed new tokens. */
-export interface ApiClientsRestartedAction {
+export interface ApiClientsRestartedAction extends FollowsRollouts {
   readonly kind: 'api-clients-restarted';
   /** Each as `namespace/Kind/name`. */
   readonly workloads: readonly string[];
   /** The same in every run that replaces the same CA or key. Pods that restarted for it do not restart again. */
   readonly digest: string;
+  /** Those of the workloads that may keep old pods. They get the restart, and nothing waits for them. */
+  readonly unawaited?: readonly string[];
 }
 
 const AT_ONCE = 4;
@@ -26,34 +29,40 @@ const TURNS: readonly { readonly has: (workload: string) => boolean; readonly at
   { has: (workload) => workload.startsWith('kube-system/'), atOnce: 1 },
   { has: () => true, atOnce: AT_ONCE },
 ];
-const ROLLED_OUT_SECONDS = 600;
+/** A restart may stand still for this long. */
+const STILL_SECONDS = 600;
 
-/** Workloads that were not healthy before the restart are not waited for: they did not work anyway. */
+const PATCH = kubectl(timeFlag('--request-timeout', 60), 'patch', '--type=strategic', '--patch-file');
+
 const RESTART_ONE = `
-restart() { # NAMESPACE RESOURCE
-  was_well=no; ! ${kubectl('rollout', 'status', '--timeout=1s')} -n "$1" "$2" > /dev/null 2>&1 || was_well=yes
-  ${kubectl('patch', '--type=strategic', '--patch-file')} "$KW_IN/patch" -n "$1" "$2" > /dev/null || return 1
-  [ "$was_well" = no ] \
-|| ${kubectl('rollout', 'status', timeFlag('--timeout', ROLLED_OUT_SECONDS))} -n "$1" "$2" > /dev/null
+restart() { # WORKLOAD
+  kw_until 60 "the pods of $1" note_pods "$1" || return 1
+  [ -n "$workload_line" ] || return 0
+  ${PATCH} "$KW_IN/patch" -n "$space" "$kind/$name" > /dev/null || return 1
+  case $unawaited in
+    *" $1 "*) echo "${OWN_WARNING}$1 may still have old pods, which lose the API unless they restart" ;;
+    *) await_rollout ${STILL_SECONDS} "$1" ;;
+  esac
 }
-restart_all() { # AT_ONCE
-  running=0
-  while read -r namespace resource; do
-    { restart "$namespace" "$resource" < /dev/null || printf '%s/%s ' "$namespace" "$resource" >> "$KW_IN/failed"; } &
-    running=$((running + 1)); [ "$((running % $1))" != 0 ] || wait
+restart_all() { # AT_ONCE WORKLOAD...
+  at_once=$1 running=0; shift
+  for workload; do
+    { restart "$workload" < /dev/null || echo "$workload" >> "$KW_IN/failed"; } &
+    running=$((running + 1)); [ "$((running % at_once))" != 0 ] || wait
   done
   wait
 }`.trim();
 
+const REPORT = `if [ -s "$KW_IN/failed" ]; then
+  printf 'these workloads did not restart, and their programs may lose the API: %s\\n' "$(xargs < "$KW_IN/failed")"
+  printf 'To go on without them, add %s\\n' "$(sed 's|/.*/|.|; s|^|--allow old-pods=|' "$KW_IN/failed" | xargs)"
+  exit 1
+fi`;
+
 function restartInTurns(workloads: readonly string[]): readonly string[] {
   return TURNS.flatMap(({ atOnce }, turn) => {
     const own = workloads.filter((workload) => TURNS.findIndex(({ has }) => has(workload)) === turn);
-    return own.length === 0
-      ? []
-      : [
-          `printf '%s\\n' ${own.map((workload) => quote(resourceOf(workload).join(' '))).join(' ')} | ` +
-            `restart_all ${atOnce}`,
-        ];
+    return own.length === 0 ? [] : [command('restart_all', String(atOnce), ...own)];
   });
 }
 
@@ -61,15 +70,20 @@ export const apiClientsRestartedKind: MeansKind<ApiClientsRestartedAction> = {
   words: ({ workloads }) =>
     `restart the pods of ${count(workloads.length, 'workload')} that may use the API: ${workloads.join(', ')}`,
   details: ({ workloads }) => ({ restarts: `the pods of ${workloads.join(', ')}, one after another in each workload` }),
-  lasts: ({ workloads }) => ({ mostSeconds: workloads.length * ROLLED_OUT_SECONDS }),
-  writes: ({ workloads, digest }) => workloads.flatMap((workload) => restartWrites(workload, digest)),
-  script: ({ workloads, digest }) => ({
+  lasts: () => ({ followsProgress: true }),
+  advice: () => 'repair or delete these workloads',
+  writes: ({ workloads, digest }, context) => [
+    ...workloads.flatMap((workload) => restartWrites(workload, digest)),
+    ...rolloutWrites(context),
+  ],
+  script: ({ workloads, digest, unawaited = [], ...rollouts }) => ({
     shell: [
+      rolloutShell(rollouts, digest),
+      `unawaited=${quote(` ${unawaited.join(' ')} `)}`,
       RESTART_ONE,
       `printf %s ${quote(restartPatch(digest))} > "$KW_IN/patch"; : > "$KW_IN/failed"`,
       ...restartInTurns(workloads),
-      `[ ! -s "$KW_IN/failed" ] || { printf 'these workloads did not restart, and their programs may lose the API. ` +
-        `Repair or delete them, then run the command again: %s\\n' "$(cat "$KW_IN/failed")"; exit 1; }`,
+      REPORT,
     ].join('\n'),
   }),
 };

@@ -1,11 +1,12 @@
 import { adoptionStateKey } from '../../../facts/adoption/adoption-state.ts';
+import { clusterKey } from '../../../facts/keys.ts';
 import { awaitedWorkloads } from '../../built-ins/part-actions.ts';
 import { planEarlyReady } from '../../../addons/plan/plan-addon-steps.ts';
 import { joinedSoFar, awaitNetworkPods } from '../../nodes/await-joined.ts';
 import { isRefused, finished, ofNodes, after, unrefused, type SomeStep } from '../../board/step-handle.ts';
 import { planRestored } from '../../restore/plan-restored.ts';
 import { isControlPlane, type Planning } from '../../planning/planning.ts';
-import { CONTROL_PLANES, goal } from '../../board/step-types.ts';
+import { CONTROL_PLANES, goal, means } from '../../board/step-types.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 
@@ -52,7 +53,8 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
   ]);
   const isPartial = isRefused(ready) || (ready !== undefined && !canRollOut(planning));
   const joinedReady = isPartial || hasOtherNetwork(planning) ? planJoinedReady(deployment, reached) : undefined;
-  const settled = [...changes, ...reached.certificates.values(), ready, joinedReady];
+  const replaced = planPastDownNodes(deployment, reached, changes);
+  const settled = [...changes, ...reached.certificates.values(), ready, joinedReady, replaced];
   planRestored(planning, concerned.filter(isControlPlane), settled);
   const needs = finished(creation?.init ?? reached.secrets.token, ...ofNodes(joins, concerned));
   planning.board.add({
@@ -101,8 +103,41 @@ function planReady(
   });
 }
 
-/** A rollout never ends while one of its pods is on a node that is down. */
+/** A workload never counts as rolled out while one of its pods is on a node that is down. */
 const canRollOut = ({ board }: Planning): boolean => board.account.stayingDown().length === 0;
+
+const outdatedKey = (workload: string) =>
+  clusterKey(
+    `more nodes lack the newest pod of ${workload} than are down`,
+    ({ workloads, nodes }) =>
+      (workloads[workload]?.outdated ?? 0) > Object.values(nodes).filter(({ isReady }) => !isReady).length,
+    String,
+  );
+
+/** Nodes that are down stop the controller of a DaemonSet. This step brings the new pods to all others. */
+function planPastDownNodes({ planning }: Deployment, { builtIns }: Before, changes: readonly SomeStep[]): SomeStep {
+  const { board } = planning;
+  if (canRollOut(planning)) return undefined;
+  const applied = board
+    .steps()
+    .flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'objects' ? action.digestHolder : [])));
+  const due = awaitedWorkloads(planning, { isUpgrade: true }).filter(
+    (workload) =>
+      workload.includes('/DaemonSet/') &&
+      board.account.withheld?.workloads.includes(workload) !== true &&
+      (applied.includes(workload) || board.read(undefined, outdatedKey(workload)) === true),
+  );
+  if (due.length === 0) return undefined;
+  const how = { deadlineSeconds: ROLLOUT_SECONDS, ...board.account.excusedFromRollouts() };
+  return board.addMeans({
+    id: 'cluster/daemon-sets',
+    reach: 'joining',
+    title: 'replace the old pods of DaemonSets on the nodes that are up',
+    on: { anyOf: CONTROL_PLANES },
+    needs: after(...unrefused([...changes, ...builtIns.all])),
+    actions: due.map((workload) => means({ kind: 'rolled-out', workload, ...how })),
+  });
+}
 
 const foundNames = ({ parts: { found = [] } }: Planning): readonly string[] => found.map(({ name }) => name);
 

@@ -1,0 +1,82 @@
+import { coreRef, deletionOf, MANY, type ApiWrite } from '../../facts/writes/api-write.ts';
+import { fieldLines, kubectl } from '../../shell/kubectl.ts';
+import { command } from '../../shell/quote.ts';
+import { programText, shellFile } from '../../shell/shell-file.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
+import type { WriteContext } from '../kind.ts';
+
+/** Annotation of a workload and its pods with the digest for which they were last restarted. */
+export const RESTARTED_ANNOTATION = 'kubewright.dev/restarted-for';
+
+/** An action that follows rollouts. */
+export interface FollowsRollouts {
+  /** Nodes that are down, and that stop no rollout even if they have run its new pod. */
+  readonly excused?: readonly string[];
+}
+
+const anyOf = (...fields: readonly string[]): string => `{{or ${fields.join(' ')} 0}}`;
+
+/** In the order of `read_workload`. */
+const WORKLOAD_FIELDS = `go-template=${[
+  anyOf('.metadata.generation'),
+  anyOf('.status.observedGeneration'),
+  anyOf('.spec.replicas', '.status.desiredNumberScheduled'),
+  anyOf('.status.updatedReplicas', '.status.updatedNumberScheduled'),
+  anyOf('.status.availableReplicas', '.status.numberAvailable'),
+  anyOf('.status.replicas', '.status.currentNumberScheduled'),
+  anyOf('.spec.updateStrategy.type'),
+  anyOf('.spec.updateStrategy.rollingUpdate.maxUnavailable'),
+  anyOf('.spec.minReadySeconds'),
+  '{{range $key, $value := .spec.selector.matchLabels}}{{$key}}={{$value}},{{end}}',
+].join('|')}`;
+
+const ofController = (field: string): string => `.metadata.ownerReferences[?(@.controller==true)].${field}`;
+const ofReady = (field: string): string => `.status.conditions[?(@.type=="Ready")].${field}`;
+
+/** In the order of `read_pod`. */
+const POD_FIELDS = fieldLines(
+  '.metadata.name',
+  '.metadata.uid',
+  `${ofController('kind')}}/{${ofController('name')}`,
+  '.metadata.labels.controller-revision-hash',
+  '.metadata.labels.pod-template-hash',
+  '.spec.nodeName',
+  '.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchFields[0].values[0]',
+  '.metadata.deletionTimestamp',
+  '.status.phase',
+  ofReady('status'),
+  ofReady('lastTransitionTime'),
+  '.status.startTime',
+  `.metadata.annotations.${RESTARTED_ANNOTATION.replace('.', '\\.')}`,
+);
+
+const REVISION_FIELDS = fieldLines(ofController('name'), '.revision', '.metadata.labels.controller-revision-hash');
+
+const inNamespace = (...words: readonly string[]): string =>
+  kubectl(timeFlag('--request-timeout', 30), { shell: '--namespace="$space"' }, ...words);
+
+/** The functions of `rollout.sh`. `restartedFor`: the digest of a restart after which no old pod may be left. */
+export function rolloutShell({ excused = [] }: FollowsRollouts, restartedFor = ''): string {
+  const texts = {
+    WORKLOAD_FIELDS,
+    POD_FIELDS,
+    REVISION_FIELDS,
+    ROLLOUT_JUDGE: programText('actions/kinds/rollout.awk'),
+  };
+  return shellFile('actions/kinds/rollout.sh', {
+    values: { EXCUSED_NODES: excused.join(' '), RESTARTED_FOR: restartedFor, ...texts },
+    shell: {
+      ROLLOUT_KUBECTL: inNamespace(),
+      DELETE_PODS: inNamespace('delete', 'pod', '--ignore-not-found', '--wait=false'),
+    },
+  });
+}
+
+export const awaitRollout = (workload: string, seconds: number): string =>
+  command('await_rollout', String(seconds), workload);
+
+/** What `rollout.sh` writes while a node is down. The sample may be the pod of another DaemonSet. */
+export function rolloutWrites({ nodes }: WriteContext): readonly ApiWrite[] {
+  if (Object.values(nodes).every(({ isReady }) => isReady)) return [];
+  return [{ ...deletionOf(coreRef('Pod', MANY)), among: { labels: 'pod-template-generation' }, isRough: true }];
+}
