@@ -58,6 +58,15 @@ it.each<[string, Mishap, LoadedCluster, string?]>([
   );
 });
 
+it('a worker that a rotation goes on without is left out, also if its machine answers', async () => {
+  const planned = await planOn(worldAfter(nothing), same);
+  if (planned.snapshot.cluster.state === 'known')
+    Object.assign(planned.snapshot.cluster.value.nodes['w-1']!, { isReady: false });
+  const allowed = ['w-1', 'w-2'].map((node) => ({ code: 'unreachable', node }));
+  expect([...knownDown(same.cluster, planned)]).toEqual([]);
+  expect([...knownDown(same.cluster, { ...planned, allowed })]).toEqual([['w-1', 'it was not Ready']]);
+});
+
 it('a worker that the plan has not inspected is left out only if its kubelet is silent', async () => {
   const { snapshot, ...planned } = await planOn(worldAfter(nothing), same);
   const { [toHostId('w-1')]: _unseen, ...hosts } = snapshot.hosts;

@@ -7,7 +7,7 @@ import { stoppedServices } from '../../rules/machine/machines.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 
 /** The plan of a run, with the facts from before it. */
-export interface BeforeRun extends Pick<RunnablePlan, 'snapshot' | 'refused'> {
+export interface BeforeRun extends Pick<RunnablePlan, 'snapshot' | 'refused' | 'allowed'> {
   readonly plan: Pick<RunnablePlan['plan'], 'steps'>;
 }
 
@@ -17,11 +17,14 @@ export interface BeforeRun extends Pick<RunnablePlan, 'snapshot' | 'refused'> {
  */
 export function knownDown(
   { nodes }: Pick<Cluster, 'nodes'>,
-  { snapshot, plan, refused }: BeforeRun,
+  { snapshot, plan, refused, allowed = [] }: BeforeRun,
 ): ReadonlyMap<string, string> {
   const members = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : undefined;
   const changed = new Set<string>(plan.steps.flatMap(({ on }) => ('hostId' in on ? on.hostId : [])));
-  const skipped = new Set<string | undefined>(refused.map(({ hostId }) => hostId));
+  const skipped = new Set<string | undefined>([
+    ...refused.map(({ hostId }) => hostId),
+    ...allowed.flatMap(({ code, node }) => (code === 'unreachable' ? node : [])),
+  ]);
   const held = heldNodes(nodes, snapshot);
   const whyDown = (name: string): string | undefined => {
     const [host, member] = [snapshot.hosts[toHostId(name)], members?.[name]];

@@ -16,15 +16,20 @@ import { runnableFor, type RunnablePlan } from './runnable-plan.ts';
 import { checkWellFormed, toJson } from './plan-json.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
 import { judgeWorkloads } from '../workloads/judge-workloads.ts';
+import { checkConsentedNodes } from '../consents/check-consents.ts';
+import { allowFlags } from '../consents/consent-words.ts';
 import { allowedIn } from '../consents/consents.ts';
 import { refuseHeld } from '../refusals/refuse-held.ts';
 
 const TIMEOUT_MS = 120_000;
+const UNREACHABLE = 'unreachable';
 
 /** All nodes of a cluster whose API answers. */
 export interface WholeCluster {
   readonly snapshot: Snapshot;
   readonly clients: ApiClients;
+  /** Workers that are down, and that the user has named with `--allow unreachable`. */
+  readonly without: readonly string[];
   /** Runs a read-only script on the control plane that answered about the cluster. */
   readonly ask: (script: string) => Promise<string>;
 }
@@ -39,7 +44,7 @@ interface Wish {
 
 /**
  * Looks at all nodes and at the programs that may use the API. Changes nothing.
- * Throws `host-unreachable` if a node is unreachable, and `cluster-unreachable` if no API server answers.
+ * Throws `host-unreachable` if a node is unreachable and not named, and `cluster-unreachable` if no API server answers.
  */
 export async function lookAtWholeCluster(
   cluster: Cluster,
@@ -48,10 +53,23 @@ export async function lookAtWholeCluster(
   { deed, needed }: Wish,
 ): Promise<WholeCluster> {
   const { fleet, onProgress, signal } = context;
-  refuseHeld(cluster.nodes, `every node needs ${needed}`);
+  const allowed = allowedIn(context.purpose).filter(({ code }) => code === UNREACHABLE);
+  checkConsentedNodes(cluster, allowed);
+  const named = cluster.nodes.filter(
+    ({ name, role }) => role === 'worker' && allowed.some(({ node }) => node === name),
+  );
   onProgress(`inspecting ${count(fleet.size, 'machine')}`);
   const snapshot = await observeStarted(probes, { ...context, controlPlanes: controlPlaneIds(cluster.nodes) });
-  refuseUnseenNodes(snapshot.hosts, needed);
+  const nodes = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
+  // A worker that is Ready serves pods, and would lose the cluster.
+  const without: readonly string[] = named.flatMap(({ name }) => (nodes[name]?.isReady === true ? [] : name));
+  const rest = cluster.nodes.filter(({ name }) => !without.includes(name));
+  const down = rest.filter(({ name, role }) => role === 'worker' && name in nodes && nodes[name]?.isReady !== true);
+  const flags = allowFlags(...down.map(({ name }) => ({ code: UNREACHABLE, node: name })));
+  const otherwise = flags === '' ? '' : `. To go on without the workers that are down, add ${flags}`;
+  refuseHeld(rest, `every node needs ${needed}`, otherwise);
+  const hosts = Object.entries(snapshot.hosts).filter(([name]) => !without.includes(name));
+  refuseUnseenNodes(Object.fromEntries(hosts), needed, otherwise);
   refuseDisputed(cluster.nodes, snapshot);
   if (snapshot.cluster.state !== 'known')
     throw new AppError(
@@ -63,7 +81,7 @@ export async function lookAtWholeCluster(
   const asked = fleet.get(via);
   if (asked === undefined) throw new AppError('internal', `${via} is not in the fleet`);
   const ask = (script: string): Promise<string> => asked.read(script, { signal, timeoutMs: TIMEOUT_MS });
-  return { snapshot, clients: apiClientsOf(await readLists(asked, API_CLIENT_LISTS, signal)), ask };
+  return { snapshot, without, clients: apiClientsOf(await readLists(asked, API_CLIENT_LISTS, signal)), ask };
 }
 
 /** Returns the plan, ready to run. Throws `refused` if there is an obstacle. */
@@ -96,7 +114,7 @@ export function refuseObstacle({ why, hint }: RotationObstacle): never {
   throw new AppError('refused', `${why}; nothing was changed`, { hint });
 }
 
-export function refuseUnseenNodes(hosts: Snapshot['hosts'], needed: string): void {
+export function refuseUnseenNodes(hosts: Snapshot['hosts'], needed: string, otherwise = ''): void {
   const unseen = Object.entries(hosts).flatMap(([name, fact]) => (fact.state === 'known' ? [] : [{ name, fact }]));
   if (unseen.length === 0) return;
   throw new AppError(
@@ -104,7 +122,7 @@ export function refuseUnseenNodes(hosts: Snapshot['hosts'], needed: string): voi
     `${unseen.map(({ name }) => name).join(', ')} could not be checked, and every node needs ${needed}; nothing was changed`,
     {
       details: unseenLines(unseen.map(({ fact }) => fact)),
-      hint: 'make these nodes reachable, or remove them from the cluster. Then run the command again',
+      hint: `make these nodes reachable, or remove them from the cluster. Then run the command again${otherwise}`,
     },
   );
 }

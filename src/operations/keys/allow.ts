@@ -1,11 +1,25 @@
-import { workloadWords, type AllowList } from '../../app/consents/allow.ts';
+import { workloadWords, type AllowList, type AllowWord } from '../../app/consents/allow.ts';
+
+/** What a rotation may leave behind. */
+export const exceptionWords = [
+  { code: 'unreachable', takes: '=NODE', meaning: 'continue without this worker, which is down' },
+  { code: 'old-pods', takes: '=NAME', meaning: 'continue although the workload NAMESPACE.NAME keeps old pods' },
+] as const satisfies readonly AllowWord[];
 
 export const rotateCaAllows: AllowList = {
   commands: ['rotate ca'],
-  words: [{ code: 'rotate-ca', takes: '=CLUSTER', meaning: 'confirm the new CAs, with --yes' }, ...workloadWords],
+  words: [
+    { code: 'rotate-ca', takes: '=CLUSTER', meaning: 'confirm the new CAs, with --yes' },
+    ...exceptionWords,
+    ...workloadWords,
+  ],
 };
 
 export const rotateSaKeyAllows: AllowList = {
   commands: ['rotate sa-key'],
-  words: [{ code: 'rotate-sa-key', takes: '=CLUSTER', meaning: 'confirm the new key, with --yes' }, ...workloadWords],
+  words: [
+    { code: 'rotate-sa-key', takes: '=CLUSTER', meaning: 'confirm the new key, with --yes' },
+    ...exceptionWords,
+    ...workloadWords,
+  ],
 };

@@ -8,7 +8,10 @@ import type { FakeVerb, FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 
 const loaded = { cluster: { wide: { name: 'demo' }, nodes: [] }, warnings: [] } as unknown as LoadedCluster;
 
-function worldWith(isPrepared = false): {
+function worldWith(
+  isPrepared = false,
+  without: readonly string[] = [],
+): {
   readonly verbs: FakeVerbs;
   readonly calls: readonly string[];
   readonly prepares: boolean[];
@@ -19,6 +22,7 @@ function worldWith(isPrepared = false): {
     json: planJson({ cluster: 'demo', desired: 'd', basis: [], steps: twoSteps, texts: {} }),
     refused: [],
     isPrepared,
+    without,
     unmanaged: ['shop/Pod/alone'],
     copies: [{ node: 'cp-1', path: '/root/.kube/config', notAfter: '' }],
     snapshot: { cluster: { state: 'unknown' } },
@@ -82,6 +86,15 @@ describe('rotate ca', () => {
     const { stdout } = await run(world, '--prepare', '--yes', '--allow', 'rotate-ca=demo');
     expect(world.prepares).toEqual([true]);
     expect(stdout).toContain('then replace the CAs: kubewright rotate ca\n');
+  });
+
+  it('says what a worker needs that it leaves out, and keeps the exceptions in the next command', async () => {
+    const kept = '--allow unreachable=w-3 --allow old-pods=shop.web';
+    const words = ['--yes', '--allow', 'rotate-ca=demo', ...kept.split(' ')];
+    const { exitCode, stderr } = await run(worldWith(false, ['w-3']), ...words);
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('kubeadm reset there and kubectl delete node w-3')]);
+    const { stdout } = await run(worldWith(false, ['w-3']), '--prepare', ...words);
+    expect(stdout).toContain(`then replace the CAs: kubewright rotate ca ${kept}\n`);
   });
 
   it('with --dry-run only shows the plan', async () => {

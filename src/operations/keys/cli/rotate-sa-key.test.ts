@@ -15,6 +15,7 @@ async function run(...words: readonly string[]) {
   const planned = {
     json: planJson({ cluster: 'demo', desired: 'd', basis: [], steps: twoSteps, texts: {} }),
     refused: [],
+    without: words.includes('unreachable=w-3') ? ['w-3'] : [],
     unmanaged: ['shop/Pod/alone'],
     secrets: [{ name: 'ci/build', lastUsed: '2026-12-01' }, { name: 'ci/unused' }],
     snapshot: { cluster: { state: 'unknown' } },
@@ -41,6 +42,11 @@ it('says before the run whose tokens stop working', async () => {
   expect(stderr).toContain('To replace them first, run the command with --keep-old');
   expect(stderr).toContain('at once: ci/build (last used on 2026-12-01), ci/unused');
   expect(stderr).toContain('restart them first: shop/Pod/alone');
+});
+
+it('says what a worker needs that it leaves out', async () => {
+  const { exitCode, stderr } = await run(...ALLOWED, '--allow', 'unreachable=w-3');
+  expect([exitCode, stderr]).toEqual([0, expect.stringContaining('run kubewright node reboot w-3')]);
 });
 
 it.each([

@@ -6,6 +6,7 @@ import { sudoWords } from '../../../cli/flags/login-flags.ts';
 import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import type { PlannedSaKeyRotation } from '../run/plan-cluster-sa-key-rotation.ts';
+import { splitExceptions } from './exceptions.ts';
 
 export interface RotateSaKeyFlags extends CarryOutFlags {
   readonly prepare?: boolean;
@@ -30,35 +31,40 @@ export async function rotateSaKey(this: CliContext, flags: RotateSaKeyFlags): Pr
     });
   const until = prepare ? 'both' : keepOld ? 'signing' : 'new';
   const { words, goal } = ENDS[until];
+  const { kept, allowed } = splitExceptions(allow);
   await carryOutCommand<PlannedSaKeyRotation>(this, flags, {
     command: this.command,
-    words,
+    words: `${words}${kept}`,
     goal,
     next: {
       both: [
         'next: give the new key to services outside of the cluster that check tokens: kubectl get --raw /openid/v1/jwks',
-        `then sign tokens with it: ${command}`,
+        `then sign tokens with it: ${command}${kept}`,
       ],
       signing: [
         'next: replace the tokens that users and services outside of the cluster have',
-        `then reject the old ones: ${command}`,
+        `then reject the old ones: ${command}${kept}`,
       ],
       new: ['next: older tokens no longer work. Make a new backup, because older ones contain the old key'],
     }[until],
     notes: (planned) => notesOf(planned, until === 'new'),
-    consent: { code: 'rotate-sa-key', allowed: allow, deed: 'a rotation of the service account key' },
+    consent: { code: 'rotate-sa-key', allowed, deed: 'a rotation of the service account key' },
     plan: async (loaded, context) =>
       (await this.verbs.rotateSaKey()).planClusterSaKeyRotation(loaded, { ...context, until }),
   });
 }
 
-function notesOf({ unmanaged, secrets }: PlannedSaKeyRotation, isWhole: boolean): readonly string[] {
+function notesOf({ without, unmanaged, secrets }: PlannedSaKeyRotation, isWhole: boolean): readonly string[] {
   if (!isWhole) return [];
   const names = secrets.map(({ name, lastUsed }) =>
     lastUsed === undefined ? name : `${name} (last used on ${lastUsed})`,
   );
   return [
     'tokens that people made, such as with kubectl create token, stop working. To replace them first, run the command with --keep-old',
+    ...without.map(
+      (node) =>
+        `${node} is down, and its pods keep old tokens. If it returns without a reboot, run kubewright node reboot ${node}`,
+    ),
     ...(names.length === 0
       ? []
       : [`these Secrets get new tokens, and copies of the old ones stop working at once: ${names.join(', ')}`]),

@@ -8,7 +8,7 @@ import type { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { API_PROXY_CA } from '../../../planners/files/api-proxy.ts';
 import { hostIdOfNode } from '../../../planners/planning/planning.ts';
 import { obstacle, type RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
-import { wholeCluster } from './whole-cluster.ts';
+import { wholeCluster, type Exceptions } from './whole-cluster.ts';
 
 /** How far one node is with the replacement of the CAs. */
 export interface CaStanding {
@@ -37,8 +37,9 @@ interface Member {
 export function caStandings(
   board: DraftBoard,
   cluster: Cluster,
+  exceptions: Exceptions = {},
 ): { readonly standings: readonly CaStanding[] } | { readonly obstacle: RotationObstacle } {
-  const found = wholeCluster(board, cluster, 'no longer trust the cluster');
+  const found = wholeCluster(board, cluster, 'no longer trust the cluster', exceptions);
   if ('obstacle' in found) return found;
   const { members: contexts } = found;
   const keyless = contexts

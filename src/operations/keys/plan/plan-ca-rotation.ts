@@ -19,8 +19,9 @@ import { componentsToRestart, renewalProofs } from '../../../planners/settings/p
 import { servingProof } from '../../../planners/settings/plan-components.ts';
 import { caStandings, type CaStanding } from './ca-standing.ts';
 import { planKubeletCertificates, servesWithCa } from './kubelet-cas.ts';
+import { restartOf, type Exceptions } from './whole-cluster.ts';
 
-export interface CaRotationInput {
+export interface CaRotationInput extends Exceptions {
   readonly cluster: Cluster;
   readonly desired: string;
   readonly snapshot: Snapshot;
@@ -64,12 +65,13 @@ export function planCaRotation({
   snapshot,
   apiClients,
   onlyPrepares,
+  ...exceptions
 }: CaRotationInput): CaRotationAnswer {
   const board = new DraftBoard(snapshot);
-  const found = caStandings(board, cluster);
+  const found = caStandings(board, cluster, exceptions);
   if ('obstacle' in found) return found;
   const { standings } = found;
-  const planning: RotationPlanning = { board, standings, apiClients };
+  const planning: RotationPlanning = { board, standings, apiClients, exceptions };
   const trusting = planTrust(planning);
   const issued = onlyPrepares ? [] : planIssue(planning, trusting);
   if (!onlyPrepares)
@@ -86,6 +88,7 @@ interface RotationPlanning {
   readonly board: DraftBoard;
   readonly standings: readonly CaStanding[];
   readonly apiClients: readonly string[];
+  readonly exceptions: Exceptions;
 }
 
 const isControlPlane = ({ context }: CaStanding): boolean => context.node.role === 'control-plane';
@@ -126,7 +129,7 @@ function planTrust(planning: RotationPlanning): readonly StepHandle[] {
     title: 'restart programs that read the CA only once',
     on: { anyOf: CONTROL_PLANES },
     needs: after(published),
-    actions: [means({ kind: 'api-clients-restarted', workloads: apiClients, digest: oldCaOf(planning) })],
+    actions: [restartOf(apiClients, oldCaOf(planning), planning.exceptions)],
   };
   const restarted = apiClients.length > 0 ? [board.addMeans(restart)] : [];
   return planLogins(planning, casProof(board, standings, { state: 'both', before: [...updated, ...restarted] }));

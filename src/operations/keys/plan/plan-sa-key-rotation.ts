@@ -16,12 +16,12 @@ import { componentsToRestart } from '../../../planners/settings/plan-certificate
 import { podsProof, servingProof } from '../../../planners/settings/plan-components.ts';
 import { keyIdsOf, NEW_SA_KEY, NEW_SA_PUBLIC_KEY, saKeyProbes, type SaKeyState } from '../facts/sa-keys.ts';
 import { saKeyStandings, type SaKeyStanding } from './sa-key-standing.ts';
-import { wholeCluster } from './whole-cluster.ts';
+import { restartOf, wholeCluster, type Exceptions } from './whole-cluster.ts';
 
 /** Where a run ends. With `both`, all API servers accept the new key. With `signing`, they also sign with it. */
 export type SaKeyGoal = Exclude<SaKeyState, 'old'>;
 
-export interface SaKeyRotationInput {
+export interface SaKeyRotationInput extends Exceptions {
   readonly cluster: Cluster;
   readonly desired: string;
   readonly snapshot: Snapshot;
@@ -86,6 +86,7 @@ interface KeyPlanning {
   readonly nodes: readonly NodeContext[];
   readonly apiClients: readonly string[];
   readonly until: SaKeyGoal;
+  readonly exceptions: Exceptions;
 }
 
 /**
@@ -98,9 +99,10 @@ export function planSaKeyRotation({
   snapshot,
   apiClients,
   until,
+  ...exceptions
 }: SaKeyRotationInput): SaKeyRotation | { readonly obstacle: RotationObstacle } {
   const board = new DraftBoard(snapshot);
-  const found = wholeCluster(board, cluster, 'keep old tokens and lose the API');
+  const found = wholeCluster(board, cluster, 'keep old tokens and lose the API', exceptions);
   if ('obstacle' in found) return found;
   const nodes = found.members;
   const held = saKeyStandings(
@@ -110,7 +112,14 @@ export function planSaKeyRotation({
   if ('obstacle' in held) return held;
   const { standings } = held;
   const restartsClients = standings.some(({ extendsTokens }) => extendsTokens);
-  const planning: KeyPlanning = { board, standings, nodes, apiClients: restartsClients ? apiClients : [], until };
+  const planning: KeyPlanning = {
+    board,
+    standings,
+    nodes,
+    apiClients: restartsClients ? apiClients : [],
+    until,
+    exceptions,
+  };
   const accepted = planRound(planning, 'both', planNewKey(planning));
   const signing = until === 'both' ? accepted : planControllers(planning, planRound(planning, 'signing', accepted));
   if (until === 'new') planEnd(planning, planTokens(planning, signing));
@@ -245,7 +254,7 @@ function planControllers(planning: KeyPlanning, before: readonly StepHandle[]): 
  * Replaces all old tokens that the cluster knows. The kubelets come last: they also hand out the new tokens of Secrets.
  */
 function planTokens(
-  { board, standings, nodes, apiClients }: KeyPlanning,
+  { board, standings, nodes, apiClients, exceptions }: KeyPlanning,
   before: readonly StepHandle[],
 ): readonly StepHandle[] {
   if (standings.some(isAt('new'))) return before;
@@ -271,11 +280,7 @@ function planTokens(
   const workers = nodes.filter((context) => !isControlPlane(context));
   turns.inBatches(nodes.filter(isControlPlane), 1, renew);
   oneWorkerFirst(turns, workers, renew);
-  const restart = means({
-    kind: 'api-clients-restarted',
-    workloads: apiClients,
-    digest: `key after ${oldKeys.join(' ')}`,
-  });
+  const restart = restartOf(apiClients, `key after ${oldKeys.join(' ')}`, exceptions);
   if (apiClients.length > 0)
     turns.addMeans({
       id: 'cluster/api-clients',

@@ -1,6 +1,7 @@
 import type { ApiClients } from '../../../facts/api-clients.ts';
 import { caRotationLook, planCaRotation } from '../plan/plan-ca-rotation.ts';
 import { copiedLogins, copyProbes, type CopiedLogin } from '../../../app/inspect/copied-logins.ts';
+import { allowedIn } from '../../../app/consents/consents.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
@@ -14,6 +15,8 @@ export interface CaRotationContext extends SettleContext {
 export interface PlannedCaRotation extends RunnablePlan {
   /** Pods that may use the API, and that kubewright cannot restart. */
   readonly unmanaged: ApiClients['others'];
+  /** Workers that are down, and that the rotation leaves out. */
+  readonly without: readonly string[];
   /** Every node trusts the new CAs, and new kubeconfigs work with them. */
   readonly isPrepared: boolean;
   /** Copies of the administrator's certificate on the machines. */
@@ -34,11 +37,13 @@ export async function planClusterCaRotation(
     deed: 'replace the CAs',
     needed: 'the new CA',
   });
-  const { snapshot, clients } = seen;
+  const { snapshot, without, clients } = seen;
   const answer = planCaRotation({
     cluster,
     desired,
     snapshot,
+    without,
+    allowed: allowedIn(context.purpose),
     apiClients: clients.workloads,
     onlyPrepares: context.onlyPrepares,
   });
@@ -47,6 +52,7 @@ export async function planClusterCaRotation(
   return {
     ...(await wholeClusterPlan(loaded, seen, answer.plan, context)),
     isPrepared: !answer.plan.steps.some(({ actions }) => actions.some(({ action }) => action.kind === 'admin-login')),
+    without,
     unmanaged: clients.others,
     copies: copiedLogins(cluster, snapshot),
   };

@@ -1,6 +1,7 @@
 import type { ApiClients } from '../../../facts/api-clients.ts';
 import { TOKEN_SECRETS_SCRIPT, parseTokenSecrets, type TokenSecret } from '../facts/token-secrets.ts';
 import { planSaKeyRotation, saKeyRotationLook, type SaKeyGoal } from '../plan/plan-sa-key-rotation.ts';
+import { allowedIn } from '../../../app/consents/consents.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
@@ -14,6 +15,8 @@ export interface SaKeyRotationContext extends SettleContext {
 export interface PlannedSaKeyRotation extends RunnablePlan {
   /** Pods that may never read a new token, and that kubewright cannot restart. */
   readonly unmanaged: ApiClients['others'];
+  /** Workers that are down, and that the rotation leaves out. */
+  readonly without: readonly string[];
   /** Their tokens change. Copies of the old ones stop working. */
   readonly secrets: readonly TokenSecret[];
 }
@@ -32,13 +35,22 @@ export async function planClusterSaKeyRotation(
     deed: 'replace the key for service account tokens',
     needed: 'new tokens for its pods',
   });
-  const { snapshot, clients, ask } = seen;
-  const answer = planSaKeyRotation({ cluster, desired, snapshot, apiClients: clients.workloads, until: context.until });
+  const { snapshot, without, clients, ask } = seen;
+  const answer = planSaKeyRotation({
+    cluster,
+    desired,
+    snapshot,
+    without,
+    allowed: allowedIn(context.purpose),
+    apiClients: clients.workloads,
+    until: context.until,
+  });
   if ('obstacle' in answer) return refuseObstacle(answer.obstacle);
   const { plan, isBegun, restartsClients } = answer;
   if (isBegun) context.onProgress('an earlier run started to replace the key. This run continues');
   return {
     ...(await wholeClusterPlan(loaded, seen, plan, context)),
+    without,
     unmanaged: restartsClients ? clients.others : [],
     secrets: parseTokenSecrets(await ask(TOKEN_SECRETS_SCRIPT)),
   };

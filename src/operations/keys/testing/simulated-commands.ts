@@ -1,4 +1,4 @@
-import { SILENT } from '../../../app/consents/consents.ts';
+import { SILENT, type Purpose } from '../../../app/consents/consents.ts';
 import { carryOut, never, type Command } from '../../../sim/deployment.ts';
 import type { SaKeyGoal } from '../plan/plan-sa-key-rotation.ts';
 import { planCertsRenewal } from '../run/plan-certs-renewal.ts';
@@ -27,7 +27,7 @@ export const rotateCaOn: Command = (world, loaded, hooks) => rotateCaUntil(false
 
 /** With `--prepare` if `onlyPrepares`. */
 export const rotateCaUntil =
-  (onlyPrepares: boolean): Command =>
+  (onlyPrepares: boolean, purpose: Purpose = SILENT): Command =>
   (world, loaded, hooks) =>
     carryOut(
       world,
@@ -37,7 +37,7 @@ export const rotateCaUntil =
             fleet,
             signal: never(),
             onProgress: (line) => world.said.push(line),
-            purpose: SILENT,
+            purpose,
             onlyPrepares,
           }),
         ),
@@ -49,7 +49,7 @@ export const rotateSaKeyOn: Command = (world, loaded, hooks) => rotateSaKeyUntil
 
 /** With `--prepare` until `both`, and with `--keep-old` until `signing`. */
 export const rotateSaKeyUntil =
-  (until: SaKeyGoal): Command =>
+  (until: SaKeyGoal, purpose: Purpose = SILENT): Command =>
   (world, loaded, hooks) =>
     carryOut(
       world,
@@ -59,7 +59,7 @@ export const rotateSaKeyUntil =
             fleet,
             signal: never(),
             onProgress: (line) => world.said.push(line),
-            purpose: SILENT,
+            purpose,
             until,
           }),
         ),
