@@ -33,7 +33,7 @@ import { noteNamesAndCas, readNodeNeeds } from '../plan/checks/read-node-needs.t
 import { readRuntimes } from '../plan/checks/read-runtime.ts';
 import type { FoundCluster } from '../plan/found-cluster.ts';
 import { completeFile, poolsOf, type CompletedFile } from './complete-file.ts';
-import { afterEtcdMove, lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
+import { afterEtcdMove, leftOutWords, lookAtAll, seenPartOf, surveyNodes, withSurveys } from './look-for-adoption.ts';
 
 /** As in `--allow api-pause`. */
 const API_PAUSE = 'api-pause';
@@ -64,6 +64,7 @@ export async function checkAdoption(
   const hasOtherNodes = notes.findings().length > 0;
   const isResumed = isContinued(given, found, snapshot);
   checkMembership(found, notes);
+  for (const line of leftOutWords(given.cluster, snapshot)) context.onProgress(line);
   const { loaded, findings } = isResumed
     ? { loaded: given, findings: [] }
     : readCluster(given, { found, snapshot }, notes);
@@ -71,7 +72,14 @@ export async function checkAdoption(
   const preflight =
     loaded === undefined || hasOtherNodes || isResumed
       ? undefined
-      : (await judgePreflight(loaded, afterEtcdMove(snapshot, found), { ...context, isAdopting: true }, [])).report;
+      : (
+          await judgePreflight(
+            { ...loaded, cluster: seenPartOf(loaded.cluster, snapshot) },
+            afterEtcdMove(snapshot, found),
+            { ...context, isAdopting: true },
+            [],
+          )
+        ).report;
   const isConverted = adoptionStateOf(found.facts) === 'converted';
   const traits = adoptionTraitsOf(found);
   const all: readonly FindingJson[] = [
@@ -131,7 +139,7 @@ export function readCluster(
   notes: Notes,
 ): CompletedFile {
   const held = configurationOf(found);
-  notes.pools = poolsOf(given);
+  notes.pools = poolsOf({ ...given, cluster: seenPartOf(given.cluster, snapshot) });
   checkMachines(found, given.cluster.wide.endpoint.port, notes);
   checkMembers(found, notes);
   checkEtcdMove(found, notes);
@@ -162,7 +170,7 @@ export function readCluster(
   readRuntimes(found, notes);
   const completed = completeFile(given, notes);
   if (completed.loaded !== undefined)
-    compareSettings({ cluster: completed.loaded.cluster, snapshot, found, held }, notes);
+    compareSettings({ cluster: seenPartOf(completed.loaded.cluster, snapshot), snapshot, found, held }, notes);
   return completed;
 }
 

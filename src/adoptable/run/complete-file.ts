@@ -25,7 +25,7 @@ export interface CompletedFile {
  * Keys that an adoption carries out, or that describe only the workstation.
  * Any other would change the cluster in a way that `--undo` does not know.
  */
-const OF_NODES = 'role|labels|taints|ssh|os\\.(sysctls|hosts|trustedCAs)';
+const OF_NODES = 'role|labels|taints|ssh|hold|os\\.(sysctls|hosts|trustedCAs)';
 const CARRIED_OUT = new RegExp(
   `^(apiVersion|kind|metadata|spec\\.(${[
     'kubernetes|ssh|network|dns|proxy|registries|rollout|distribution|defaults|kubeProxy|controlPlane',

@@ -1,6 +1,9 @@
 import { AppError } from '../../errors/app-error.ts';
 import { onNode, podIn } from '../facts/found-pod.ts';
 import { parseSurvey, surveyScript, type SurveyRequest } from '../facts/survey.ts';
+import { recordOn } from '../../facts/adoption/adoption-record.ts';
+import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
+import { hostOfNode } from '../../facts/observed.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
@@ -46,7 +49,7 @@ export interface WholeLook {
 
 /**
  * Looks at all nodes. Throws `host-unreachable` and `cluster-unreachable`,
- * because an adoption and its rollback change every node.
+ * because an adoption and its rollback change every node. The look lacks workers that are on hold and down.
  */
 export async function lookAtAll(
   { nodes }: Pick<Cluster, 'nodes'>,
@@ -54,8 +57,10 @@ export async function lookAtAll(
   context: SettleContext,
 ): Promise<WholeLook> {
   context.onProgress(`inspecting ${count(context.fleet.size, 'machine')}`);
-  const snapshot = await observeStarted(probes, { ...context, controlPlanes: controlPlaneIds(nodes) });
-  refuseUnseenNodes(snapshot.hosts, 'its turn');
+  const whole = await observeStarted(probes, { ...context, controlPlanes: controlPlaneIds(nodes) });
+  const leftOut = nodes.flatMap(({ name, isHeld }) => (isHeld === true && isLeftOut(whole, name) ? name : []));
+  const snapshot = withoutNodes(whole, leftOut);
+  refuseUnseenNodes(snapshot.hosts, 'its turn', '. To go on without a worker that is down, give it hold: true');
   refuseDisputed(nodes, snapshot);
   if (snapshot.cluster.state !== 'known')
     throw new AppError('cluster-unreachable', `no API server answers: ${snapshot.cluster.why}`, {
@@ -64,6 +69,36 @@ export async function lookAtAll(
     });
   return { snapshot, facts: snapshot.cluster.value };
 }
+
+/** Whether a worker on hold gets no turn. One that has returned since the adoption began has no record of it. */
+function isLeftOut(snapshot: Snapshot, name: string): boolean {
+  if (snapshot.cluster.state !== 'known') return false;
+  const [facts, host] = [snapshot.cluster.value, hostOfNode(snapshot, name)];
+  if (host.state === 'known' && recordOn(host.value) !== undefined) return false;
+  return facts.nodes[name]?.isReady === false || !['none', 'finished'].includes(adoptionStateOf(facts));
+}
+
+function withoutNodes(snapshot: Snapshot, names: readonly string[]): Snapshot {
+  const { hosts, cluster } = snapshot;
+  if (names.length === 0 || cluster.state !== 'known') return snapshot;
+  const rest = <T>(all: Readonly<Record<string, T>>): Record<string, T> =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => !names.includes(name)));
+  return { ...snapshot, hosts: rest(hosts), cluster: known({ ...cluster.value, nodes: rest(cluster.value.nodes) }) };
+}
+
+/** The file without the workers that the look has left out. */
+export const seenPartOf = (cluster: Cluster, { hosts }: Snapshot): Cluster => ({
+  ...cluster,
+  nodes: cluster.nodes.filter(({ name }) => name in hosts),
+});
+
+/** What each of those workers needs when it returns. */
+export const leftOutWords = ({ nodes }: Cluster, { hosts }: Snapshot): readonly string[] =>
+  nodes.flatMap(({ name }) =>
+    name in hosts
+      ? []
+      : `${name} is on hold and stays as it is. When it returns, drain it, run kubectl delete node ${name}, and reset it with your old tool. Then remove its hold, and run kubewright apply`,
+  );
 
 /** The path on the node of the file that a flag names. */
 function fileOf(host: HostFacts, program: 'kube-apiserver' | 'kube-scheduler', flag: string): string | undefined {
@@ -100,23 +135,25 @@ function requestFor(host: HostFacts): SurveyRequest {
 
 /** Asks each node for the files that its processes name. */
 export async function surveyNodes(
-  { nodes }: Pick<Cluster, 'nodes'>,
+  cluster: Cluster,
   { snapshot }: WholeLook,
   { fleet, signal }: SettleContext,
 ): Promise<readonly FoundNode[]> {
   const hosts = new Map(knownHosts(snapshot));
-  const surveyed = nodes.map(async ({ name, role, address, pool }): Promise<FoundNode> => {
-    const [host, machine] = [hosts.get(toHostId(name)), fleet.get(toHostId(name))];
-    if (host === undefined || machine === undefined) throw new AppError('internal', `${name} was not inspected`);
-    const ask = async (request: SurveyRequest): Promise<FoundNode> => {
-      const answer = await machine.read(surveyScript(request), { signal, timeoutMs: TIMEOUT_MS });
-      return { name, role, pool, address: address.openFor(name), host, survey: parseSurvey(answer) };
-    };
-    const request = requestFor(host);
-    const node = await ask(request);
-    const referred = [...admissionPaths(node), ...unusualResolvers(node)];
-    return referred.length === 0 ? node : ask({ ...request, paths: [...request.paths, ...referred] });
-  });
+  const surveyed = seenPartOf(cluster, snapshot).nodes.map(
+    async ({ name, role, address, pool }): Promise<FoundNode> => {
+      const [host, machine] = [hosts.get(toHostId(name)), fleet.get(toHostId(name))];
+      if (host === undefined || machine === undefined) throw new AppError('internal', `${name} was not inspected`);
+      const ask = async (request: SurveyRequest): Promise<FoundNode> => {
+        const answer = await machine.read(surveyScript(request), { signal, timeoutMs: TIMEOUT_MS });
+        return { name, role, pool, address: address.openFor(name), host, survey: parseSurvey(answer) };
+      };
+      const request = requestFor(host);
+      const node = await ask(request);
+      const referred = [...admissionPaths(node), ...unusualResolvers(node)];
+      return referred.length === 0 ? node : ask({ ...request, paths: [...request.paths, ...referred] });
+    },
+  );
   return Promise.all(surveyed);
 }
 

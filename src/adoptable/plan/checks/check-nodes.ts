@@ -62,7 +62,10 @@ export function checkMachines({ facts, nodes }: FoundCluster, endpointPort: numb
       notes.reject('adopt-machine', seen, { node: node.name, ...(fix !== undefined && { fix }) });
     const hosts = files[HOSTS_FILE];
     if (facts.nodes[node.name]?.isReady === false)
-      notes.reject('adopt-health', 'the node is not Ready', { node: node.name });
+      notes.reject('adopt-health', 'the node is not Ready', {
+        node: node.name,
+        ...(node.role === 'worker' && { fix: 'repair it, or give it hold: true to go on without it' }),
+      });
     if (familyOf(platform) === undefined)
       reject(
         `kubewright does not know the packages of ${platform.osName}`,

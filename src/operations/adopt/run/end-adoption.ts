@@ -14,7 +14,7 @@ import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
-import { lookAtAll, type WholeLook } from '../../../adoptable/run/look-for-adoption.ts';
+import { leftOutWords, lookAtAll, seenPartOf, type WholeLook } from '../../../adoptable/run/look-for-adoption.ts';
 
 function refuse(message: string, hint: string, details: readonly string[] = []): never {
   throw new AppError('refused', `${message}; nothing was changed`, { hint, details });
@@ -43,7 +43,9 @@ export async function planAdoptionUndo(loaded: LoadedCluster, context: SettleCon
       `${lost.map(([name]) => name).join(', ')} cannot roll back without ${ADOPTION_RECORD}`,
       'put the folder back, or complete the adoption',
     );
-  const { plan, refused } = planUndo({ cluster, desired, snapshot: look.snapshot });
+  for (const { name } of cluster.nodes.filter((node) => !(node.name in look.snapshot.hosts)))
+    context.onProgress(`${name} is on hold and stays as it is`);
+  const { plan, refused } = planUndo({ cluster: seenPartOf(cluster, look.snapshot), desired, snapshot: look.snapshot });
   if (refused.length > 0)
     refuse(
       'not every step of the rollback can run',
@@ -60,6 +62,7 @@ export async function planAdoptionFinish(loaded: LoadedCluster, context: SettleC
   if (state === 'none' || state === 'begun') refuse('the cluster is not converted', 'run kubewright adopt first');
   if (state === 'undoing') refuse('an undo of the adoption is not finished', 'run kubewright adopt --undo');
   refuseOtherNodes(loaded, look);
+  for (const line of leftOutWords(loaded.cluster, look.snapshot)) context.onProgress(line);
   return runnable(loaded, look, planFinish(look.snapshot, loaded.cluster.wide, loaded.desired));
 }
 

@@ -32,7 +32,7 @@ import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { runnableFor } from '../../../app/plans/runnable-plan.ts';
 import { judgeOf, operatorSecrets } from '../../../app/files/operator-secrets.ts';
 import { checkAdoption, type AdoptionCheck } from '../../../adoptable/run/check-adoption.ts';
-import { lookAtAll, withSurveys } from '../../../adoptable/run/look-for-adoption.ts';
+import { lookAtAll, seenPartOf, withSurveys } from '../../../adoptable/run/look-for-adoption.ts';
 
 export interface PlannedAdoption extends PlannedCluster {
   /** What is converted, and what stays. */
@@ -112,7 +112,7 @@ async function planWith(
     await lookAtAll(cluster, [...deployProbes(input), ...adoptionProbes], context),
     check.found.nodes,
   );
-  const { plan, refused } = planAdoption({ ...input, snapshot, found });
+  const { plan, refused } = planAdoption({ ...input, cluster: seenPartOf(cluster, snapshot), snapshot, found });
   if (refused.length > 0)
     throw new AppError('refused', 'not every step of the adoption can run; nothing was changed', {
       details: refused.map(({ id, why }) => `${id}: ${why}`),

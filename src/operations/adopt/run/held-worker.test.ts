@@ -1,0 +1,60 @@
+import { expect, it, vi } from 'vitest';
+import { VirtualClock } from '../../../engine/virtual-clock.ts';
+import { applyOn, planOn } from '../../../sim/deployment.ts';
+import { copyWorld } from '../../../sim/grow-world.ts';
+import { SimWorld } from '../../../sim/sim-world.ts';
+import {
+  adoptOn,
+  completedFile,
+  fileOf,
+  finishOn,
+  nodeEntry,
+  NODES,
+  preview,
+  run,
+  undoOn,
+} from '../testing/adopting.ts';
+import { makeForeign } from '../testing/foreign-world.ts';
+
+vi.setConfig({ testTimeout: 300_000 });
+
+const fileWith = (hold: boolean) => fileOf({ nodes: [...NODES, { ...nodeEntry('w-2', 22), hold }] });
+const [plain, held] = [await fileWith(false), await fileWith(true)];
+const before = new SimWorld(plain.cluster, new VirtualClock());
+await applyOn(before, plain);
+makeForeign(before, plain.cluster, 'kubespray');
+
+function withWorkerOff(): SimWorld {
+  const world = copyWorld(before, plain.cluster);
+  world.machine('w-2').cut();
+  return world;
+}
+
+it('a worker that is down stops the adoption, and the hint names the hold', () =>
+  expect(preview(withWorkerOff(), plain)).rejects.toMatchObject({
+    code: 'host-unreachable',
+    hint: expect.stringContaining('hold: true') as unknown,
+  }));
+
+it('a worker on hold that serves gets its turn', async () => {
+  const { plan } = await preview(copyWorld(before, plain.cluster), held);
+  expect(plan.steps.map(({ id }) => id)).toContain('w-2/kubelet');
+});
+
+it.each([
+  ['--finish', finishOn],
+  ['--undo', undoOn],
+])('the adoption and %s leave out a worker that is on hold and down, also after its return', async (flag, end) => {
+  const world = withWorkerOff();
+  const loaded = await completedFile(world, held);
+  expect(await run(adoptOn, world, loaded)).toEqual([]);
+  world.machine('w-2').boot();
+  const files = structuredClone(world.machine('w-2').facts.files);
+  expect((await preview(world, loaded)).plan.steps).toEqual([]);
+  expect(await run(end, world, loaded)).toEqual([]);
+  if (flag === '--finish') {
+    expect(await run(applyOn, world, loaded)).toEqual([]);
+    expect((await planOn(world, loaded)).plan.steps).toEqual([]);
+  }
+  expect(world.machine('w-2').facts.files).toEqual(files);
+});
