@@ -168,6 +168,16 @@ const estimate = z.strictObject({
   stepsMs: z.record(z.string(), z.number().nonnegative()).readonly().describe('by the id of the step'),
 });
 
+const largerBatches = z
+  .strictObject({
+    workers: z.int().positive().describe('workers that the plan drains one at a time'),
+    maxUnavailable: z.string().describe('a value for spec.rollout.workers.maxUnavailable'),
+    durationMs: z.number().nonnegative().describe('of this plan'),
+    batchedMs: z.number().nonnegative().describe('with that value'),
+    assumedTurnMs: z.number().positive().optional().describe('for each worker; absent if earlier runs show the time'),
+  })
+  .describe('what maxUnavailable would save; absent if the file sets it, or if few workers are drained');
+
 const held = z
   .array(
     z.strictObject({
@@ -210,11 +220,13 @@ export const planSchema = z.strictObject({
   held,
   waiting,
   estimate: estimate.optional(),
+  largerBatches: largerBatches.optional(),
 });
 
 export type PlanJson = z.infer<typeof planSchema>;
 export type DependentJson = z.infer<typeof dependent>;
 export type EstimateJson = z.infer<typeof estimate>;
+export type LargerBatchesJson = z.infer<typeof largerBatches>;
 export type ChangeJson = z.infer<typeof change>;
 export type PlanStepJson = PlanJson['steps'][number];
 export type PlanActionJson = PlanStepJson['actions'][number];

@@ -1,4 +1,4 @@
-import type { EstimateJson } from '../contract/plan.ts';
+import type { EstimateJson, PlanJson } from '../contract/plan.ts';
 import { count } from '../util/count.ts';
 
 const SECOND_MS = 1000;
@@ -31,4 +31,14 @@ export function timeLeftWords(endMs: number | undefined, nowMs: number): string 
   return endMs === undefined || endMs - nowMs < LEAST_LEFT_MS
     ? undefined
     : `about ${roughDuration(endMs - nowMs)} left`;
+}
+
+/** The advice for a plan that drains many workers one at a time. */
+export function largerBatchesWords({ largerBatches }: Pick<PlanJson, 'largerBatches'>): readonly string[] {
+  if (largerBatches === undefined) return [];
+  const { workers, maxUnavailable, durationMs, batchedMs, assumedTurnMs } = largerBatches;
+  const basis = assumedTurnMs === undefined ? '' : `, if each takes ${roughDuration(assumedTurnMs)}`;
+  return [
+    `${workers} workers are drained one at a time: about ${roughDuration(durationMs)}${basis}. With spec.rollout.workers.maxUnavailable: ${maxUnavailable}, about ${roughDuration(batchedMs)}`,
+  ];
 }

@@ -1,7 +1,7 @@
 import type { PlanActionJson, PlanJson, PlanStepJson } from '../contract/plan.ts';
 import { count } from '../util/count.ts';
 import { addonLines } from './addon-changes.ts';
-import { estimateWords } from './estimate-words.ts';
+import { estimateWords, largerBatchesWords } from './estimate-words.ts';
 import { fileLines } from './file-diff.ts';
 import type { Paint } from './paint.ts';
 import { groupEqual, placesOf, type Place } from './plan-places.ts';
@@ -39,6 +39,7 @@ export function renderPlan(
       ? 'no steps: this plan cannot repair what is broken'
       : summary(plan, isPartial ? 'for the part of the cluster that could be checked' : exceptHeld(nothing, plan)),
     ...stagesWords(plan),
+    ...largerBatchesWords(plan),
     ...heldLines(plan),
   ].join('\n');
   const addons = plan.addons === undefined ? [] : [addonLines(plan.addons, paint, 'full').join('\n')];

@@ -3,7 +3,7 @@ import { count } from '../util/count.ts';
 import { nameRanges } from '../util/name-ranges.ts';
 import { addonLines } from './addon-changes.ts';
 import { changeRows, type Row } from './change-rows.ts';
-import { estimateBasisWords, estimateWords } from './estimate-words.ts';
+import { estimateBasisWords, estimateWords, largerBatchesWords } from './estimate-words.ts';
 import { harmlessValue } from './harmless.ts';
 import { stagesWords } from './stages-words.ts';
 import { sendsWords } from './transfer-words.ts';
@@ -55,6 +55,7 @@ export function renderSummary(plan: PlanJson, { paint, ...view }: SummaryView): 
       ...rowLines(rows, paint),
       ...addonLines(plan.addons ?? [], paint, 'brief'),
       ...stagesWords(plan),
+      ...largerBatchesWords(plan),
       ...heldLines(plan),
     ].join('\n') + '\n'
   );

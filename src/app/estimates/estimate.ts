@@ -2,6 +2,7 @@ import type { EstimateJson, PlanStepJson } from '../../contract/plan.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import { journalDirectory } from '../journal/run-journal.ts';
 import { forecast } from './forecast.ts';
+import { largerBatches } from './larger-batches.ts';
 import { readStepHistory, type StepHistory } from './step-history.ts';
 
 /** With fewer known steps, a figure would mislead. */
@@ -14,7 +15,9 @@ export function withEstimate<P extends RunnablePlan>(planned: P): P {
     json.steps.length === 0
       ? undefined
       : estimateOf(json.steps, controlPlanes, readStepHistory(journalDirectory(journalName)));
-  return estimate === undefined ? planned : { ...planned, json: { ...json, estimate } };
+  const timed = estimate === undefined ? planned : { ...planned, json: { ...json, estimate } };
+  const batches = largerBatches(timed);
+  return batches === undefined ? timed : { ...timed, json: { ...timed.json, largerBatches: batches } };
 }
 
 export function estimateOf(
