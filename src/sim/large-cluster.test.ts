@@ -131,7 +131,10 @@ it('a CA rotation goes on without the named workers, which can join again later'
 
 it('a rotation of the service account key goes on without the named workers', async () => {
   const world = running();
-  expectSuccess(world, await rotateSaKeyUntil('new', without(...DOWN))(world, file({ holds: false })));
+  const end = await rotateSaKeyUntil('new', without(...DOWN))(world, file({ holds: false }));
+  expectSuccess(world, end);
+  const reached = new Set(end.planned.plan.steps.flatMap(({ on }) => ('hostId' in on ? on.hostId : [])));
+  expect(reached.size).toBe(NODES - DOWN.length);
 });
 
 it.each([true, false])(
@@ -144,8 +147,8 @@ it.each([true, false])(
     await expect(rotate(...DOWN, 'cp-3')).rejects.toThrow('cp-3 could not be checked');
     for (const name of ['cp-3', 'w-3']) world.machine(name).boot();
     settleWorld(world);
-    if (holds) await expect(rotate(...DOWN)).rejects.toThrow('w-3 is on hold');
-    else expect((await rotate(...DOWN)).planned.plan.steps.map(({ id }) => id)).toContain('w-3/trust-new-ca');
+    const said = await rotate(...DOWN).then(({ planned }) => planned.plan.steps.map(({ id }) => id).join(' '), String);
+    expect(said).toContain(holds ? 'w-3 is on hold' : 'w-3/trust-new-ca');
   },
 );
 

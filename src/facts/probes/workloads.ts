@@ -18,6 +18,8 @@ export function podSection(further: readonly string[] = []): ApiQuestion {
   return { name: 'pods', paths: ['/api/v1/namespaces/kube-system/pods'], form: [...POD_FIELDS, ...further] };
 }
 
+const outdatedOf = (outdated: number): Pick<WorkloadFact, 'outdated'> => (outdated > 0 ? { outdated } : {});
+
 /** `pods` are the lines that `podSection` printed. */
 export function workloadFact(workload: WorkloadJson, pods: readonly string[]): WorkloadFact {
   const { status, spec, metadata } = workload;
@@ -34,7 +36,7 @@ export function workloadFact(workload: WorkloadJson, pods: readonly string[]): W
     desired,
     ready,
     isRolledOut,
-    ...(isDaemonSet && updated < desired && { outdated: desired - updated }),
+    ...(isDaemonSet && outdatedOf(desired - updated)),
     podNodes: podNodes(workload, pods),
     ...imagesOf(workload),
     ...proxyVariablesOf(workload),

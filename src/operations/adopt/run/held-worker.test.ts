@@ -52,9 +52,9 @@ it.each([
   const files = structuredClone(world.machine('w-2').facts.files);
   expect((await preview(world, loaded)).plan.steps).toEqual([]);
   expect(await run(end, world, loaded)).toEqual([]);
-  if (flag === '--finish') {
-    expect(await run(applyOn, world, loaded)).toEqual([]);
-    expect((await planOn(world, loaded)).plan.steps).toEqual([]);
-  }
+  // Only a cluster that stays adopted gets an apply.
+  const failed = flag === '--finish' ? await run(applyOn, world, loaded) : [];
+  const left = flag === '--finish' ? (await planOn(world, loaded)).plan.steps : [];
+  expect([failed, left]).toEqual([[], []]);
   expect(world.machine('w-2').facts.files).toEqual(files);
 });
