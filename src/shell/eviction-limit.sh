@@ -1,10 +1,10 @@
-# `kw_limit SIGNAL SIZE`: prints the free KiB below which the kubelet evicts pods, for a disk with SIZE KiB.
+# `kw_threshold SIGNAL SIZE`: prints the free KiB below which the kubelet evicts pods, for a disk with SIZE KiB.
 # One hard threshold in its file removes the defaults of all others, unless the kubelet merges them. 100% is none.
 # `kw_eviction_limit FOLDER`: the same for the disk of this folder. It is 0 if the kubelet does not watch that disk.
 
 KUBELET_CONFIG=
 
-kw_limit() {
+kw_threshold() {
   [ -f "$KUBELET_CONFIG" ] || KUBELET_CONFIG=/dev/null
   awk -v signal="$1.available:" -v size="$2" '
   function kibibytes(text,   unit, power) {
@@ -29,7 +29,7 @@ kw_eviction_limit() (
   . "$KUBELET_DATA_SHELL"
   . "$RUNTIME_DATA_SHELL"
   disk=$(kw_disk "$1"); node=0; image=0
-  [ "$(kw_disk "$kw_kubelet_data")" != "$disk" ] || node=$(kw_limit nodefs "${disk##* }")
-  [ "$(kw_disk "$kw_runtime_data")" != "$disk" ] || image=$(kw_limit imagefs "${disk##* }")
+  [ "$(kw_disk "$kw_kubelet_data")" != "$disk" ] || node=$(kw_threshold nodefs "${disk##* }")
+  [ "$(kw_disk "$kw_runtime_data")" != "$disk" ] || image=$(kw_threshold imagefs "${disk##* }")
   echo "$((node > image ? node : image))"
 )

@@ -15,7 +15,7 @@ if grep -qF " $aside/" /proc/self/mounts; then echo "something is mounted below 
 # The node may pull all its images again. With less free space than its threshold, the kubelet evicts pods.
 size_of() { du -skxc "$@" 2> /dev/null | awk 'END { print $1 }'; }
 disk=$(df -Pk "$root" | awk 'END { print $2, $4 }')
-reserve=$(kw_limit imagefs "${disk% *}")
+reserve=$(kw_threshold imagefs "${disk% *}")
 lacking=$(($(size_of "$root"/io.containerd.*) + reserve - ${disk#* } - $(size_of "$aside")))
 if [ "$lacking" -gt 0 ]; then
   echo "$root needs $((lacking / 1024 + 1)) MiB more to keep the old images next to new ones. Nothing was stopped"

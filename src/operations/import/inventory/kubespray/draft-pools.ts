@@ -1,4 +1,5 @@
 import { formatPath, type DocumentPath } from '../../../../spec/document-path.ts';
+import { groupBy } from '../../../../util/group-by.ts';
 import type { Variable } from '../ansible/variable.ts';
 import { isControlPlane } from './draft-nodes.ts';
 import { plainOf, type Draft, type Setting } from './draft.ts';
@@ -75,16 +76,6 @@ function fits(own: readonly Setting[], ofPool: readonly Setting[]): boolean {
     !/^(taints|containerd\.config)/.test(formatPath(placeOf(setting))) &&
     own.some((other) => formatPath(placeOf(other)) === formatPath(placeOf(setting)));
   return ofPool.every((setting) => keys.has(keyOf(setting)) || overrides(setting));
-}
-
-function groupBy<T, K>(items: readonly T[], keyOfItem: (item: T) => K): ReadonlyMap<K, readonly T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOfItem(item)) ?? [];
-    group.push(item);
-    groups.set(keyOfItem(item), group);
-  }
-  return groups;
 }
 
 function freeName(group: string, taken: Set<string>): string {
