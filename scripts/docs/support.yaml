@@ -128,6 +128,18 @@ Releases and sizes:
   - what: SSH to 250 machines, also through a bastion
     simulated: [scripts/bench/ssh-scale.ts, test/protocol/many-hosts.test.ts]
     note: Only `apply --check`, against network namespaces with a real sshd.
+  - what: Drains, lists and rollouts with thousands of pods
+    long: [scale/kwok]
+    simulated: [test/artifacts/lists.test.ts]
+    note: A real control plane, with kwok in place of the kubelets. [Limits](limits.md#size) has the size.
+  - what: Rollouts of DaemonSets, rotations and adoptions while workers are down
+    simulated:
+      [test/artifacts/rollouts.test.ts, src/sim/large-cluster.test.ts, src/operations/adopt/run/held-worker.test.ts]
+  - what: Checks of etcd's quota, eviction thresholds and memory
+    simulated:
+      - src/operations/keys/run/plan-encryption-key-rotation.test.ts
+      - src/actions/kinds/etcd-upkeep-save.test.ts
+      - src/operations/backup/run/scratch-folder.test.ts
   - what: Larger clusters
     simulated: [scripts/bench/plan-size.ts]
     note: A [benchmark](performance.md) creates and verifies labs of 12 and 13 nodes. No test changes a cluster of that size.
@@ -402,8 +414,13 @@ Programs and images:
   - what: Nodes that download, registries, HTTP proxy
     long: [downloads/mirrors, downloads/proxy-and-registries]
     note: With local servers.
+  - what: "The company's CAs and host names: `os.trustedCAs`, `os.hosts`"
+    simulated: [test/artifacts/trust-store.test.ts, src/sim/trust-and-names.test.ts]
+    note: With Debian's tools. The trust store of the RHEL family is untested.
 
 Clusters of other tools:
+  - what: Adoption with pools, or with further flags of the kubelet
+    simulated: [src/operations/adopt/run/file-settings.test.ts]
   - what: Audit
     every: [test/e2e/04-audit.test.ts]
     long: [audit/corruptions]
