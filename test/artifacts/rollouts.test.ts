@@ -186,6 +186,18 @@ it('brings a DaemonSet to all other nodes while two are down, one at a time', as
   expect((await run(rolledOut(workload), 1000)).exitCode).toBe(0);
 });
 
+it('passes a node that is down, if the DaemonSet does not tolerate its taint', async () => {
+  const { workload, setImage } = await create('DaemonSet', 'tainted');
+  const taint = (taints: object | null) => api('PATCH', '/api/v1/nodes/w-2', { spec: { taints } });
+  await setNode('w-2', 'Unknown');
+  await taint([{ key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' }]);
+  await setImage('new');
+  const { exitCode, output } = await run(rolledOut(workload), 5);
+  const renewed = await nodesWith('new');
+  await taint(null);
+  expect([exitCode, renewed, fewest], output).toEqual([0, ['w-1', 'w-3', 'w-4', 'w-5'], 3]);
+});
+
 it('does not wait for a node that leaves the cluster after it has got its new pod', async () => {
   const { workload, setImage } = await create('DaemonSet', 'shrinks');
   await setNode('w-2', 'Unknown');
