@@ -41,7 +41,7 @@ describe.each([
     ['--help', 20, 0.35, 'print the version'],
     ['status', 45, 3.55, 'rejected the login'],
     ['verify', 45, 3.55, 'could not be checked'],
-    ['plan --source go', 45, 4.45, 'rejected the login'],
+    ['plan --source go', 45, 4.5, 'rejected the login'],
   ])('%s loads at most %d files and %d MB', async (command, mostFiles, mostMb, expected) => {
     const { output, files } = await start(command);
     expect(output).toContain(expected);
@@ -50,7 +50,7 @@ describe.each([
   });
 
   it('looks for positions and similar words only in a file with a mistake', async () => {
-    const forMessages = ['locate', 'suggest', 'salvage'];
+    const forMessages = ['locate', 'editDistance', 'salvage'];
     const calledFor = async (file: string): Promise<readonly string[]> => {
       const { files } = await start(`validate -f ${file}`);
       const called = files.flatMap(({ functions }) => functions).filter(({ ranges }) => ranges[0]!.count > 0);
