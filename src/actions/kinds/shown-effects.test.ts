@@ -211,6 +211,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     runtime-restarted | systemctl restart containerd.service | restarts containerd.service
     file-recorded
     file-restored
+    trust-store
     units-restarted | restarts chrony.service
     sysctl-restored
     swap-off | swapoff -a

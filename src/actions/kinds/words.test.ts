@@ -168,6 +168,7 @@ it('says each action in words', () => {
     restart containerd.service, and wait until it serves
     keep a copy of /etc/motd, if it exists
     remove /etc/motd, or give it its earlier content back
+    update the trust store
     restart chrony.service
     give vm.max_map_count its earlier value back
     turn swap off
