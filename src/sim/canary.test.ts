@@ -310,3 +310,44 @@ it('a second try on the canary does not end the first', async () => {
   await ill.apply();
   expect(ill.world.machine('w-2').text(KUBELET_CONFIG)).not.toContain('maxPods: 200');
 });
+
+it('a retry that fails does not end the rollout', async () => {
+  const ill = new DamagedCluster(edits['a kubelet setting'].file);
+  const has = (machine: SimMachine): boolean => machine.text(KUBELET_CONFIG).includes('maxPods: 200');
+  const holding = (held: string): void =>
+    ill.edit((entry) => ({ ...entry, nodes: entry.nodes.map((node) => ({ ...node, hold: node.name === held })) }));
+  const reached = watch(ill, has);
+  ill.world.until = 'w-1';
+  await ill.apply();
+  ill.world.until = undefined;
+  holding('w-3');
+  ill.world.obstacleToPods = (machine) => (machine.name === 'w-2' && has(machine) ? 'no sandbox' : undefined);
+  await ill.apply();
+  crash(ill, 'w-2');
+  expect([(await ill.apply()).exitCode, attemptsIn(ill).includes('w-2')]).toEqual([6, true]);
+  holding('none');
+  await ill.apply();
+  expect(reached()).toEqual(['w-1', 'w-2']);
+});
+
+it('a rollback cannot spread a failed kubelet setting, and works after its revert', async () => {
+  const ill = new DamagedCluster(edits['a patch release'].file);
+  const has = (machine: SimMachine): boolean => machine.text(KUBELET_CONFIG).includes('maxPods: 200');
+  await ill.apply();
+  ill.edit(edits['a kubelet setting'].file);
+  ill.world.until = 'w-1';
+  await ill.apply();
+  ill.world.until = undefined;
+  const canary = ill.world.machine('w-1');
+  canary.crashes = (program) => program === 'kubelet' && has(canary);
+  canary.stop('kubelet.service');
+  ill.edit((entry) => ({ ...entry, version: '1.36.3' }));
+  const reached = watch(ill, has);
+  expect((await ill.apply(['downgrade'])).error?.details.join()).toMatch(/the new version would also bring.*revert/);
+  ill.edit((entry) => ({ ...entry, kubelet: {}, version: '1.36.8' }));
+  expect((await ill.apply()).exitCode).toBe(0);
+  ill.edit((entry) => ({ ...entry, version: '1.36.3' }));
+  const { exitCode, error } = await ill.apply(['downgrade']);
+  expect([error?.details, exitCode, reached(), has(canary)]).toEqual([undefined, 0, ['w-1'], false]);
+  expect(WORKERS.map((name) => ill.world.machine(name).kubeletVersion)).toEqual(WORKERS.map(() => 'v1.36.3'));
+});

@@ -25,6 +25,8 @@ export function endRollouts(board: DraftBoard, isOwn: (topic: Topic) => boolean,
     title: 'record the end of the rollout',
     on: { anyOf: CONTROL_PLANES },
     needs: [...needs, ...after(...unrefused(board.rule.turns()))],
+    // A retry that fails must keep its record.
+    awaitsAll: true,
     actions,
   });
 }

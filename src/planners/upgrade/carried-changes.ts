@@ -16,7 +16,6 @@ export function whyNoRewrite(planning: Planning, contexts: readonly NodeContext[
   const { account, rule } = planning.board;
   if (rule.whyLimited !== undefined)
     return `the new version would also bring a change that still waits for a drain. ${rule.whyLimited}`;
-  if (planning.isRollback) return undefined;
   const due = contexts.filter(
     (context) => account.takesTurns(context.node.name) && runsOtherKubelet(planning, context),
   );
@@ -27,5 +26,5 @@ export function whyNoRewrite(planning: Planning, contexts: readonly NodeContext[
     ...failedWith('machine', (context) => settingsOf(planning, context, runtimeActions(planning, context))),
   ]);
   if (failed.size === 0) return undefined;
-  return `the upgrade would also bring a change of settings to more nodes. ${failedChangeWords([...failed])}`;
+  return `the new version would also bring a change of settings to more nodes. ${failedChangeWords([...failed])}`;
 }
