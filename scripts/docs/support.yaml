@@ -279,6 +279,9 @@ Build and change a cluster:
   - what: Another patch release of etcd, and a broken image of it
     long: [upgrade/etcd-patch]
     simulated: [src/sim/etcd-image.test.ts, src/app/deploy/choose-etcd.test.ts]
+  - what: The revert of a flag or of an etcd release with which control planes crash later
+    long: [settings/late-crashes]
+    simulated: [src/sim/late-crashes.test.ts]
   - what: An upgrade and its rollback with `etcd.dataDir`
     long: [upgrade/etcd-folder]
     simulated: [src/sim/etcd-image.test.ts]

@@ -7,8 +7,8 @@ import { rollbackChange } from '../../planners/changes/rollback-change.ts';
 import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
 import { seenControlPlanes } from '../../planners/repair/applied-source.ts';
 import { VERSION_KEY, whyFileDiffers } from '../../planners/repair/file-fits.ts';
-import { findCrashes, mayEtcdGoBack, type Crash } from '../../planners/repair/find-crashes.ts';
-import { planCrashRollback } from '../../planners/repair/plan-crash-rollback.ts';
+import { findCrashedPatches, findCrashes, mayEtcdGoBack, type Crash } from '../../planners/repair/find-crashes.ts';
+import { planCrashedPatches, planCrashRollback } from '../../planners/repair/plan-crash-rollback.ts';
 import type { Attempt } from '../../rules/damage/choose-remedy.ts';
 import { adviceForCrashedEtcd } from '../../rules/damage/crashed-etcd.ts';
 import { faultsOf } from '../../rules/damage/damage-findings.ts';
@@ -40,13 +40,32 @@ export interface Diagnosed extends Diagnosis {
 }
 
 /**
- * If the file asks for a rollback, components that crash with the newer version get the earlier one before any repair.
- * Undefined if there are none. Throws `refused` if the rollback is not allowed or not possible.
+ * Components that crash with a version that the file would end get that of the file, before any repair.
+ * Undefined if there are none. Throws `refused` if a rollback is not allowed or not possible.
  */
-export async function planForCrashes(diagnosed: Diagnosed, context: PlanContext): Promise<PlannedCluster | undefined> {
+export const planForCrashes = async (diagnosed: Diagnosed, context: PlanContext): Promise<PlannedCluster | undefined> =>
+  (await forEtcdPatch(diagnosed, context)) ?? forRollback(diagnosed, context);
+
+async function forEtcdPatch(diagnosed: Diagnosed, context: PlanContext): Promise<PlannedCluster | undefined> {
+  const { look, seen } = diagnosed;
+  const named = look.input.cluster.wide.etcdVersion;
+  if (named === undefined) return undefined;
+  const found = findCrashedPatches(seen, look.input.release, named).filter((crash) => isDue(crash, look, context));
+  if (found.length === 0 || !isFileOfCluster(look)) return undefined;
+  const fix = runAdvice('kubewright apply', `which starts it with ${named} first`);
+  const crashes = found.map((crash): Crash => ({ ...causeOf(crash), fix, cure: { by: 'rollback' } }));
+  return plannedOf({ crashes, flags: [] }, diagnosed, context);
+}
+
+const isFileOfCluster = ({ input }: Look): boolean =>
+  (whyFileDiffers(input.cluster, input.snapshot) ?? VERSION_KEY) === VERSION_KEY;
+
+async function forRollback(diagnosed: Diagnosed, context: PlanContext): Promise<PlannedCluster | undefined> {
   const { loaded, look, seen } = diagnosed;
   const { snapshot, release } = look.input;
-  const crashes = findCrashes(seen, release).filter((crash) => isDue(crash, look, context));
+  const crashes = findCrashes(seen, release).filter(
+    (crash) => !isRebuilt(crash, context) && isDue(crash, look, context),
+  );
   const asked = crashes.length === 0 ? undefined : askedRollback(look);
   if (asked === undefined) return undefined;
   const { rollback, obstacles } = asked;
@@ -76,14 +95,16 @@ const causeOf = ({ code, node, link, title, evidence, isDown }: Crash) => ({
   isDown,
 });
 
+const isRebuilt = ({ node, link }: Crash, { purpose }: PlanContext): boolean =>
+  link === 'etcd' && allowedIn(purpose).some((each) => each.code === 'rebuild' && each.node === node);
+
 /** A command tries each once. One failure blocks the same step on the other control planes, which then get theirs. */
-function isDue({ node, link }: Crash, { input }: Look, { mode, purpose }: PlanContext): boolean {
+function isDue({ node, link }: Crash, { input }: Look, { mode }: PlanContext): boolean {
   const isSame = ({ damage }: Attempt): boolean =>
     damage.cure.by === 'rollback' && damage.node === node && damage.link === link;
   const tried = repairedIn(mode).filter(isSame);
-  const isRebuilt = link === 'etcd' && allowedIn(purpose).some((each) => each.code === 'rebuild' && each.node === node);
   const mostTries = input.cluster.nodes.filter(({ role }) => role === 'control-plane').length;
-  return !isRebuilt && tried.every(({ wasBlocked }) => wasBlocked) && tried.length < mostTries;
+  return tried.every(({ wasBlocked }) => wasBlocked) && tried.length < mostTries;
 }
 
 interface Asked {
@@ -92,14 +113,15 @@ interface Asked {
   readonly obstacles: readonly Unsupported[];
 }
 
-function askedRollback({ input }: Look): Asked | undefined {
+function askedRollback(look: Look): Asked | undefined {
+  const { input } = look;
   const { cluster, snapshot, release } = input;
   if (snapshot.cluster.state === 'known') {
     const { changes, unsupported } = planDeploy(input);
     const rollback = rollbackIn(changes);
     return rollback && { rollback, obstacles: unsupported.filter(({ where }) => where === VERSION_KEY) };
   }
-  if ((whyFileDiffers(cluster, snapshot) ?? VERSION_KEY) !== VERSION_KEY) return undefined;
+  if (!isFileOfCluster(look)) return undefined;
   // Only the API has the record of earlier rollbacks. The images of their versions usually stay on the nodes.
   const tooNew = seenControlPlanes(input)
     .flatMap(({ images }) => (images.state === 'known' ? Object.keys(images.value) : []))
@@ -112,7 +134,8 @@ function askedRollback({ input }: Look): Asked | undefined {
 
 interface Allowed {
   readonly crashes: readonly Crash[];
-  readonly rollback: VersionChange;
+  /** Undefined if only etcd's patch release changes. */
+  readonly rollback?: VersionChange;
   readonly flags: readonly Consent[];
 }
 
@@ -127,13 +150,14 @@ async function plannedOf(
   if (missing > 0) onProgress(gettingWords(missing, source, wanted));
   const obtained = await source.obtain(wanted);
   const artifacts = artifactRefsOf(obtained, look.published);
-  const { plan, attempts } = planCrashRollback({ ...look.input, isContent, artifacts, seen }, crashes);
+  const planner = rollback === undefined ? planCrashedPatches : planCrashRollback;
+  const { plan, attempts } = planner({ ...look.input, isContent, artifacts, seen }, crashes);
   if (attempts.length === 0) return undefined;
   checkWellFormed(plan, new Set(look.secrets.keys()));
   const consentsNeeded = purpose.kind === 'run' ? [] : flags;
   const json = {
     ...toJson(cluster.wide.name, plan),
-    ...{ isRepair: true as const, changes: changesJson([rollback]) },
+    ...{ isRepair: true as const, ...(rollback && { changes: changesJson([rollback]) }) },
     faults: faultsOf(attempts.map(({ damage }) => damage)),
     allow: consentsNeeded.map(wordsOfConsent),
   };

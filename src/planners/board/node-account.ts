@@ -41,6 +41,8 @@ export interface NodeEntry {
   /** It should serve, and does not. A machine that has yet to join is neither up nor down. */
   readonly isDown: boolean;
   readonly isUnreachable: boolean;
+  /** The first of its components that does not work, if the repairs have left one. */
+  readonly broken: string | undefined;
   readonly attempts: readonly ChangeAttempt[];
   /** What earlier runs have left undone. */
   readonly owed: readonly ('uncordon' | 'commands')[];
@@ -60,8 +62,8 @@ export interface AccountInput {
   /** The values of `--allow`. */
   readonly allowed?: readonly { readonly code: string; readonly node?: string }[] | undefined;
   readonly standingOf?: (node: Cluster['nodes'][number]) => Standing;
-  /** Nodes with a damage that the repairs have left. */
-  readonly damaged?: ReadonlySet<string>;
+  /** Nodes with a damage that the repairs have left, each with the component that does not work. */
+  readonly damaged?: ReadonlyMap<string, string | undefined>;
   /** Nodes that leave the cluster, also to join again. Their attempts end with their Node. */
   readonly leaving?: readonly string[];
   /** Attempts that only a node's own disk shows. */
@@ -165,6 +167,7 @@ function entryOf(node: Cluster['nodes'][number], input: AccountInput): NodeEntry
     isUp: fact !== undefined && !isIll,
     isDown: fact === undefined ? isKeptOut : isIll,
     isUnreachable: hostOfNode(snapshot, name).state === 'unreachable',
+    broken: damaged?.get(name),
     attempts: [...recorded, ...more],
     owed: OWED.flatMap(([what, annotation]) => (fact?.annotations?.[annotation] === undefined ? [] : what)),
   };

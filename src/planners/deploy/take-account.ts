@@ -38,7 +38,7 @@ export function takeAccount(board: DraftBoard, cluster: Cluster, choices: NodeCh
   const { aside, until, allowed = [], left = NO_DAMAGE_LEFT } = choices;
   const { snapshot, held, changes, removals } = found;
   const leftOut = leftOutNodes(left, found);
-  const damaged = new Set(ofNodeItself(left).map(({ node }) => node));
+  const damaged = new Map(ofNodeItself(left).map(({ node, link }) => [node, link]));
   const leaving = removals.flatMap(({ node, successor }) => [node, successor ?? node]);
   // The API servers must not roll back unless every kubelet has.
   const isRollback = rollbackIn(changes) !== undefined;

@@ -1,3 +1,4 @@
+import { isEtcdPatch } from '../../catalogue/etcd-patches.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { manifestVersions, textOfFile } from '../../facts/applied-copy.ts';
 import { manifestPath, type StaticPod } from '../../facts/kubernetes-paths.ts';
@@ -11,7 +12,7 @@ import { damageOfNode } from '../../rules/damage/node-damage.ts';
 import type { Examined, Round } from '../../rules/damage/shared-files.ts';
 import { isSplit } from '../../rules/damage/different-clusters.ts';
 
-/** A component that fails with a version that a rollback would leave, and whose node shows no other cause. */
+/** A component that fails with a version that the cluster file would end, and whose node shows no other cause. */
 export interface Crash extends Damage {
   readonly node: string;
   readonly link: StaticPod | 'kubelet';
@@ -20,13 +21,27 @@ export interface Crash extends Damage {
 const versionOn = ({ host }: MemberNode, pod: StaticPod): string =>
   imageVersion(imageIn(textOfFile(host.files[manifestPath(pod)])));
 
-/** The first such component of each node. It needs no API. */
-export function findCrashes(seen: DamageInput, release: Release): readonly Crash[] {
+/** Those that a rollback to the release would change. */
+export const findCrashes = (seen: DamageInput, release: Release): readonly Crash[] =>
+  crashesWhere(seen, (link, memberNode, round) => isNewer(link, memberNode, round, release));
+
+/** The etcd members with another patch release than the one that the file names. */
+export const findCrashedPatches = (seen: DamageInput, release: Release, named: string): readonly Crash[] =>
+  crashesWhere(seen, (link, memberNode) => {
+    const version = link === 'etcd' ? versionOn(memberNode, link) : named;
+    return version !== named && isEtcdPatch(release, version) && isEtcdPatch(release, named);
+  });
+
+/** Looks at the first broken component of each node. It needs no API. */
+function crashesWhere(
+  seen: DamageInput,
+  counts: (link: Crash['link'], memberNode: MemberNode, round: Round) => boolean,
+): readonly Crash[] {
   const round = roundOf(seen);
   if (isSplit(seen)) return [];
   return round.memberNodes.flatMap((memberNode) => {
     const crash = crashOn(memberNode, round);
-    return crash !== undefined && isNewer(crash.link, memberNode, round, release) ? crash : [];
+    return crash !== undefined && counts(crash.link, memberNode, round) ? crash : [];
   });
 }
 

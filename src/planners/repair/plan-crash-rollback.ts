@@ -12,6 +12,7 @@ import { kubeletPrograms } from '../machine/program-actions.ts';
 import { isOpenOn } from '../machine/step-rollback.ts';
 import { etcdWords } from '../nodes/save-etcd.ts';
 import { hostIdOfNode, isControlPlane, servingNodes, type Planning } from '../planning/planning.ts';
+import { replaceCrashedEtcd } from '../upgrade/change-etcd.ts';
 import { rollBackPod } from '../upgrade/roll-back-pod.ts';
 import type { Crash } from './find-crashes.ts';
 import type { RepairInput, Repairs } from './plan-repairs.ts';
@@ -61,6 +62,18 @@ export function planCrashRollback(input: Omit<RepairInput, 'endsPods'>, crashes:
   return { plan: planning.board.plan(desired), attempts };
 }
 
+/** Gives etcd members that crash the patch release of the file, without the API. The others follow in the next plan. */
+export function planCrashedPatches(input: Omit<RepairInput, 'endsPods'>, crashes: readonly Crash[]): Repairs {
+  const { cluster, desired } = input;
+  const planning = planningOf(input);
+  const attempts = cluster.nodes.flatMap((node) => {
+    const [damage, context] = [crashes.find((crash) => crash.node === node.name), contextOf(cluster, node)];
+    const step = damage && replaceCrashedEtcd(planning, context, turnsAlone(planning, context, []), crashes.length > 1);
+    return damage && step && isPlanned(step) ? { damage, step: step.id } : [];
+  });
+  return { plan: planning.board.plan(desired), attempts };
+}
+
 function planSnapshot({ planning, contexts, seen }: Scope): SomeStep {
   const context = contexts.findLast(
     (each) => isControlPlane(each) && seen.inspections.get(each.node.name)?.components['etcd']?.works === true,
@@ -74,18 +87,21 @@ function planSnapshot({ planning, contexts, seen }: Scope): SomeStep {
   });
 }
 
-/** Returns the step of the pod that crashes. That pod serves nobody, so no gate waits for other control planes. */
-function planPods(planning: Planning, context: NodeContext, pod: StaticPod, needs: readonly DraftNeed[]): SomeStep {
+/** A pod that crashes serves nobody, so no gate waits for other control planes. */
+function turnsAlone(planning: Planning, context: NodeContext, needs: readonly DraftNeed[]): Turns {
   const [{ name: node }, on] = [context.node, { hostId: hostIdOfNode(context) }];
   // The kubelet deletes unused images when the disk fills up.
   const images = planning.board.add({
-    ...{ id: `${node}/images`, title: 'import the earlier images', on },
+    ...{ id: `${node}/images`, title: 'import the images', on },
     actions: imageActions(planning, context),
   });
-  const turns = new Turns(planning.board, {
-    needs: [...needs, ...after(images)],
-    controlPlanes: servingNodes([context]),
-  });
+  return new Turns(planning.board, { needs: [...needs, ...after(images)], controlPlanes: servingNodes([context]) });
+}
+
+/** Returns the step of the pod that crashes. */
+function planPods(planning: Planning, context: NodeContext, pod: StaticPod, needs: readonly DraftNeed[]): SomeStep {
+  const [{ name: node }, on] = [context.node, { hostId: hostIdOfNode(context) }];
+  const turns = turnsAlone(planning, context, needs);
   const [step] = ROLLED_BACK[pod].map((component) =>
     rollBackPod(planning, context, turns, { component, isDown: true }),
   );

@@ -14,13 +14,15 @@ import type { Features } from '../../model/features.ts';
 import { networkWorkloads } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { byNode, isPlanned, isRefused, type StepsByNode, type SomeStep } from '../board/step-handle.ts';
-import type { Turns } from '../board/turns.ts';
+import { Turns } from '../board/turns.ts';
 import { volumesOf } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { probeHost } from '../documents/patches.ts';
 import { identityProof } from '../nodes/join.ts';
 import {
   isLeftOut,
+  joinedControlPlanes,
+  servingNodes,
   joinStateOf,
   hostIdOfNode,
   isControlPlane,
@@ -49,13 +51,16 @@ export function planComponents(planning: Planning, contexts: readonly NodeContex
       (component) => ({ probe: 'file', path: manifestPath(CONTROL_PLANE_PROGRAMS[component]), text: true }) as const,
     ),
   );
+  const ofBroken = planBrokenServers(planning, joinedControlPlanes(planning, contexts), turns);
   // A run that failed may have restarted the API servers of these.
   const earlier: NodeContext[] = [];
   return byNode(contexts.filter(isControlPlane), (context) => {
     planServingCertificate(planning, context, turns);
     if (joinStateOf(planning, context) !== 'joined') return undefined;
-    const steps = controlPlaneComponents.map((component) =>
-      planComponent(planning, context, turns, { component, earlier }),
+    const steps = controlPlaneComponents.map(
+      (component) =>
+        ofBroken.get(`${context.node.name}/${component}`) ??
+        planComponent(planning, context, turns, { component, earlier }),
     );
     const restarted = controlPlaneComponents.filter((_component, index) => isPlanned(steps[index]));
     if (!restarted.includes('apiServer')) earlier.push(context);
@@ -65,6 +70,31 @@ export function planComponents(planning: Planning, contexts: readonly NodeContex
     return proof;
   });
 }
+
+/**
+ * Drafts the settings of etcd members and API servers that do not work. They come first, because their settings may be
+ * the cause, and the gates of all others wait for them. Their own gates count only the control planes that work.
+ */
+function planBrokenServers(
+  planning: Planning,
+  controlPlanes: readonly NodeContext[],
+  turns: Turns,
+): ReadonlyMap<string, SomeStep> {
+  const brokenOn = ({ node }: NodeContext): ControlPlaneComponent | undefined =>
+    SERVERS.find((component) => CONTROL_PLANE_PROGRAMS[component] === planning.board.account.of(node.name)?.broken);
+  const steps = new Map<string, SomeStep>();
+  for (const context of controlPlanes) {
+    const component = brokenOn(context);
+    if (component === undefined) continue;
+    const counted = controlPlanes.filter((other) => other === context || brokenOn(other) === undefined);
+    const own = new Turns(planning.board, { needs: turns.needs(), controlPlanes: servingNodes(counted) });
+    steps.set(`${context.node.name}/${component}`, planComponent(planning, context, own, { component, earlier: [] }));
+    turns.waitFor(...own.last());
+  }
+  return steps;
+}
+
+const SERVERS = ['etcd', 'apiServer'] as const;
 
 interface ComponentTurn {
   readonly component: ControlPlaneComponent;

@@ -33,7 +33,7 @@ export interface ClusterEntry {
   readonly extraArgs: Readonly<Record<string, string>>;
   readonly controllerManager?: ComponentEntry;
   readonly scheduler?: ComponentEntry;
-  readonly etcd?: ComponentEntry;
+  readonly etcd?: Partial<ComponentEntry> & { readonly version?: string };
   readonly kubeProxy?: Readonly<Record<string, unknown>>;
   readonly kubeProxyMode?: string;
   readonly schedulable?: boolean;

@@ -61,6 +61,24 @@ export function upgradeEtcd(
   });
 }
 
+/** Drafts the release's etcd for a member that crashes with another patch release. `isOneOfMany`: others crash too. */
+export function replaceCrashedEtcd(
+  planning: Planning,
+  context: NodeContext,
+  turns: Turns,
+  isOneOfMany: boolean,
+): SomeStep {
+  const { image, version } = etcdOf(planning.release);
+  return changeImage(planning, context, turns, {
+    id: `${context.node.name}/replace-etcd`,
+    title: `start etcd with ${version}`,
+    component: 'etcd',
+    text: withValue(manifestOn(planning.board, context.node.name, 'etcd'), IMAGE, image),
+    isDown: true,
+    ...(isOneOfMany && { lacksQuorum: true }),
+  });
+}
+
 /** Drafts the previous minor version for all members that have the next one. */
 export function rollBackEtcd(planning: Planning, controlPlanes: readonly NodeContext[], turns: Turns): void {
   const { board, release } = planning;

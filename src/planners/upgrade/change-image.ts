@@ -22,12 +22,14 @@ interface ImageChange extends Pick<Draft, 'id' | 'title' | 'gates'>, Pick<Compon
   readonly text: string | undefined;
   /** The pod crashes. So its step waits neither for the old one after a failure, nor for an API server. */
   readonly isDown?: true;
+  /** The etcd member may have no quorum until later steps have run. So it only has to stay alive. */
+  readonly lacksQuorum?: true;
 }
 
 /** Drafts another image for one static pod, without kubeadm. If it does not work, the pod gets its old manifest back. */
 export function changeImage(planning: Planning, context: NodeContext, turns: Turns, change: ImageChange): SomeStep {
   const { board } = planning;
-  const { component, text, raisesEtcdTo, isDown, ...step } = change;
+  const { component, text, raisesEtcdTo, isDown, lacksQuorum, ...step } = change;
   const program = CONTROL_PLANE_PROGRAMS[component];
   const [path, hostId] = [manifestPath(program), hostIdOfNode(context)];
   const [file, before] = [board.read(hostId, fileKey(path)), manifestOn(board, context.node.name, program)];
@@ -48,7 +50,7 @@ export function changeImage(planning: Planning, context: NodeContext, turns: Tur
     content: board.texts.add(text),
     was: { sha256: file.sha256, text: before },
     command,
-    health: healthOf(component, context, command),
+    health: { ...healthOf(component, context, command), ...(lacksQuorum && { path: '/livez' }) },
     ...(raisesEtcdTo !== undefined && { raisesEtcdTo }),
   });
   if (isDown) return turns.require({ ...step, on: { hostId }, actions: withoutProof(actions) });
