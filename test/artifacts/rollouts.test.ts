@@ -347,3 +347,11 @@ it('a rotation stops at old pods that stay, also in a retry, until the user name
     output: expect.stringContaining('may still have old pods') as unknown,
   });
 });
+
+it('a rotation deletes one unready pod of a StatefulSet at a time', async () => {
+  works = ({ metadata }) => metadata.name === 'standbys-0';
+  const { workload } = await create('StatefulSet', 'standbys', { replicas: 4, podManagementPolicy: 'Parallel' });
+  // The controller replaces the last pod, whose successor does not get ready either.
+  const { exitCode, left, output } = await restart(workload, {}, 200);
+  expect([exitCode, left.length], output).toEqual([1, 3]);
+});

@@ -17,12 +17,13 @@ part == "first-down" { was_down[$1] = 1 }
 part == "taken" { taken[$1] = 1 }
 part == "revisions" && $1 == name && $2 + 0 > newest + 0 { newest = $2; hash = $3 }
 part == "before" && read_pod() {
-  existed[uid] = 1
+  existed[uid] = 1; pods_before++
   if (is_ready && !(node in down)) ready_before++
   if (!is_ready && !is_marked && $10 != "True") { was_unready[uid] = 1; ill[node] = 1 }
 }
 part == "pods" && read_pod() {
   is_new = digest != "" ? is_marked || !(uid in existed) : strategy == "OnDelete" || revision == hash
+  if (is_ending || (is_new && !is_ready)) changing++; else settled++
   if (node in down) {
     if (!is_ready) lost[node] = 1
     if (index(excused, " " node " ")) { away++; next }
@@ -39,10 +40,15 @@ part == "pods" && read_pod() {
   }
   old++; left = first_of(left, pod " on " node)
   if (is_ready) { candidates++; candidate[candidates] = node " " pod }
-  else if (!is_ending && kind != "DaemonSet" && (uid in was_unready)) due = due "delete - " pod "\n"
+  else if (!is_ending && (uid in was_unready)) {
+    if (kind == "Deployment") due = due "delete - " pod "\n"; else stuck = pod
+  }
 }
 
 END {
+  # A pod that is not ready may still be part of a quorum. So only one goes, and only while no other is being replaced.
+  is_steady = !changing && (settled >= pods_before || settled >= wanted + 0)
+  if (kind == "StatefulSet" && stuck != "" && is_steady) due = "delete - " stuck "\n"
   if (kind == "DaemonSet") {
     missing = wanted > present ? wanted - present : 0
     for (node in taken)
