@@ -186,6 +186,17 @@ it('brings a DaemonSet to all other nodes while two are down, one at a time', as
   expect((await run(rolledOut(workload), 1000)).exitCode).toBe(0);
 });
 
+it('does not pass a node that is down, if every node must run the pod', async () => {
+  const { workload, setImage } = await create('DaemonSet', 'cleanup');
+  await setNode('w-2', 'Unknown');
+  await setImage('new');
+  const action = rolledOut(workload, { needsEveryNode: true });
+  expect((await run(action, 10)).exitCode).toBe(1);
+  // The kubelet returns, and replaces its pod.
+  await setNode('w-2', 'True');
+  expect([(await run(action)).exitCode, await nodesWith('new')]).toEqual([0, NODES]);
+});
+
 it('passes a node that is down, if the DaemonSet does not tolerate its taint', async () => {
   const { workload, setImage } = await create('DaemonSet', 'tainted');
   const taint = (taints: object | null) => api('PATCH', '/api/v1/nodes/w-2', { spec: { taints } });

@@ -12,6 +12,8 @@ export const RESTARTED_ANNOTATION = 'kubewright.dev/restarted-for';
 export interface FollowsRollouts {
   /** Nodes that are down, and that stop no rollout even if they have run its new pod. */
   readonly excused?: readonly string[];
+  /** The wait passes no node that is down. */
+  readonly needsEveryNode?: true;
 }
 
 const anyOf = (...fields: readonly string[]): string => `{{or ${fields.join(' ')} 0}}`;
@@ -56,7 +58,7 @@ const inNamespace = (...words: readonly string[]): string =>
   kubectl(timeFlag('--request-timeout', 30), { shell: '--namespace="$space"' }, ...words);
 
 /** The functions of `rollout.sh`. `restartedFor`: the digest of a restart after which no old pod may be left. */
-export function rolloutShell({ excused = [] }: FollowsRollouts, restartedFor = ''): string {
+export function rolloutShell({ excused = [], needsEveryNode }: FollowsRollouts, restartedFor = ''): string {
   const texts = {
     WORKLOAD_FIELDS,
     POD_FIELDS,
@@ -64,7 +66,12 @@ export function rolloutShell({ excused = [] }: FollowsRollouts, restartedFor = '
     ROLLOUT_JUDGE: programText('actions/kinds/rollout.awk'),
   };
   return shellFile('actions/kinds/rollout.sh', {
-    values: { EXCUSED_NODES: excused.join(' '), RESTARTED_FOR: restartedFor, ...texts },
+    values: {
+      EXCUSED_NODES: excused.join(' '),
+      RESTARTED_FOR: restartedFor,
+      NEEDS_EVERY_NODE: needsEveryNode ? 'yes' : '',
+      ...texts,
+    },
     shell: {
       ROLLOUT_KUBECTL: inNamespace(),
       DELETE_PODS: inNamespace('delete', 'pod', '--ignore-not-found', '--wait=false'),

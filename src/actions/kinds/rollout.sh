@@ -10,6 +10,8 @@
 EXCUSED_NODES=
 # Set for a restart. Then no pod from before `note_pods` may be left, unless it has this digest.
 RESTARTED_FOR=
+# Set if the rollout must also reach the nodes that are down.
+NEEDS_EVERY_NODE=
 WORKLOAD_FIELDS=
 POD_FIELDS=
 REVISION_FIELDS=
@@ -59,7 +61,7 @@ look_at_rollout() {
     if [ "$updated" -ge "$wanted" ] && [ "$available" -ge "$wanted" ] && [ "$present" -le "$updated" ]; then
       verdict='done'; return 0
     fi
-    [ "$kind" = DaemonSet ] || return 0
+    [ "$kind" = DaemonSet ] && [ -z "$NEEDS_EVERY_NODE" ] || return 0
   fi
   list_down || return 1
   [ -n "$RESTARTED_FOR" ] || [ -s "$at/down" ] || [ -s "$at/before" ] || return 0

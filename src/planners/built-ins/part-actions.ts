@@ -8,6 +8,7 @@ import { takesSystemPods } from '../../model/system-pods.ts';
 import { listsOf } from '../../parts/lists-of.ts';
 import { mainWorkloadOf, type BuiltInAddon, type AppliedPart, type PartContext } from '../../parts/part.ts';
 import type { Planned } from '../../plan/plan.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
 import type { Planning } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import { objectsAction } from './objects-action.ts';
@@ -42,7 +43,15 @@ export const isOwnKey = (workload: string) =>
     String,
   );
 
-/** The actions that remove an add-on. None if somebody else has installed it. */
+function hasNode({ board }: Planning, name: string): boolean {
+  const cluster = board.peek();
+  return cluster.state === 'known' && name in cluster.value.nodes;
+}
+
+/**
+ * The actions that remove an add-on. None if somebody else has installed it.
+ * While a node is down, they only clean the other nodes, and the plan lists the deletion as skipped.
+ */
 export function removePart(planning: Planning, addon: BuiltInAddon, context: PartContext): readonly Planned<Action>[] {
   const { title, cleanup, objects = [] } = addon;
   const workload = mainWorkloadOf(addon);
@@ -51,16 +60,14 @@ export function removePart(planning: Planning, addon: BuiltInAddon, context: Par
   const absent = goal({ kind: 'objects-absent', title, workload, others });
   if (cleanup === undefined) return [absent];
   const { action: replace } = objectsAction(planning, cleanup.title, cleanup.documents(context), workload);
-  return [
-    means(replace),
-    means({
-      kind: 'rolled-out',
-      workload,
-      deadlineSeconds: CLEANUP_SECONDS,
-      ...planning.board.account.excusedFromRollouts(),
-    }),
-    absent,
-  ];
+  const wait = { kind: 'rolled-out', workload, deadlineSeconds: CLEANUP_SECONDS } as const;
+  const { board } = planning;
+  const down = board.account.entries().flatMap(({ name, isDown }) => (isDown && hasNode(planning, name) ? name : []));
+  if (down.length === 0) return [means(replace), means({ ...wait, needsEveryNode: true }), absent];
+  // No step needs the skipped one, so the other changes go on.
+  const why = `${workload} stays until it has cleaned ${nameRanges(down)}. Run the command again when no node is down`;
+  board.refuse(`cluster/${addon.name}-cleanup`, undefined, why);
+  return [goal(replace), means({ ...wait, ...board.account.excusedFromRollouts() })];
 }
 
 /**

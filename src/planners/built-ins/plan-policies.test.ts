@@ -64,5 +64,17 @@ describe('network policies are enforced', () => {
     expect(enforced.cluster).toMatchObject({ value: { workloads: { [POLICY_WORKLOAD]: {} } } });
     expect(stepsFor('enabled', enforced)).toEqual([]);
     expect(stepsFor('disabled', enforced)).toEqual(['objects', 'rolled-out', 'objects-absent']);
+    const { plan } = planDeploy(inputFor(fileWith('disabled'), enforced));
+    expect(plan.steps.find(({ id }) => id === POLICY_STEP)?.actions[1]?.action).toMatchObject({ needsEveryNode: true });
+  });
+
+  it('and the pods that remove the rules stay while a node is down', () => {
+    const withDown = withCluster(enforced, ({ nodes }) => ({
+      nodes: { ...nodes, 'w-1': { ...nodes['w-1']!, isReady: false } },
+    }));
+    expect(stepsFor('disabled', withDown)).toEqual(['objects', 'rolled-out']);
+    expect(planDeploy(inputFor(fileWith('disabled'), withDown)).refused).toMatchObject([
+      { id: `${POLICY_STEP}-cleanup`, why: expect.stringContaining('w-1') as unknown },
+    ]);
   });
 });
