@@ -263,6 +263,17 @@ it('stops at a node that goes down with the new pod, until that node is excused'
   expect(await nodesWith('old')).toEqual([]);
 });
 
+it('fails if the last node goes down with the new pod', async () => {
+  const { workload, setImage } = await create('DaemonSet', 'last');
+  let started = 0;
+  works = async ({ spec }) => ++started < NODES.length || (await setNode(spec.nodeName!, 'Unknown'), false);
+  await setImage('new');
+  const { exitCode, output } = await run(rolledOut(workload), 10);
+  expect([exitCode, down.size], output).toEqual([1, 1]);
+  expect(output).toContain(`${[...down].join()} is down, maybe because of the change`);
+  expect((await run(rolledOut(workload, { excused: [...down] }))).exitCode).toBe(0);
+});
+
 it('does not wait for a DaemonSet that runs only on an excused node', async () => {
   await api('PATCH', '/api/v1/nodes/w-2', { metadata: { labels: { gpu: 'yes' } } });
   const { workload } = await create('DaemonSet', 'gpu');

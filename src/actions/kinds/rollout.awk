@@ -55,15 +55,18 @@ END {
       if (!(node in down) && !(node in renewed)) { used[node] = 1; delete served[node]; due = due "taken " node "\n" }
     for (node in used) if (!(node in served)) { if ((node in ill) && !(node in taken)) passed++; else busy++ }
     for (node in lost) if (node in suspect) { busy_down++; culprit = first_of(culprit, node) } else passed++
+    for (node in lost) if ((node in suspect) && !(node in was_down)) fallen = first_of(fallen, node)
     limit = most ~ /%$/ ? int((most * wanted + 99) / 100) : most + 0
     # With fewer, the controller goes on by itself. With a limit of 0, it adds pods before it deletes any.
     room = passed >= limit && (hash != "" || digest != "") ? limit - busy - busy_down - missing : 0
     for (each = 1; each <= room && each <= candidates; each++) due = due "delete " candidate[each] "\n"
   }
   needed = ready_before + 0 < wanted + 0 ? ready_before + 0 : wanted + 0
-  is_done = old + missing == 0 && (digest != "" ? ready + 0 >= needed : busy == 0 && (ready > 0 || wanted + 0 <= away + 0))
+  is_serving = digest != "" ? ready + 0 >= needed : busy == 0 && (ready > 0 || wanted + 0 <= away + 0)
+  is_done = old + missing == 0 && is_serving && fallen == ""
   words = "of " (fresh + old) " pods, " (fresh + 0) " are new and " (ready + 0) " of these ready"
-  if (culprit != "" && old > 0) words = words ". " culprit " is down, maybe because of the change"
+  if (old == 0) culprit = fallen
+  if (culprit != "") words = words ". " culprit " is down, maybe because of the change"
   else if (late != "") words = words ". " late " is not ready"
   else if (left != "") words = words ". " left " is old"
   printf "%s %d %s\n%s", is_done ? "done" : "open", fresh + ready + (digest != "" ? 1000000 - old : candidates), words, due
