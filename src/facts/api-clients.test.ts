@@ -61,3 +61,17 @@ it('finds the workloads whose service accounts have permissions, and pods that n
 
 it('takes every workload if all service accounts have permissions', () =>
   expect(clientsWith({ ...named('/c'), subjects: EVERY_ACCOUNT }).workloads).toContain('shop/Deployment/web'));
+
+it('lists the pods below the partition of a StatefulSet as left to their owner', () => {
+  const template = { spec: { containers: [] } };
+  const spec = { replicas: 3, ordinals: { start: 1 }, updateStrategy: { rollingUpdate: { partition: 2 } } };
+  const statefulSets = API_CLIENT_LISTS.statefulSets.keep({
+    metadata: { namespace: 'shop', name: 'db' },
+    spec: { ...spec, template, selector: {}, serviceName: 'db' },
+  });
+  const none = { clusterBindings: [], deployments: [], daemonSets: [], pods: [] };
+  expect(apiClientsOf({ ...none, bindings: ['shop/default'], statefulSets })).toEqual({
+    workloads: ['shop/StatefulSet/db'],
+    others: ['shop/Pod/db-1', 'shop/Pod/db-2'],
+  });
+});

@@ -8,7 +8,7 @@ export interface ApiClients {
   /** Workloads whose pods can be restarted one after another, as `namespace/Kind/name`. */
   readonly workloads: readonly string[];
   /**
-   * Pods without such a workload, and workloads that do not replace their pods themselves.
+   * Pods without such a workload or below its partition, and workloads that do not replace their pods themselves.
    * Only their owners can restart them.
    */
   readonly others: readonly string[];
@@ -44,6 +44,17 @@ function holderOf(
 const ofSet = (kind: string) => (set: Named<DaemonSet | StatefulSet>) =>
   holderOf(kind, set, set.spec?.template.spec, set.spec?.updateStrategy?.type !== 'OnDelete');
 
+/** A StatefulSet does not replace the pods below its partition. */
+function ofStatefulSet(set: Named<StatefulSet>): readonly TokenHolder[] {
+  const { replicas = 1, ordinals, updateStrategy, template } = set.spec ?? {};
+  const length = Math.min(updateStrategy?.rollingUpdate?.partition ?? 0, replicas);
+  const kept = Array.from({ length }, (_, index) => `${set.metadata.name}-${(ordinals?.start ?? 0) + index}`);
+  return [
+    ...ofSet('StatefulSet')(set),
+    ...kept.flatMap((name) => holderOf('Pod', { metadata: { ...set.metadata, name } }, template?.spec, false)),
+  ];
+}
+
 function ofPod(pod: Named<Pod>): readonly TokenHolder[] {
   const owner = pod.metadata.ownerReferences?.find(({ controller }) => controller === true);
   return CONTROLLERS.includes(owner?.kind ?? '') ? [] : holderOf('Pod', pod, pod.spec, false);
@@ -69,7 +80,7 @@ export const API_CLIENT_LISTS = {
     keep: (each: Named<Deployment>) => holderOf('Deployment', each, each.spec?.template.spec, true),
   },
   daemonSets: { path: '/apis/apps/v1/daemonsets', keep: ofSet('DaemonSet') },
-  statefulSets: { path: '/apis/apps/v1/statefulsets', keep: ofSet('StatefulSet') },
+  statefulSets: { path: '/apis/apps/v1/statefulsets', keep: ofStatefulSet },
   pods: { path: '/api/v1/pods', fields: 'status.phase=Running', keep: ofPod },
 } satisfies ApiLists;
 

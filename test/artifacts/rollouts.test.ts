@@ -325,13 +325,15 @@ it('rolls kube-proxy back past a node that is down, and past one on which it has
   expect([exitCode, await nodesWith('earlier'), fewest], output).toEqual([0, ['w-1', 'w-3', 'w-4', 'w-5'], 2]);
 });
 
-/** Runs the restart of a rotation. `left`: the nodes that still have a pod from before. */
+/** Runs the restart of a rotation. `left`: the nodes with a pod from before, except a Deployment's that ends. */
 async function restart(workload: string, more: object = {}, pauseSeconds = 1) {
   const before = (await podsOf(app)).map(({ metadata }) => metadata.uid);
   const action = { kind: 'api-clients-restarted', workloads: [workload], digest: 'CA after x', ...more } as const;
   const result = await run(action, pauseSeconds);
   const left = (await podsOf(app)).flatMap(({ metadata, spec }) =>
-    before.includes(metadata.uid) ? spec.nodeName : [],
+    before.includes(metadata.uid) && !(metadata.deletionTimestamp && workload.includes('/Deployment/'))
+      ? spec.nodeName
+      : [],
   );
   return { ...result, left };
 }
@@ -376,4 +378,25 @@ it('a rotation deletes one unready pod of a StatefulSet at a time', async () => 
   // The controller replaces the last pod, whose successor does not get ready either.
   const { exitCode, left, output } = await restart(workload, {}, 200);
   expect([exitCode, left.length], output).toEqual([1, 3]);
+});
+
+it('a rotation does not wait for an old pod of a Deployment that terminates slowly', async () => {
+  const { workload } = await create('Deployment', 'lingers', { replicas: 1 });
+  const { name } = (await podsOf(app))[0]!.metadata;
+  await api('PATCH', `${PODS}/${name}`, { metadata: { finalizers: ['example.com/slow'] } });
+  expect(await restart(workload, {}, 60)).toMatchObject({ exitCode: 0, left: [] });
+  expect((await podsOf(app)).map(({ metadata }) => metadata.name)).toContain(name);
+});
+
+it.each([0, 5])('a rotation keeps the pods below the partition of a StatefulSet that starts at %i', async (start) => {
+  const name = `canary${start}`;
+  works = ({ metadata }) => metadata.name !== `${name}-${start}`;
+  const { workload } = await create('StatefulSet', name, {
+    replicas: 3,
+    podManagementPolicy: 'Parallel',
+    ordinals: { start },
+    updateStrategy: { rollingUpdate: { partition: 2 } },
+  });
+  const { exitCode, left, output } = await restart(workload, {}, 60);
+  expect([exitCode, left.length], output).toEqual([0, 2]);
 });

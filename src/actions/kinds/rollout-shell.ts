@@ -29,6 +29,8 @@ const WORKLOAD_FIELDS = `go-template=${[
   anyOf('.spec.updateStrategy.type'),
   anyOf('.spec.updateStrategy.rollingUpdate.maxUnavailable'),
   anyOf('.spec.minReadySeconds'),
+  anyOf('.spec.updateStrategy.rollingUpdate.partition'),
+  anyOf('.spec.ordinals.start'),
   '{{range $key, $value := .spec.selector.matchLabels}}{{$key}}={{$value}},{{end}}',
 ].join('|')}`;
 

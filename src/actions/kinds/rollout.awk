@@ -7,6 +7,8 @@ function read_pod() {
   pod = $1; uid = $2; owner = $3; revision = $4; node = $6 != "" ? $6 : $7
   is_ending = $8 != ""; has_started = $12 != ""; is_marked = digest != "" && $13 == digest
   is_ready = !is_ending && $10 == "True" && (calm_since == "" || $11 <= calm_since)
+  # A StatefulSet does not replace the pods below its partition.
+  ordinal = pod; sub(/.*-/, "", ordinal); is_kept = kind == "StatefulSet" && ordinal + 0 < partition + 0
   return owner == (kind == "Deployment" ? "ReplicaSet/" name "-" $5 : kind "/" name) && $9 !~ /^(Succeeded|Failed)$/
 }
 function first_of(list, word) { return list == "" || word < list ? word : list }
@@ -18,12 +20,14 @@ part == "taken" { taken[$1] = 1 }
 part == "revisions" && $1 == name && $2 + 0 > newest + 0 { newest = $2; hash = $3 }
 part == "before" && read_pod() {
   existed[uid] = 1; pods_before++
-  if (is_ready && !(node in down)) ready_before++
+  if (is_ready && !is_kept && !(node in down)) ready_before++
   if (!is_ready && !is_marked && $10 != "True") { was_unready[uid] = 1; ill[node] = 1 }
 }
 part == "pods" && read_pod() {
   is_new = digest != "" ? is_marked || !(uid in existed) : strategy == "OnDelete" || revision == hash
   if (is_ending || (is_new && !is_ready)) changing++; else settled++
+  # The successor of a Deployment's pod does not wait for its end, which may take hours.
+  if (is_kept || (is_ending && kind == "Deployment")) next
   if (node in down) {
     if (!is_ready) lost[node] = 1
     if (index(excused, " " node " ")) { away++; next }

@@ -24,7 +24,7 @@ choose_workload() {
 }
 read_workload() {
   workload_line=$(rollout_api get "$kind/$name" --ignore-not-found -o "$WORKLOAD_FIELDS") || return 1
-  IFS='|' read -r generation observed wanted updated available present strategy most calm selector <<LINE
+  IFS='|' read -r generation observed wanted updated available present strategy most calm kept first selector <<LINE
 $workload_line
 LINE
 }
@@ -49,7 +49,7 @@ judge_pods() {
   KW_DIGEST=$RESTARTED_FOR awk -F'|' -v "kind=$kind" -v "name=$name" -v "wanted=$wanted" -v "present=$present" \
     -v "strategy=$strategy" -v "most=$most" -v "calm_since=$calm_since" -v "excused= $EXCUSED_NODES " "$ROLLOUT_JUDGE" \
     part=down "$at/down" part=first-down "$at/first-down" part=taken "$at/taken" part=revisions "$at/revisions" \
-    part=before "$at/before" part=pods "$at/pods" > "$at/verdict"
+    "partition=$((first + kept))" part=before "$at/before" part=pods "$at/pods" > "$at/verdict"
 }
 look_at_rollout() {
   read_workload || return 1
