@@ -7,7 +7,7 @@ import { doneIf, inputWords, inputsOf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { upgradeCoreDns } from './coredns-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
-import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
+import { TIMED_KUBEADM } from './kubeadm.ts';
 import { resourceOf } from './wait.ts';
 import { PATIENCE_SECONDS } from '../../addons/actions/addon-rollouts-shell.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
@@ -35,7 +35,7 @@ export interface AddonsUpgradedAction extends FollowsRollouts {
 const COREDNS = KUBEADM_ADDONS.coredns.workload;
 const KUBE_PROXY = KUBEADM_ADDONS['kube-proxy'].workload;
 
-const PHASE = 'kubeadm upgrade node phase addon';
+const PHASE = 'upgrade node phase addon';
 
 const imageOf = (workload: string): string => {
   const [namespace, resource] = resourceOf(workload);
@@ -68,7 +68,7 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
     isRollback
       ? { command: 'kubectl -n kube-system set image deployment/coredns daemonset/kube-proxy' }
       : {
-          command: `kubectl -n kube-system set image deployment/coredns; ${PHASE} kube-proxy --config kubeadm.yaml`,
+          command: `kubectl -n kube-system set image deployment/coredns; kubeadm ${PHASE} kube-proxy --config kubeadm.yaml`,
           file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
         },
   rewritesPodsOf: () => [KUBE_PROXY],
@@ -100,7 +100,7 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
       ...(images[COREDNS] === undefined ? [] : [upgradeCoreDns(dnsConfig, images[COREDNS]), AWAIT_DNS]),
       ...(isRollback
         ? rollBackProxy(images[KUBE_PROXY])
-        : [`${CLEAN_ENVIRONMENT} ${PHASE} kube-proxy --config "$KW_IN/kubeadm.yaml"`]),
+        : [`${TIMED_KUBEADM} ${PHASE} kube-proxy --config "$KW_IN/kubeadm.yaml"`]),
       ...(kubeProxyPatch === undefined
         ? []
         : [

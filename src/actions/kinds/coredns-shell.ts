@@ -2,7 +2,7 @@ import type { Content } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { inputWords } from '../kind.ts';
-import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
+import { TIMED_KUBEADM } from './kubeadm.ts';
 
 /*
  * kubeadm's phase for CoreDNS replaces the Deployment as a whole, and fails for a service with another address than the
@@ -13,7 +13,7 @@ import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 const MANIFEST = '"$KW_IN/coredns.yaml"';
 
 const printed = (config: Content): string => `(umask 077; cat ${inputWords(config)} > "$KW_IN/dns.yaml")
-${CLEAN_ENVIRONMENT} kubeadm init phase addon coredns --print-manifest --config "$KW_IN/dns.yaml" > ${MANIFEST}`;
+${TIMED_KUBEADM} init phase addon coredns --print-manifest --config "$KW_IN/dns.yaml" > ${MANIFEST}`;
 
 /**
  * Creates those objects of CoreDNS that are missing, and leaves the others as they are.

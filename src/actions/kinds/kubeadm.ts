@@ -29,7 +29,7 @@ import { AWAIT_SIGNATURE } from './await-signature-shell.ts';
 import { joinPatchesShell, MEMBER_PATCHES, memberPatchesShell } from './member-patches-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { repeatJoin } from './repeat-join-shell.ts';
-import { timeFlag } from '../../shell/time-limit.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
 import { CALICO_ROUTES_AWAY } from './plugin-leftovers.ts';
 import { unpackImagesShell } from './unpack-images-shell.ts';
 import { recordWith } from '../../util/record-with.ts';
@@ -112,8 +112,16 @@ const MARKS_GONE = { [INIT_MARK]: ABSENT, [JOIN_MARK]: ABSENT };
 /** kubeadm copies the proxy variables of its shell into shared objects (kubeadm util/env.go), so it gets none. */
 export const CLEAN_ENVIRONMENT = 'env -i PATH="$PATH" HOME=/root LC_ALL=C';
 
-const RUN = (words: string): string =>
-  `${CLEAN_ENVIRONMENT} kubeadm ${words.replace('CONFIG', '--config "$KW_IN/kubeadm.yaml"')}`;
+const KUBEADM_SECONDS = 15 * 60;
+
+/**
+ * kubeadm for an action that follows progress, whose step would let it hang for days with the node's lock.
+ * `--foreground` keeps it in the process group of the script, so that it ends with the script.
+ */
+export const TIMED_KUBEADM = `${CLEAN_ENVIRONMENT} timeout --foreground -v -k 10 ${limit(KUBEADM_SECONDS)} kubeadm`;
+
+const RUN = (words: string, kubeadm = `${CLEAN_ENVIRONMENT} kubeadm`): string =>
+  `${kubeadm} ${words.replace('CONFIG', '--config "$KW_IN/kubeadm.yaml"')}`;
 
 const COMMANDS = {
   init: RUN('init CONFIG --skip-token-print'),
@@ -122,7 +130,7 @@ const COMMANDS = {
   'init without DNS':
     `${RUN('init CONFIG --skip-token-print --skip-phases=show-join-command,addon/coredns')}\n` +
     RUN('init phase upload-config kubeadm CONFIG'),
-  join: repeatJoin(RUN('join CONFIG')),
+  join: repeatJoin(RUN('join CONFIG', TIMED_KUBEADM)),
 } as const;
 
 /** Shell that starts before kubeadm, and shell that follows it. */
