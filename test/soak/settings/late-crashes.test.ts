@@ -10,7 +10,7 @@ const ABORT_WITH_FLAG = `systemd-run -q sh -c 'while sleep 0.5; do pkill -ABRT -
 describe('three control planes that crash after a rollout has ended', () => {
   const cluster = new UpgradedCluster(LAB, { versions: [defaultVersion] });
   async function fails(): Promise<void> {
-    await expect.poll(async () => (await cluster.run('status')).exitCode, { timeout: 120_000 }).not.toBe(0);
+    await expect.poll(async () => (await cluster.run('verify')).exitCode, { timeout: 120_000 }).not.toBe(0);
   }
 
   it('get the old flags back, although the last two API servers are down', async () => {
