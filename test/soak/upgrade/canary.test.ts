@@ -176,7 +176,9 @@ describe('rollouts count the workers that are on hold, down or broken', () => {
 
     await mustKubewright(['lab', 'start', '--name', LAB.name, 'w-2']);
     await get('wait node/w-2 --for=condition=Ready --timeout=120s');
-    await get('wait pods -A --all --for=condition=Ready --timeout=180s');
+    // The wait fails if a pod vanishes, as the test pod from before the cut does.
+    const awaitPods = (): Promise<string> => get('wait pods -A --all --for=condition=Ready --timeout=60s');
+    await expect.poll(awaitPods, { timeout: 180_000 }).toContain('condition met');
     for (const key of ['pools', 'w-1.pool', 'w-2.pool', 'w-2.hold']) edit(key, undefined);
   });
 
