@@ -62,7 +62,8 @@ export function removePart(planning: Planning, addon: BuiltInAddon, context: Par
   const { action: replace } = objectsAction(planning, cleanup.title, cleanup.documents(context), workload);
   const wait = { kind: 'rolled-out', workload, deadlineSeconds: CLEANUP_SECONDS } as const;
   const { board } = planning;
-  const down = board.account.entries().flatMap(({ name, isDown }) => (isDown && hasNode(planning, name) ? name : []));
+  // The plan may bring the other nodes back, as when it installs the network plugin.
+  const down = board.account.stayingDown().filter((name) => hasNode(planning, name));
   if (down.length === 0) return [means(replace), means({ ...wait, needsEveryNode: true }), absent];
   // No step needs the skipped one, so the other changes go on.
   const why = `${workload} stays until it has cleaned ${nameRanges(down)}. Run the command again when no node is down`;

@@ -72,9 +72,13 @@ describe('network policies are enforced', () => {
     const withDown = withCluster(enforced, ({ nodes }) => ({
       nodes: { ...nodes, 'w-1': { ...nodes['w-1']!, isReady: false } },
     }));
-    expect(stepsFor('disabled', withDown)).toEqual(['objects', 'rolled-out']);
-    expect(planDeploy(inputFor(fileWith('disabled'), withDown)).refused).toMatchObject([
-      { id: `${POLICY_STEP}-cleanup`, why: expect.stringContaining('w-1') as unknown },
-    ]);
+    // The plan may bring back a node that it reaches. Otherwise the wait fails.
+    expect(stepsFor('disabled', withDown)).toEqual(['objects', 'rolled-out', 'objects-absent']);
+    const file = fileWith('disabled');
+    const nodes = file.nodes.map((node) => (node.name === 'w-1' ? { ...node, isHeld: true as const } : node));
+    const { plan, refused } = planDeploy(inputFor({ ...file, nodes }, withDown));
+    const actions = plan.steps.find(({ id }) => id === POLICY_STEP)?.actions;
+    expect(actions?.map(({ action }) => action.kind)).toEqual(['objects', 'rolled-out']);
+    expect(refused).toMatchObject([{ id: `${POLICY_STEP}-cleanup`, why: expect.stringContaining('w-1') as unknown }]);
   });
 });
