@@ -59,12 +59,32 @@ function kubelet(isFit: boolean): void {
   );
 }
 
-function run(component = NAME) {
+function run(component = NAME, more: { readonly isDown?: true } = {}) {
   const [path, health] = [root.at('pod.yaml'), { server: 'https://127.0.0.1:1', path: '/readyz' }];
   const change = { path, content: { text: sha256(NEW) }, was: { sha256: sha256(OLD), text: OLD } };
-  const action: Action = { kind: 'component-settings', component, ...change, command: [NAME, '61'], health };
+  const action: Action = { kind: 'component-settings', component, ...change, command: [NAME, '61'], health, ...more };
   return root.run(goingBack([path], [{ role: 'goal', action }], { component, health }), { [sha256(NEW)]: NEW });
 }
+
+describe('a component that is down', () => {
+  const restarts = () => root.calls().filter((call) => /restart kubelet|crictl stop/.test(call));
+
+  it('gets its new pod by a restart of a kubelet that has never reached an API server', () => {
+    const start = `until [ -e ${root.at('restarted')} ]; do sleep 0.1; done; exec -a ${NAME} ${root.at(NAME)} 61`;
+    running.push(spawn('bash', ['-c', start], { stdio: 'ignore' }));
+    root.standIn('systemctl', `[ "$1" != restart ] || : > ${root.at('restarted')}`);
+    root.standIn('crictl', 'case "$*" in *Exited*) ;; *) echo a0 ;; esac');
+    // On this clock, each look takes 3 s.
+    root.standIn('date', `echo $((3 * $(grep -c ^date ${root.at('calls')})))`);
+    expect(run(NAME, { isDown: true })).toMatchObject({ exitCode: 0 });
+    expect(restarts()).toEqual(['systemctl restart kubelet.service', 'crictl stop --timeout 5 a0']);
+  });
+
+  it('needs no restart of a kubelet that starts the new pod', () => {
+    kubelet(true);
+    expect([run(NAME, { isDown: true }).exitCode, restarts()]).toEqual([0, []]);
+  });
+});
 
 it('waits until the component runs with the command of its new manifest and is healthy', () => {
   kubelet(true);

@@ -8,6 +8,7 @@ import { COMMAND_LINES, printsWords, healthShell, type ComponentHealth } from '.
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
 import { podLabelShell } from './mirror-pods-shell.ts';
 import { wakePodShell } from './wake-pod-shell.ts';
+import { limit } from '../../shell/time-limit.ts';
 import { awaitPod, STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 
 /**
@@ -31,6 +32,8 @@ export interface ComponentSettingsAction {
    * as the member answers, so the action itself decides whether to restore the old manifest.
    */
   readonly raisesEtcdTo?: string;
+  /** The component does not work, so its kubelet may never have reached an API server. */
+  readonly isDown?: true;
 }
 
 /**
@@ -62,8 +65,27 @@ fi
 echo ${quote(stays)}; exit 1`;
 }
 
+/** A kubelet that works starts the new pod within 15 s after the old one has ended. */
+const STUCK_SECONDS = 20;
+
+/**
+ * A kubelet deletes no pod until it has reached an API server once (`deletePod` in kubelet.go), and the new pod waits
+ * for that deletion. After a restart, it knows only the new one. The old containers are then left for us to stop.
+ */
+function unstickShell(component: string): string {
+  return `stuck_at=$(($(date +%s) + ${limit(STUCK_SECONDS)})) old_containers=$(crictl ps -q --name ${quote(`^${component}$`)}) || :
+unstick() {
+  [ -n "$stuck_at" ] && [ "$(date +%s)" -ge "$stuck_at" ] || return 0
+  stuck_at=
+  for pid in $(kw_pids ${quote(component)}); do case " $kw_old_pids " in *" $pid "*) ;; *) return 0 ;; esac; done
+  systemctl restart kubelet.service || :
+  [ -z "$old_containers" ] || crictl stop --timeout 5 $old_containers > /dev/null 2>&1 || :
+}
+`;
+}
+
 function changeShell(action: ComponentSettingsAction): string {
-  const { component, path, content, was, command: words, health, raisesEtcdTo } = action;
+  const { component, path, content, was, command: words, health, raisesEtcdTo, isDown } = action;
   const [keep, undo] =
     raisesEtcdTo === undefined
       ? ['', '']
@@ -73,14 +95,15 @@ function changeShell(action: ComponentSettingsAction): string {
 ${[STATIC_POD_SHELL, FREE_ETCD_SHELL].join('\n')}
 is_healthy() { ${healthShell(health)}; }
 mirror_pod=$(${podLabelShell('name', component)}) kw_pause=1
-kw_meanwhile() { ${component === 'etcd' ? 'kw_free_etcd' : wakePodShell(component, { shell: '"$mirror_pod"' })}; }
+${isDown ? unstickShell(component) : ''}kw_meanwhile() { ${isDown ? 'unstick; ' : ''}${component === 'etcd' ? 'kw_free_etcd' : wakePodShell(component, { shell: '"$mirror_pod"' })}; }
 kw_note_pod ${quote(component)}; kw_count_ends ${quote(component)}${keep}
 ${rewriteShell(path, content)}
 ${awaitPod(component, 'to work with the new settings', works, HEALTHY_SECONDS)}${undo}`;
 }
 
 export const componentSettingsKind: Kind<ComponentSettingsAction> = {
-  words: ({ component, path }) => `write ${path}; the kubelet starts ${component} with it`,
+  words: ({ component, path, isDown }) =>
+    `write ${path}; the kubelet starts ${component} with it${isDown ? ', after a restart if needed' : ''}`,
   details: ({ component, path, content, was }) => ({
     file: { path, mode: 'same mode', owner: 'same owner', content: [content], before: was.text },
     restarts: component,

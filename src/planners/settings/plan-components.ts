@@ -88,7 +88,10 @@ function planBrokenServers(
     if (component === undefined) continue;
     const counted = controlPlanes.filter((other) => other === context || brokenOn(other) === undefined);
     const own = new Turns(planning.board, { needs: turns.needs(), controlPlanes: servingNodes(counted) });
-    steps.set(`${context.node.name}/${component}`, planComponent(planning, context, own, { component, earlier: [] }));
+    steps.set(
+      `${context.node.name}/${component}`,
+      planComponent(planning, context, own, { component, earlier: [], isDown: true }),
+    );
     turns.waitFor(...own.last());
   }
   return steps;
@@ -104,6 +107,7 @@ interface ComponentTurn {
   readonly from?: (text: string) => string;
   /** etcd accepts no changes, so an API server may not get ready before a later step. */
   readonly isEtcdFull?: true;
+  readonly isDown?: true;
 }
 
 export function planComponent(planning: Planning, context: NodeContext, turns: Turns, turn: ComponentTurn): SomeStep {
@@ -148,6 +152,7 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
     was: { sha256: file.sha256, text: file.text },
     command: commandIn(text, program) ?? command,
     health: healthOf(component, context, command),
+    ...(turn.isDown && { isDown: true }),
   });
   const files = fileActions(planning, context, component);
   const change = [...files, ...settings];

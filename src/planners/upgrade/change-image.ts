@@ -52,6 +52,7 @@ export function changeImage(planning: Planning, context: NodeContext, turns: Tur
     command,
     health: { ...healthOf(component, context, command), ...(lacksQuorum && { path: '/livez' }) },
     ...(raisesEtcdTo !== undefined && { raisesEtcdTo }),
+    ...(isDown && { isDown }),
   });
   if (isDown) return turns.require({ ...step, on: { hostId }, actions: withoutProof(actions) });
   if (component !== 'etcd') return turns.require({ ...step, on: { hostId }, actions });
