@@ -29,7 +29,7 @@ import {
   apiServerOf,
   type Planning,
 } from '../planning/planning.ts';
-import { goal, means } from '../board/step-types.ts';
+import { goal, means, type Setting } from '../board/step-types.ts';
 import { planServingCertificate } from './plan-serving-certificate.ts';
 import { wantedCommand, withExistingCluster } from './static-pod-command.ts';
 import { changedManifest, commandIn } from './static-pod-manifest.ts';
@@ -157,14 +157,17 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
   const files = fileActions(planning, context, component);
   const change = [...files, ...settings];
   const values = [...flagSettings(found, command), ...settingsOf(planning, context, files)];
-  // A full etcd takes no record of an attempt.
-  const changes = [{ node: context.node.name, topic: program, settings: turn.isEtcdFull ? [] : values }];
+  const changes = [{ node: context.node.name, topic: program, settings: recordedOf(values, turn) }];
   const step = { id, title: `change the settings of ${program}`, on: { hostId }, changes };
   if (component !== 'apiServer') return turns.add({ ...step, actions: [...change, ...reconnected] });
   const proofsOfEarlier = earlier.flatMap((other) => podsProof(board, other));
   const ownProofs = [servingProof(context), ...podsProof(board, context)];
   return turns.add({ ...step, actions: [...proofsOfEarlier, ...change, ...ownProofs] });
 }
+
+/** A full etcd takes no record of an attempt. */
+const recordedOf = (values: readonly Setting[], { isEtcdFull }: ComponentTurn): readonly Setting[] =>
+  isEtcdFull ? [] : values;
 
 /** The API server connects to a new etcd only after a pause, and stays an endpoint meanwhile. */
 function reconnectionProof(context: NodeContext, { component, isEtcdFull }: ComponentTurn): readonly Planned<Action>[] {
