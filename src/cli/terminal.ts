@@ -3,6 +3,7 @@ import { paintFor, wantsColor, type Paint } from '../render/paint.ts';
 import type { ProgressStream } from '../render/progress.ts';
 import { wrapText } from '../render/wrap.ts';
 import { visibleJson } from '../util/hidden-characters.ts';
+import type { OnProgress } from '../util/progress.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -124,4 +125,8 @@ export function show<T>({ stdout, paint }: Terminal, value: T, words: Words<T>):
 /** Prints one line about the progress to stderr, with an optional coloured `mark` before it. */
 export function say({ stderr, errorPaint }: Terminal, line: string, mark?: string): void {
   stderr.write(fitted(`${mark === undefined ? '' : `${errorPaint.yellow(mark)} `}${harmless(line)}\n`, stderr));
+}
+
+export function progressOn(terminal: Terminal): OnProgress {
+  return (text, severity) => say(terminal, text, severity && `${severity}:`);
 }

@@ -43,7 +43,7 @@ export interface Options {
   /** Stops the call. `apply` starts no new step, and waits for running ones. */
   readonly signal?: AbortSignal | undefined;
   /** Receives the lines that the command line prints to stderr. They may contain text from nodes. */
-  readonly onProgress?: ((line: string) => unknown) | undefined;
+  readonly onProgress?: ((line: string, severity?: 'warning' | 'notice') => unknown) | undefined;
   /** Only users other than root need it. */
   readonly sudoPassword?: string | undefined;
 }

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { toAppError } from '../app/flow/to-app-error.ts';
+import { asLines, type OnProgress } from '../util/progress.ts';
 import type { Options } from './api.ts';
 import { checkOptions, type Forms } from './check-arguments.ts';
 
@@ -8,7 +9,7 @@ export interface Call {
   readonly signal: AbortSignal;
   /** Never aborts. Connections use it, because a request to stop must not cut those of running steps. */
   readonly hardSignal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
   readonly sudoPassword: string | undefined;
   /** Stops the call as its signal would, and lets it throw this error of the program. */
   readonly fail: (error: unknown) => void;
@@ -42,7 +43,9 @@ export async function call<T>(options: Options, work: (call: Call) => Promise<T>
   };
   const start = async (): Promise<T> => {
     signal.throwIfAborted();
-    return work({ signal, hardSignal, onProgress: guard(onProgress), sudoPassword, fail, guard });
+    const report: OnProgress = (text, severity) =>
+      asLines(guard((line: string) => onProgress?.(line, severity)))(text, severity);
+    return work({ signal, hardSignal, onProgress: report, sudoPassword, fail, guard });
   };
   const [ended] = await Promise.allSettled([start()]);
   await unlessStopped(Promise.all(pending), signal);

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { PREVIEW, SILENT } from '../app/consents/consents.ts';
+import { asLines, type OnProgress } from '../util/progress.ts';
 import { planWithArtifacts } from './plan-with-artifacts.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import { firstMode } from '../app/deploy/plan-mode.ts';
@@ -117,7 +118,7 @@ export function planOn(
       collect,
       dead: world.dead,
       until: world.until,
-      onProgress: (line) => world.said.push(line),
+      onProgress: asLines((line) => world.said.push(line)),
     }),
   );
 }
@@ -139,7 +140,7 @@ export function planFor(
     readonly changed?: ReadonlySet<string>;
     readonly until?: string | undefined;
     readonly restoring?: Restoring;
-    readonly onProgress?: (line: string) => void;
+    readonly onProgress?: OnProgress;
   } = {},
 ): Promise<PlannedCluster> {
   return planWithArtifacts(loaded, madeFor, {

@@ -11,6 +11,7 @@ import { WorkloadIndex } from '../facts/workloads/workload-index.ts';
 import { planNodeCordons, planNodeReboots } from '../operations/reboot/run/plan-maintenance.ts';
 import { goal, type DeployPlan } from '../planners/board/step-types.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
+import { asLines } from '../util/progress.ts';
 import { applyOn, loadedOf, madeFor, planOn } from './deployment.ts';
 import { encodeWorkloads, type ListedWorkloads, parseWorkloads } from './encode-workloads.ts';
 import { copyWorld } from './grow-world.ts';
@@ -46,7 +47,7 @@ const allowing = (...words: readonly string[]): Purpose => ({
 });
 const contextIn = (world: SimWorld, purpose: Purpose) => ({
   ...{ fleet: new SimOperator(world).fleet, signal: new AbortController().signal, purpose },
-  onProgress: (line: string) => world.said.push(line),
+  onProgress: asLines((line) => world.said.push(line)),
 });
 const choice = (...names: readonly string[]) => ({ names, pools: [], isAll: false });
 

@@ -15,6 +15,7 @@ import { toHostId } from '../../src/plan/plan.ts';
 import { goal, type DeployPlan, type DeployStep } from '../../src/planners/board/step-types.ts';
 import { judgeBackends, type Outage } from '../../src/app/workloads/judge-backends.ts';
 import { parseWorkloads, WORKLOADS_SCRIPT } from '../../src/sim/encode-workloads.ts';
+import { asLines } from '../../src/util/progress.ts';
 import { readOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { startWebhook, type LocalWebhook } from './local-webhook.ts';
@@ -135,7 +136,7 @@ async function ask(
   });
   const error = await refuseRejectedWrites({
     ...{ plan: { steps: actions.map(stepOf), texts }, nodes, allowed, host },
-    ...{ signal: new AbortController().signal, onProgress: (line) => said.push(line) },
+    ...{ signal: new AbortController().signal, onProgress: asLines((line) => said.push(line)) },
   }).then(
     () => undefined,
     (thrown: unknown) => thrown as AppError,

@@ -7,6 +7,7 @@ import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { AddonSpec } from '../../model/addon-spec.ts';
 import { ADDON_IMAGES } from '../../planners/planning/addon-work.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { bundledArchive, bundledFile, lockedForm, readBundledAddons } from './addon-bundle.ts';
 import type { Remote } from './addon-inputs.ts';
@@ -20,7 +21,7 @@ export interface SupplyContext {
   readonly upstream?: UpstreamOptions | undefined;
   readonly locked: readonly LockedAddonJson[];
   readonly isUpdate?: boolean | undefined;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 const NEW_BUNDLE = 'make the bundle for this cluster file: kubewright artifacts bundle -f FILE -o DIR';

@@ -12,6 +12,7 @@ import { partsOf } from '../../parts/parts-of.ts';
 import { known } from '../../plan/fact.ts';
 import { plannedDefaults, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { plainVersion } from '../../util/plain-version.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { readBundledAddons } from './addon-bundle.ts';
 import { withKeptPlugin } from './kept-plugin.ts';
 import { LocalTools } from './local-tools.ts';
@@ -26,7 +27,7 @@ export interface AddonPlanContext extends Pick<SourceContext, 'signal' | 'onArti
   readonly lockedAddons?: readonly LockedAddonJson[] | undefined;
   /** The version in the cluster file, if this plan reaches only one on the way to it. */
   readonly lastVersion?: string | undefined;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /** Plans the charts and manifests of a deployment. The snapshot that it returns knows which records no longer hold. */

@@ -14,6 +14,7 @@ import { isRelease, minorsBetween, nextMinor } from '../../model/kubernetes-vers
 import type { SlotId } from '../../plan/plan.ts';
 import type { AddonWork } from '../../planners/planning/addon-work.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { recordedRefs, recordIn, type AddonRecords } from '../facts/addon-records.ts';
 import { NOTHING_LIVE, type LiveAddons } from '../facts/live-addons.ts';
@@ -257,7 +258,7 @@ async function droppedKinds({ inputs, record, rendering }: Prepared, cluster: Cl
 
 interface ApiContext extends RenderContext {
   readonly comparisons?: string;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 interface Checked {

@@ -12,6 +12,7 @@ import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { AddonSpec, RemoteChart } from '../../model/addon-spec.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { writeWhole } from '../../app/files/write-whole.ts';
 import { secretOf } from '../../app/files/operator-secrets.ts';
@@ -37,7 +38,7 @@ export interface Fetching {
   readonly pinned: string | undefined;
   /** Whether to download it also if the cache has it. */
   readonly isUpdate?: boolean | undefined;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /**

@@ -12,6 +12,7 @@ import { artifactListJson, type ArtifactJson, type ArtifactListJson } from '../.
 import { AppError } from '../../errors/app-error.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
 import { suggest } from '../../spec/suggest.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { rememberedReleases } from '../releases/remembered-tags.ts';
 import { knownRelease, settleRelease } from '../releases/settle-release.ts';
 import {
@@ -49,7 +50,7 @@ export interface ArtifactSurvey {
 
 export interface ArtifactContext {
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /** Gets missing artifacts, and returns the list of the requested ones. */

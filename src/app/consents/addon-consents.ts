@@ -1,3 +1,4 @@
+import type { OnProgress } from '../../util/progress.ts';
 import { allowFlags, distinctConsents } from './consent-words.ts';
 import type { addonWords } from './allow.ts';
 import type { Consent, Purpose } from './consents.ts';
@@ -25,7 +26,7 @@ const consentOf = ({ code, addon }: AddonConsent): Consent => ({ code, node: add
 export function checkAddonConsents(
   needed: readonly AddonConsent[],
   purpose: Purpose,
-  onProgress: (line: string) => void,
+  onProgress: OnProgress,
 ): readonly Consent[] {
   if (purpose.kind !== 'run') {
     for (const consent of needed)

@@ -1,4 +1,5 @@
 import type { UnstartedMember } from '../../planners/nodes/unstarted-members.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { allowFlags } from './consent-words.ts';
 import type { Consent, Purpose } from './consents.ts';
 import { requireFlags } from './missing-consents.ts';
@@ -17,7 +18,7 @@ export const memberConsents = (members: readonly UnstartedMember[]): readonly Co
 /** For a plan that will run, throws `refused` with the missing flags. Otherwise reports which flags it will need. */
 export function checkMemberConsents(
   members: readonly UnstartedMember[],
-  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: (line: string) => void },
+  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: OnProgress },
 ): void {
   const consents = purpose.kind === 'run' ? purpose.consents : undefined;
   const missing = members.filter(

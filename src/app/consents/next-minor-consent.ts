@@ -2,6 +2,7 @@ import type { Minor } from '../../catalogue/release.ts';
 import { configuredVersion } from '../../facts/node-versions.ts';
 import { isBefore } from '../../model/kubernetes-version.ts';
 import { plansInit } from '../../planners/deploy/plan-deploy.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { allowFlags } from './consent-words.ts';
 import type { Consent, Purpose } from './consents.ts';
 import { requireFlags } from './missing-consents.ts';
@@ -23,7 +24,7 @@ export function entersNextMinor({ minor, presumedFrom }: Minor, seen: Seen): boo
 export function checkNextMinorConsent(
   minor: Minor,
   seen: Seen,
-  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: (line: string) => void },
+  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: OnProgress },
 ): readonly Consent[] {
   if (!entersNextMinor(minor, seen)) return [];
   const consent = nextMinorConsent(minor);

@@ -1,4 +1,5 @@
 import type { Removal } from '../../planners/changes/departures.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { membershipWords } from './allow.ts';
 import { allowFlags } from './consent-words.ts';
 import type { Consent, Consents, Purpose } from './consents.ts';
@@ -29,7 +30,7 @@ function whyUnused(given: Consent, removals: readonly Removal[]): string | undef
 /** For a plan that will run, throws `refused` with the missing flags. Otherwise reports which flags it will need. */
 export function checkRemovalConsents(
   removals: readonly Removal[],
-  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: (line: string) => void },
+  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: OnProgress },
 ): void {
   const consents = purpose.kind === 'run' ? purpose.consents : undefined;
   const isAllowed = (removal: Removal) =>

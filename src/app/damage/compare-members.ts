@@ -9,6 +9,7 @@ import {
 import { seenClusterOf, type DamageInput } from '../../rules/damage/damage.ts';
 import type { Unseen } from '../../rules/finding.ts';
 import { controlPlanesOf } from '../../rules/verify/expected-cluster.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 
@@ -18,7 +19,7 @@ const SMALL_MEGABYTES = 100;
 export interface ComparisonRequest {
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
-  readonly onProgress?: (line: string) => void;
+  readonly onProgress?: OnProgress;
   /** Compares the data of the etcd members. With much data, that pauses their writes for seconds. */
   readonly comparesData?: boolean | 'if-small';
 }

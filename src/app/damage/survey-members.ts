@@ -23,6 +23,7 @@ import type { FreshMachine, PreflightView } from '../../rules/preflight/prefligh
 import type { Symptom } from '../../rules/subjects.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import { machineBare } from '../../rules/machine/machines.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { partListsOf } from '../look/part-lists-of.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
@@ -36,7 +37,7 @@ export interface SurveyRequest {
   readonly cluster: Cluster;
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
-  readonly onProgress?: ((line: string) => void) | undefined;
+  readonly onProgress?: OnProgress | undefined;
   /** What other checks have found to fail. */
   readonly symptoms?: readonly Symptom[];
   /** Tries the paths of pods also if nothing is known to be wrong. */

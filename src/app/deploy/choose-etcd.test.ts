@@ -14,6 +14,7 @@ import { carryOut, never } from '../../sim/deployment.ts';
 import { SimWorld } from '../../sim/sim-world.ts';
 import { podVersion } from '../../sim/versions.ts';
 import { clusterText, controlPlane } from '../../spec/testing/cluster-texts.ts';
+import { asLines } from '../../util/progress.ts';
 import { readLock, writeLock } from '../artifacts/artifact-lock.ts';
 import { bundleArtifacts } from '../artifacts/bundle-artifacts.ts';
 import { lockArtifacts } from '../artifacts/lock-artifacts.ts';
@@ -65,7 +66,7 @@ async function machines() {
       const purpose = { kind: 'run', consents: { allowed: [{ code: 'downgrade' }], ask: async () => true } } as const;
       const [source, onProgress] = [
         wish.source ?? ({ source: 'upstream' } as const),
-        (line: string) => void said.push(line),
+        asLines((line) => said.push(line)),
       ];
       const context = { fleet, source, purpose, onProgress, signal: never(), mode: firstMode(loaded) };
       const { last, withNewLock } = await lockedSources(loaded, context);

@@ -16,6 +16,7 @@ import { programVersions } from '../../sim/encode-host.ts';
 import type { SimMachine } from '../../sim/sim-machine.ts';
 import { SimWorld } from '../../sim/sim-world.ts';
 import { clusterText, controlPlane } from '../../spec/testing/cluster-texts.ts';
+import { asLines } from '../../util/progress.ts';
 import { readLock, writeLock } from '../artifacts/artifact-lock.ts';
 import { bundleArtifacts } from '../artifacts/bundle-artifacts.ts';
 import { lockArtifacts } from '../artifacts/lock-artifacts.ts';
@@ -74,7 +75,7 @@ async function clusterWith(firstKeys: string, hasFirstFlannel = false) {
     const [loaded, said] = [await write(keys), [] as string[]];
     const { planned, records } = await carryOut(world, async ({ fleet }) => {
       const purpose = { kind: 'run', consents: { allowed: [], ask: async () => true } } as const;
-      const onProgress = (line: string): void => void said.push(line);
+      const onProgress = asLines((line) => said.push(line));
       const context = { fleet, source, purpose, onProgress, signal: never(), mode: firstMode(loaded) };
       const { last, withNewLock } = await lockedSources(loaded, context);
       const made = withNewLock(await drive(world, planWithSources(loaded, { last }, context)));

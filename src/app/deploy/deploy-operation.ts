@@ -1,5 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import type { PlanJson } from '../../contract/plan.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { systemWords } from '../../util/system-words.ts';
 import type { writeLock } from '../artifacts/artifact-lock.ts';
 import { artifactNarrator } from '../artifacts/artifact-narrator.ts';
@@ -162,7 +163,7 @@ function awaitsNetworkPlugin({ loaded, json }: PlannedCluster): boolean {
 async function keepNewLock(
   { path, lock }: NonNullable<PlannedCluster['newLock']>,
   verbs: DeployVerbs,
-  onProgress: (line: string) => void,
+  onProgress: OnProgress,
 ): Promise<void> {
   try {
     await (await verbs.lock()).writeLock(path, lock);

@@ -4,6 +4,7 @@ import type { PinnedKeys, PinnedMachine } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { fingerprintOf } from '../../util/host-key.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { systemWords } from '../../util/system-words.ts';
 import type { writeLock } from '../artifacts/artifact-lock.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -12,7 +13,7 @@ import type { Fleet } from '../fleet/fleet.ts';
 
 export interface PinContext {
   readonly fleet: Fleet;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
   readonly writeLock: typeof writeLock;
 }
 

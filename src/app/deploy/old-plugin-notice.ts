@@ -20,5 +20,5 @@ export function oldPluginNotice(
     entry === undefined
       ? 'In an adopted cluster, kubewright adopt --hand-over lets you upgrade it'
       : `Raise the version of the add-on ${entry}, one minor version in each run`;
-  return `notice: ${why}. ${way}`;
+  return `${why}. ${way}`;
 }

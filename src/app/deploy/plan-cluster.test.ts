@@ -7,6 +7,7 @@ import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { deployProbes } from '../../planners/deploy/plan-deploy.ts';
+import { asLines } from '../../util/progress.ts';
 import { artifactRefsOf, predictedArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
 import { PREVIEW, type Consent } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -95,7 +96,7 @@ async function planOn(
     ...source,
   };
   const lines: string[] = [];
-  const onProgress = (line: string): void => void lines.push(line);
+  const onProgress = asLines((line) => lines.push(line));
   const context = {
     fleet: new Map(machines),
     signal: new AbortController().signal,

@@ -73,7 +73,7 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
     // 1. Look. Without a lock or a bundle, this also decides the versions of containerd and runc.
     const { sources, look: first } = followEtcd(followRuntime(offered, await firstLook(loaded, offered.last, context)));
     for (const line of [...runtimeNotices(first.input), ...etcdNotices(first.input)])
-      context.onProgress(`notice: ${line}`);
+      context.onProgress(`${line}`, 'notice');
 
     // 2. Repair before all else.
     const stage = await planRepairStage(loaded, sources.last, first, context);
@@ -164,7 +164,7 @@ async function planVersion(
   const ofPods = await checkPodSecurity(answer.keys, look, context);
   const ofAddons = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
   const notice = oldPluginNotice(addons.input, lastVersion);
-  if (notice !== undefined) context.onProgress(notice);
+  if (notice !== undefined) context.onProgress(notice, 'notice');
   sayUnknownNodes(look.input, answer.removals, context);
   const judged = await refuseUnallowed(answer, cluster, snapshot, { ...context, fleet });
   const { plan, workloads, dependents } = judged;

@@ -30,6 +30,7 @@ import { preflightFindings } from '../../rules/preflight/preflight-rules.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { allowFlags, distinctConsents } from '../consents/consent-words.ts';
 import type { Consent, Purpose } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -46,7 +47,7 @@ import { heldNodes } from '../../facts/decisions/held-nodes.ts';
 export interface PreflightContext {
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
   readonly purpose: Purpose;
   /** The nodes are members already, but kubewright has yet to prepare their machines. */
   readonly isAdopting?: true;

@@ -33,7 +33,8 @@ export function checkRecordConsents(
   const lost = [...lostDefaults(new DraftBoard(snapshot))];
   if (lost.length > 0)
     context.onProgress(
-      `notice: the cluster's record has lost the defaults ${lost.join(', ')}, probably to an earlier kubewright. This plan restores them`,
+      `the cluster's record has lost the defaults ${lost.join(', ')}, probably to an earlier kubewright. This plan restores them`,
+      'notice',
     );
   const objections = [...ofLaterKubewright(seen, wide.name), ...changes.flatMap((change) => ofRollback(seen, change))];
   for (const objection of objections) report(objection, context);

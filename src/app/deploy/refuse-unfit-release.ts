@@ -12,6 +12,7 @@ import {
 } from '../../planners/documents/kubeadm-shared.ts';
 import type { Fields } from '../../util/fields.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { entersNextMinor } from '../consents/next-minor-consent.ts';
 import type { ArtifactSource } from '../releases/artifact-source.ts';
 import { askRelease } from '../releases/ask-release.ts';
@@ -41,7 +42,7 @@ type Source = Pick<ArtifactSource, 'release' | 'architectures' | 'countMissing' 
 export async function refuseUnfitRelease(
   { minor, seen, changes }: Judged,
   source: Source,
-  { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (line: string) => void },
+  { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: OnProgress },
 ): Promise<void> {
   const { release } = source;
   const isNext = minor.presumedFrom !== undefined;

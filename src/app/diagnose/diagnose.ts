@@ -13,6 +13,7 @@ import { toHostId } from '../../plan/plan.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
 import { count } from '../../util/count.ts';
 import { withVisibleCharacters } from '../../util/hidden-characters.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { readClusterFile, secretSources, type LoadedCluster } from '../files/cluster-file.ts';
 import { lookForLock } from '../files/lock-file.ts';
 import { nodeListFiles } from '../files/node-list.ts';
@@ -44,7 +45,7 @@ export interface DiagnoseRequest {
   /** Of kubewright. */
   readonly version: string;
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 type TextFile = readonly [path: string, text: string];

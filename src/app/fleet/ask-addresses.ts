@@ -4,6 +4,7 @@ import type { Host, HostTarget } from '../../hosts/host.ts';
 import { openSshHosts, type OpenSshOptions } from '../../hosts/open-ssh-hosts.ts';
 import { parseRange } from '../../model/ranges.ts';
 import { fingerprintOf } from '../../util/host-key.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { AskedMachines } from '../files/init-cluster-file.ts';
 
 const TIMEOUT_MS = 15_000;
@@ -11,7 +12,7 @@ const TIMEOUT_MS = 15_000;
 export interface AddressQuestion extends OpenSshOptions {
   /** The range of the nodes' addresses. */
   readonly network?: string | undefined;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /** Asks each machine for its own address. Throws one error with the problems of all machines. */

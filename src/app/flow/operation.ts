@@ -1,9 +1,10 @@
+import type { OnProgress } from '../../util/progress.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { ReportJson } from '../../contract/report.ts';
 import type { RunResult } from '../../engine/run-result.ts';
 
 /** Checks the cluster. `onProgress` receives one line per activity. */
-export type Verify = (onProgress: (line: string) => void) => Promise<Verification>;
+export type Verify = (onProgress: OnProgress) => Promise<Verification>;
 
 /** A change of a cluster, such as a deployment, a reset or a repair. `runOperation` carries it out. */
 export interface Operation<P extends RunnablePlan> {

@@ -1,5 +1,6 @@
 import type { EventFields } from '../../contract/event.ts';
 import { exitCodes } from '../../errors/codes.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { Verification, Verify } from './operation.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { ApplyContext, applyCluster, ApplyOutcome } from '../run/apply-cluster.ts';
@@ -20,7 +21,7 @@ export interface RunWatcher extends Disposable {
   /** `run.finished` is the last event. It contains the result of the checks. */
   readonly onEvent: (event: EventFields) => void;
   /** Receives warnings, and one line for each wait before the run starts. */
-  readonly onLine: (line: string) => void;
+  readonly onLine: OnProgress;
   readonly onVerify?: (progress: VerifyProgress) => void;
 }
 

@@ -5,6 +5,7 @@ import { toHostId } from '../../plan/plan.ts';
 import { goal } from '../../planners/board/step-types.ts';
 import { UNWATCHED } from '../../sim/deployment.ts';
 import { encodeAnswers } from '../../sim/encode-answers.ts';
+import { asLines } from '../../util/progress.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { ApplyOutcome } from '../run/apply-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
@@ -73,7 +74,12 @@ it.each([
   const lines: string[] = [];
   const fleet = new Map([[via, readingHost('cp-1', (script) => encodeAnswers(script, () => rejection))]]);
   const { signal } = new AbortController();
-  await warnIfDoomed(await planOf([cordon]), 'node drain', { fleet, signal }, (line) => lines.push(line));
+  await warnIfDoomed(
+    await planOf([cordon]),
+    'node drain',
+    { fleet, signal },
+    asLines((line) => lines.push(line)),
+  );
   expect(lines).toEqual(expected);
 });
 

@@ -1,5 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { Operation } from './operation.ts';
 import { runAndVerify, type Runner, type RunWatcher, type VerifiedOutcome } from './run-and-verify.ts';
@@ -13,7 +14,7 @@ export interface Requester<P> {
   readonly agrees: (planned: P) => Promise<boolean>;
   /** Called before each run. The watcher is disposed after the checks that follow the run. */
   readonly watch: (planned: P) => RunWatcher;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 export type OperationEnd<P> =
@@ -89,11 +90,11 @@ export async function warnIfDoomed(
   planned: RunnablePlan,
   command: string,
   asker: Asker,
-  onProgress: (line: string) => void,
+  onProgress: OnProgress,
 ): Promise<void> {
   await unlessDoomed(planned, command, asker, onProgress).catch((cause: unknown) => {
     if (!(cause instanceof AppError) || cause.code !== 'refused') throw cause;
-    onProgress(`warning: this plan would not run: ${cause.message.replace('; nothing was changed', '')}`);
+    onProgress(`this plan would not run: ${cause.message.replace('; nothing was changed', '')}`, 'warning');
     for (const line of [...cause.details, `fix: ${cause.hint}`]) onProgress(`  ${line}`);
   });
 }
@@ -106,7 +107,7 @@ async function unlessDoomed<P extends RunnablePlan>(
   planned: P,
   command: string,
   runner: Asker,
-  onProgress: (line: string) => void,
+  onProgress: OnProgress,
 ): Promise<P> {
   const { json, plan, snapshot } = planned;
   if (json.steps.length === 0 || json.isRepair === true || RESCUES.includes(command)) return planned;

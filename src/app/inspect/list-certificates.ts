@@ -16,6 +16,7 @@ import { memberNodesOf, type MemberNode } from '../../rules/damage/member-nodes.
 import { certificateExpiry, certificatesOn } from '../../rules/kubelet/certificates.ts';
 import { expectedOf, type ExpectedCluster, type ExpectedNode } from '../../rules/verify/expected-cluster.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { observeFleet } from '../look/observe-fleet.ts';
 import { withAdvice } from '../look/unseen-fact.ts';
@@ -40,7 +41,7 @@ export interface CertificatesRequest {
   readonly cluster: Cluster;
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
-  readonly onProgress?: (line: string) => void;
+  readonly onProgress?: OnProgress;
 }
 
 /** The certificates in the files of every node. Asks no API server, so it also works after they have expired. */

@@ -23,6 +23,7 @@ import { verifyProbes } from '../../rules/verify/verify-rules.ts';
 import { ChannelOf } from '../../util/channel.ts';
 import { count } from '../../util/count.ts';
 import { plainVersion } from '../../util/plain-version.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { diagnoseSettled, type Diagnosis, type DiagnosisRequest } from '../damage/diagnose-damage.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { readinessOf } from '../look/api-readiness.ts';
@@ -63,7 +64,7 @@ export interface VerifyRequest {
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
   /** Receives one line per activity. */
-  readonly onProgress?: (line: string) => void;
+  readonly onProgress?: OnProgress;
   /**
    * Default: true. Without probe pods, nothing changes in the cluster, and the report lacks the checks that need them.
    */

@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { RunEvent } from '../../engine/events.ts';
 import { hasFinished, suspectsIn } from '../../engine/journal.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { Purpose } from '../consents/consents.ts';
 import { listJournals, openJournal, readJournal, type JournalFile } from './journal-file.ts';
 
@@ -92,7 +93,7 @@ export function lastRun(directory: string): LastRun | undefined {
 /** Before a run, reports what the last run from this workstation left. Its current state is observed later. */
 export function sayWhatIsLeft(
   journalName: string,
-  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: (line: string) => void },
+  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: OnProgress },
 ): void {
   const left = purpose.kind === 'run' ? leftByLastRun(journalDirectory(journalName)) : undefined;
   if (left !== undefined) onProgress(left);

@@ -11,13 +11,14 @@ import { labSsh } from '../../lab/lab-ssh.ts';
 import { labStart } from '../../lab/lab-start.ts';
 import { labCut, labStop } from '../../lab/lab-stop.ts';
 import { labUp, type LabRequest } from '../../lab/lab-up.ts';
+import type { OnProgress } from '../../util/progress.ts';
 
 export type { LabSystem } from '../../lab/lab-systems.ts';
 
 /** Context of the lab commands that take time. */
 export interface LabContext {
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /** A machine as users name it: `cp-1`, `demo/cp-1`, or `cp-1` together with the name of the lab. */

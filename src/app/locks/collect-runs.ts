@@ -2,6 +2,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { RunFact } from '../../facts/host-facts.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { HostId } from '../../plan/plan.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 
 /** A script of an earlier run that is still running on its host. */
@@ -23,7 +24,7 @@ export function runningScripts(snapshot: Pick<Snapshot, 'hosts'>): readonly Runn
 export async function collectRuns(
   scripts: readonly RunningScript[],
   fleet: Fleet,
-  { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (line: string) => void },
+  { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: OnProgress },
 ): Promise<void> {
   await Promise.all(
     scripts.map(async ({ hostId, run }) => {

@@ -1,4 +1,5 @@
 import { nameRanges } from '../../util/name-ranges.ts';
+import type { OnProgress } from '../../util/progress.ts';
 
 /** Healthy machines answer before the first line. */
 const FIRST_LINE_MS = 4000;
@@ -7,10 +8,10 @@ const NEXT_LINE_MS = 10_000;
 /** Reports the machines that keep a look waiting. */
 export class AwaitedMachines implements Disposable {
   readonly #questions = new Set<{ readonly name: string }>();
-  readonly #onProgress: ((line: string) => void) | undefined;
+  readonly #onProgress: OnProgress | undefined;
   #isEnded = false;
 
-  constructor(onProgress: ((line: string) => void) | undefined) {
+  constructor(onProgress: OnProgress | undefined) {
     this.#onProgress = onProgress;
     this.#reportAfter(FIRST_LINE_MS, 0);
   }

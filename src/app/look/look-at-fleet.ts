@@ -7,6 +7,7 @@ import { unknown, type Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
 import { ChannelOf } from '../../util/channel.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { AwaitedMachines } from './awaited-machines.ts';
 import { firstWholeAnswer } from './first-whole-answer.ts';
 
@@ -41,7 +42,7 @@ export interface FleetLook<V> {
    */
   readonly budget?: Budget;
   /** Receives a line with the machines that keep the look waiting. */
-  readonly onProgress?: ((line: string) => void) | undefined;
+  readonly onProgress?: OnProgress | undefined;
   /** Called for each machine when it answers. */
   readonly onHost?: (hostId: HostId, fact: Fact<HostFacts>) => void;
 }
@@ -128,7 +129,7 @@ export interface Budget {
 interface Timing {
   readonly signal: AbortSignal;
   readonly budget?: Budget;
-  readonly onProgress?: ((line: string) => void) | undefined;
+  readonly onProgress?: OnProgress | undefined;
 }
 
 type Question<T> = (signal: AbortSignal) => Promise<Fact<T>>;

@@ -14,6 +14,7 @@ import { namespaceManifest, probeManifest, type ProbeRun } from '../../facts/pod
 import { NAMESPACE_INPUT } from '../../facts/pod-view/take-namespace.ts';
 import type { Fence, Host, RunRequest } from '../../hosts/host.ts';
 import { unknown, type Fact } from '../../plan/fact.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { unseenFact } from './unseen-fact.ts';
 import { pollUntil } from '../../util/poll.ts';
 
@@ -45,7 +46,7 @@ export async function observePodView(
   host: Host,
   { image, needless, ...ask }: PodViewAsk,
   signal: AbortSignal,
-  onProgress: (line: string) => void,
+  onProgress: OnProgress,
 ): Promise<Fact<PodViewFacts>> {
   const fence = bystanderFence();
   const run: ProbeRun = { runId: fence.runId, through: host.target.name };
@@ -99,7 +100,7 @@ async function slotOf(
   host: Host,
   request: RunRequest,
   signal: AbortSignal,
-  onProgress: (line: string) => void,
+  onProgress: OnProgress,
 ): Promise<string | undefined> {
   let answer: string | undefined;
   for await (const event of host.run(request, signal)) {

@@ -3,6 +3,7 @@ import type { LockFact } from '../../facts/host-facts.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { HostId } from '../../plan/plan.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { Purpose } from '../consents/consents.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { collectRuns, runningScripts, type RunningScript } from '../locks/collect-runs.ts';
@@ -19,7 +20,7 @@ const MOST_LOOKS = 5;
 export interface SettleContext {
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
   readonly purpose: Purpose;
 }
 

@@ -16,6 +16,7 @@ import type { HostId } from '../../plan/plan.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 
@@ -33,7 +34,7 @@ interface Planned {
 interface Asking {
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /** A node that the plan reboots, or on which it restarts containerd or the kubelet. */
@@ -63,7 +64,7 @@ export async function refuseFailingStarts(planned: Planned, asking: Asking): Pro
         return [];
       const words = faultWords(fault);
       if (fault.fault === 'unchecked') asking.onProgress(`not checked before the restart: ${node}: ${words}`);
-      else if (isNodeDown(snapshot, node)) asking.onProgress(`warning: ${node}: ${words}`);
+      else if (isNodeDown(snapshot, node)) asking.onProgress(`${node}: ${words}`, 'warning');
       else return [{ node, line: `${node}: ${words}`, reboots: before.has(MACHINE) }];
       return [];
     }),

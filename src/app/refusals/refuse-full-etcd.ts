@@ -5,6 +5,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { QUOTA_FLAG, quotaOf } from '../../planners/deploy/phases/clear-etcd.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 
@@ -22,7 +23,7 @@ interface Rewrite {
 interface Asking {
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /**
@@ -35,7 +36,7 @@ export async function refuseFullEtcd(rewrite: Rewrite, { fleet, signal, onProgre
   const key = actions.find((action) => action.kind === 'secrets-encrypted')?.key;
   if (key === undefined || snapshot.cluster.state !== 'known') return;
   const unchecked = (why: string): void =>
-    onProgress(`notice: kubewright could not check whether etcd has room to encrypt all Secrets: ${plainLine(why)}`);
+    onProgress(`kubewright could not check whether etcd has room to encrypt all Secrets: ${plainLine(why)}`, 'notice');
 
   const [fullest] = databasesOf(rewrite).toSorted((a, b) => a.roomBytes - b.roomBytes);
   if (fullest === undefined) return unchecked('no member reports the size of its database');

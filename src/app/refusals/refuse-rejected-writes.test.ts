@@ -8,6 +8,7 @@ import { REQUESTS_MARK } from '../../facts/writes/requests-script.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { goal, type DeployStep } from '../../planners/board/step-types.ts';
 import { encodeAnswers, type Admission } from '../../sim/encode-answers.ts';
+import { asLines } from '../../util/progress.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { refuseRejectedWrites } from './refuse-rejected-writes.ts';
 
@@ -29,7 +30,7 @@ async function attempt(actions: readonly Action[], answer: (script: string) => s
     nodes,
     host: readingHost('cp-1', (script) => (scripts.push(script), answer(script))),
     signal: new AbortController().signal,
-    onProgress: (line) => said.push(line),
+    onProgress: asLines((line) => said.push(line)),
   }).then(
     () => undefined,
     (thrown: unknown) => thrown as AppError,

@@ -19,6 +19,7 @@ import type { Host } from '../../hosts/host.ts';
 import { below, identityOf, textOf } from '../../model/api-object.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { count } from '../../util/count.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { Consent } from '../consents/consents.ts';
 import { builtInWorkloads, writesIn } from '../workloads/planned-writes.ts';
 
@@ -34,7 +35,7 @@ export interface WriteQuestion {
   /** A control plane. */
   readonly host: Host;
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 interface Trial {
@@ -63,7 +64,10 @@ export async function refuseRejectedWrites(question: WriteQuestion): Promise<voi
   const ask: Ask = (script) => host.read(script, { signal, timeoutMs: TIMEOUT_MS });
   const failures = await tryWrites(actions, { texts: plan.texts, nodes }, ask).catch((cause: unknown) => {
     if (signal.aborted || !(cause instanceof Error)) throw cause;
-    onProgress(`notice: kubewright could not check whether the cluster admits this plan: ${plainLine(cause.message)}`);
+    onProgress(
+      `kubewright could not check whether the cluster admits this plan: ${plainLine(cause.message)}`,
+      'notice',
+    );
     return [];
   });
   const untried = failures.filter(({ rejection }) => rejection === undefined);
@@ -74,7 +78,7 @@ export async function refuseRejectedWrites(question: WriteQuestion): Promise<voi
     ({ write, cause }) => write.verb === 'start' && isOfUser(write) && cause !== 'no-answer',
   );
   if (isOnlyLoss && allowed.some(({ code, node }) => code === 'pod-loss' && node === undefined))
-    for (const line of new Set(lasting.map(lineOf))) onProgress(`warning: the cluster will not ${line}`);
+    for (const line of new Set(lasting.map(lineOf))) onProgress(`the cluster will not ${line}`, 'warning');
   else if (lasting.length > 0) {
     const lines = [...new Set(lasting.map(lineOf))];
     const remedies = [...new Set(lasting.slice(0, SHOWN).map(({ remedy }) => remedy))];
@@ -85,10 +89,11 @@ export async function refuseRejectedWrites(question: WriteQuestion): Promise<voi
   }
   const passing = rejected.find((each) => !lasting.includes(each));
   if (passing !== undefined)
-    onProgress(`notice: the cluster rejects a change now, but an earlier step may fix that: ${lineOf(passing)}`);
+    onProgress(`the cluster rejects a change now, but an earlier step may fix that: ${lineOf(passing)}`, 'notice');
   if (untried[0] !== undefined)
     onProgress(
-      `notice: kubewright could not check whether the cluster admits ${count(untried.length, 'change')}: ${lineOf(untried[0])}`,
+      `kubewright could not check whether the cluster admits ${count(untried.length, 'change')}: ${lineOf(untried[0])}`,
+      'notice',
     );
 }
 

@@ -19,13 +19,14 @@ import type { KubeadmTags, Release } from '../../catalogue/release.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { isCandidate, compareVersions } from '../../model/kubernetes-version.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { ChosenMaker } from './choose-maker.ts';
 import { askKubeadm, asTags, tagsInConstants } from './kubeadm-tags.ts';
 import { rememberTags, rememberedTags } from './remembered-tags.ts';
 
 export interface ReleaseContext {
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
   readonly onArtifact?: ((event: ArtifactEvent) => void) | undefined;
   /** The lock file of the cluster, if there is one. It may have the answer of an earlier run. */
   readonly lock?: ArtifactLockJson | undefined;

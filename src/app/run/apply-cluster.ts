@@ -16,6 +16,7 @@ import { toHostId, type HostId } from '../../plan/plan.ts';
 import { countDependants } from '../../plan/weights.ts';
 import type { Gate } from '../../planners/board/step-types.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { tellingTimeLeft } from '../estimates/time-left.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { judgeGate } from '../gates/judge-gate.ts';
@@ -51,7 +52,7 @@ export interface ApplyContext {
   /** Receives warnings that do not end the run. */
   readonly onWarning: (line: string) => void;
   /** Receives one line for each wait before the run starts. */
-  readonly onProgress?: (line: string) => void;
+  readonly onProgress?: OnProgress;
   /** Clock for every wait of the run. Default: the system clock. Simulations have their own. */
   readonly clock?: Clock;
   /** Opens the journal. Default: a file on the workstation. Simulations replace it. */

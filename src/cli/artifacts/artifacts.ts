@@ -8,7 +8,7 @@ import { count } from '../../util/count.ts';
 import { megabytes } from '../../util/megabytes.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags } from '../flags/flags.ts';
-import { answer, say, show } from '../terminal.ts';
+import { answer, progressOn, say, show } from '../terminal.ts';
 import type { ArchFlag } from './arch-flag.ts';
 
 export interface ArtifactFlags extends CommonFlags, ArchFlag {
@@ -28,7 +28,7 @@ export async function ensure(
   ...names: readonly string[]
 ): Promise<void> {
   const { obtainArtifacts } = await this.verbs.artifacts();
-  const onProgress = (line: string): void => say(this.terminal, line);
+  const onProgress = progressOn(this.terminal);
   answer(
     this.terminal,
     await obtainArtifacts(

@@ -4,7 +4,7 @@ import { count } from '../../util/count.ts';
 import type { CliContext } from '../context.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
 import { megabytes } from '../../util/megabytes.ts';
-import { answer, say } from '../terminal.ts';
+import { answer, progressOn } from '../terminal.ts';
 import type { ArchFlag } from './arch-flag.ts';
 
 export interface BundleFlags extends CommonFlags, FileFlag, ArchFlag {
@@ -26,7 +26,7 @@ export async function bundle(
       '--file and --kubernetes cannot be used together: the cluster file has its own Kubernetes version',
     );
   const { bundleArtifacts } = await this.verbs.artifacts();
-  const onProgress = (line: string): void => say(this.terminal, line);
+  const onProgress = progressOn(this.terminal);
   const choice = {
     directory: out,
     file,

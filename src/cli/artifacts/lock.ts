@@ -4,7 +4,7 @@ import { harmlessValue } from '../../render/harmless.ts';
 import { count } from '../../util/count.ts';
 import type { CliContext } from '../context.ts';
 import type { CommonFlags, FileFlag, SourceFlag } from '../flags/flags.ts';
-import { answer, say } from '../terminal.ts';
+import { answer, progressOn } from '../terminal.ts';
 import type { ArchFlag } from './arch-flag.ts';
 
 export interface LockFlags extends CommonFlags, FileFlag, SourceFlag, ArchFlag {
@@ -14,7 +14,7 @@ export interface LockFlags extends CommonFlags, FileFlag, SourceFlag, ArchFlag {
 
 export async function lock(this: CliContext, { file, source, arch, allow, update = false }: LockFlags): Promise<void> {
   const { lockArtifacts } = await this.verbs.lock();
-  const onProgress = (line: string): void => say(this.terminal, line);
+  const onProgress = progressOn(this.terminal);
   const locked = await lockArtifacts(
     { file, source, architectures: arch, isUpdate: update, allowed: allow },
     { signal: this.interruption.signal, onProgress },

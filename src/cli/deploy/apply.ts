@@ -6,7 +6,7 @@ import type { BootTimeoutFlag } from '../flags/login-flags.ts';
 import { carryOut } from '../run/carry-out.ts';
 import { invocationOf, refuseEndRun, type RunFlags } from '../run/invocation.ts';
 import { withFleet } from '../run/with-fleet.ts';
-import { answer, say } from '../terminal.ts';
+import { answer, progressOn, say } from '../terminal.ts';
 import { applyWording } from './apply-wording.ts';
 import { withDeployment, type DeployFlags, type DeployWish } from './with-deployment.ts';
 
@@ -58,7 +58,7 @@ async function check(context: CliContext, { file, source, allow = [], ...flags }
     },
     async ({ loaded, fleet }) => {
       const { checkCluster } = await verbs.check();
-      const onProgress = (line: string): void => say(terminal, line);
+      const onProgress = progressOn(terminal);
       const { report, exitCode, next } = await checkCluster(loaded, {
         fleet,
         signal: interruption.signal,

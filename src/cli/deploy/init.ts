@@ -4,7 +4,7 @@ import { quote } from '../../shell/quote.ts';
 import type { CliContext } from '../context.ts';
 import type { HostKeysFlag, SudoFlags } from '../flags/login-flags.ts';
 import { sudoPasswordFor } from '../run/sudo-password.ts';
-import { say } from '../terminal.ts';
+import { progressOn, say } from '../terminal.ts';
 
 export interface InitFlags extends HostKeysFlag, SudoFlags {
   readonly name: string;
@@ -71,6 +71,6 @@ async function askMachines(
     network: flags.nodeCidr,
     sudoPassword: await sudoPasswordFor(() => [flags.user], flags, context),
     signal: context.interruption.signal,
-    onProgress: (line) => say(context.terminal, line),
+    onProgress: progressOn(context.terminal),
   });
 }

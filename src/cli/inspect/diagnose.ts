@@ -9,7 +9,7 @@ import type { CliContext } from '../context.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/login-flags.ts';
 import { withFleet } from '../run/with-fleet.ts';
-import { answer, say } from '../terminal.ts';
+import { answer, progressOn } from '../terminal.ts';
 
 export interface DiagnoseFlags extends CommonFlags, FileFlag, SudoFlags {
   readonly out?: string;
@@ -30,7 +30,7 @@ export async function diagnose(this: CliContext, { file, out, node = [], ...sudo
       nodes: node,
       version,
       signal: interruption.signal,
-      onProgress: (line: string) => say(terminal, line),
+      onProgress: progressOn(terminal),
     };
     answer(terminal, await (await verbs.diagnose()).diagnose(request), renderDiagnosis);
   });

@@ -7,7 +7,7 @@ import { fileWords, type CommonFlags, type FileFlag } from '../flags/flags.ts';
 import { sudoWords, type SudoFlags } from '../flags/login-flags.ts';
 import { withCompleteCommands } from '../run/complete-commands.ts';
 import { withFleet } from '../run/with-fleet.ts';
-import { answer, say } from '../terminal.ts';
+import { answer, progressOn } from '../terminal.ts';
 
 export interface VerifyFlags extends CommonFlags, FileFlag, SudoFlags {
   readonly failOn: ReportSeverity;
@@ -16,7 +16,7 @@ export interface VerifyFlags extends CommonFlags, FileFlag, SudoFlags {
 export async function verify(this: CliContext, { file, failOn, ...sudo }: VerifyFlags): Promise<void> {
   await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
     const { verifyCluster } = await this.verbs.verify();
-    const onProgress = (line: string): void => say(this.terminal, line);
+    const onProgress = progressOn(this.terminal);
     const report = await verifyCluster({
       cluster: loaded.cluster,
       fleet,

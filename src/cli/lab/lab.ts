@@ -4,7 +4,7 @@ import type { Paint } from '../../render/paint.ts';
 import { renderTable } from '../../render/table.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags } from '../flags/flags.ts';
-import { answer, say } from '../terminal.ts';
+import { answer, progressOn, say } from '../terminal.ts';
 
 export interface LabFlags extends CommonFlags {
   readonly name: string;
@@ -95,7 +95,7 @@ export async function restoreSavedLab(this: CliContext, { name }: LabFlags): Pro
 }
 
 function runIn({ terminal, interruption }: CliContext): LabContext {
-  return { signal: interruption.signal, onProgress: (line) => say(terminal, line) };
+  return { signal: interruption.signal, onProgress: progressOn(terminal) };
 }
 
 function show({ terminal }: CliContext, machines: LabListJson): void {

@@ -12,7 +12,7 @@ import type { NamedMachine } from '../flags/parse-placed.ts';
 import { carryOut, previewFirst } from '../run/carry-out.ts';
 import { invocationOf, isUnattended, type RunFlags } from '../run/invocation.ts';
 import { settleContextOf, withFleet, type LoadedFleet } from '../run/with-fleet.ts';
-import { say } from '../terminal.ts';
+import { progressOn } from '../terminal.ts';
 
 export interface ResetFlags extends CommonFlags, FileFlag, SudoFlags, RunFlags {
   readonly node?: readonly NamedMachine[];
@@ -96,7 +96,7 @@ async function unpin(
 ): Promise<void> {
   if (loaded.cluster.pinnedKeys === undefined) return;
   const { writeLock } = await verbs.lock();
-  await HostKeyPins.of(loaded, { fleet, writeLock, onProgress: (line) => say(terminal, line) })?.afterReset(cleared);
+  await HostKeyPins.of(loaded, { fleet, writeLock, onProgress: progressOn(terminal) })?.afterReset(cleared);
 }
 
 /** Lists machines with the same description together. */

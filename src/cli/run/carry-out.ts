@@ -12,8 +12,9 @@ import { exitCodes } from '../../errors/codes.ts';
 import { renderClosing, type Closing } from '../../render/closing.ts';
 import { renderReport } from '../../render/findings.ts';
 import { showProgress } from '../../render/progress.ts';
+import { asLines } from '../../util/progress.ts';
 import { exitWith, type CliContext, type Interruption } from '../context.ts';
-import { answer, say, show, type Words } from '../terminal.ts';
+import { answer, progressOn, say, show, type Words } from '../terminal.ts';
 import { canAsk, leaveAll, type Invocation } from './invocation.ts';
 import { sayRefused } from './skipped-steps.ts';
 import { renderOutline } from '../../render/summary.ts';
@@ -84,7 +85,7 @@ export function sayIfDoomed<P extends RunnablePlan>(
   planned: P,
   { operation, fleet }: Omit<Job<P>, 'wording'>,
 ): Promise<void> {
-  return warnIfDoomed(planned, operation.command, { fleet, signal }, (line) => say(terminal, line));
+  return warnIfDoomed(planned, operation.command, { fleet, signal }, progressOn(terminal));
 }
 
 function requesterOn<P extends RunnablePlan>(
@@ -109,7 +110,7 @@ function requesterOn<P extends RunnablePlan>(
       );
     },
     watch: ({ json }) => watchRun(context, { hasSteps: json.steps.length > 0, again: wording.again }),
-    onProgress: (line) => say(terminal, line),
+    onProgress: progressOn(terminal),
   };
 }
 
@@ -170,7 +171,7 @@ function watchRun(
       // A run without steps ends with its own message.
       if (isJson || hasSteps) progress.accept(event);
     },
-    onLine: tell,
+    onLine: asLines(tell),
     ...(!isJson && { onVerify: asOneMoreStep((event) => progress.accept(event)) }),
     [Symbol.dispose]: () => {
       stopTelling();

@@ -5,7 +5,7 @@ import type { FleetAccess, OpenFleet } from '../../app/fleet/open-fleet.ts';
 import type { SettleContext } from '../../app/look/observe-settled.ts';
 import type { CliContext } from '../context.ts';
 import type { SudoFlags } from '../flags/login-flags.ts';
-import { say } from '../terminal.ts';
+import { progressOn, say } from '../terminal.ts';
 import { sudoPasswordFor } from './sudo-password.ts';
 
 export interface LoadedFleet extends Pick<OpenFleet, 'tryTls'> {
@@ -82,7 +82,7 @@ export function settleContextOf(
   fleet: LoadedFleet['fleet'],
   purpose: Purpose,
 ): SettleContext {
-  return { fleet, purpose, signal: interruption.signal, onProgress: (line) => say(terminal, line) };
+  return { fleet, purpose, signal: interruption.signal, onProgress: progressOn(terminal) };
 }
 
 /** Login users on the machines of a cluster. */

@@ -4,12 +4,11 @@ import { estimated } from '../../app/flow/estimated.ts';
 import type { Looks } from '../../contract/page.ts';
 import { harmlessValue } from '../../render/harmless.ts';
 import { harmlessReport } from '../../render/page-html.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import type { CliContext } from '../context.ts';
 import { planReportOf } from '../deploy/plan-report.ts';
 import type { DeployFlags } from '../deploy/with-deployment.ts';
 import type { LiveCluster } from './live-cluster.ts';
-
-type OnProgress = (line: string) => void;
 
 export type LookFunctions = { readonly [K in keyof Looks]: (onProgress: OnProgress) => Promise<Looks[K]> };
 

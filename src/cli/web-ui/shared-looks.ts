@@ -2,6 +2,7 @@ import { toAppError } from '../../app/flow/to-app-error.ts';
 import type { LookLine, Looks } from '../../contract/page.ts';
 import { reportSchema } from '../../contract/report.ts';
 import { harmless, harmlessValue } from '../../render/harmless.ts';
+import { asLines } from '../../util/progress.ts';
 import type { LookFunctions } from './looks.ts';
 
 type Listener = (line: LookLine<unknown>) => void;
@@ -17,7 +18,7 @@ export function shareLooks(
   const running = new Map<keyof Looks, { readonly listeners: Set<Listener>; readonly ended: Promise<void> }>();
   const begin = (name: keyof Looks, listeners: Set<Listener>): Promise<void> => {
     const tell: Listener = (line) => listeners.forEach((listener) => listener(line));
-    return looks[name]((line) => tell({ progress: harmless(line) }))
+    return looks[name](asLines((line) => tell({ progress: harmless(line) })))
       .then(
         (value) => ({ value }),
         (error: unknown) => errorLine(error, signal),

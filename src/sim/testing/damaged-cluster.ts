@@ -22,6 +22,7 @@ import { wantedOf } from '../../planners/repair/wanted-objects.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../../planners/testing/any-cluster.ts';
 import { findingOfDamage } from '../../rules/damage/damage-findings.ts';
 import type { Finding } from '../../rules/finding.ts';
+import { asLines } from '../../util/progress.ts';
 import { applyOn, Killed, loadedOf, madeFor, never, planOn, runOn, UNWATCHED } from '../deployment.ts';
 import { copyWorld } from '../grow-world.ts';
 import { planWithArtifacts } from '../plan-with-artifacts.ts';
@@ -201,7 +202,7 @@ export class DamagedCluster implements SimDamage {
     const fleet = new Map([...operator.fleet].map(([name, host]) => [name, this.#answering(name, host)]));
     const mode = { kind: 'apply', changed: undefined, repaired: [] } as const;
     const { until, said } = this.world;
-    return { fleet, purpose, mode, until, signal: never(), onProgress: (line) => void said.push(line) };
+    return { fleet, purpose, mode, until, signal: never(), onProgress: asLines((line) => said.push(line)) };
   }
 
   #answering(name: string, host: Host): Host {

@@ -1,4 +1,5 @@
 import type { Failure, LookLine } from '../../contract/page.ts';
+import type { OnProgress } from '../../util/progress.ts';
 
 export type Answer<T> = { readonly value: T } | Failure;
 
@@ -12,7 +13,7 @@ const NO_SERVER: Failure = {
 };
 
 /** Asks the server. The path is relative, so the request has the token of the page. Never throws. */
-export async function ask<T>(path: string, onProgress?: (line: string) => void): Promise<Answer<T>> {
+export async function ask<T>(path: string, onProgress?: OnProgress): Promise<Answer<T>> {
   try {
     const response = await fetch(path);
     if (!response.ok)

@@ -30,6 +30,7 @@ import {
 import { API_ACCESS } from '../../../src/shell/api-requests.ts';
 import { carryOut, madeFor } from '../../../src/sim/deployment.ts';
 import { SimOperator } from '../../../src/sim/sim-operator.ts';
+import { asLines } from '../../../src/util/progress.ts';
 import { AddonBench } from '../../artifacts/addon-bench.ts';
 import { hasInternet, upstreamChart } from '../upstream-charts.ts';
 
@@ -90,7 +91,7 @@ export class AdoptedBench {
   #context(): PlanRequest {
     const context = contextOf(new SimOperator(this.world));
     const fleet = new Map([...context.fleet].map(([id, host]) => [id, this.#withRealAddons(host)]));
-    return { ...context, fleet, onProgress: (line) => this.said.push(line) };
+    return { ...context, fleet, onProgress: asLines((line) => this.said.push(line)) };
   }
 
   readonly #madeFor: MadeFor = (version) => {

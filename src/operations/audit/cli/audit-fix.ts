@@ -13,7 +13,7 @@ import { visibleJson } from '../../../util/hidden-characters.ts';
 import { carryOut, previewFirst } from '../../../cli/run/carry-out.ts';
 import { exitWith, type CliContext } from '../../../cli/context.ts';
 import { exitCodeOfFindings } from '../../../cli/failures/exit-code.ts';
-import { say, show, type Words } from '../../../cli/terminal.ts';
+import { progressOn, show, type Words } from '../../../cli/terminal.ts';
 import { invocationOf, type RunFlags } from '../../../cli/run/invocation.ts';
 import type { Paint } from '../../../render/paint.ts';
 import { forPeople, renderAudit } from './render-audit.ts';
@@ -46,7 +46,7 @@ export async function auditFix(
     });
   const invocation = await invocationOf(context, flags);
   if (invocation === undefined) return;
-  const request = { reach, only, signal: interruption.signal, onProgress: (line: string): void => say(terminal, line) };
+  const request = { reach, only, signal: interruption.signal, onProgress: progressOn(terminal) };
   let shown: ReportJson | undefined;
   const outcome = await carryOut<PlannedRepair>(context, invocation, {
     // The audit finds the machines, and the plan names them.

@@ -7,7 +7,7 @@ import { runToEnd, type CommonFlags } from '../../../cli/flags/flags.ts';
 import { sudoWords, type SudoFlags } from '../../../cli/flags/login-flags.ts';
 import { sudoPasswordFor } from '../../../cli/run/sudo-password.ts';
 import { usersOf } from '../../../cli/run/with-fleet.ts';
-import { answer, say } from '../../../cli/terminal.ts';
+import { answer, progressOn } from '../../../cli/terminal.ts';
 import { withNext, type ReportJson, type RuleJson } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { codeBlock } from '../../../render/code-block.ts';
@@ -36,7 +36,7 @@ export async function audit(this: CliContext, flags: AuditFlags): Promise<void> 
   await using open = await openFor(this, flags);
   // Awaited here, because the connections close when this function ends.
   if (flags.fix === true) return await auditFix(this, open, { ...flags, again: againOf(flags) });
-  const onProgress = (line: string): void => say(this.terminal, line);
+  const onProgress = progressOn(this.terminal);
   const request = { reach: open.reach, signal: this.interruption.signal, onProgress };
   const report =
     flags.upgrade === undefined

@@ -13,6 +13,7 @@ import type { Host } from '../../../hosts/host.ts';
 import { toHostId } from '../../../plan/plan.ts';
 import { STALE_MS } from '../../../rules/damage/suspects.ts';
 import type { RuleResult } from '../../../rules/finding.ts';
+import type { OnProgress } from '../../../util/progress.ts';
 import type { AuditFacts } from '../facts/audit-facts.ts';
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
 import { auditFindings, auditRules } from '../rules/audit-rules.ts';
@@ -27,7 +28,7 @@ export interface AuditRequest {
   readonly reach: AuditReach;
   readonly signal: AbortSignal;
   /** Receives one line per activity. */
-  readonly onProgress?: (line: string) => void;
+  readonly onProgress?: OnProgress;
 }
 
 /**

@@ -8,6 +8,7 @@ import type { Host } from '../../../hosts/host.ts';
 import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import { toHostId, type HostId } from '../../../plan/plan.ts';
 import { splitWords } from '../../../rules/evidence/control-plane-doubts.ts';
+import type { OnProgress } from '../../../util/progress.ts';
 import type { AuditedMachine, AuditSnapshot } from '../facts/audit-snapshot.ts';
 import { clusterAccess } from '../facts/cluster-access.ts';
 import type { ClusterView } from '../facts/cluster-view.ts';
@@ -38,7 +39,7 @@ interface Believed {
 export async function lookForAudit(
   reach: AuditReach,
   signal: AbortSignal,
-  onProgress?: (line: string) => void,
+  onProgress?: OnProgress,
 ): Promise<AuditLook> {
   using awaited = new AwaitedMachines(onProgress);
   const more = (addresses: readonly string[]): readonly Host[] => reach.more(addresses.filter(isMachineAddress));

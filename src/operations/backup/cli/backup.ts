@@ -2,7 +2,7 @@ import { exitWith, type CliContext } from '../../../cli/context.ts';
 import type { CommonFlags, FileFlag } from '../../../cli/flags/flags.ts';
 import type { SudoFlags } from '../../../cli/flags/login-flags.ts';
 import { withFleet } from '../../../cli/run/with-fleet.ts';
-import { answer, say } from '../../../cli/terminal.ts';
+import { answer, progressOn, say } from '../../../cli/terminal.ts';
 import type { BackupCheckJson, BackupJson, SnapshotListJson } from '../../../contract/backup.ts';
 import { exitCodes } from '../../../errors/codes.ts';
 import { quote } from '../../../shell/quote.ts';
@@ -31,7 +31,7 @@ export async function backup(
         directory: out,
         recipients,
         signal,
-        onProgress: (line) => say(this.terminal, line),
+        onProgress: progressOn(this.terminal),
       }),
       renderBackup,
     );
@@ -66,7 +66,7 @@ export async function verifyBackupFile(
       identity,
       source,
       signal: this.interruption.signal,
-      onProgress: (line) => say(this.terminal, line),
+      onProgress: progressOn(this.terminal),
     }),
     renderCheck,
   );

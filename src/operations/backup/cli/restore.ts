@@ -10,7 +10,7 @@ import { hostKeysWords, sudoWords } from '../../../cli/flags/login-flags.ts';
 import { carryOut, previewFirst } from '../../../cli/run/carry-out.ts';
 import { invocationOf, isUnattended } from '../../../cli/run/invocation.ts';
 import { withFleet } from '../../../cli/run/with-fleet.ts';
-import { say } from '../../../cli/terminal.ts';
+import { progressOn } from '../../../cli/terminal.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { quote } from '../../../shell/quote.ts';
 import type { OpenedBackup } from '../run/restore/open-backup.ts';
@@ -70,7 +70,7 @@ async function open(
 ): Promise<OpenedBackup> {
   const { terminal, verbs, interruption } = context;
   const { openBackup, openSnapshot, isSnapshotName } = await verbs.restore();
-  const how = { signal: interruption.signal, onProgress: (line: string) => say(terminal, line) };
+  const how = { signal: interruption.signal, onProgress: progressOn(terminal) };
   if (identity !== undefined) return openBackup({ path, identity, ...how });
   if (!isSnapshotName(path))
     throw new AppError('usage', 'a backup needs the key that decrypts it', {

@@ -29,6 +29,7 @@ import type { Download, Host } from '../../../hosts/host.ts';
 import { toHostId } from '../../../plan/plan.ts';
 import { controlPlanesOf, expectedOf } from '../../../rules/verify/expected-cluster.ts';
 import { INPUT_LIMITS } from '../../../util/input-limits.ts';
+import type { OnProgress } from '../../../util/progress.ts';
 import { sha256 } from '../../../util/sha256.ts';
 import { BACKUP_TIMEOUT_MS, DOWNLOAD_SNAPSHOT } from '../facts/backup-shell.ts';
 import { encrypted } from './age.ts';
@@ -53,7 +54,7 @@ export interface BackupRequest {
   /** Public keys of age. */
   readonly recipients: readonly string[];
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /**
@@ -72,7 +73,7 @@ export async function backUpCluster({
   const member = await findSource({ loaded, fleet, signal, onProgress });
   const host = hostOf(member, fleet);
   const warning = evictionWarning(member);
-  if (warning !== undefined) onProgress(warning);
+  if (warning !== undefined) onProgress(warning, 'warning');
   onProgress(`taking a snapshot of etcd on ${member.node}`);
   const keys = await readKeyFiles(host, signal);
   const seen = await readRevision(host, member.revision, signal);
@@ -254,7 +255,7 @@ export interface Comparison {
   /** The control plane that asks all members. */
   readonly host: Host;
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /** The members without those whose data differs from the majority. Throws `refused` if no majority agrees. */

@@ -1,6 +1,7 @@
 import { dirname, relative } from 'node:path';
 import { AppError } from '../../../errors/app-error.ts';
 import type { AddonSpec } from '../../../model/addon-spec.ts';
+import type { OnProgress } from '../../../util/progress.ts';
 import { sha256 } from '../../../util/sha256.ts';
 import { sourceFiles, valuesFiles, wholeChartFolder } from '../../../addons/run/local-files.ts';
 
@@ -17,7 +18,7 @@ const fits = (path: string): boolean =>
 export async function backedUpFiles(
   addons: readonly AddonSpec[],
   clusterFile: string,
-  onProgress: (line: string) => void,
+  onProgress: OnProgress,
 ): Promise<ReadonlyMap<string, Uint8Array>> {
   const all = new Map<string, Uint8Array>();
   for (const addon of addons) {

@@ -75,7 +75,7 @@ export function chooseMember(members: readonly SeenMember[], silent: readonly st
 /** The backup goes on. Its snapshot stays only during the download, and a full disk is a reason to want a backup. */
 export function evictionWarning({ node, freeBytes, sizeBytes, evictionBytes }: SeenMember): string | undefined {
   return freeBytes - sizeBytes < evictionBytes
-    ? `warning: the snapshot leaves ${mebibytes(freeBytes - sizeBytes)} free on ${node}, and its kubelet evicts pods below ${mebibytes(evictionBytes)}. No control plane has enough space to avoid that`
+    ? `the snapshot leaves ${mebibytes(freeBytes - sizeBytes)} free on ${node}, and its kubelet evicts pods below ${mebibytes(evictionBytes)}. No control plane has enough space to avoid that`
     : undefined;
 }
 

@@ -9,13 +9,14 @@ import { AppError } from '../../../errors/app-error.ts';
 import { artifactNarrator } from '../../../app/artifacts/artifact-narrator.ts';
 import { makerInCache } from '../../../app/releases/choose-maker.ts';
 import { knownRelease } from '../../../app/releases/settle-release.ts';
+import type { OnProgress } from '../../../util/progress.ts';
 import type { EtcdPrograms } from './try-snapshot.ts';
 
 export interface EtcdSearch {
   /** Gets etcd from this source if the cache lacks it. */
   readonly source?: MakerName | undefined;
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /**

@@ -2,6 +2,7 @@ import { SILENT } from '../../../app/consents/consents.ts';
 import type { Restoring } from '../../../app/deploy/restoring.ts';
 import { pollClockOf } from '../../../app/run/poll-clock.ts';
 import { carryOut, never, planFor, type Command } from '../../../sim/deployment.ts';
+import { asLines } from '../../../util/progress.ts';
 import { planClusterRecovery } from '../run/plan-cluster-recovery.ts';
 import { planEtcdDefragmentation } from '../run/plan-etcd-defragmentation.ts';
 
@@ -14,7 +15,7 @@ export const restoreOn =
       async ({ fleet }) => {
         const restoring = restoringOf();
         const planned = await world.clock.drive(
-          planFor(loaded, fleet, { collect: true, restoring, onProgress: (line) => world.said.push(line) }),
+          planFor(loaded, fleet, { collect: true, restoring, onProgress: asLines((line) => world.said.push(line)) }),
         );
         return { ...planned, ownFiles: new Map([[restoring.restoration?.blob.artifact ?? '', '/backup']]) };
       },
@@ -25,7 +26,7 @@ export const restoreOn =
 export const recoverOn: Command = (world, loaded, hooks) => {
   const context = {
     signal: never(),
-    onProgress: (line: string) => world.said.push(line),
+    onProgress: asLines((line) => world.said.push(line)),
     purpose: SILENT,
     dead: world.dead,
     clock: pollClockOf(world.clock),
@@ -42,7 +43,7 @@ export const defragOn: Command = (world, loaded, hooks) =>
         planEtcdDefragmentation(loaded, {
           fleet,
           signal: never(),
-          onProgress: (line) => world.said.push(line),
+          onProgress: asLines((line) => world.said.push(line)),
           purpose: SILENT,
         }),
       ),

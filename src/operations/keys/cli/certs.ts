@@ -2,7 +2,7 @@ import { exitWith, type CliContext } from '../../../cli/context.ts';
 import { fileWords, type CommonFlags, type FileFlag } from '../../../cli/flags/flags.ts';
 import type { SudoFlags } from '../../../cli/flags/login-flags.ts';
 import { withFleet } from '../../../cli/run/with-fleet.ts';
-import { answer, say } from '../../../cli/terminal.ts';
+import { answer, progressOn } from '../../../cli/terminal.ts';
 import { exitCodes } from '../../../errors/codes.ts';
 import { renderCertificates } from './render-certificates.ts';
 
@@ -15,7 +15,7 @@ export async function certs(this: CliContext, { file, ...sudo }: CertsFlags): Pr
       cluster: loaded.cluster,
       fleet,
       signal: this.interruption.signal,
-      onProgress: (line) => say(this.terminal, line),
+      onProgress: progressOn(this.terminal),
     });
     answer(this.terminal, list, (json, paint) => renderCertificates(json, paint, fileWords(file)));
     if (list.unknown.length > 0) exitWith(this, exitCodes.unreachable);

@@ -2,6 +2,7 @@ import { AppError } from '../../../errors/app-error.ts';
 import { controlPlaneIds } from '../../../facts/decisions/control-plane-authorities.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { Cluster } from '../../../model/cluster.ts';
+import type { OnProgress } from '../../../util/progress.ts';
 import { planRenewal, renewalProbes } from '../plan/plan-renewal.ts';
 import { count } from '../../../util/count.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
@@ -53,7 +54,7 @@ export async function planCertsRenewal(
   };
 }
 
-function sayWhatIsUnknown({ nodes }: Cluster, snapshot: Snapshot, onProgress: (line: string) => void): void {
+function sayWhatIsUnknown({ nodes }: Cluster, snapshot: Snapshot, onProgress: OnProgress): void {
   const unseen = Object.values(snapshot.hosts).flatMap((fact) => (fact.state === 'known' ? [] : [fact]));
   for (const line of [...doubtLines(nodes, snapshot), ...unseenLines(unseen)]) onProgress(line);
   if (snapshot.cluster.state !== 'known')

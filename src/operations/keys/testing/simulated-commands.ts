@@ -1,5 +1,6 @@
 import { SILENT, type Purpose } from '../../../app/consents/consents.ts';
 import { carryOut, never, type Command } from '../../../sim/deployment.ts';
+import { asLines } from '../../../util/progress.ts';
 import type { SaKeyGoal } from '../plan/plan-sa-key-rotation.ts';
 import { planCertsRenewal } from '../run/plan-certs-renewal.ts';
 import { planClusterCaRotation } from '../run/plan-cluster-ca-rotation.ts';
@@ -15,7 +16,7 @@ export const rotateOn: Command = (world, loaded, hooks) =>
         planEncryptionKeyRotation(loaded, {
           fleet,
           signal: never(),
-          onProgress: (line) => world.said.push(line),
+          onProgress: asLines((line) => world.said.push(line)),
           purpose: SILENT,
         }),
       ),
@@ -36,7 +37,7 @@ export const rotateCaUntil =
           planClusterCaRotation(loaded, {
             fleet,
             signal: never(),
-            onProgress: (line) => world.said.push(line),
+            onProgress: asLines((line) => world.said.push(line)),
             purpose,
             onlyPrepares,
           }),
@@ -58,7 +59,7 @@ export const rotateSaKeyUntil =
           planClusterSaKeyRotation(loaded, {
             fleet,
             signal: never(),
-            onProgress: (line) => world.said.push(line),
+            onProgress: asLines((line) => world.said.push(line)),
             purpose,
             until,
           }),
@@ -75,7 +76,7 @@ export const renewOn: Command = (world, loaded, hooks) =>
         planCertsRenewal(loaded, {
           fleet,
           signal: never(),
-          onProgress: (line) => world.said.push(line),
+          onProgress: asLines((line) => world.said.push(line)),
           purpose: SILENT,
         }),
       ),

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import { known } from '../../../plan/fact.ts';
+import { asLines } from '../../../util/progress.ts';
 import { listOsUpdates } from './list-os-updates.ts';
 
 /** The warnings for Debian nodes with these answers. */
@@ -12,7 +13,7 @@ async function warningsFor(answers: Readonly<Record<string, string>>): Promise<r
   const context = {
     fleet: new Map(names.map((name) => [name, { read: () => Promise.resolve(`${answers[name]}#complete\n`) }])),
     purpose: { kind: 'plan' },
-    onProgress: (line: string) => lines.push(line),
+    onProgress: asLines((line) => lines.push(line)),
   };
   await listOsUpdates(names, { hosts } as unknown as Snapshot, context as unknown as SettleContext);
   return lines.slice(1);

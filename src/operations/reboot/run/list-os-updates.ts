@@ -33,7 +33,7 @@ export async function listOsUpdates(
   );
   for (const program of new Set([...updates.values()].flatMap(({ rebooters }) => rebooters))) {
     const nodes = [...updates].flatMap(([name, { rebooters }]) => (rebooters.includes(program) ? [name] : []));
-    context.onProgress(`warning: ${program} may reboot ${nameRanges(nodes)} by itself, while another node is down`);
+    context.onProgress(`${program} may reboot ${nameRanges(nodes)} by itself, while another node is down`, 'warning');
   }
   reportKeptBack(updates, context);
   judgeSources(updates, context);
@@ -46,7 +46,7 @@ function reportKeptBack(updates: ReadonlyMap<string, OsUpdates>, { onProgress }:
   for (const list of new Set(lists.map((each) => each.list))) {
     if (list === '') continue;
     const nodes = nameRanges(lists.filter((each) => each.list === list).map(({ name }) => name));
-    onProgress(`warning: on ${nodes}, apt keeps these back because of a hold or their dependencies: ${list}`);
+    onProgress(`on ${nodes}, apt keeps these back because of a hold or their dependencies: ${list}`, 'warning');
   }
 }
 

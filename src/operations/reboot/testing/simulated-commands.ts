@@ -1,6 +1,7 @@
 import { SILENT } from '../../../app/consents/consents.ts';
 import { pollClockOf } from '../../../app/run/poll-clock.ts';
 import { carryOut, never, type Command } from '../../../sim/deployment.ts';
+import { asLines } from '../../../util/progress.ts';
 import { planNodeCordons, planNodeReboots, type CordonRequest, type RebootRequest } from '../run/plan-maintenance.ts';
 
 /** `kubewright node reboot --yes` or `kubewright os update --yes`. */
@@ -12,7 +13,7 @@ export const rebootsOn =
   (world, loaded, hooks) => {
     const context = {
       signal: never(),
-      onProgress: (line: string) => world.said.push(line),
+      onProgress: asLines((line) => world.said.push(line)),
       purpose: SILENT,
       deadlineMs: 300_000,
       clock: pollClockOf(world.clock),
@@ -28,7 +29,7 @@ export const rebootsOn =
 export const cordonsOn =
   (request: Pick<CordonRequest, 'choice' | 'want'> & Partial<Pick<CordonRequest, 'purpose'>>): Command =>
   (world, loaded, hooks) => {
-    const context = { signal: never(), onProgress: (line: string) => world.said.push(line), purpose: SILENT };
+    const context = { signal: never(), onProgress: asLines((line) => world.said.push(line)), purpose: SILENT };
     return carryOut(
       world,
       ({ fleet }) => world.clock.drive(planNodeCordons(loaded, { ...context, ...request, fleet })),

@@ -1,6 +1,7 @@
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BackupManifestJson } from '../../../../contract/backup.ts';
+import type { OnProgress } from '../../../../util/progress.ts';
 import { sha256 } from '../../../../util/sha256.ts';
 import { readIdentities } from '../age.ts';
 import { BackupContent } from '../backup-content.ts';
@@ -27,7 +28,7 @@ export interface OpenBackupRequest {
   /** File with secret keys of age. */
   readonly identity: string;
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /**

@@ -2,6 +2,7 @@ import { backupManifestJson, type BackupFileJson } from '../../../../contract/ba
 import { AppError } from '../../../../errors/app-error.ts';
 import { CLUSTER_CA } from '../../../../facts/kubernetes-paths.ts';
 import { toHostId } from '../../../../plan/plan.ts';
+import type { OnProgress } from '../../../../util/progress.ts';
 import { BACKUP_TIMEOUT_MS } from '../../facts/backup-shell.ts';
 import { sendSnapshot } from '../../../../shell/snapshot-shell.ts';
 import { sha256 } from '../../../../util/sha256.ts';
@@ -25,7 +26,7 @@ export interface OpenSnapshotRequest {
   readonly loaded: LoadedCluster;
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
-  readonly onProgress: (line: string) => void;
+  readonly onProgress: OnProgress;
 }
 
 /**

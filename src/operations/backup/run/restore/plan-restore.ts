@@ -13,6 +13,7 @@ import {
 import { ENCRYPTION_CONFIG } from '../../../../shell/remote-paths.ts';
 import { count } from '../../../../util/count.ts';
 import { nameRanges } from '../../../../util/name-ranges.ts';
+import type { OnProgress } from '../../../../util/progress.ts';
 import { unfit } from '../read-backup.ts';
 import type { LoadedCluster } from '../../../../app/files/cluster-file.ts';
 import type { PlanRequest, PlannedCluster } from '../../../../app/deploy/plan-context.ts';
@@ -64,7 +65,10 @@ export async function planRestore(
   const keptAs = `before-restore-${new Date().toISOString().slice(0, 19).replaceAll(':', '')}Z`;
   // kubewright may look twice.
   const said = new Set<string>();
-  const onProgress = (line: string): void => void (said.has(line) || (said.add(line), context.onProgress(line)));
+  const onProgress: OnProgress = (text, severity) => {
+    if (!said.has(text)) context.onProgress(text, severity);
+    said.add(text);
+  };
   const judge = async (snapshot: Snapshot): Promise<JudgedRestoration> => {
     const met = judgeMachines(loaded, backup, snapshot, context.dead);
     if (met === 'begun') onProgress('an earlier run began to restore this backup. This run continues it');
