@@ -33,7 +33,7 @@ export const endpointAnswersKind: MeansKind<EndpointAnswersAction> = {
       "command -v openssl > /dev/null || { printf 'openssl is missing on this machine, " +
         `so kubewright cannot check whether %s answers\\n' ${quote(action.host)}; exit 1; }`,
       `answers() { timeout ${limit(TRY_SECONDS)} ${handshake(action)} ` +
-        `-CAfile ${inputWords([action.authority])} < /dev/null > /dev/null 2>&1; }`,
+        `-partial_chain -CAfile ${inputWords([action.authority])} < /dev/null > /dev/null 2>&1; }`,
       `kw_until ${DEADLINE_SECONDS} ${quote(`${action.host}:${action.port} answers`)} answers`,
     ].join('\n'),
     inputs: [action.authority],

@@ -95,7 +95,7 @@ function connectShell(to: string): readonly string[] {
     'command -v openssl > /dev/null || ' +
       "{ answer='this machine has neither kubectl nor openssl for the test'; return 1; }",
     `answer=$(authority 2>&1 > "$new.ca" && timeout ${limit(TRY_SECONDS)} ${handshake({ host, port })} ` +
-      '-CAfile "$new.ca" 2>&1 < /dev/null); tried=$?; rm -f "$new.ca"; return "$tried"',
+      '-partial_chain -CAfile "$new.ca" 2>&1 < /dev/null); tried=$?; rm -f "$new.ca"; return "$tried"',
     '}',
   ];
 }

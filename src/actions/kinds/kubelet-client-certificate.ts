@@ -105,7 +105,7 @@ export function placeKubeletCertificate(certificate: string, link: string): stri
     `[ "$(openssl x509 -noout -pubkey -in ${certificate})" = "$(openssl pkey -in ${KEY} -pubout)" ] || ` +
       "{ echo 'the new certificate is not for the key of this kubelet'; exit 1; }",
     // Clocks may differ by seconds, and the certificate is new.
-    `openssl verify -no_check_time -CAfile ${CLUSTER_CA} ${certificate} > /dev/null`,
+    `openssl verify -no_check_time -partial_chain -CAfile ${CLUSTER_CA} ${certificate} > /dev/null`,
     `pki=$(dirname ${link}); file=${name}-$(date -u +%Y-%m-%d-%H-%M-%S).pem`,
     `(umask 077; cat ${certificate} ${KEY} > "$file")`,
     `ln -sfn "$file" "$pki/.kubewright-new"; mv -fT "$pki/.kubewright-new" ${link}`,
@@ -127,8 +127,8 @@ export const LEAVE_OLD_KUBELET_CERTIFICATES = [
 
 /** Without the link, the kubelet requests a new one. The `date` of uutils cannot read the dates of openssl. */
 const LEAVE_EARLY_SERVING_CERTIFICATE =
-  `if openssl verify -CAfile ${CLUSTER_CA} ${KUBELET_SERVING_CERTIFICATE} 2>&1 | grep -q 'not yet valid'; then ` +
-  `rm -f ${KUBELET_SERVING_CERTIFICATE}; fi`;
+  `if openssl verify -partial_chain -CAfile ${CLUSTER_CA} ${KUBELET_SERVING_CERTIFICATE} 2>&1 | ` +
+  `grep -q 'not yet valid'; then rm -f ${KUBELET_SERVING_CERTIFICATE}; fi`;
 
 export const restartKubelet = (node: string): string =>
   [

@@ -105,7 +105,7 @@ function makeShell({ certificate, was, authority, authorityKey, config }: Servin
 function proveShell({ names, authority }: ServingNamesAction): string {
   const made = `${SERVING_WORK_DIR}/apiserver.crt`;
   return [
-    `${command('openssl', 'verify', '-CAfile', authority, made)} > /dev/null`,
+    `${command('openssl', 'verify', '-partial_chain', '-CAfile', authority, made)} > /dev/null`,
     ...names.map(
       (name) =>
         `openssl x509 -noout -in ${made} ${isAddress(name) ? '-checkip' : '-checkhost'} ${quote(name)} | ` +
