@@ -1,3 +1,4 @@
+import type { CompanyCa } from './ca-chain.ts';
 import type { AddonSpec } from './addon-spec.ts';
 import type { KeyType } from './certificates.ts';
 import type { CniProgram } from './cni-programs.ts';
@@ -218,6 +219,8 @@ export interface ClusterWide {
   readonly clusterInfo?: 'public' | 'private';
   /** Absent for the usual one. */
   readonly keyType?: KeyType;
+  /** If absent, the cluster's CA is self-signed. */
+  readonly companyCa?: CompanyCa;
   /** If absent, kubelets have no packet filter. */
   readonly kubeletFilter?: KubeletFilter;
   /** On control planes that join, `/var/lib/etcd` becomes a link to this folder. */
@@ -304,6 +307,8 @@ export interface Cluster {
   readonly mirrors?: { readonly files: string | undefined };
   /** Set if control planes upload snapshots. Like `logins`, only for the workstation. */
   readonly uploadLogin?: UploadLogin;
+  /** The key of `wide.companyCa`. Only for the workstation, which needs it only while the cluster gets that CA. */
+  readonly caKey?: SecretSource;
   /** By the name of kube-vip's variable. Only for the workstation. */
   readonly kubeVipSecrets?: ReadonlyMap<string, SecretSource>;
   /**

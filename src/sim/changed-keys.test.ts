@@ -178,6 +178,7 @@ const WITHOUT_CASE = {
   'it cannot change in a cluster, or on a node that has joined': `apiVersion kind metadata.name endpoint.mode
     cloudProvider network.plugin network.podCIDR network.nodePodPrefix network.serviceCIDR network.ipv6 dns.domain
     dns.address controlPlane.etcd.dataDir kubelet.dataDir containerd.dataDir`,
+  'only rotate ca changes it': 'controlPlane.ca',
   'it only controls runs': `ssh rollout distribution nodesFrom hold maxUnavailable`,
   'the plan lists nodes, add-ons and upgrades apart from the settings': `name address ipv6Address extraAddresses role
     pool kubernetes.version defaults dns.provider addons.loadBalancer addons.gateway addons.storage addons.charts

@@ -98,7 +98,8 @@ function discover(world: SimWorld, machine: SimMachine, own: KubeadmDocuments['o
 
 function readDiscoveryFile(machine: SimMachine, path: string): Pick<KubeadmDocuments['own'], 'endpoint' | 'pins'> {
   const field = (name: string): string => new RegExp(`${name}: "?([^\\s"]+)`).exec(machine.text(path))?.[1] ?? '';
-  const authority = machine.text(field('certificate-authority'));
+  const data = field('certificate-authority-data');
+  const authority = data === '' ? machine.text(field('certificate-authority')) : Buffer.from(data, 'base64').toString();
   return { endpoint: field('server').replace('https://', ''), pins: [`sha256:${sha256(authority)}`] };
 }
 

@@ -1,4 +1,7 @@
-import { describe, expect, it, vi } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseConsent } from '../app/consents/consent-words.ts';
 import { PREVIEW, type Purpose } from '../app/consents/consents.ts';
 import { planWithArtifacts } from './plan-with-artifacts.ts';
@@ -20,6 +23,9 @@ import { copyWorld } from './grow-world.ts';
 import { settleWorld } from './sim-controllers.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
+import { makeCompany, type Issued } from '../../test/lab-support/company-ca.ts';
+import { CA_CHAIN } from '../model/ca-chain.ts';
+import { sha256 } from '../util/sha256.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 const cluster = clusterOf(plainEntry);
@@ -57,6 +63,7 @@ async function planWith(
   ill: Readonly<Record<string, Illness>>,
   purpose: Purpose = running(),
   world = copyWorld(deployed, cluster),
+  file = loaded,
 ): Promise<PlannedCluster & { readonly examined: readonly string[]; readonly said: readonly string[] }> {
   for (const [name, { stops }] of Object.entries(ill)) if (stops !== undefined) world.machine(name).stop(stops);
   for (const [name, { loses }] of Object.entries(ill)) if (loses !== undefined) world.machine(name).remove(loses);
@@ -74,7 +81,7 @@ async function planWith(
   });
   const fleet = new Map([...new SimOperator(world).fleet].map(([name, host]) => [name, answering(name, host)]));
   const context = { fleet, signal: never(), onProgress: (line: string) => void said.push(line), purpose };
-  return { ...(await world.clock.drive(planWithArtifacts(loaded, madeFor, context))), examined, said };
+  return { ...(await world.clock.drive(planWithArtifacts(file, madeFor, context))), examined, said };
 }
 
 const idsOf = ({ json }: PlannedCluster): readonly string[] => json.steps.map(({ id }) => id);
@@ -122,6 +129,27 @@ describe('a key that all control planes share', () => {
 it('installs a damaged program again', async () => {
   const { json } = await planWith({ 'w-1': { ownFlaws: { '/usr/local/bin/runc': 'unreadable' } } });
   expect(json.steps.flatMap(({ actions }) => actions.map(({ kind }) => kind))).toEqual(['program', 'node-started']);
+});
+
+it("writes a lost chain before the node starts, and not that of the file's next intermediate", async () => {
+  const { folder, first, next } = makeCompany(mkdtempSync(join(tmpdir(), 'kw-company-')));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const fileWith = ({ chain, key }: Issued) =>
+    loadedOf({
+      ...cluster,
+      wide: { ...cluster.wide, companyCa: { chain: readFileSync(chain, 'utf8') } },
+      caKey: { from: 'file', path: key },
+    });
+  const world = new SimWorld(cluster, new VirtualClock());
+  await applyOn(world, fileWith(first));
+  const chain = readFileSync(first.chain, 'utf8');
+  const lost = { flaws: { '/etc/kubernetes/pki/ca.crt': 'empty' }, ownFlaws: { [CA_CHAIN]: 'missing' } } as const;
+  const ill = { 'cp-1': { ...lost, loses: CA_CHAIN, written: [sha256(chain).slice(0, 12)] } };
+  const { plan } = await planWith(ill, running(), world, fileWith(next));
+  const { actions } = plan.steps.find(({ id }) => id === 'cp-1/repair')!;
+  expect(actions.map(({ action }) => action)).toContainEqual(
+    expect.objectContaining({ path: CA_CHAIN, content: [{ text: sha256(chain) }] }),
+  );
 });
 
 it('writes a lost hosts file again, also for the pods that have copied it', async () => {

@@ -32,6 +32,7 @@ import {
   AT_BOOT,
   withAbove,
 } from './machine-state.ts';
+import { CA_CHAIN } from '../model/ca-chain.ts';
 
 const ABSENT: FileFact = { type: 'absent' };
 const STOPPED: UnitFact = { load: 'loaded', active: 'inactive', enabled: 'disabled', mainPid: 0 };
@@ -279,8 +280,14 @@ export class SimMachine {
     );
   }
 
-  /** Whether the program has one of the versions in `crashing`. */
+  /** Whether the program has one of the versions in `crashing`, or lacks a file that it needs. */
   crashes(program: (typeof CONTROL_PLANE_COMPONENTS)[number] | 'kubelet'): boolean {
+    if (
+      program === 'kube-controller-manager' &&
+      !this.has(CA_CHAIN) &&
+      this.text(manifestPath(program)).includes(CA_CHAIN)
+    )
+      return true;
     if (this.crashing.size === 0) return false;
     const version =
       program === 'kubelet' ? this.kubeletVersion.slice(1) : imageVersion(imageIn(this.text(manifestPath(program))));

@@ -1,13 +1,14 @@
 import { X509Certificate } from 'node:crypto';
 import { newCaFile } from '../facts/ca-rotation.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../facts/kubelet-addresses.ts';
-import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, PKI_DIR } from '../facts/kubernetes-paths.ts';
+import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, manifestPath, PKI_DIR } from '../facts/kubernetes-paths.ts';
 import { ETCD_PEER_CERTIFICATE } from '../facts/peer-certificate.ts';
 import { certificateBlocks } from '../model/pem.ts';
 import { API_PROXY_CA } from '../planners/files/api-proxy.ts';
 import { clientCertificate } from './client-certificate.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
+import { chainFrom, isIntermediate, isRoot, readCertificates } from '../model/ca-chain.ts';
 
 /** Certificates of a new cluster have this issuer, whatever the name of its CA is. */
 const FIRST_ISSUER = clientCertificate('').issuer;
@@ -26,6 +27,25 @@ export function issuersIn(text: string): readonly string[] {
 /** The CA with which a control plane signs. */
 export const issuerOn = (machine: SimMachine, name: string): string =>
   issuersIn(machine.text(`${PKI_DIR}/${name}.crt`))[0] ?? '';
+
+/** HAProxy accepts a server only with the chain up to a root, and a root in `ca.crt` lets a whole company log in. */
+export function wrongChains({ machines }: SimWorld): readonly string[] {
+  return [...machines.values()].flatMap((machine) => {
+    const cas = readCertificates(machine.text(CLUSTER_CA));
+    const lacksRoot = (path: string): boolean => {
+      const pool = readCertificates(machine.text(path));
+      return pool.some((each) => isIntermediate(each) && !chainFrom(each, pool).some(isRoot));
+    };
+    const ofPods = /--root-ca-file=([^", ]*)/.exec(machine.text(manifestPath('kube-controller-manager')))?.[1] ?? [];
+    return [
+      ...(cas.some((ca) => chainFrom(ca, cas).length > 1) ? [`${machine.name} accepts logins of an issuer`] : []),
+      ...[API_PROXY_CA, ofPods]
+        .flat()
+        .filter(lacksRoot)
+        .map((path) => `${path} of ${machine.name} lacks the root`),
+    ];
+  });
+}
 
 /** Connections that fail because one side does not know the CA of the other. */
 export function distrustIn(world: SimWorld): readonly string[] {

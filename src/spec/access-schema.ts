@@ -30,7 +30,7 @@ export const endpointSchema = z.strictObject({
     ),
 });
 
-const source = z.union(
+export const fileSource = z.union(
   [
     form('file-path-invalid', isUsablePath),
     z.strictObject({ content: z.string().describe('the text itself, if it contains no secret') }),
@@ -39,7 +39,7 @@ const source = z.union(
     error: 'file-path-invalid' satisfies ProblemCode,
   },
 );
-const file = (what: string): z.ZodOptional<typeof source> => source.optional().describe(what);
+const file = (what: string): z.ZodOptional<typeof fileSource> => fileSource.optional().describe(what);
 
 export const filesSchema = z.strictObject({
   authentication: file('AuthenticationConfiguration: identity providers and anonymous access'),

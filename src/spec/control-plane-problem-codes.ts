@@ -103,6 +103,11 @@ export const controlPlaneProblemCodes = {
     'every control plane gets it, and the files that it refers to',
     'put the file there. If another file refers to it with an absolute path, it belongs next to that file',
   ),
+  'ca-unfit': error(
+    "the certificate cannot be the cluster's CA",
+    'nodes and clients would reject the certificates of the cluster, or accept logins of the whole company',
+    'an intermediate CA for only this cluster, followed by its issuers up to the root',
+  ),
   'file-content-invalid': error(
     'a file for the control planes has the wrong content',
     'the component would not start with it',

@@ -56,6 +56,7 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   hosts: { ...ALL_NODES, how: `${ALL_NODES.how}. Names for /etc/hosts belong under os.hosts` },
   ...each(['etchosts', 'nodeetchosts', 'extrahosts', 'extrahostentries'], to('os.hosts')),
   ...each(['cacerts', 'cacertificates', 'trustedroots', 'trustedcertificates'], to('os.trustedCAs')),
+  ...each(['clusterca', 'customca', 'intermediateca', 'kubernetesca'], to('controlPlane.ca')),
   machines: {
     to: ['spec.machines'],
     how: 'write swap, selinux and firewall under spec.machines, and the list of machines under spec.nodes',

@@ -22,6 +22,7 @@ import { issuesOf, schemaFindings } from './schema-findings.ts';
 import { clusterFileSchema, type ClusterFile, type NodeEntry } from './schema.ts';
 import { shown } from './shown-value.ts';
 import { holderOf, isWritten, locate, sourceAt, type LocatedDocument } from './yaml-document.ts';
+import { withCompanyCa } from './files/company-ca.ts';
 
 const SSH_FILES = ['identityFile', 'knownHostsFile'] as const;
 export type SshFile = (typeof SSH_FILES)[number];
@@ -103,9 +104,11 @@ function resolveWithFiles(
   options: LoadOptions,
 ): ReturnType<typeof withFiles> {
   const resolved = resolveCluster(withListenAddresses(withPools(file)), located, options.home);
-  const ofNodes = withUserFiles(resolved, file, { ...options, absolute: absolutePath(located.file, options.home) });
-  const { cluster, findings } = withFiles(ofNodes.cluster, file, located.file, options);
-  return { cluster, findings: [...ofNodes.findings, ...findings] };
+  const workstation = { ...options, absolute: absolutePath(located.file, options.home) };
+  const ofNodes = withUserFiles(resolved, file, workstation);
+  const ofCa = withCompanyCa(ofNodes.cluster, file, workstation);
+  const { cluster, findings } = withFiles(ofCa.cluster, file, located.file, options);
+  return { cluster, findings: [...ofNodes.findings, ...ofCa.findings, ...findings] };
 }
 
 function withFiles(

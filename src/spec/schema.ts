@@ -8,6 +8,7 @@ import { plainVersion } from '../util/plain-version.ts';
 import { endpointSchema, filesSchema } from './access-schema.ts';
 import { addonSpecsShape } from './addons-schema.ts';
 import { backup } from './backup-schema.ts';
+import { companyCaSchema } from './company-ca-schema.ts';
 import { dnsSchema } from './dns-schema.ts';
 import { machinesSchema } from './machines-schema.ts';
 import { network } from './network-schema.ts';
@@ -76,6 +77,7 @@ const controlPlane = z.strictObject({
     .enum(KEY_TYPES)
     .default(USUAL_KEY_TYPE)
     .describe('type of the keys that kubeadm makes for control planes. A change counts for later joins and renewals'),
+  ca: companyCaSchema,
   clusterInfo: z
     .enum(['public', 'private'])
     .optional()

@@ -13,6 +13,8 @@ export interface CertificateTerms {
   readonly address: string;
   readonly keyType: KeyType;
   readonly period: string;
+  /** The cluster's CA is not self-signed. */
+  readonly isIntermediate?: true;
   /** Only for files that cannot be read. kubeadm takes the names of the others from the old certificates. */
   readonly cluster: {
     readonly clusterName: string;
@@ -26,6 +28,7 @@ export const termsOf = ({ node, wide }: NodeContext): CertificateTerms => ({
   address: node.address.openFor(node.name),
   keyType: wide.keyType ?? USUAL_KEY_TYPE,
   period: wide.validityPeriod ?? USUAL_PERIOD,
+  ...(wide.companyCa !== undefined && { isIntermediate: true }),
   cluster: {
     clusterName: wide.name,
     controlPlaneEndpoint: `${wide.endpoint.host}:${wide.endpoint.port}`,
@@ -88,7 +91,8 @@ const IS_READABLE = `is_readable() {
  * `copy_certificates`: kubeadm renews only files that it can read, so it creates the others from the terms.
  * These lack the user's names for the API server. One that still runs shows its old certificate, which has them.
  */
-function copyShell({ address }: CertificateTerms): string {
+function copyShell({ address, isIntermediate }: CertificateTerms): string {
+  const trust = `${isIntermediate === true ? '-partial_chain ' : ''}-CAfile ${CLUSTER_CA}`;
   const server = `${address.includes(':') ? `[${address}]` : address}:${API_SERVER_PORT}`;
   return `copy_certificates() (
   rm -rf "$copies"; mkdir -m 700 "$copies"
@@ -100,7 +104,7 @@ function copyShell({ address }: CertificateTerms): string {
     if [ "$name" = apiserver ] &&
       timeout ${limit(10)} openssl s_client -connect ${quote(server)} < /dev/null 2> /dev/null |
       openssl x509 > "$copies$f" 2> /dev/null &&
-      openssl verify -no_check_time -CAfile ${CLUSTER_CA} "$copies$f" > /dev/null 2>&1; then continue; fi
+      openssl verify -no_check_time ${trust} "$copies$f" > /dev/null 2>&1; then continue; fi
     rm -f "$copies$f" "$copies\${f%.*}.key"
     case $f in *.conf) phase=kubeconfig ;; *) phase=certs ;; esac
     on_copies ${PKI_DIR} init phase "$phase" "$name"

@@ -34,6 +34,7 @@ import { CALICO_ROUTES_AWAY } from './plugin-leftovers.ts';
 import { unpackImagesShell } from './unpack-images-shell.ts';
 import { recordWith } from '../../util/record-with.ts';
 import { applyOf, newBuiltInPods, nodePatch } from '../../facts/writes/api-write.ts';
+import { CA_CHAIN } from '../../model/ca-chain.ts';
 
 /** Shell that unpacks images next to `kubeadm join`, which mostly waits. The action waits for the end. */
 function unpackMeanwhile(images: readonly string[]): string {
@@ -366,6 +367,7 @@ export const kubeadmResetKind: Kind<KubeadmResetAction> = {
             ...KUBEADM_TRACES,
             ...Object.keys(files).filter((path) => path.startsWith(`${MANIFESTS_DIR}/`)),
             CLUSTER_CA,
+            CA_CHAIN,
             SUPER_ADMIN_CONF,
             INIT_MARK,
             JOIN_MARK,

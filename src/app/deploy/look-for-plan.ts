@@ -10,7 +10,13 @@ import { toHostId, type SlotId } from '../../plan/plan.ts';
 import { formerMachine } from '../../planners/changes/departures.ts';
 import { hostsToUndo } from '../../planners/changes/sort-changes.ts';
 import { isOnlyJoins } from '../../planners/deploy/only-joins.ts';
-import { deployProbes, planDeploy, type DeployAnswer, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import {
+  deployProbes,
+  planDeploy,
+  plansInit,
+  type DeployAnswer,
+  type DeployInput,
+} from '../../planners/deploy/plan-deploy.ts';
 import { removalProbes } from '../../planners/removal/remove-node.ts';
 import { repairProbes } from '../../planners/repair/repair-content.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
@@ -31,6 +37,8 @@ import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-
 import { publishedFor, type ArtifactSource } from '../releases/artifact-source.ts';
 import type { PlanContext } from './plan-context.ts';
 import { changedIn, restoringIn } from './plan-mode.ts';
+import { COMPANY_CA_SLOTS } from '../../planners/nodes/company-ca.ts';
+import { companyCaSecrets } from '../files/company-ca-key.ts';
 
 /** The result of one look at the machines. */
 export interface Look {
@@ -110,8 +118,15 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   const { snapshot, restoration } = await restoringIn(context.mode).judge(seen);
   refuseForeignCluster(cluster.nodes, snapshot);
   const whole = await withLeavingMachines(cluster, snapshot, { ...context, fleet, probes });
+  const needsCaKey =
+    cluster.wide.companyCa !== undefined &&
+    restoration === undefined &&
+    !before.secrets.has(COMPANY_CA_SLOTS.key.slot) &&
+    plansInit({ cluster, snapshot });
+  const ofCa = needsCaKey ? companyCaSecrets(cluster, { withIssuers: false, onProgress: context.onProgress }) : [];
   return {
     ...before,
+    secrets: new Map([...before.secrets, ...ofCa]),
     input: { ...input, restoration, snapshot: whole.snapshot, aside: new Set(notLookedAt(cluster, looked)) },
     fleet: whole.fleet,
   };

@@ -178,10 +178,12 @@ export function secretSources({
   uploadLogin,
   kubeVipSecrets,
   userFiles,
+  caKey,
   addonSpecs = [],
 }: Cluster): readonly SecretSource[] {
   return [
     ...(userFiles?.secrets.values() ?? []),
+    ...(caKey === undefined ? [] : [caKey]),
     ...addonSpecs.flatMap(secretsOfAddon).map(({ source }) => source),
     ...[...logins.values()].map(({ password }) => password),
     ...(kubeVipSecrets?.values() ?? []),

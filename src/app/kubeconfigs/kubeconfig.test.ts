@@ -1,7 +1,8 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { mkdtemp, readFile, readdir, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { AppError } from '../../errors/app-error.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -12,6 +13,7 @@ import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { mergedKubeconfig } from './merged-kubeconfig.ts';
+import { makeCompany } from '../../../test/lab-support/company-ca.ts';
 
 const KEY = 'c2VjcmV0LWtleQ==';
 const ADMIN_CONF = `apiVersion: v1
@@ -37,6 +39,15 @@ const unreachable = (): never => {
 };
 
 describe('adminKubeconfig', () => {
+  it('adds the issuers of an intermediate, and nothing else that a control plane sends', async () => {
+    const { folder, first, sibling } = makeCompany(mkdtempSync(join(tmpdir(), 'kw-company-')));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const encoded = (...paths: string[]) => btoa(paths.map((path) => readFileSync(path, 'utf8')).join(''));
+    const conf = ADMIN_CONF.replace('Y2E=', encoded(first.certificate));
+    const { text } = await ask({ 'cp-1': () => `${conf}\n# chain ${encoded(sibling.certificate, first.chain)}\n` });
+    expect(parse(text)).toHaveProperty('clusters.0.cluster.certificate-authority-data', encoded(first.chain));
+  });
+
   it('names a healthy control plane by its address and the endpoint by its name', async () => {
     const { node, text } = await ask({ 'cp-1': unreachable, 'cp-2': () => ADMIN_CONF });
     expect(node).toBe('cp-2');

@@ -17,6 +17,7 @@ import { writeWhole } from '../files/write-whole.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
 import { issueLogin, type LoginWish } from './issue-login.ts';
+import { CA_CHAIN, issuersOf } from '../../model/ca-chain.ts';
 
 const TIMEOUT_MS = 20_000;
 const PRIVATE_MODE = 0o600;
@@ -82,7 +83,7 @@ export async function adminKubeconfig({
     const found = await firstAgreed(
       candidates.map((node) => kubeconfigThrough(node, { cluster, shared }, fleet.get(toHostId(node.name)), each)),
     );
-    if (shared === undefined || found.isCertified) return found;
+    if (shared === undefined || found.isCertified) return withChain(found);
     throw new AppError(
       'refused',
       `the certificate of the API server on ${found.node} does not contain ${shared.host} yet`,
@@ -157,6 +158,17 @@ function noneHealthy(candidates: readonly ClusterNode[], { errors }: AggregateEr
   });
 }
 
+/** OpenSSL needs the issuers of an intermediate. `admin.conf` lacks them, because joining nodes get its CA. */
+function withChain({ chain, ...admin }: AdminKubeconfig & { readonly chain: string }): AdminKubeconfig {
+  const key = 'certificate-authority-data';
+  const cas = Buffer.from(admin.entries.cluster[key], 'base64').toString('utf8');
+  const issuers = issuersOf(cas, chain);
+  if (issuers === '') return admin;
+  const data = Buffer.from(`${cas.trimEnd()}\n${issuers}`).toString('base64');
+  const entries = { ...admin.entries, cluster: { ...admin.entries.cluster, [key]: data } };
+  return { ...admin, entries, text: kubeconfigOf(entries) };
+}
+
 /** Lines about one of several control planes. */
 function linesAbout(error: AppError): readonly string[] {
   const advice = error.code === 'host-unreachable' || error.code === 'sudo-refused' ? adviceOf(error) : [];
@@ -170,13 +182,15 @@ interface Target {
 
 /** Ends the answer if the API server has the address for people in its certificate. */
 const CERTIFIED = '# certified';
+/** Starts a line with `CA_CHAIN` in base64. */
+const CHAIN = '# chain ';
 
 async function kubeconfigThrough(
   node: ClusterNode,
   { cluster, shared }: Target,
   host: Host | undefined,
   signal: AbortSignal,
-): Promise<AdminKubeconfig & { readonly isCertified: boolean }> {
+): Promise<AdminKubeconfig & { readonly isCertified: boolean; readonly chain: string }> {
   if (host === undefined) throw new AppError('cluster-unreachable', `${node.name} is unreachable`);
   const server = ownServerOf(node);
   const endpoint = cluster.wide.endpoint.host;
@@ -198,6 +212,7 @@ async function kubeconfigThrough(
     entries,
     text: kubeconfigOf(entries),
     isCertified: answer.trimEnd().endsWith(CERTIFIED),
+    chain: Buffer.from(new RegExp(`^${CHAIN}(\\S*)`, 'm').exec(answer)?.[1] ?? '', 'base64').toString('utf8'),
   };
 }
 
@@ -214,7 +229,8 @@ export function adminConfScript(server: string, endpointHost: string, sharedHost
       : ` if ${check(sharedHost)} >/dev/null 2>&1; then printf '\\n%s\\n' ${quote(CERTIFIED)}; fi;`;
   return `PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH
 if [ -f ${quote(ADMIN_CONF)} ] && ${check(endpointHost)} >/dev/null 2>&1; then
-  cat ${quote(ADMIN_CONF)};${certified} fi`;
+  cat ${quote(ADMIN_CONF)}
+  [ ! -f ${CA_CHAIN} ] || printf '\\n${CHAIN}%s\\n' "$(base64 -w0 < ${CA_CHAIN})";${certified} fi`;
 }
 
 /**

@@ -90,9 +90,10 @@ export async function wholeClusterPlan(
   { snapshot }: WholeCluster,
   drafted: DeployPlan,
   context: SettleContext,
+  given?: RunnablePlan['given'],
 ): Promise<RunnablePlan> {
   const { fleet } = context;
-  checkWellFormed(drafted);
+  checkWellFormed(drafted, new Set(given?.keys()));
   const { plan, workloads } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
   return {
     ...runnableFor(cluster, snapshot),
@@ -107,6 +108,7 @@ export async function wholeClusterPlan(
     refused: [],
     snapshot,
     artifacts: new Map(),
+    ...(given !== undefined && { given }),
   };
 }
 

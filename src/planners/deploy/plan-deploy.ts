@@ -48,6 +48,8 @@ import { deletedObjects, hopelessNodes, NO_DAMAGE_LEFT, ofNodeItself, skippedRep
 import { takeAccount, type NodeChoices } from './take-account.ts';
 import { blockedByUntil } from './until.ts';
 import { TRUSTED_CA_LIST } from '../../shell/trust-store.ts';
+import { CA_CHAIN } from '../../model/ca-chain.ts';
+import { chainOf, refusedCa, withRemainingCa } from '../nodes/company-ca.ts';
 
 export interface DeployInput extends NodeChoices {
   readonly cluster: Cluster;
@@ -133,6 +135,7 @@ const startProbes: readonly ProbeRequest[] = [
   restoreProbe,
   upgradeProbe,
   { probe: 'file', path: CLUSTER_CA, text: true },
+  { probe: 'file', path: CA_CHAIN, text: true },
   { probe: 'file', path: REGISTRY_LIST, text: true },
   { probe: 'file', path: USER_FILE_LIST, text: true },
   { probe: 'file', path: TRUSTED_CA_LIST, text: true },
@@ -174,7 +177,8 @@ interface Drafted extends Omit<DeployAnswer, 'plan' | 'account' | 'commands' | '
   readonly board: DraftBoard;
 }
 
-function draftDeploy(input: DeployInput, hopeless: ReadonlyMap<string, string> = new Map()): Drafted {
+function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> = new Map()): Drafted {
+  const input = { ...given, cluster: withRemainingCa(given) };
   const { cluster, dead = new Set(), reinstalled, until } = input;
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board, snapshot } = beginBoard(input, contexts);
@@ -197,7 +201,7 @@ function draftDeploy(input: DeployInput, hopeless: ReadonlyMap<string, string> =
   const planning = planningOf(input, board, start, isRunning ? readAuthority(board, contexts, snapshot) : undefined);
   const standingOf = ({ node }: NodeContext): Standing['is'] => account.standingOf(node.name).is;
   const notes: QuorumNotes = {
-    refused: [...blockedByHolds(cluster, board, held)],
+    refused: [...(isRunning ? refusedCa(given) : []), ...blockedByHolds(cluster, board, held)],
     risks: [...departureWarnings(board, removals, cluster.nodes)],
   };
   const members = isRunning ? expectedMembers(planning, contexts) : [];
@@ -259,6 +263,7 @@ function planningOf(input: DeployInput, board: DraftBoard, start: Start, ca: Pla
     ignoredChecks: input.ignoredChecks,
     deletedObjects: deletedObjects(input.left ?? NO_DAMAGE_LEFT),
     ca,
+    chain: chainOf(input, ca),
   };
 }
 

@@ -4,6 +4,7 @@ import { NO_FEATURES, defaultsVersions, featuresOfVersion, type Feature, type Fe
 import { constant, text, type ClusterScoped } from '../../model/scope.ts';
 import { ADMISSION_CONFIG, API_SERVER_DIR, AUDIT_POLICY, ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { FILE_FLAGS, FILE_FOLDERS } from '../../model/control-plane-files.ts';
+import { CA_CHAIN } from '../../model/ca-chain.ts';
 
 type SharedArg = ComponentArg<ClusterScoped<string>>;
 
@@ -121,7 +122,7 @@ const DEFAULT_FLAGS: Readonly<Record<ControlPlaneComponent, readonly DefaultFlag
 const isAmong = ({ feature }: DefaultFlag, features: Features): boolean =>
   feature === undefined || features.has(feature);
 
-type Flags = Pick<ClusterWide, 'args' | 'network' | 'podSecurity' | 'files'>;
+type Flags = Pick<ClusterWide, 'args' | 'network' | 'podSecurity' | 'files' | 'companyCa'>;
 
 /** kubeadm checks only this form of the flag against the pod range. */
 export const NODE_MASK_FLAG = constant('node-cidr-mask-size-ipv4');
@@ -134,6 +135,7 @@ function nodeMasks({ nodePodPrefix, ipv6 }: ClusterWide['network']): readonly Sh
   ];
 }
 
+const ROOT_CA: SharedArg = { name: constant('root-ca-file'), value: constant(CA_CHAIN) };
 const ADMISSION: SharedArg = { name: constant('admission-control-config-file'), value: constant(ADMISSION_CONFIG) };
 
 /**
@@ -155,7 +157,8 @@ export function flagsWithDefaults(
   const given = DEFAULT_FLAGS[component].filter((flag) => isWanted(flag) && !own.some((arg) => arg.name === flag.name));
   const admission = component === 'apiServer' && podSecurity !== undefined ? [ADMISSION] : [];
   const mask = component === 'controllerManager' ? nodeMasks(network) : [];
-  return [...given.map(({ name, value }) => ({ name, value })), ...admission, ...mask, ...own];
+  const chain = component === 'controllerManager' && wide.companyCa !== undefined ? [ROOT_CA] : [];
+  return [...given.map(({ name, value }) => ({ name, value })), ...admission, ...mask, ...chain, ...own];
 }
 
 /**

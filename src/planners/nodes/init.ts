@@ -27,6 +27,7 @@ import { sharedSecrets } from './shared-secrets.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import { etcdOf } from '../../catalogue/etcd-patches.ts';
 import { etcdImageOf } from './join.ts';
+import { chainActions, companyCaActions } from './company-ca.ts';
 
 const TOKEN_STEP = 'cluster/token';
 /** As long as the token of `kubeadm init`. */
@@ -75,6 +76,7 @@ export function planInit(
     needs: after(images, clean, token),
     actions: [
       ...beforeInit(planning, context),
+      ...chainActions(planning, context),
       goal({
         kind: 'kubeadm-init',
         node: node.name,
@@ -98,11 +100,13 @@ export function planInit(
 }
 
 /** Files that kubeadm does not make. */
-function beforeInit({ restoration, release, defaults }: Planning, { node }: NodeContext): readonly Planned<Action>[] {
+function beforeInit(planning: Planning, { node }: NodeContext): readonly Planned<Action>[] {
+  const { restoration, release, defaults } = planning;
   const member = { node: node.name, peerURL: peerURLOf(node.address.openFor(node.name)), image: etcdOf(release).image };
   if (restoration !== undefined) return restoreActions(member, restoration);
   return [
     means({ kind: 'etcd-founded', ...member }),
+    ...companyCaActions(planning),
     ...(defaults.has('encrypted-secrets') ? [means({ kind: 'encryption-key', path: ENCRYPTION_CONFIG })] : []),
   ];
 }

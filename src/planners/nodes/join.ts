@@ -29,6 +29,7 @@ import { firstImages } from '../machine/first-images.ts';
 import { fileOfNode } from '../machine/file-of-node.ts';
 import { etcdOf } from '../../catalogue/etcd-patches.ts';
 import { MEMBER_PATCHES } from '../../actions/kinds/member-patches-shell.ts';
+import { chainActions } from './company-ca.ts';
 
 const IDENTITY_DEADLINE_MS = 60_000;
 
@@ -65,7 +66,7 @@ export function planJoin(
   const joinsEtcd = isControlPlane(context);
   const actions: Planned<Action>[] = [];
   if (joinsEtcd) {
-    actions.push(...secretActions(planning));
+    actions.push(...secretActions(planning), ...chainActions(planning, context));
     if (areMoving || mayConnectFromOtherAddress(planning, context))
       actions.push(...peerCertificateToJoin(planning, context));
   }

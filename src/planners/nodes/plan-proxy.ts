@@ -14,8 +14,9 @@ import {
 import { fileOfNode } from '../machine/file-of-node.ts';
 import { API_PROXY_CA, API_PROXY_INPUTS, API_PROXY_UNIT, apiProxyFiles, apiProxyOf } from '../files/api-proxy.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import { CA_SLOT, hostIdOfNode, isControlPlane, type Planning } from '../planning/planning.ts';
+import { CA_SLOT, hostIdOfNode, isControlPlane, joinStateOf, type Planning } from '../planning/planning.ts';
 import { goal } from '../board/step-types.ts';
+import { chainActions } from './company-ca.ts';
 
 /**
  * Drafts the node's own API proxy, and the CA with which it checks the control planes.
@@ -30,9 +31,11 @@ export function planProxy(
   const { board } = planning;
   const { name } = context.node;
   const hostId = hostIdOfNode(context);
-  const authority = board.texts.contentOf(planning.ca ?? CA_SLOT);
+  const authority = board.texts.contentOf(planning.chain ?? planning.ca ?? CA_SLOT);
   // Steps that use the API wait for the proxies. A node that is left out must not block them.
   const files = isRefused(prepared) ? [] : apiProxyFiles(apiProxyOf(context));
+  // Other nodes get the chain in the step in which they join.
+  const hasChain = planning.chain !== undefined && joinStateOf(planning, context) === 'joined';
   return board.add({
     id: `${name}/proxy`,
     title:
@@ -48,6 +51,7 @@ export function planProxy(
         ),
       ),
       goal({ kind: 'unit', unit: API_PROXY_UNIT, want: 'running', inputs: API_PROXY_INPUTS, onChange: 'reload' }),
+      ...(hasChain ? chainActions(planning, context) : []),
     ],
   });
 }

@@ -30,6 +30,8 @@ export interface Planning {
    * Undefined if there is no cluster yet: a slot gets the CA after init.
    */
   readonly ca: Reported<'certificates'> | undefined;
+  /** Set if that CA is an intermediate: the CA with its issuers. Also known before the cluster exists. */
+  readonly chain?: string | undefined;
   /** Defaults for settings that are not in the file. A running cluster keeps its own. */
   readonly defaults: Features;
   readonly parts: Parts;

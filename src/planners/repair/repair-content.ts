@@ -33,6 +33,8 @@ import { isFields } from '../../util/fields.ts';
 import { componentPatch, KUBELET_PATCH } from '../documents/patches.ts';
 import { agreedOn, appliedTo, seenControlPlanes } from './applied-source.ts';
 import { isTrustPath } from '../../shell/trust-store.ts';
+import { CA_CHAIN } from '../../model/ca-chain.ts';
+import { chainActions, repairedChain } from '../nodes/company-ca.ts';
 
 /** What the search for damage and its repair need of each node. */
 export const repairProbes: readonly ProbeRequest[] = [
@@ -78,6 +80,7 @@ export function planningOf({ cluster, snapshot, artifacts, release, isContent }:
     ...contentOf(cluster, snapshot, board),
     isContent,
     ca: undefined,
+    chain: repairedChain({ cluster, snapshot }),
   };
 }
 
@@ -113,7 +116,8 @@ const isUserFile = ({ node }: NodeContext, path: string): boolean =>
 export function ownFiles(each: Recipient, paths: readonly string[]): Written {
   const { planning, context } = each;
   const actions = paths.length === 0 ? [] : actionsOrObstacle(planning, context);
-  const own = (typeof actions === 'string' ? [] : actions).filter(
+  const chain = paths.includes(CA_CHAIN) ? chainActions(planning, context) : [];
+  const own = [...(typeof actions === 'string' ? [] : actions), ...chain].filter(
     ({ action }) =>
       (action.kind === 'file' || action.kind === 'program') &&
       paths.includes(action.path) &&

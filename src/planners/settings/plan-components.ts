@@ -40,6 +40,7 @@ import { networkAgentsOf } from '../../facts/network-agents.ts';
 import { changingManifest } from '../machine/step-rollback.ts';
 import { copyDraft, versionsOn } from '../machine/applied-copy.ts';
 import { flagSettings, settingsOf } from '../machine/settings-of.ts';
+import { unusedChain } from '../nodes/company-ca.ts';
 
 /**
  * Drafts the flags and the certificate names of running control planes, one after another.
@@ -159,7 +160,8 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
   const values = [...flagSettings(found, command), ...settingsOf(planning, context, files)];
   const changes = [{ node: context.node.name, topic: program, settings: recordedOf(values, turn) }];
   const step = { id, title: `change the settings of ${program}`, on: { hostId }, changes };
-  if (component !== 'apiServer') return turns.add({ ...step, actions: [...change, ...reconnected] });
+  if (component !== 'apiServer')
+    return turns.add({ ...step, actions: [...change, ...reconnected, ...unusedChain(found, command)] });
   const proofsOfEarlier = earlier.flatMap((other) => podsProof(board, other));
   const ownProofs = [servingProof(context), ...podsProof(board, context)];
   return turns.add({ ...step, actions: [...proofsOfEarlier, ...change, ...ownProofs] });

@@ -1,7 +1,7 @@
 import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
-import { KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { nearExpiry } from '../evidence/near-expiry.ts';
 import { EARLY_CERTIFICATE, FIX_REQUEST, openRequest, WHY_CERTIFICATE } from '../evidence/shared-texts.ts';
@@ -138,12 +138,26 @@ export function certificatesOn(
 /** Unlike one that expires soon, it explains other findings. */
 export const EXPIRED = 'a certificate has expired';
 
-function judgeExpiry(host: HostFacts, { name, role }: ExpectedNode, now: Date): readonly Verdict[] {
+const NEXT_INTERMEDIATE = {
+  fix: 'write the next intermediate into spec.controlPlane.ca, and run kubewright rotate ca before this one expires',
+  command: 'kubewright rotate ca',
+};
+
+function judgeExpiry(
+  host: HostFacts,
+  { name, role }: ExpectedNode,
+  { now, expected }: VerifyInput,
+): readonly Verdict[] {
   return certificatesOn(host, role).flatMap(([path, certificate]): readonly Verdict[] => {
     if (certificate === undefined) return [{ node: name, what: `certificate in ${path}`, why: 'none was found there' }];
     const near = nearExpiry(path, certificate, now);
     const hasExpired = Date.parse(certificate.notAfter) < now.getTime();
-    return complainOf(near === undefined ? [] : [near.line], { node: name, ...(hasExpired && { title: EXPIRED }) });
+    const advice = path === CLUSTER_CA && expected.hasCompanyCa === true && NEXT_INTERMEDIATE;
+    return complainOf(near === undefined ? [] : [near.line], {
+      node: name,
+      ...(hasExpired && { title: EXPIRED }),
+      ...advice,
+    });
   });
 }
 
@@ -161,7 +175,7 @@ export const certificateExpiry: VerifyRule = defineRule({
   ],
   judge: (input: VerifyInput) =>
     input.expected.nodes.flatMap((node) =>
-      onHost(node, input, 'certificates', (host) => judgeExpiry(host, node, input.now)),
+      onHost(node, input, 'certificates', (host) => judgeExpiry(host, node, input)),
     ),
 });
 

@@ -44,6 +44,7 @@ export interface ExpectedCluster {
   /** Absent if the file names none. */
   readonly kubeProxyMode?: KubeProxyMode;
   readonly isSchedulable?: true;
+  readonly hasCompanyCa?: true;
   readonly exposesMetrics?: true;
   /** Absent if the user runs the DNS servers, or if the file has no settings for CoreDNS. */
   readonly dns?: { readonly address: string; readonly settings: DnsSettings };
@@ -77,6 +78,7 @@ export function expectedOf({ wide, nodes, fileSources }: Cluster): ExpectedClust
     ...(wide.backup?.upload !== undefined && { uploadsTo: wide.backup.upload.address }),
     ...(wide.kubeProxyMode !== undefined && { kubeProxyMode: wide.kubeProxyMode }),
     ...(wide.isSchedulable === true && { isSchedulable: true }),
+    ...(wide.companyCa !== undefined && { hasCompanyCa: true }),
     ...(wide.exposesMetrics === true && { exposesMetrics: true }),
   };
 }

@@ -4,7 +4,7 @@ import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { accessCases } from '../testing/access-cases.ts';
-import { withApis, withFileText, withPodView, withProxy } from '../testing/broken-inputs.ts';
+import { withApis, withCertificate, withFileText, withPodView, withProxy } from '../testing/broken-inputs.ts';
 import { clusterCases } from '../testing/cluster-cases.ts';
 import {
   healthyClusterFacts,
@@ -44,6 +44,16 @@ const cases = [
 const healthyKubeProxy = { annotations: {}, desired: 4, ready: 4, isRolledOut: true, podNodes: [] };
 const nothing = { findings: [], unknown: [] };
 const lost = unknown('nobody answered');
+
+it('advises a rotation, and no renewal, if an intermediate expires', () => {
+  const { snapshot } = withCertificate('cp-1', '/etc/kubernetes/pki/ca.crt', {
+    notAfter: healthyInput.now.toISOString(),
+  });
+  const expected = { ...healthyInput.expected, hasCompanyCa: true } as const;
+  expect(verifyFindings({ ...healthyInput, snapshot, expected }).findings).toMatchObject([
+    { code: 'certificate-expiry', command: 'kubewright rotate ca' },
+  ]);
+});
 
 describe('a healthy cluster', () => {
   it('gives nothing to say', () => expect(verifyFindings(healthyInput)).toEqual(nothing));

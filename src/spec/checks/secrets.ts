@@ -21,6 +21,12 @@ export const checkSecrets: Check = (file, { isRefused }) =>
     return [{ code: 'secret-reference', path, message: `${what} has ${named === 0 ? 'no source' : 'two sources'}` }];
   });
 
+const caKeyIn = ({ spec }: PartlyClusterFile): NamedSecret => ({
+  path: ['spec', 'controlPlane', 'ca', 'key'],
+  what: 'the key of the CA',
+  secret: spec?.controlPlane?.ca?.key,
+});
+
 function secretsIn(file: PartlyClusterFile): readonly NamedSecret[] {
   const { spec } = file;
   const upload = spec?.backup?.upload?.credentials;
@@ -53,6 +59,7 @@ function secretsIn(file: PartlyClusterFile): readonly NamedSecret[] {
       what: `${name} of kube-vip`,
       secret,
     })),
+    caKeyIn(file),
     { path: [...place, 'accessKeyId'], what: 'the ID of the access key for uploads', secret: upload?.accessKeyId },
     { path: [...place, 'secretAccessKey'], what: 'the access key for uploads', secret: upload?.secretAccessKey },
   ];

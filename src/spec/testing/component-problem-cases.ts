@@ -1,3 +1,4 @@
+import { rootCertificates } from 'node:tls';
 import { apiVersionOf, clusterText, controlPlane, worker } from './cluster-texts.ts';
 import { flags, kubelet, kubeProxy, nodeKubelet, spec, nodes } from './problem-texts.ts';
 
@@ -16,6 +17,11 @@ export const componentCases = {
   'file-missing': [
     clusterText({ spec: 'controlPlane: { files: { auditPolicy: ¦audit.yaml } }' }),
     inline('admission', 'kind: AdmissionConfiguration, plugins: [{ path: a.yaml }]'),
+  ],
+  'ca-unfit': [
+    clusterText({
+      spec: `controlPlane: { ca: { certificate: ¦{ content: ${JSON.stringify(rootCertificates[0])} } } }`,
+    }),
   ],
   'file-content-invalid': [
     inline('auditPolicy', 'kind: Pod'),

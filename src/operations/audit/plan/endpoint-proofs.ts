@@ -11,6 +11,7 @@ import {
 import { means, type Draft } from '../../../planners/board/step-types.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
 import { flagOf, hostIdOfMachine, notSeen, type RepairPlanning } from './repair-planning.ts';
+import { withIssuers } from '../../../model/ca-chain.ts';
 
 export const NO_AUTHORITY = 'kubewright could not read the CA of the cluster on any control plane';
 
@@ -53,10 +54,13 @@ export function authorityText({ board, view }: RepairPlanning): Reported<'certif
   for (const machine of view.controlPlanes) {
     const path = flagOf(machine, 'kube-apiserver', 'client-ca-file');
     if (path === undefined) continue;
-    board.look({ probe: 'file', path, text: true });
-    const file = board.read(hostIdOfMachine(machine), fileKey(path));
-    const certificates = file?.type === 'file' ? parseReported('certificates', file.text) : undefined;
-    if (certificates !== undefined) return certificates;
+    const ofPods = flagOf(machine, 'kube-controller-manager', 'root-ca-file') ?? path;
+    const [certificates, chain] = [path, ofPods].map((each) => {
+      board.look({ probe: 'file', path: each, text: true });
+      const file = board.read(hostIdOfMachine(machine), fileKey(each));
+      return file?.type === 'file' ? parseReported('certificates', file.text) : undefined;
+    });
+    if (certificates !== undefined) return parseReported('certificates', withIssuers(certificates, chain ?? ''));
   }
   return undefined;
 }

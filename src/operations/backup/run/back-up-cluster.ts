@@ -87,6 +87,11 @@ export async function backUpCluster({
     onProgress(
       'the backup lacks the files of spec.controlPlane.files, because they are missing or wrong. kubewright plan shows why',
     );
+  const { companyCa } = loaded.cluster.wide;
+  if (companyCa !== undefined && companyCa.chain === undefined)
+    onProgress(
+      'the certificate of spec.controlPlane.ca is missing or wrong, and a restore needs it. kubewright plan shows why',
+    );
   const ofAddons = [...(await backedUpFiles(loaded.cluster.addonSpecs ?? [], loaded.path, onProgress))].map(
     ([path, bytes]) => ({ path, bytes }),
   );

@@ -1,4 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { featuresOfVersion } from '../../../../model/features.ts';
 import { foreignObjects } from '../../../../model/foreign.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../../../../planners/testing/any-cluster.ts';
@@ -6,6 +9,7 @@ import { ENCRYPTION_CONFIG } from '../../../../shell/remote-paths.ts';
 import type { LoadedCluster } from '../../../../app/files/cluster-file.ts';
 import { fitToFile } from './fit-to-file.ts';
 import type { OpenedBackup } from './open-backup.ts';
+import { makeCompany, type Issued } from '../../../../../test/lab-support/company-ca.ts';
 
 const loaded = (more: Partial<ClusterEntry> = {}) =>
   ({ path: 'cluster.yaml', cluster: clusterOf({ ...plainEntry, ...more }) }) as LoadedCluster;
@@ -20,6 +24,7 @@ function backupOf({
   serviceCIDR = serviceRange,
   features = [] as string[],
   sources = [] as string[],
+  ca = '',
 } = {}): OpenedBackup {
   const configuration = [
     ...[
@@ -38,11 +43,27 @@ function backupOf({
   return {
     path: 'demo.tar.age',
     manifest: { cluster, kubernetes, files: sources.map((source) => ({ source })) },
+    files: new Map([['pki/ca.crt', Buffer.from(ca)]]),
     objects: { uid: 'u', nodes: {}, configMaps, pods: [], volumes: [], workloads: new Set() },
   } as unknown as OpenedBackup;
 }
 
 describe('a backup', () => {
+  it('needs the file with its own intermediate, but no key', () => {
+    const { folder, first, next } = makeCompany(mkdtempSync(join(tmpdir(), 'kw-company-')));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const backup = backupOf({ ca: readFileSync(first.certificate, 'utf8') });
+    const fileWith = ({ chain }: Issued, { cluster, ...rest } = loaded()): LoadedCluster => ({
+      ...rest,
+      cluster: { ...cluster, wide: { ...cluster.wide, companyCa: { chain: readFileSync(chain, 'utf8') } } },
+    });
+    expect(() => fitToFile(fileWith(first), backup)).not.toThrow();
+    for (const other of [fileWith(next), loaded()])
+      expect(() => fitToFile(other, backup)).toThrow(
+        expect.objectContaining({ details: [expect.stringMatching(/^spec.controlPlane.ca: .*Example first$/)] }),
+      );
+  });
+
   it.each([
     [[], false],
     [[ENCRYPTION_CONFIG], true],

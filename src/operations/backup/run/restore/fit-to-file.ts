@@ -11,6 +11,7 @@ import { AppError } from '../../../../errors/app-error.ts';
 import { ENCRYPTION_CONFIG } from '../../../../shell/remote-paths.ts';
 import type { LoadedCluster } from '../../../../app/files/cluster-file.ts';
 import type { OpenedBackup } from './open-backup.ts';
+import { CA_FIELD, whyOtherCa } from '../../../../planners/nodes/company-ca.ts';
 
 /** The cluster of a backup as a board shows it. Machines and add-ons are left out. */
 export function boardOf({ objects: { uid, configMaps } }: OpenedBackup): DraftBoard {
@@ -49,6 +50,8 @@ export function fitToFile({ path, cluster }: LoadedCluster, backup: OpenedBackup
   const contradictions = listChanges(cluster, board, { isRunning: true }).flatMap((change) =>
     change.change === 'setting' && change.why !== undefined ? [`${change.field}: ${change.why}`] : [],
   );
+  const otherCa = whyOtherCa(cluster.wide, Buffer.from(backup.files.get('pki/ca.crt') ?? []).toString('utf8'));
+  if (otherCa !== undefined) contradictions.push(`${CA_FIELD}: ${otherCa}`);
   if (contradictions.length === 0) return { defaults: restorableFeatures(board, backup, cluster) };
   throw new AppError('refused', `${path} does not fit the cluster in the backup; nothing was changed`, {
     details: contradictions,
