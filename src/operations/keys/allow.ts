@@ -6,10 +6,17 @@ export const exceptionWords = [
   { code: 'old-pods', takes: '=NAME', meaning: 'continue although the workload NAMESPACE.NAME keeps old pods' },
 ] as const satisfies readonly AllowWord[];
 
+export const selfSignedWord = {
+  code: 'self-signed',
+  takes: '=CLUSTER',
+  meaning: "replace your company's intermediate with a self-signed CA",
+} as const satisfies AllowWord;
+
 export const rotateCaAllows: AllowList = {
   commands: ['rotate ca'],
   words: [
     { code: 'rotate-ca', takes: '=CLUSTER', meaning: 'confirm the new CAs, with --yes' },
+    selfSignedWord,
     ...exceptionWords,
     ...workloadWords,
   ],

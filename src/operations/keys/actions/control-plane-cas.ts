@@ -25,8 +25,9 @@ import {
 import type { Slot } from '../../../plan/plan.ts';
 import { keyLike } from '../../../shell/key-shell.ts';
 import { command, quote } from '../../../shell/quote.ts';
-import { CA_SHELL, trustEach } from './ca-rotation-shell.ts';
+import { CA_SHELL, trustEach, writeChain } from './ca-rotation-shell.ts';
 import { awaitPod, RESTART_SECONDS, STATIC_POD_SHELL } from '../../../shell/component-shell.ts';
+import { CA_CHAIN } from '../../../model/ca-chain.ts';
 
 /** The components of a control plane run with the CAs of this state. */
 export interface ControlPlaneCasAction {
@@ -38,6 +39,8 @@ export interface ControlPlaneCasAction {
   readonly components: readonly { readonly name: string; readonly health: ComponentHealth }[];
   /** The new CAs with their keys, by file. The first round brings them. */
   readonly given: readonly { readonly file: string; readonly slot: Slot<'text'> }[];
+  /** Set if pods get `CA_CHAIN`: the issuers of the CAs of this state. */
+  readonly issuers?: string;
 }
 
 const CONTROLLER_MANAGER = 'kube-controller-manager';
@@ -52,17 +55,18 @@ const KUBECONFIGS = [
  * The controller manager ends at once if the file with which it signs has two certificates.
  * So it signs with a copy until only one CA is left.
  */
-function signingShell(state: ControlPlaneCasAction['state']): readonly string[] {
+function signingShell(state: ControlPlaneCasAction['state'], issuers: string | undefined): readonly string[] {
   const manifest = manifestPath(CONTROLLER_MANAGER);
+  const ofPods = issuers === undefined ? '' : `; s|--root-ca-file=[^\\"', ]*|--root-ca-file=${CA_CHAIN}|`;
   return [
     ...(state === 'new'
       ? []
       : [
-          `cp ${CA_ROTATION_DIR}/${state === 'both' ? 'old' : 'new'}/ca.crt ${SIGNING_CA}.part; ` +
+          `kw_first ${CA_ROTATION_DIR}/${state === 'both' ? 'old' : 'new'}/ca.crt > ${SIGNING_CA}.part; ` +
             `mv -f ${SIGNING_CA}.part ${SIGNING_CA}`,
         ]),
     `signing=--cluster-signing-cert-file=${state === 'new' ? CLUSTER_CA : SIGNING_CA}`,
-    `sed "s|--cluster-signing-cert-file=[^\\"' ]*|$signing|" ${manifest} > "$KW_IN/new"`,
+    `sed "s|--cluster-signing-cert-file=[^\\"' ]*|$signing|${ofPods}" ${manifest} > "$KW_IN/new"`,
     `cmp -s "$KW_IN/new" ${manifest} || kw_rewrite ${manifest}`,
   ];
 }
@@ -99,7 +103,7 @@ export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
   }),
   disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)),
   lasts: ({ components }) => ({ mostSeconds: components.length * RESTART_SECONDS }),
-  script: ({ state, terms, components, given }) => ({
+  script: ({ state, terms, components, given, issuers }) => ({
     shell: [
       CA_SHELL,
       STATIC_POD_SHELL,
@@ -107,7 +111,8 @@ export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
       ...given.map(({ file, slot }) => `kw_new_ca ${quote(file)} "$KW_IN/${inputName(slot)}"`),
       `touch ${CA_ROTATION_MARKS.controlPlane}`,
       trustEach(state),
-      ...signingShell(state),
+      ...(issuers === undefined ? [] : [writeChain(CA_CHAIN, issuers)]),
+      ...signingShell(state, issuers),
       ...(state === 'issued' ? issue(terms) : []),
       `kw_embed ${command(...KUBECONFIGS)}`,
       RESTART_KUBE_VIP,
@@ -129,6 +134,8 @@ export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
 /** This control plane has new CAs, which nobody trusts yet. If an earlier run made them, they stay. */
 export interface NewCasAction {
   readonly kind: 'new-cas';
+  /** The user's intermediate with its issuers, in the place of a self-signed CA for the cluster. */
+  readonly given?: { readonly certificate: Slot<'text'>; readonly key: Slot<'text'> };
 }
 
 /** As kubeadm makes its own. */
@@ -157,12 +164,27 @@ make() {
 }`.trim();
 
 export const newCasKind: MeansKind<NewCasAction> = {
-  words: () => 'make new CAs for the cluster, for etcd and for the front proxy',
+  words: ({ given }) =>
+    given === undefined
+      ? 'make new CAs for the cluster, for etcd and for the front proxy'
+      : 'store the intermediate for the cluster, and make new CAs for etcd and for the front proxy',
   details: () => ({}),
-  script: () => ({
-    shell: [MAKE, ...Object.entries(CLUSTER_CAS).map(([file, name]) => `make ${file} ${name}`)].join('\n'),
+  script: ({ given }) => ({
+    shell: [
+      ...(given === undefined ? [] : storeShell(given)),
+      MAKE,
+      ...Object.entries(CLUSTER_CAS).map(([file, name]) => `make ${file} ${name}`),
+    ].join('\n'),
+    inputs: Object.values(given ?? {}),
   }),
 };
+
+/** The certificate comes last, because it tells later runs that they do not need the key. */
+const storeShell = ({ certificate, key }: NonNullable<NewCasAction['given']>): readonly string[] => [
+  CA_SHELL,
+  `kw_new_ca ca.key "$KW_IN/${inputName(key)}"; sync -f ${CA_ROTATION_DIR}`,
+  `kw_new_ca ca.crt "$KW_IN/${inputName(certificate)}"`,
+];
 
 /** The node has no files of the rotation of the CAs any more. */
 export interface CaRotationEndedAction {

@@ -1,11 +1,11 @@
 import { NODE_SERVICES } from '../../../facts/node-services.ts';
 import { CA_ROTATION_MARKS, type TrustState } from '../../../facts/ca-rotation.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../../facts/kubelet-addresses.ts';
-import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
+import { KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
 import type { Slot } from '../../../plan/plan.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { inputName, type MeansKind } from '../../../actions/kind.ts';
-import { CA_SHELL } from './ca-rotation-shell.ts';
+import { CA_SHELL, writeChain } from './ca-rotation-shell.ts';
 import {
   FORGET_KUBELET_KEY,
   LEAVE_OLD_KUBELET_CERTIFICATES,
@@ -24,6 +24,8 @@ export interface KubeletCasAction {
   readonly certificates?: { readonly client: Slot<'text'>; readonly serving?: Slot<'text'> };
   /** The API proxy, and its copy of the CA. */
   readonly proxy: { readonly unit: string; readonly ca: string };
+  /** Of the intermediates among the CAs of this state. Only the proxy gets them. */
+  readonly issuers?: string;
 }
 
 function certificateShell({ certificates }: KubeletCasAction): readonly string[] {
@@ -50,7 +52,7 @@ export const kubeletCasKind: MeansKind<KubeletCasAction> = {
   startsAgain: () => [NODE_SERVICES.kubelet],
   details: ({ proxy }) => ({ restarts: `kubelet, ${proxy.unit}` }),
   script: (action) => {
-    const { node, state, given, certificates, proxy } = action;
+    const { node, state, given, certificates, proxy, issuers } = action;
     return {
       shell: [
         CA_SHELL,
@@ -60,9 +62,7 @@ export const kubeletCasKind: MeansKind<KubeletCasAction> = {
         ...certificateShell(action),
         `kw_embed ${KUBELET_CONF}`,
         restartKubelet(node),
-        `if [ -e ${quote(proxy.ca)} ] && ! cmp -s ${CLUSTER_CA} ${quote(proxy.ca)}; then`,
-        `  cat ${CLUSTER_CA} > "$KW_IN/new"; ${command('kw_put', proxy.ca, '644', 'root:root')}`,
-        'fi',
+        `if [ -e ${quote(proxy.ca)} ]; then\n${writeChain(proxy.ca, issuers)}\nfi`,
         `${command('systemctl', 'reload-or-restart', proxy.unit)} || ` +
           `{ systemctl status --no-pager -n 20 ${quote(proxy.unit)}; exit 1; }`,
         `rm -f ${CA_ROTATION_MARKS.kubelet}`,

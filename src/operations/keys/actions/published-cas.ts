@@ -3,6 +3,7 @@ import { CLUSTER_CA, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
 import { KUBELET_DATA_SHELL } from '../../../shell/remote-paths.ts';
 import { entriesPatch, MANY } from '../../../facts/writes/api-write.ts';
+import { quote } from '../../../shell/quote.ts';
 
 /**
  * The objects of the cluster from which nodes, pods and other API servers read the CAs contain those
@@ -15,6 +16,8 @@ export interface PublishedCasAction {
    * (kubernetes 82429).
    */
   readonly isLast: boolean;
+  /** The file that pods get, if it is not `ca.crt`. */
+  readonly chain?: string;
 }
 
 const PUBLISHED_SECONDS = 180;
@@ -54,8 +57,9 @@ fi`.trim();
  * The controller manager that leads writes the CA into every namespace.
  * It does that when it starts, so the last one to restart decides.
  */
-const EVERYWHERE = `
-{ printf '{{$wanted := \`'; cat ${CLUSTER_CA}; printf '\`}}{{range .items}}{{if ne \
+const everywhere = (file: string): string =>
+  `
+{ printf '{{$wanted := \`'; cat ${quote(file)}; printf '\`}}{{range .items}}{{if ne \
 (index .data "ca.crt") $wanted}}{{.metadata.namespace}} {{end}}{{end}}'; } > "$KW_IN/template"
 is_everywhere() { left=\
 $(${kubectl('get', 'configmaps', '-A', '--field-selector', 'metadata.name=kube-root-ca.crt', '-o', 'go-template-file')}\
@@ -73,10 +77,10 @@ export const publishedCasKind: MeansKind<PublishedCasAction> = {
     // The controller manager writes these.
     { ...entriesPatch(MANY), among: { fields: 'metadata.name=kube-root-ca.crt' }, isRough: true },
   ],
-  script: ({ isLast }) => ({
+  script: ({ isLast, chain = CLUSTER_CA }) => ({
     shell: [
       PUBLISH,
-      EVERYWHERE,
+      everywhere(chain),
       ...(isLast
         ? [
             patch(
@@ -98,6 +102,8 @@ export const publishedCasKind: MeansKind<PublishedCasAction> = {
 export interface PodCasAction {
   readonly kind: 'pod-cas';
   readonly node: string;
+  /** A file of the node with what pods get, if that is not `ca.crt`. */
+  readonly chain?: string;
 }
 
 /**
@@ -111,12 +117,12 @@ export const podCasKind: MeansKind<PodCasAction> = {
   details: () => ({}),
   lasts: () => ({ mostSeconds: UPDATED_SECONDS }),
   onlyWaits: true,
-  script: () => ({
+  script: ({ chain = CLUSTER_CA }) => ({
     shell: [
       KUBELET_DATA_SHELL,
       'are_updated() {',
       '  for file in "$kw_kubelet_data"/pods/*/volumes/kubernetes.io~projected/kube-api-access-*/ca.crt; do',
-      `    [ ! -e "$file" ] || cmp -s "$file" ${CLUSTER_CA} || return 1`,
+      `    [ ! -e "$file" ] || cmp -s "$file" ${quote(chain)} || return 1`,
       '  done',
       '}',
       `kw_until ${UPDATED_SECONDS} 'the files of all pods' are_updated || :`,

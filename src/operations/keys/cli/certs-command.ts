@@ -75,6 +75,7 @@ const ca = buildCommand<RotateCaFlags, []>({
     brief: 'rotate the CAs of a running cluster',
     text: [
       'Makes new CAs for the cluster, for etcd and for the front proxy, and issues all certificates again, also those of kubelets. kubewright rotate sa-key rotates the key for service account tokens.',
+      'With spec.controlPlane.ca, the intermediate in the cluster file becomes the CA of the cluster. Only the first run needs its key.',
       'The cluster keeps working. First every node trusts the old and the new CAs, then all certificates change, and then the old CAs are removed. Each round starts when all nodes have passed the one before. It takes about 10 minutes for three control planes.',
       'Workloads whose service accounts have permissions in the API restart, one pod after another. The kubeconfigs of users stop working. To replace them first, run the command with --prepare. New kubeconfigs then work before and after the rest.',
       'All nodes must be reachable. If the command is interrupted, run it again: it continues.',

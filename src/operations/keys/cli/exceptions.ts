@@ -1,8 +1,9 @@
 import { allowFlags } from '../../../app/consents/consent-words.ts';
 import type { Consent } from '../../../app/consents/consents.ts';
-import { exceptionWords } from '../allow.ts';
+import { exceptionWords, selfSignedWord } from '../allow.ts';
 
-const isException = ({ code }: Consent): boolean => exceptionWords.some((word) => word.code === code);
+const isException = ({ code }: Consent): boolean =>
+  [...exceptionWords, selfSignedWord].some((word) => word.code === code);
 
 /** The flags that a retry needs again, and the other consents. */
 export function splitExceptions(allow: readonly Consent[]): { readonly kept: string; readonly allowed: Consent[] } {

@@ -21,12 +21,18 @@ export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<
     command: this.command,
     words: `${prepare ? ' --prepare' : ''}${kept}`,
     goal: prepare ? 'every node trusts the old and the new CAs' : 'the cluster has new CAs, and trusts only them',
-    next: prepare
-      ? [
-          `next: give everybody a new kubeconfig, which also works afterwards: ${login}`,
-          `then replace the CAs: kubewright rotate ca${option}${kept}`,
-        ]
-      : [`next: older kubeconfigs no longer work. Get a new one: ${login}`],
+    next: ({ json, needsApply }) =>
+      json.steps.length === 0
+        ? []
+        : prepare
+          ? [
+              `next: give everybody a new kubeconfig, which also works afterwards: ${login}`,
+              `then replace the CAs: kubewright rotate ca${option}${kept}`,
+            ]
+          : [
+              `next: older kubeconfigs no longer work. Get a new one: ${login}`,
+              ...(needsApply ? [`then record the new CA for joins and renewals: kubewright apply${option}`] : []),
+            ],
     notes: (planned) => notesOf(planned, prepare),
     consent: { code: 'rotate-ca', allowed, deed: 'a CA rotation' },
     plan: async (loaded, context) =>

@@ -7,6 +7,7 @@ import type { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../../../planners/files/api-proxy.ts';
 import { hostIdOfNode } from '../../../planners/planning/planning.ts';
 import { CONTROL_PLANES, means } from '../../../planners/board/step-types.ts';
+import { type IssuersIn } from './next-ca.ts';
 
 /** Whether the cluster signs the serving certificate of the kubelet. Other kubelets sign their own. */
 const hasServingKey = platformKey(
@@ -20,13 +21,17 @@ export const servesWithCa = (board: DraftBoard, context: NodeContext): boolean =
 interface KubeletWish {
   readonly kubelets: readonly NodeContext[];
   readonly before: readonly StepHandle[];
+  readonly issuersIn: IssuersIn;
 }
 
 /**
  * Drafts new certificates for kubelets. Their keys never leave them, and any control plane signs, because all have the
  * new CA by then. Returns the last step of each.
  */
-export function planKubeletCertificates(board: DraftBoard, { kubelets, before }: KubeletWish): readonly StepHandle[] {
+export function planKubeletCertificates(
+  board: DraftBoard,
+  { kubelets, before, issuersIn }: KubeletWish,
+): readonly StepHandle[] {
   return kubelets.map((context) => {
     const { name, address } = context.node;
     const hostId = hostIdOfNode(context);
@@ -68,6 +73,7 @@ export function planKubeletCertificates(board: DraftBoard, { kubelets, before }:
           state: 'issued',
           certificates,
           proxy: { unit: API_PROXY_UNIT, ca: API_PROXY_CA },
+          ...issuersIn('issued'),
         }),
       ],
     });

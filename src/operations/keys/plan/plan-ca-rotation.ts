@@ -20,6 +20,9 @@ import { servingProof } from '../../../planners/settings/plan-components.ts';
 import { caStandings, type CaStanding } from './ca-standing.ts';
 import { planKubeletCertificates, servesWithCa } from './kubelet-cas.ts';
 import { restartOf, type Exceptions } from './whole-cluster.ts';
+import { CA_CHAIN } from '../../../model/ca-chain.ts';
+import { COMPANY_CA_SLOTS } from '../../../planners/nodes/company-ca.ts';
+import { nextCa, type IssuersIn } from './next-ca.ts';
 
 export interface CaRotationInput extends Exceptions {
   readonly cluster: Cluster;
@@ -32,7 +35,7 @@ export interface CaRotationInput extends Exceptions {
 }
 
 export type CaRotationAnswer =
-  | { readonly plan: DeployPlan; readonly isBegun: boolean }
+  | { readonly plan: DeployPlan; readonly isBegun: boolean; readonly needsApply: boolean }
   | { readonly obstacle: RotationObstacle };
 
 /** Probes for every node. */
@@ -71,7 +74,11 @@ export function planCaRotation({
   const found = caStandings(board, cluster, exceptions);
   if ('obstacle' in found) return found;
   const { standings } = found;
-  const planning: RotationPlanning = { board, standings, apiClients, exceptions };
+  const next = nextCa({ cluster, snapshot, ...exceptions }, standings);
+  if ('obstacle' in next) return next;
+  const { issuersIn, needsApply } = next;
+  const isGiven = cluster.wide.companyCa !== undefined;
+  const planning: RotationPlanning = { board, standings, apiClients, exceptions, issuersIn, isGiven };
   const trusting = planTrust(planning);
   const issued = onlyPrepares ? [] : planIssue(planning, trusting);
   if (!onlyPrepares)
@@ -81,7 +88,7 @@ export function planCaRotation({
         ? issued
         : [casProof(board, standings, { state: 'issued', before: [] })],
     );
-  return { plan: board.plan(desired), isBegun: standings.some(({ hasNew }) => hasNew) };
+  return { plan: board.plan(desired), isBegun: standings.some(({ hasNew }) => hasNew), needsApply };
 }
 
 interface RotationPlanning {
@@ -89,7 +96,14 @@ interface RotationPlanning {
   readonly standings: readonly CaStanding[];
   readonly apiClients: readonly string[];
   readonly exceptions: Exceptions;
+  readonly issuersIn: IssuersIn;
+  /** The new CA of the cluster is the user's intermediate. */
+  readonly isGiven: boolean;
 }
+
+/** The field of actions that compare what pods get with a file. */
+const chainIn = ({ issuersIn }: RotationPlanning, chain: string): { readonly chain?: string } =>
+  issuersIn('both').issuers === undefined ? {} : { chain };
 
 const isControlPlane = ({ context }: CaStanding): boolean => context.node.role === 'control-plane';
 const needs = (states: readonly TrustState[], again: TrustState) => (each: CaStanding) =>
@@ -121,7 +135,7 @@ function planTrust(planning: RotationPlanning): readonly StepHandle[] {
       title: 'wait until pods have the new CA',
       on: { hostId: hostIdOfNode(context) },
       needs: after(published),
-      actions: [means({ kind: 'pod-cas', node: context.node.name })],
+      actions: [means({ kind: 'pod-cas', node: context.node.name, ...chainIn(planning, API_PROXY_CA) })],
     }),
   );
   const restart: Draft = {
@@ -164,7 +178,7 @@ const NEW_FILES = CA_FILES.flatMap((name) => [`${name}.crt`, `${name}.key`]);
  * The new CAs are stored on one control plane first.
  * If a run dies before it has sent them to others, the next one finds them there.
  */
-function planNewCas({ board, standings }: RotationPlanning): readonly StepHandle[] {
+function planNewCas({ board, standings, isGiven }: RotationPlanning): readonly StepHandle[] {
   const controlPlanes = standings.filter(isControlPlane);
   const holder = controlPlanes.find(({ hasNew }) => hasNew) ?? controlPlanes[0];
   if (holder === undefined) return [];
@@ -173,7 +187,7 @@ function planNewCas({ board, standings }: RotationPlanning): readonly StepHandle
     title: holder.hasNew ? 'read the new CAs' : 'make new CAs',
     on: { hostId: hostIdOfNode(holder.context) },
     actions: [
-      means({ kind: 'new-cas' }),
+      means({ kind: 'new-cas', ...(isGiven && !holder.hasNew && { given: COMPANY_CA_SLOTS }) }),
       means({
         kind: 'read-files',
         title: 'the new CAs',
@@ -194,7 +208,8 @@ interface RoundWish {
  * Drafts a round: control planes one after another while the others serve, then all workers.
  * Returns the steps that the rest must wait for.
  */
-function planRound({ board, standings }: RotationPlanning, { round, nodes, before }: RoundWish): readonly StepHandle[] {
+function planRound(planning: RotationPlanning, { round, nodes, before }: RoundWish): readonly StepHandle[] {
+  const { board, standings } = planning;
   const { id, title } = ROUNDS[round];
   const controlPlanes = standings.filter(isControlPlane).map(({ context }) => context);
   const turns = new Turns(board, { needs: after(...before), controlPlanes: servingNodes(controlPlanes) });
@@ -205,27 +220,45 @@ function planRound({ board, standings }: RotationPlanning, { round, nodes, befor
     actions,
   });
   for (const { context } of nodes.filter(isControlPlane))
-    turns.addMeans(draftOn(context, controlPlaneActions(board, context, round)));
+    turns.addMeans(draftOn(context, controlPlaneActions(planning, context, round)));
   const workers = round === 'issued' ? [] : nodes.filter((each) => !isControlPlane(each));
   const given = round === 'both' ? slotOf('ca.crt') : undefined;
   const plan = ({ context }: CaStanding, own: Turns): void =>
-    void own.addMeans(draftOn(context, kubeletActions(context, round, given)));
+    void own.addMeans(draftOn(context, kubeletActions(planning, context, round, given)));
   if (round === 'both') oneWorkerFirst(turns, workers, plan);
   else turns.inBatches(workers, workers.length, plan);
   return turns.needs().map(({ step }) => step);
 }
 
-function controlPlaneActions(board: DraftBoard, context: NodeContext, round: Round): readonly Planned<Action>[] {
+function controlPlaneActions(
+  planning: RotationPlanning,
+  context: NodeContext,
+  round: Round,
+): readonly Planned<Action>[] {
+  const { board, issuersIn } = planning;
   const given = round === 'both' ? NEW_FILES.map((file) => ({ file, slot: slotOf(file) })) : [];
   const components = componentsToRestart(board, context);
   const terms = termsOf(context);
-  const change = means({ kind: 'control-plane-cas', node: context.node.name, terms, state: round, components, given });
+  const change = means({
+    kind: 'control-plane-cas',
+    node: context.node.name,
+    terms,
+    state: round,
+    components,
+    given,
+    ...issuersIn(round),
+  });
   if (round === 'issued') return [change, ...renewalProofs(board, context)];
-  return [change, servingProof(context), ...kubeletActions(context, round)];
+  return [change, servingProof(context), ...kubeletActions(planning, context, round)];
 }
 
 /** A kubelet that ends pods does so at its first restart. */
-function kubeletActions({ node }: NodeContext, state: Round, given?: Slot<'text'>): readonly Planned<Action>[] {
+function kubeletActions(
+  { issuersIn }: RotationPlanning,
+  { node }: NodeContext,
+  state: Round,
+  given?: Slot<'text'>,
+): readonly Planned<Action>[] {
   const restart = [
     means({
       kind: 'kubelet-cas',
@@ -233,6 +266,7 @@ function kubeletActions({ node }: NodeContext, state: Round, given?: Slot<'text'
       state,
       proxy: { unit: API_PROXY_UNIT, ca: API_PROXY_CA },
       ...(given !== undefined && { given }),
+      ...issuersIn(state),
     }),
   ];
   return state === 'both' ? keepingPods(node.name, restart) : restart;
@@ -240,12 +274,16 @@ function kubeletActions({ node }: NodeContext, state: Round, given?: Slot<'text'
 
 /** Second round. Kubelets come after all control planes, so that any control plane can sign for them. */
 function planIssue(planning: RotationPlanning, before: readonly StepHandle[]): readonly StepHandle[] {
-  const { board, standings } = planning;
+  const { board, standings, issuersIn } = planning;
   const controlPlanes = standings.filter((each) => isControlPlane(each) && needs(['old', 'both'], 'issued')(each));
   const kubelets = standings.filter(({ isKubeletIssued, state }) => !isKubeletIssued && state !== LAST_STATE);
   if (controlPlanes.length + kubelets.length === 0) return before;
   const issued = planRound(planning, { round: 'issued', nodes: controlPlanes, before });
-  const steps = planKubeletCertificates(board, { kubelets: kubelets.map(({ context }) => context), before: issued });
+  const steps = planKubeletCertificates(board, {
+    kubelets: kubelets.map(({ context }) => context),
+    before: issued,
+    issuersIn,
+  });
   return [casProof(board, standings, { state: 'issued', before: [...issued, ...steps] })];
 }
 
@@ -269,16 +307,16 @@ function planEnd(planning: RotationPlanning, before: readonly StepHandle[]): voi
 }
 
 function planPublished(
-  { board }: RotationPlanning,
+  planning: RotationPlanning,
   id: string,
   { isLast, before }: { readonly isLast: boolean; readonly before: readonly StepHandle[] },
 ): StepHandle {
-  return board.addMeans({
+  return planning.board.addMeans({
     id,
     title: isLast ? 'remove the old CAs from the cluster' : 'publish the new CA in the cluster',
     on: { anyOf: CONTROL_PLANES },
     needs: after(...before),
-    actions: [means({ kind: 'published-cas', isLast })],
+    actions: [means({ kind: 'published-cas', isLast, ...chainIn(planning, CA_CHAIN) })],
   });
 }
 

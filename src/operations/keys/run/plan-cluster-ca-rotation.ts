@@ -6,6 +6,7 @@ import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { lookAtWholeCluster, refuseObstacle, wholeClusterPlan } from '../../../app/plans/whole-cluster-plan.ts';
+import { companyCaSecrets, companyChain } from '../../../app/files/company-ca-key.ts';
 
 export interface CaRotationContext extends SettleContext {
   /** Ends when every node trusts the new CAs too. */
@@ -19,6 +20,7 @@ export interface PlannedCaRotation extends RunnablePlan {
   readonly without: readonly string[];
   /** Every node trusts the new CAs, and new kubeconfigs work with them. */
   readonly isPrepared: boolean;
+  readonly needsApply: boolean;
   /** Copies of the administrator's certificate on the machines. */
   readonly copies: readonly CopiedLogin[];
 }
@@ -33,6 +35,7 @@ export async function planClusterCaRotation(
   context: CaRotationContext,
 ): Promise<PlannedCaRotation> {
   const { cluster, desired } = loaded;
+  if (cluster.wide.companyCa !== undefined) companyChain(cluster);
   const seen = await lookAtWholeCluster(cluster, [...caRotationLook, ...copyProbes(cluster)], context, {
     deed: 'replace the CAs',
     needed: 'the new CA',
@@ -49,8 +52,13 @@ export async function planClusterCaRotation(
   });
   if ('obstacle' in answer) return refuseObstacle(answer.obstacle);
   if (answer.isBegun) context.onProgress('an earlier run started to replace the CAs. This run continues');
+  const needsKey = answer.plan.steps.some(({ actions }) =>
+    actions.some(({ action }) => action.kind === 'new-cas' && action.given !== undefined),
+  );
+  const given = needsKey ? companyCaSecrets(cluster, { withIssuers: true, onProgress: context.onProgress }) : undefined;
   return {
-    ...(await wholeClusterPlan(loaded, seen, answer.plan, context)),
+    ...(await wholeClusterPlan(loaded, seen, answer.plan, context, given)),
+    needsApply: answer.needsApply,
     isPrepared: !answer.plan.steps.some(({ actions }) => actions.some(({ action }) => action.kind === 'admin-login')),
     without,
     unmanaged: clients.others,

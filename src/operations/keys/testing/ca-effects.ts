@@ -25,6 +25,8 @@ import { restartControlPlane } from '../../../sim/run-phases.ts';
 import type { SimMachine } from '../../../sim/sim-machine.ts';
 import { distrustIn, issuerOn, issuersIn } from '../../../sim/trust.ts';
 import { ScriptFailed, textOf, type Effect } from '../../../sim/work.ts';
+import { CA_CHAIN } from '../../../model/ca-chain.ts';
+import { certificateBlocks } from '../../../model/pem.ts';
 
 const CLUSTER_INFO = 'kube-public/cluster-info';
 
@@ -48,7 +50,13 @@ function trust(machine: SimMachine, name: string, state: TrustState): void {
     issued: [next, old],
     new: [next],
   };
-  machine.write(file, texts[state].map((path) => machine.text(path)).join(''), { mode: '644' });
+  machine.write(
+    file,
+    texts[state]
+      .map((path) => (path === next ? certificateBlocks(machine.text(path))[0] : machine.text(path)))
+      .join(''),
+    { mode: '644' },
+  );
 }
 
 /** Everything that kubeadm issues gets the first CA of its file as its issuer. */
@@ -77,7 +85,13 @@ function reissue(machine: SimMachine): void {
 
 /** Effects of the actions that replace the CAs. */
 export const caEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
-  'new-cas': async (_action, { world, machine, pause }) => {
+  'new-cas': async ({ given }, work) => {
+    const { world, machine, pause } = work;
+    if (given !== undefined) {
+      writeCa(machine, 'ca.key', textOf([given.key], work));
+      await pause();
+      writeCa(machine, 'ca.crt', textOf([given.certificate], work));
+    }
     for (const name of CA_FILES) {
       if (machine.has(newCaFile(`${name}.crt`))) continue;
       const own = `${name.replace('/', '-')}-${world.nextId()}`;
@@ -86,7 +100,7 @@ export const caEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> }
       writeCa(machine, `${name}.crt`, certificateTextOf(own));
     }
   },
-  'control-plane-cas': async ({ state, given }, work) => {
+  'control-plane-cas': async ({ state, given, issuers }, work) => {
     const { machine, pause } = work;
     for (const { file, slot } of given) writeCa(machine, file, textOf([slot], work));
     machine.write(CA_ROTATION_MARKS.controlPlane, '');
@@ -97,17 +111,21 @@ export const caEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> }
     }
     await pause();
     const manifest = manifestPath('kube-controller-manager');
+    if (issuers !== undefined) machine.write(CA_CHAIN, machine.text(CLUSTER_CA) + issuers, { mode: '644' });
     const flag = `--cluster-signing-cert-file=${state === 'new' ? CLUSTER_CA : SIGNING_CA}`;
     machine.write(
       manifest,
-      machine.text(manifest).replaceAll(/--cluster-signing-cert-file=[^"]*/g, flag),
+      machine
+        .text(manifest)
+        .replaceAll(/--cluster-signing-cert-file=[^"]*/g, flag)
+        .replaceAll(/--root-ca-file=[^", ]*/g, (now) => (issuers === undefined ? now : `--root-ca-file=${CA_CHAIN}`)),
       machine.file(manifest) as { readonly mode: string },
     );
     if (state === 'issued') reissue(machine);
     await restartControlPlane(work, 'etcd');
     machine.remove(CA_ROTATION_MARKS.controlPlane);
   },
-  'kubelet-cas': async ({ state, given, certificates, proxy }, work) => {
+  'kubelet-cas': async ({ state, given, certificates, proxy, issuers = '' }, work) => {
     const { machine, pause } = work;
     if (given !== undefined) writeCa(machine, 'ca.crt', textOf([given], work));
     machine.write(CA_ROTATION_MARKS.kubelet, '');
@@ -124,7 +142,7 @@ export const caEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> }
     }
     machine.start(KUBELET_UNIT);
     await pause();
-    machine.write(proxy.ca, machine.text(CLUSTER_CA), { mode: '644' });
+    machine.write(proxy.ca, machine.text(CLUSTER_CA) + issuers, { mode: '644' });
     machine.start(proxy.unit);
     machine.remove(CA_ROTATION_MARKS.kubelet);
   },
