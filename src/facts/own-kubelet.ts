@@ -1,3 +1,4 @@
+import type { ClusterFacts } from './cluster-facts.ts';
 import { authorityDigests, isShared } from './decisions/authority-votes.ts';
 import type { View } from './snapshot.ts';
 import { clusterKey, fileKey, platformKey } from './keys.ts';
@@ -19,13 +20,13 @@ const subjectKey = platformKey(
   ({ certificates }) => certificates[KUBELET_CLIENT_CERTIFICATE]?.subject ?? '',
 );
 
-/** The CA in `kube-public/cluster-info`. Empty if there is none. */
-const authorityKey = clusterKey(
-  'CA in kube-public/cluster-info',
-  ({ configMaps }) =>
-    /certificate-authority-data: *([\w+/=]+)/.exec(configMaps['kube-public/cluster-info']?.['kubeconfig'] ?? '')?.[1] ??
-    '',
-  (encoded) => (encoded === '' ? 'none' : `${encoded.length} characters`),
+/** The CA in `kube-public/cluster-info`, in base64. Empty if there is none. */
+export const publishedAuthority = ({ configMaps }: ClusterFacts): string =>
+  /certificate-authority-data: *([\w+/=]+)/.exec(configMaps['kube-public/cluster-info']?.['kubeconfig'] ?? '')?.[1] ??
+  '';
+
+const authorityKey = clusterKey('CA in kube-public/cluster-info', publishedAuthority, (encoded) =>
+  encoded === '' ? 'none' : `${encoded.length} characters`,
 );
 
 const digestsOf = (text: string): ReadonlySet<string> => authorityDigests({ sha256: sha256(text.trim()), text });

@@ -1,5 +1,6 @@
 import { moveMarkProbe, recordProbe } from '../../facts/adoption/adoption-record.ts';
 import {
+  CLUSTER_CA,
   CONTROL_PLANE_COMPONENTS,
   ETCD_DATA,
   KUBELET_CONFIG,
@@ -28,7 +29,7 @@ const PRESENT = [
   ...Object.values(UNIT_ETCD_CA),
   ...LOCAL_BALANCERS,
 ];
-const READ = [...CONTROL_PLANE_COMPONENTS.map(manifestPath), KUBELET_CONFIG, KUBELET_FLAGS, ETCD_SWITCH];
+const READ = [...CONTROL_PLANE_COMPONENTS.map(manifestPath), CLUSTER_CA, KUBELET_CONFIG, KUBELET_FLAGS, ETCD_SWITCH];
 
 /** What an adoption asks every node, in addition to the probes of a deployment. */
 export const adoptionProbes: readonly ProbeRequest[] = [

@@ -3,6 +3,7 @@ import { onNode } from '../facts/found-pod.ts';
 import { ENCRYPTION_FLAG, KEY_NAME, PLAIN_TEXT, type EncryptionKey } from '../../model/encryption-config.ts';
 import { readYaml } from '../../facts/read-yaml.ts';
 import { podOf, runningFlag, type FoundNode, controlPlanesOf, type FoundCluster } from './found-cluster.ts';
+import { CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
 
 const key = z.strictObject({
   name: z.string().regex(new RegExp(`^${KEY_NAME}$`)),
@@ -25,11 +26,12 @@ export interface FoundKey extends EncryptionKey {
 }
 
 /** The text of the file that a flag of this node's component names. */
-export function fileOfFlag(node: FoundNode, component: 'apiServer' | 'scheduler', flag: string): string | undefined {
-  const [pod, path] = [
-    podOf(node, component),
-    runningFlag(node, component === 'apiServer' ? 'kube-apiserver' : 'kube-scheduler', flag),
-  ];
+export function fileOfFlag(
+  node: FoundNode,
+  component: Exclude<ControlPlaneComponent, 'etcd'>,
+  flag: string,
+): string | undefined {
+  const [pod, path] = [podOf(node, component), runningFlag(node, CONTROL_PLANE_PROGRAMS[component], flag)];
   return pod === undefined || path === undefined ? undefined : node.survey.texts.get(onNode(pod, path)?.path ?? '');
 }
 

@@ -34,6 +34,7 @@ import { readRuntimes } from '../plan/checks/read-runtime.ts';
 import type { FoundCluster } from '../plan/found-cluster.ts';
 import { completeFile, poolsOf, type CompletedFile } from './complete-file.ts';
 import { afterEtcdMove, leftOutWords, lookAtAll, seenPartOf, surveyNodes, withSurveys } from './look-for-adoption.ts';
+import { readCompanyCa } from '../plan/checks/read-company-ca.ts';
 
 /** As in `--allow api-pause`. */
 const API_PAUSE = 'api-pause';
@@ -163,6 +164,7 @@ export function readCluster(
     (name, value) => readableSecrets([given.cluster.kubeVipSecrets?.get(name) ?? []].flat()).includes(value),
     notes,
   );
+  readCompanyCa(found, given.cluster, notes);
   readEtcdFolders(found, notes);
   readKubeProxy(found, notes);
   readNodeNeeds(found, notes);

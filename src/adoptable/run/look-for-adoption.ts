@@ -6,7 +6,7 @@ import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
-import { manifestPath } from '../../facts/kubernetes-paths.ts';
+import { manifestPath, type StaticPod } from '../../facts/kubernetes-paths.ts';
 import { componentOf, valueOf } from '../../facts/machine/components.ts';
 import { kubeletConfigPath } from '../../facts/machine/kubelet-files.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
@@ -101,7 +101,7 @@ export const leftOutWords = ({ nodes }: Cluster, { hosts }: Snapshot): readonly 
   );
 
 /** The path on the node of the file that a flag names. */
-function fileOf(host: HostFacts, program: 'kube-apiserver' | 'kube-scheduler', flag: string): string | undefined {
+function fileOf(host: HostFacts, program: Exclude<StaticPod, 'etcd'>, flag: string): string | undefined {
   const manifest = host.files[manifestPath(program)];
   const [pod, path] = [
     podIn(manifest?.type === 'file' ? manifest.text : undefined),
@@ -116,6 +116,7 @@ function requestFor(host: HostFacts): SurveyRequest {
     kubeletConfigPath(host),
     ...REPLACED_UNIT_FILES,
     ...BALANCER_SETTINGS.values(),
+    ...[fileOf(host, 'kube-controller-manager', 'root-ca-file') ?? []].flat(),
     ...named.flatMap(({ component, flag }) => fileOf(host, CONTROL_PLANE_PROGRAMS[component], flag) ?? []),
   ];
   const [ca, certificate, key] = ['etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map((flag) =>

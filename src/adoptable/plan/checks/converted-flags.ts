@@ -12,6 +12,7 @@ import {
 } from '../found-cluster.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
 import { VOLUME_PLUGINS } from './kubelet-flags.ts';
+import { hasIntermediate } from './read-company-ca.ts';
 
 interface Place {
   readonly component: ControlPlaneComponent;
@@ -77,8 +78,10 @@ function ofApiServer(flag: Flag, { node, found }: Place): Converted {
   return { flag };
 }
 
-function ofControllerManager(flag: Flag, { held }: Place): Converted {
+function ofControllerManager(flag: Flag, { held, node }: Place): Converted {
   const [name, value] = flag;
+  // `readCompanyCa` has the file.
+  if (name === 'root-ca-file' && hasIntermediate(node)) return {};
   if (name === 'flex-volume-plugin-dir' && value.replace(/\/$/, '') === VOLUME_PLUGINS) return {};
   // The cluster file has the size as spec.network.nodePodPrefix, and the name as metadata.name.
   if (/^node-cidr-mask-size(-ipv[46])?$/.test(name) || (name === 'cluster-name' && value === held.clusterName))

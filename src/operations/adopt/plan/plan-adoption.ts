@@ -51,6 +51,7 @@ import { planControlPlanes, serverGoals } from './plan-control-planes.ts';
 import { planBalancer, planEndpoint } from './plan-endpoint.ts';
 import { planNewMembers, planOldMembers } from './plan-etcd-move.ts';
 import { copyDraft, newVersions, versionsOn } from '../../../planners/machine/applied-copy.ts';
+import { chainOf } from '../../../planners/nodes/company-ca.ts';
 
 export interface AdoptionInput extends Pick<
   DeployInput,
@@ -147,6 +148,7 @@ function adoptionOf({
     parts: partsOf({ wide, defaults }),
     isContent,
     ca,
+    chain: chainOf({ cluster, snapshot }, ca),
     isAdopting: true,
   };
   const members = membersOf(found);
