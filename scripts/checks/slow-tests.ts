@@ -8,7 +8,7 @@ export const SLOW_TESTS: readonly string[] = [
 
   // Simulations that deploy and change whole clusters many times.
   'src/sim/{adding-workers,adopted-encryption,api-access,changed-keys,cloud,hold,kept,kube-proxy,leaving-nodes}',
-  'src/sim/{calico,founding,listed-defaults,next-minor,node-system,removal,repair-order,restraint,reviewed-plan}',
+  'src/sim/{calico,dns-cache,founding,listed-defaults,next-minor,node-system,removal,repair-order,restraint,reviewed-plan}',
   'src/sim/{settings,two-minors,unstarted-member,upgrade,upgrade-members,upgrade-runtime,webhooks,workloads}',
   'src/sim/{canary,large-cluster,late-crashes,limits,next-start,other-kubewrights,tried-defaults,upgrade-again}',
   'src/sim/{batches,etcd-image,reservations,rollback,rollback-crashes,small-clusters,trust-and-names,until}',

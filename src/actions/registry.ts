@@ -67,6 +67,7 @@ import { nodeSetAsideKind } from './kinds/node-set-aside.ts';
 import { nodeSettingsKind } from './kinds/node-settings.ts';
 import { nodeStartedKind } from './kinds/node-started.ts';
 import { nodeStoppedKind } from './kinds/node-stopped.ts';
+import { dnsCacheAnswersKind, dnsCacheUnusedKind } from './kinds/dns-cache.ts';
 import { daemonPodsReadyKind, nodeInitializedKind, nodeReportingKind, nodeReturnedKind } from './kinds/node-waits.ts';
 import { adminBindingKind, objectRepairedKind, podsReplacedKind } from './kinds/object-repaired.ts';
 import { objectsAbsentKind, objectsKind } from './kinds/objects.ts';
@@ -156,6 +157,8 @@ export const registry = {
   'pods-noted': podsNotedKind,
   'settings-back': settingsBackKind,
   'settings-kept': settingsKeptKind,
+  'dns-cache-answers': dnsCacheAnswersKind,
+  'dns-cache-unused': dnsCacheUnusedKind,
   'dns-address': dnsAddressKind,
   'dns-settings': dnsSettingsKind,
   'endpoint-absent': endpointAbsentKind,

@@ -1,4 +1,4 @@
-import { firstComponents } from '../catalogue/components.ts';
+import { dnsCacheImage, firstComponents } from '../catalogue/components.ts';
 import { hostPackagesOf } from '../catalogue/host-packages.ts';
 import { keptImages, type KeptVersions } from '../catalogue/kept-components.ts';
 import type { Component, Release } from '../catalogue/release.ts';
@@ -77,7 +77,15 @@ export type ImageBaseName = 'image-base' | 'image-ipset' | 'image-nft';
 export type HostPackagesName = 'host-packages';
 /** The images of one chart or set of manifests. Only bundles for a cluster file have such archives. */
 export type AddonImagesName = 'images-addon';
-export type ArtifactName = BinaryName | ImageArchiveName | ImageBaseName | HostPackagesName | AddonImagesName;
+/** Only source `upstream` has it. It is in a bundle or a lock only for a cluster that runs NodeLocal DNSCache. */
+export const DNS_CACHE_ARCHIVE = 'images-dns-cache';
+export type ArtifactName =
+  | BinaryName
+  | ImageArchiveName
+  | typeof DNS_CACHE_ARCHIVE
+  | ImageBaseName
+  | HostPackagesName
+  | AddonImagesName;
 
 /** A file in the cache. */
 export interface Artifact {
@@ -178,7 +186,7 @@ export function isBinaryName(name: ArtifactName): name is BinaryName {
 
 const imageBases: readonly ArtifactName[] = ['image-base', 'image-ipset', 'image-nft'];
 
-/** All artifacts: those of clusters, those used only to make images, and those that only bundles contain. */
+/** All that source `go` makes: those of clusters, those used only to make images, and those only for bundles. */
 export const allArtifacts: readonly ArtifactName[] = [
   ...(Object.keys(componentOf) as BinaryName[]),
   ...imageBases,
@@ -189,6 +197,9 @@ export const allArtifacts: readonly ArtifactName[] = [
   'images-etcd-patch',
   'host-packages',
 ];
+
+/** The artifacts of any source. */
+export const knownArtifacts: readonly ArtifactName[] = [...allArtifacts, DNS_CACHE_ARCHIVE];
 
 /** Debian release of these layers. */
 export const imageBaseSuite = 'bookworm';
@@ -202,6 +213,7 @@ export function artifactVersion(release: Release, name: ArtifactName): string {
     return `${release.versions[componentOf[name]]}${isStaticContainerd(release, name) ? '+static' : ''}`;
   if (name === 'host-packages') return hostPackagesOf.suite;
   if (imageBases.includes(name)) return imageBaseSuite;
+  if (name === DNS_CACHE_ARCHIVE) return dnsCacheImage.version;
   if (name === 'images-etcd-patch') return release.versions['etcd-patch'];
   const component =
     name === 'images-policy' ? 'kube-router' : name === 'images-etcd-bridge' ? 'etcd-bridge' : 'kubernetes';

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import { allowMissing } from '../util/allow-missing.ts';
 import { systemWords } from '../util/system-words.ts';
-import { allArtifacts, artifactFileName, type Artifact, type ArtifactName, type ImageRecord } from './artifact.ts';
+import { knownArtifacts, artifactFileName, type Artifact, type ArtifactName, type ImageRecord } from './artifact.ts';
 import type { MakerName } from './maker.ts';
 
 /** The contents and the purpose of a bundle: `kubewright-bundle.json` in its folder. */
@@ -124,7 +124,7 @@ function isBundled(value: Partial<BundledArtifact> | null): boolean {
   const isImage = (image: Partial<ImageRecord> | null): boolean =>
     typeof image?.name === 'string' && /^sha256:[0-9a-f]{64}$/.test(String(image.digest));
   return (
-    allArtifacts.some((name) => name === value?.name) &&
+    knownArtifacts.some((name) => name === value?.name) &&
     typeof value?.version === 'string' &&
     isDigest(value) &&
     (value.gzip === undefined || isDigest(value.gzip)) &&

@@ -67,6 +67,15 @@ export const componentImages = {
   'metrics-server': text`${keptRepositories['metrics-server']}:v${constant(components['metrics-server'])}`,
 } as const;
 
+/**
+ * NodeLocal DNSCache, as in the manifest of Kubernetes 1.37. It is no Go module, so source `go` cannot build it.
+ * It is not among the images of a release either, because an add-on of the user may name it, and needs its own pin.
+ */
+export const dnsCacheImage = {
+  version: '1.26.8',
+  name: constant('registry.k8s.io/dns/k8s-dns-node-cache:1.26.8'),
+} as const;
+
 export const upstreamImages = {
   'flannel-cni-plugin': constant('ghcr.io/flannel-io/flannel-cni-plugin:v1.9.1-flannel1'),
 } as const;

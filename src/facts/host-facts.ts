@@ -99,6 +99,8 @@ export interface HostFacts extends MachineFacts {
   readonly images: Fact<Readonly<Record<string, string>>>;
   /** containerd has its socket, and did not list its images. The Node may stay Ready for minutes. */
   readonly isRuntimeSilent?: true;
+  /** Its pods with the address of kubewright's DNS cache. It comes with `images`, and is absent if there are none. */
+  readonly dnsCacheUsers?: readonly string[];
   /** Hosts files of the host-network pods on this host, by pod uid. */
   readonly podHosts: Readonly<Record<string, string>>;
   /** Whether `/var/lib/etcd/member` exists. */

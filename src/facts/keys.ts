@@ -27,6 +27,13 @@ export const fileKey = sharedByKey((path: string): FactKey<View, FileFact> =>
   hostKey(`file ${path}`, ({ files }) => asked(files[path], path), showFile),
 );
 
+/** The plan relies only on whether there are any. */
+export const dnsCacheUsersKey = hostKey(
+  'pods that use the DNS cache',
+  ({ dnsCacheUsers = [] }) => known(dnsCacheUsers),
+  (pods) => (pods.length === 0 ? 'none' : 'some'),
+);
+
 export const unitKey = sharedByKey((unit: string): FactKey<View, UnitFact> =>
   hostKey(
     `unit ${unit}`,

@@ -45,6 +45,8 @@ export interface DnsSettings extends CorefileSettings {
   readonly provider?: 'none';
   /** The name servers of pods, instead of the address of the DNS service. */
   readonly clusterDNS?: readonly ClusterScoped<string>[];
+  /** kubewright runs NodeLocal DNSCache. */
+  readonly cache?: true;
   readonly replicas?: ClusterScoped<number>;
   readonly resources?: DnsResources;
   /** With kubeadm's own entries. */

@@ -4,6 +4,7 @@ import type { PartLists, Watched } from '../model/part-lists.ts';
 import type { OwnArchive, Part } from './part.ts';
 import { allOf, everyAppliedPart, type Parts } from './parts-of.ts';
 import { KUBEADM_OBJECTS, refOf } from './kubeadm-objects.ts';
+import { DNS_CACHE_WORKLOAD } from '../model/dns-cache.ts';
 
 /** The lists that rules judge a cluster by. */
 export function listsOf(parts: Parts): PartLists {
@@ -54,6 +55,10 @@ export function spreadWorkloads(): readonly string[] {
     workloads.flatMap(({ name, check }) => (check === 'spread' ? [name] : [])),
   );
 }
+
+/** Whether kubewright's DNS cache runs on every node. It may be switched off, and wait for its removal. */
+export const hasDnsCache = (parts: Parts): boolean =>
+  allOf(parts).some(({ workloads = [] }) => workloads.some(({ name }) => name === DNS_CACHE_WORKLOAD));
 
 export const nodeImagesOf = (parts: Parts): readonly ImageRole[] =>
   allOf(parts).flatMap(({ artifacts }) => artifacts?.nodeImages ?? []);

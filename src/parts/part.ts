@@ -89,6 +89,8 @@ export interface BuiltInAddon extends AppliedPart {
   readonly key?: string;
   /** Further conditions. Default: none. */
   readonly isWanted?: (choices: Choices, network: NetworkPlugin) => boolean;
+  /** Phases of its own install and remove it, because other steps must come before and after. */
+  readonly hasOwnPhases?: true;
   /** It serves `kubectl top`. */
   readonly hasMetrics?: true;
   /** Replaces the workload before a removal, with pods that undo its work on the nodes. */

@@ -9,6 +9,7 @@ import { HIGHEST_VERSION } from '../facts/node-versions.ts';
 import { WRITER_ENTRY } from '../facts/record-writer.ts';
 import { ROLLED_BACK_ENTRY } from '../facts/rolled-back.ts';
 import { TRIED_ENTRY } from '../facts/recorded-features.ts';
+import { agentOf } from '../facts/probes/agent-of.ts';
 
 interface ApiObject {
   readonly kind: string;
@@ -36,7 +37,10 @@ export function appliedObjects(cluster: SimCluster, text: string): void {
     const name = `${object.metadata.namespace}/${object.kind}/${object.metadata.name}`;
     const [workload, { spec }] = [cluster.workloads[name], object as Partial<WorkloadJson>];
     const images = spec?.template?.spec?.containers?.flatMap(({ image }) => image ?? []);
-    if (workload && images?.length) cluster.workloads = { ...cluster.workloads, [name]: { ...workload, images } };
+    if (!workload || !images?.length) continue;
+    const agent = agentOf(object as WorkloadJson);
+    const ofCache = agent?.role === 'dns-cache' && { agent };
+    cluster.workloads = { ...cluster.workloads, [name]: { ...workload, images, ...ofCache } };
   }
   const maps = objects.filter(({ kind }) => kind === 'ConfigMap');
   // A server-side apply keeps the entries that were patched, because they have another manager.

@@ -118,6 +118,8 @@ const CASES: readonly (readonly [lines: readonly string[], after: string, before
     'dns: { extraPlugins: log }',
   ],
   [['spec.dns.clusterDNS: 10.96.0.10 -> 10.96.0.11'], 'dns: { clusterDNS: [10.96.0.11] }'],
+  [['spec.dns.cache: false -> true'], 'dns: { cache: true }'],
+  [['spec.dns.cache: true -> false'], 'dns: { cache: false }', 'dns: { cache: true }'],
   [['spec.network.mtu: not set -> 1400'], 'network: { mtu: 1400 }'],
   [['spec.network.policy: enabled -> disabled'], 'network: { policy: disabled }'],
   [['spec.network.cniPrograms: not set -> macvlan'], 'network: { cniPrograms: [macvlan] }'],

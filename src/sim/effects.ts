@@ -46,6 +46,7 @@ import { foreign } from '../model/foreign.ts';
 import { OWN_CONFIG_MAP } from '../facts/adoption/adoption-state.ts';
 import { NODE_SERVICES } from '../facts/node-services.ts';
 import { damageIn, repairEffects } from './repair-effects.ts';
+import { dnsCacheEffects } from './dns-cache-effects.ts';
 
 /**
  * Effects that `predict` cannot describe: file contents, kubeadm's side effects, and waiting.
@@ -66,6 +67,7 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'encryption-key': ({ path }, { machine }) => machine.write(path, encryptionTextOf(machine.name)),
   ...systemEffects,
   ...stepCheckEffects,
+  ...dnsCacheEffects,
   ...repairEffects,
   'authors-recorded': ({ entries }, { world, machine }) => {
     const own = world.cluster?.configMaps[OWN_CONFIG_MAP];

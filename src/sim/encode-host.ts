@@ -77,6 +77,7 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
             COMPLETE_MARK,
           ])
         : '',
+    cacheusers: asked.images ? lines(facts.dnsCacheUsers ?? []) : '',
     processes: lines(
       facts.processes.map(({ pid, startTicks, args }) => `${pid}|${startTicks}|${base64(`${args.join('\0')}\0`)}`),
     ),

@@ -62,6 +62,11 @@ export const dnsProblemCodes = {
     'it would have no effect',
     'remove it, or remove provider: none',
   ),
+  'dns-cache-bypassed': error(
+    'two keys choose the name servers of pods',
+    "with cache: true, pods get the address of kubewright's DNS cache, and that of the DNS service",
+    'remove clusterDNS. To keep a cache that you run yourself, remove cache',
+  ),
   'corefile-misplaced': warning(
     'a part of the Corefile is under the wrong key',
     'CoreDNS would ignore it, or not start',

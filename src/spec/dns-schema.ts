@@ -92,8 +92,12 @@ export const dnsSchema = z.strictObject({
     .max(MOST_OF_PODS, wrong('dns-server-count'))
     .optional()
     .describe(
-      'name servers that kubelets give to new pods, such as your DNS cache on each node. By default, the address of the DNS service',
+      'name servers that kubelets give to new pods, such as a DNS cache that you run yourself. By default, the address of the DNS service',
     ),
+  cache: z
+    .boolean()
+    .optional()
+    .describe('run NodeLocal DNSCache on every node, and give new pods its address before that of the DNS service'),
   replicas: z
     .int()
     .min(1, wrong('dns-replicas-invalid'))

@@ -135,6 +135,7 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   ...each(['dnsdomain', 'clusterdomain', 'servicedomainname'], to('dns.domain')),
   ...each(['dnsaddress', 'dnsip', 'clusterdnsserver', 'skydnsserver'], to('dns.address')),
   ...each(['upstreamdnsservers', 'upstreamnameservers', 'nameservers', 'forwarders'], to('dns.upstreams')),
+  ...each(['nodelocaldns', 'enablenodelocaldns', 'nodelocaldnscache', 'dnscache'], to('dns.cache')),
   ...each(['coredns'], to('spec.dns')),
   ...each(['dualstack', 'enabledualstacknetworks', 'ipv6stack', 'ipfamilies'], DUAL_STACK),
   ...each(['networkpolicy', 'networkpolicies'], to('network.policy')),

@@ -14,6 +14,7 @@ const scoped = (texts: readonly string[]): readonly ClusterScoped<string>[] =>
 export function resolveDns({
   provider,
   clusterDNS,
+  cache,
   replicas,
   resources,
   nodeSelector,
@@ -27,6 +28,7 @@ export function resolveDns({
   const dns: DnsSettings = {
     ...(provider === 'none' && { provider }),
     ...(clusterDNS !== undefined && { clusterDNS: scoped(clusterDNS) }),
+    ...(cache === true && { cache }),
     ...(replicas !== undefined && { replicas: clusterScoped(replicas) }),
     ...(resources !== undefined && { resources: resolveResources(resources) }),
     ...resolvePlacement(nodeSelector, tolerations),

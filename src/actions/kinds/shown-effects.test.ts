@@ -147,6 +147,8 @@ it('shows of each action what it runs, restarts and writes', () => {
     plugin-ready
     network-manager-reloaded | nmcli general reload conf
     pki-linked | ln -sfnT pki /etc/kubernetes/ssl
+    dns-cache-answers
+    dns-cache-unused
     daemon-pods-ready | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=w-1
     component-running
     pods-kept

@@ -114,6 +114,8 @@ it('says each action in words', () => {
     wait until the pods of calico-system/DaemonSet/calico-node are new and ready
     reload NetworkManager
     link /etc/kubernetes/ssl, which the network plugin mounts
+    wait until the DNS cache resolves kubernetes.default.svc.cluster.local
+    check that no pod uses the DNS cache
     wait until the pods of the network run on w-1
     wait until kube-scheduler runs with the flags of its manifest, because its process has others
     check that the kubelet of w-1 has kept its pods

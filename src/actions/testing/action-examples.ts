@@ -208,6 +208,8 @@ export const actionExamples: readonly Action[] = [
   { kind: 'plugin-ready', agents: ['calico-system/DaemonSet/calico-node'], isOperated: true, deadlineSeconds: 600 },
   { kind: 'network-manager-reloaded' },
   { kind: 'pki-linked' },
+  { kind: 'dns-cache-answers', name: 'kubernetes.default.svc.cluster.local', deadlineSeconds: 180 },
+  { kind: 'dns-cache-unused', deadlineSeconds: 30 },
   { kind: 'daemon-pods-ready', node: 'w-1', workloads: ['kube-system/DaemonSet/kube-proxy'], deadlineSeconds: 180 },
   { kind: 'component-running', component: 'kube-scheduler', command: ['kube-scheduler', '--v=2'] },
   { kind: 'pods-kept', node: 'w-1' },

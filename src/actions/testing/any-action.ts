@@ -305,6 +305,8 @@ const byKind: AnyFields<ActionKind> = {
   'plugin-ready': fc.record({ agents: fc.array(workload, { maxLength: 3 }), deadlineSeconds }),
   'network-manager-reloaded': fc.constant({}),
   'pki-linked': fc.constant({}),
+  'dns-cache-answers': fc.record({ name: word, deadlineSeconds }),
+  'dns-cache-unused': fc.record({ deadlineSeconds }),
   'daemon-pods-ready': fc.record({ node, workloads: fc.array(workload, { maxLength: 3 }), deadlineSeconds }),
   'nodes-ready': fc.record({ nodes: fc.subarray(['cp-1', 'cp-2', 'w-1'], { minLength: 1 }), deadlineSeconds }),
   objects: fc.record({ title: word, objects: text, digestHolder: workload, digest: fc.constantFrom('0123', '89ab') }),

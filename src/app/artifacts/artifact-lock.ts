@@ -1,4 +1,10 @@
-import { anyClusterArtifacts, chartArtifacts, moreCniArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
+import {
+  anyClusterArtifacts,
+  chartArtifacts,
+  DNS_CACHE_ARCHIVE,
+  moreCniArtifacts,
+  type ArtifactName,
+} from '../../artifacts/artifact.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import { findRelease } from '../../catalogue/catalogue.ts';
 import { artifactLockJson, type ArtifactLockJson } from '../../contract/artifact-lock.ts';
@@ -10,7 +16,12 @@ import { joinParts, lockDifferences, type ArtifactAtHand } from './lock-differen
 import { READABLE_MODE, writeWhole } from '../files/write-whole.ts';
 import { lookForLock, refuseHiddenKeys, type LockFile } from '../files/lock-file.ts';
 
-const LOCKABLE = [...anyClusterArtifacts, ...chartArtifacts, ...moreCniArtifacts];
+const LOCKABLE: readonly ArtifactName[] = [
+  ...anyClusterArtifacts,
+  ...chartArtifacts,
+  ...moreCniArtifacts,
+  DNS_CACHE_ARCHIVE,
+];
 
 /**
  * Reads the lock file next to a cluster file: `cluster.lock` for `cluster.yaml`.

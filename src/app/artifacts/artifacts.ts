@@ -1,4 +1,4 @@
-import { allArtifacts, anyClusterArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
+import { DNS_CACHE_ARCHIVE, knownArtifacts, anyClusterArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
 import type { BuildGraph } from '../../artifacts/build-graph.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
@@ -83,7 +83,7 @@ function graphsFor(
 }
 
 export function artifactNames(): readonly string[] {
-  return allArtifacts;
+  return knownArtifacts;
 }
 
 /** Kubernetes releases that this workstation knows without asking a source. */
@@ -188,7 +188,7 @@ async function graphInCache({ kubernetes = defaultVersion, source }: ArtifactCho
 
 function madeBy({ units }: BuildGraph): readonly ArtifactName[] {
   const made = new Set(units.flatMap(({ outputs }) => outputs));
-  return allArtifacts.filter((name) => made.has(name));
+  return knownArtifacts.filter((name) => made.has(name));
 }
 
 function namesOf(names: readonly string[], all: readonly ArtifactName[], graph: BuildGraph): readonly ArtifactName[] {
@@ -196,16 +196,22 @@ function namesOf(names: readonly string[], all: readonly ArtifactName[], graph: 
   const chosen = names.length === 0 ? all : names.map(artifactName);
   const stranger = chosen.find((name) => !made.includes(name));
   if (stranger !== undefined)
-    throw new AppError('usage', `source upstream has no artifact ${stranger}: it is part of the images`, {
-      hint: `use one of ${made.join(', ')}`,
-    });
+    throw new AppError(
+      'usage',
+      stranger === DNS_CACHE_ARCHIVE
+        ? `only source upstream has ${stranger}`
+        : `source upstream has no artifact ${stranger}: it is part of the images`,
+      {
+        hint: `use one of ${made.join(', ')}`,
+      },
+    );
   return chosen;
 }
 
 function artifactName(name: string): ArtifactName {
-  const found = allArtifacts.find((known) => known === name);
+  const found = knownArtifacts.find((known) => known === name);
   if (found !== undefined) return found;
-  const meant = suggest(name, allArtifacts);
+  const meant = suggest(name, knownArtifacts);
   throw new AppError('usage', `there is no artifact ${name}`, {
     hint:
       meant === undefined ? 'see kubewright artifacts list' : `did you mean ${meant}? see kubewright artifacts list`,

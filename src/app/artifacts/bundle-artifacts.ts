@@ -21,8 +21,8 @@ import { artifactNarrator } from './artifact-narrator.ts';
 import { settleMaker, type ArtifactContext } from './artifacts.ts';
 import { readClusterFile, type LoadedCluster } from '../files/cluster-file.ts';
 import { clusterUpstream } from './cluster-upstream.ts';
-import { joinParts, lockedArchitectures } from './lock-differences.ts';
-import { hasCharts } from './needed-artifacts.ts';
+import { joinParts, lockedArchitectures, locksDnsCache } from './lock-differences.ts';
+import { dnsCacheFrom, hasCharts } from './needed-artifacts.ts';
 import { cniArtifactsOf } from '../../model/cni-programs.ts';
 import { withEtcdPatch } from '../../catalogue/etcd-patches.ts';
 
@@ -63,7 +63,7 @@ export async function bundleArtifacts(
     { kubernetes, source: choice.source, held, upstream, named: loaded?.cluster.wide.runtimeVersions },
     { signal, onProgress },
   );
-  const names = [...(withPackages ? deployArtifacts : anyClusterArtifacts), ...requestedBy(loaded)];
+  const names = [...(withPackages ? deployArtifacts : anyClusterArtifacts), ...requestedBy(loaded, source, held)];
   const directory = resolve(choice.directory);
   const folders = await partFolders(
     directory,
@@ -110,10 +110,18 @@ export async function bundleArtifacts(
   });
 }
 
-const requestedBy = (loaded: LoadedCluster | undefined): readonly ArtifactName[] =>
+const requestedBy = (
+  loaded: LoadedCluster | undefined,
+  maker: MakerName,
+  held: ArtifactLockJson | undefined,
+): readonly ArtifactName[] =>
   loaded === undefined
     ? []
-    : [...(hasCharts(loaded.cluster) ? chartArtifacts : []), ...cniArtifactsOf(loaded.cluster.wide.network)];
+    : [
+        ...(hasCharts(loaded.cluster) ? chartArtifacts : []),
+        ...cniArtifactsOf(loaded.cluster.wide.network),
+        ...dnsCacheFrom({ names: [], words: maker, maker }, loaded.cluster, locksDnsCache(held)),
+      ];
 
 interface AddonOrder {
   readonly directory: string;

@@ -13,8 +13,14 @@ import type { ArtifactContext } from './artifacts.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
 import type { Consent } from '../consents/consents.ts';
 import { clusterUpstream } from './cluster-upstream.ts';
-import { extendedLock, lockDifferences, lockedArchitectures, withAddonPins } from './lock-differences.ts';
-import { cniProgramsFrom, hasCharts, helmFrom } from './needed-artifacts.ts';
+import {
+  extendedLock,
+  lockDifferences,
+  lockedArchitectures,
+  locksDnsCache,
+  withAddonPins,
+} from './lock-differences.ts';
+import { cniProgramsFrom, dnsCacheFrom, hasCharts, helmFrom } from './needed-artifacts.ts';
 import { everything } from './wanted-artifacts.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { withNamedEtcd } from '../releases/named-etcd.ts';
@@ -67,6 +73,7 @@ export async function lockArtifacts(
       ...source.names,
       ...(hasCharts(loaded.cluster) ? helmFrom(source) : []),
       ...cniProgramsFrom(source, loaded.cluster),
+      ...dnsCacheFrom(source, loaded.cluster, locksDnsCache(found.lock)),
     ]),
   ];
   const obtained = await source.obtain(

@@ -1,4 +1,4 @@
-import { onlyForControlPlanes, optionalArtifacts } from '../../artifacts/artifact.ts';
+import { DNS_CACHE_ARCHIVE, onlyForControlPlanes, optionalArtifacts } from '../../artifacts/artifact.ts';
 import { architectureNamed, type Architecture } from '../../catalogue/architectures.ts';
 import { runtimeIn } from '../../catalogue/runtime-patches.ts';
 import type { ArtifactLockJson, LockedArtifactJson, LockedAddonJson } from '../../contract/artifact-lock.ts';
@@ -46,9 +46,13 @@ export function joinParts<T>([first, ...others]: readonly Part<T>[]): Parts<T> {
   return { ...first, ...(others.length > 0 && { otherArchitectures: others }) };
 }
 
+/** The lock has the image from the first plan with the cache, until an upgrade after its removal. */
+export const locksDnsCache = (lock: ArtifactLockJson | undefined): boolean =>
+  lock?.artifacts.some(({ name }) => name === DNS_CACHE_ARCHIVE) === true;
+
 /** Whether a cluster may begin or cease to need the artifact for an architecture. */
 const isOptional = (name: string): boolean =>
-  [...optionalArtifacts, ...onlyForControlPlanes].some((artifact) => artifact === name);
+  [...optionalArtifacts, ...onlyForControlPlanes, DNS_CACHE_ARCHIVE].some((artifact) => artifact === name);
 
 /**
  * The lock after a plan: the new one if the version of Kubernetes has changed, or the old one with newly used artifacts

@@ -3,6 +3,7 @@ import {
   etcdPatchArtifacts,
   uploadArtifacts,
   chartArtifacts,
+  DNS_CACHE_ARCHIVE,
   moreCniArtifacts,
   type ArtifactName,
 } from '../../artifacts/artifact.ts';
@@ -14,6 +15,7 @@ import { plansEtcdBridge, plannedParts, type DeployInput } from '../../planners/
 import { count } from '../../util/count.ts';
 import type { ArtifactSource, WantedArtifacts } from '../releases/artifact-source.ts';
 import { cniArtifactsOf } from '../../model/cni-programs.ts';
+import { DNS_CACHE_WORKLOAD } from '../../model/dns-cache.ts';
 
 interface Group {
   readonly names: readonly string[];
@@ -60,7 +62,7 @@ export function neededArtifacts(
   const unwanted = [
     ...groupsOf(wanted.parts.unwanted),
     ...where(false),
-    { names: [...chartArtifacts, ...moreCniArtifacts, ...etcdPatchArtifacts] },
+    { names: [...chartArtifacts, ...moreCniArtifacts, ...etcdPatchArtifacts, DNS_CACHE_ARCHIVE] },
   ].flatMap((group) => group.names);
   return names.filter((name) => !unwanted.includes(name));
 }
@@ -82,7 +84,31 @@ export function artifactsForPlan(
     ...ofEtcd,
     ...(needsHelm(input) ? helmFrom(source) : []),
     ...cniProgramsFrom(source, input.cluster),
+    ...dnsCacheFrom(source, input.cluster, runsDnsCache(input)),
   ];
+}
+
+function runsDnsCache({ snapshot: { cluster }, restoration }: Pick<DeployInput, 'snapshot' | 'restoration'>): boolean {
+  const isInBackup = restoration?.network?.agents.some(({ workload }) => workload === DNS_CACHE_WORKLOAD) === true;
+  return isInBackup || (cluster.state === 'known' && DNS_CACHE_WORKLOAD in cluster.value.workloads);
+}
+
+/**
+ * The image of NodeLocal DNSCache, unless nodes must pull it. A cache that is off may still be there, and then runs on
+ * new nodes too. Throws `bundle-unfit` if it is on, and the source is a bundle that could have the image.
+ */
+export function dnsCacheFrom(
+  { names, bundle, words, maker }: Pick<ArtifactSource, 'names' | 'bundle' | 'words' | 'maker'>,
+  { wide }: Pick<Cluster, 'wide'>,
+  isStillThere = false,
+): readonly ArtifactName[] {
+  const isOn = wide.dns?.cache === true;
+  if (maker === 'go' || !(isOn || isStillThere)) return [];
+  if (bundle === undefined || names.includes(DNS_CACHE_ARCHIVE)) return [DNS_CACHE_ARCHIVE];
+  if (!isOn) return [];
+  throw new AppError('bundle-unfit', `${words} lacks ${DNS_CACHE_ARCHIVE}, which spec.dns.cache needs`, {
+    hint: 'make the bundle for a cluster file with that key: kubewright artifacts bundle -f FILE',
+  });
 }
 
 /** Helm also removes the charts that have left the file. */

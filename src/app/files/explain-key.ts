@@ -249,6 +249,7 @@ function impliedDefaults(path: DocumentPath, wide?: ClusterWide): readonly Layer
   const bySource = {
     kubewright: {
       kubeProxy: { mode: 'iptables' },
+      dns: { cache: false },
       kubelet: { dataDir: DATA_DIRS.kubelet },
       containerd: { dataDir: DATA_DIRS.containerd, defaultRuntime: 'runc' },
       ssh: { userFromConfig: false },

@@ -39,6 +39,7 @@ import { mayBeSymptom } from '../../rules/verify/causes.ts';
 import { symptomsOfChecks } from '../../rules/verify/symptoms-of-checks.ts';
 import { surveyMembers } from '../damage/survey-members.ts';
 import { finalReport, NO_PODS, reportOf, type Advise, type Checked } from './verify-report.ts';
+import { DNS_CACHE_ADDRESS } from '../../model/dns-cache.ts';
 
 /**
  * Enough for an image that the node already has, and for two scrapes of metrics-server.
@@ -326,7 +327,7 @@ async function observeFromPods(
   const ask = {
     dnsDomain,
     nodes: nodes.length,
-    clusterDNS: cluster.wide.dns?.clusterDNS,
+    clusterDNS: cluster.wide.dns?.cache === true ? [DNS_CACHE_ADDRESS] : cluster.wide.dns?.clusterDNS,
     isDualStack: ipv6 !== undefined,
     nodesWithMetrics: partListsOf(cluster).hasMetrics ? nodes.length : 0,
     patience: PATIENCE,

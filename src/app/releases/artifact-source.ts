@@ -4,6 +4,7 @@ import {
   artifactVersion,
   clusterArtifacts,
   chartArtifacts,
+  DNS_CACHE_ARCHIVE,
   moreCniArtifacts,
   type Artifact,
   type ArtifactName,
@@ -234,8 +235,8 @@ async function bundleSource(
       { hint: 'make the bundle for this cluster file: kubewright artifacts bundle -f FILE --out DIR' },
     );
   // Bundles of earlier versions have no images for network policies.
-  const all = [...deployArtifacts, ...chartArtifacts, ...moreCniArtifacts].filter((name) =>
-    parts.every((part) => part.index.artifacts.some((artifact) => artifact.name === name)),
+  const all = ([...deployArtifacts, ...chartArtifacts, ...moreCniArtifacts, DNS_CACHE_ARCHIVE] as const).filter(
+    (name) => parts.every((part) => part.index.artifacts.some((artifact) => artifact.name === name)),
   );
   const newEtcd = all.includes('images-etcd-patch') ? etcdPatchIn(index.artifacts) : undefined;
   const source: ArtifactSource = {

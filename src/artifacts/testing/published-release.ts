@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { architectures, type Architecture } from '../../catalogue/architectures.ts';
+import { dnsCacheImage } from '../../catalogue/components.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { archiveNames, imageNamesIn } from '../image-definitions.ts';
@@ -42,6 +43,7 @@ export function publish(
   }
   for (const name of new Set(archiveNames.flatMap((archive) => imageNamesIn(archive, release))))
     publishImage(name, { files, types });
+  publishImage(dnsCacheImage.name, { files, types });
 }
 
 /** Digests of everything that a server publishes, in the form of a user's list. */

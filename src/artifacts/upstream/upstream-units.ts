@@ -3,6 +3,7 @@ import { chmod, mkdir, realpath, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { Architecture } from '../../catalogue/architectures.ts';
+import { dnsCacheImage } from '../../catalogue/components.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runProgram } from '../../process/run-program.ts';
@@ -12,10 +13,10 @@ import { sha256 } from '../../util/sha256.ts';
 import {
   artifactFileName,
   artifactVersion,
+  DNS_CACHE_ARCHIVE,
   isBinaryName,
   moreCniArtifacts,
   type ArtifactName,
-  type ImageArchiveName,
   type ImageRecord,
 } from '../artifact.ts';
 import type { BuildUnit, UnitMaking } from '../build-unit.ts';
@@ -54,7 +55,10 @@ export function upstreamUnits(release: Release, architecture: Architecture, from
   const helm = publishedHelm(release.versions.helm, { os: 'linux', architecture });
   const unitsAt = [
     ...files.map((file) => (at: UpstreamPlace) => fileUnit(file, at)),
-    ...archiveNames.map((name) => (at: UpstreamPlace) => imagesUnit(name, release, architecture, at)),
+    ...archiveNames.map(
+      (name) => (at: UpstreamPlace) => imagesUnit(name, imageNamesIn(name, release), architecture, at),
+    ),
+    (at: UpstreamPlace) => imagesUnit(DNS_CACHE_ARCHIVE, [dnsCacheImage.name], architecture, at),
     (at: UpstreamPlace) => fileUnit(helm, at),
   ];
   const lockedOf = (name: ArtifactName): string | undefined =>
@@ -180,12 +184,11 @@ async function makePrograms(file: PublishedFile, path: string, from: UpstreamPla
 }
 
 function imagesUnit(
-  name: ImageArchiveName,
-  release: Release,
+  name: ArtifactName,
+  images: readonly string[],
   architecture: Architecture,
   from: UpstreamPlace,
 ): BuildUnit {
-  const images = imageNamesIn(name, release);
   const checkOf = (image: string) => async (fetching: Fetching) =>
     useImage({ name: image, told: await toldDigest(image, fetching) }, fetching, (registry, manifest) =>
       registry.runnableImage(manifest, architecture),

@@ -153,6 +153,12 @@ describe('source upstream', () => {
     });
   });
 
+  it('gives the image of the DNS cache', async () =>
+    expect((await obtain('images-dns-cache')).get('images-dns-cache')).toMatchObject({
+      version: '1.26.8',
+      images: [{ name: 'registry.k8s.io/dns/k8s-dns-node-cache:1.26.8' }],
+    }));
+
   it('gives everything although each request fails at first, in four ways', async () => {
     upstream.firstFaults.push(429, 'reset', 'cut', 503);
     expect((await obtain(...clusterArtifacts, 'images-policy')).size).toBe(clusterArtifacts.length + 1);

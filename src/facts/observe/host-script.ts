@@ -18,6 +18,7 @@ import { PREFLIGHT } from '../preflight/preflight-script.ts';
 import type { MergedProbes } from '../probe-request.ts';
 import { AWK_BASE64, awkForEach, regularFiles } from '../probes/awk-program.ts';
 import { PRINT_CERTIFICATES } from '../probes/certificates.ts';
+import { CACHE_USERS } from '../probes/dns-cache-users.ts';
 import { textsShell } from '../probes/file-texts.ts';
 import { kubeconfigShell } from '../probes/kubeconfigs.ts';
 import { packagesShell } from '../probes/packages.ts';
@@ -68,6 +69,7 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['sysctls', sysctlsShell(probes.sysctls)],
     ['packages', probes.packages.length === 0 ? ':' : packagesShell(probes.packages)],
     ['images', ifAsked(probes.images, IMAGES)],
+    ['cacheusers', ifAsked(probes.images, CACHE_USERS)],
     ...machineSections(DEPLOYED_PROGRAMS).map(({ name, shell }): Section => [name, shell]),
     ['certificates', ofFiles(probes.certificates, PRINT_CERTIFICATES)],
     ['kubeconfigs', ofFiles(probes.kubeconfigs, kubeconfigShell())],

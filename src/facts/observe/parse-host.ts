@@ -16,6 +16,7 @@ import { parseOwnEtcd } from '../own-etcd/own-etcd.ts';
 import { parsePreflight } from '../preflight/parse-preflight.ts';
 import type { MergedProbes } from '../probe-request.ts';
 import { certificateFact, parseCertificates } from '../probes/certificates.ts';
+import { parseCacheUsers } from '../probes/dns-cache-users.ts';
 import { parseTexts } from '../probes/file-texts.ts';
 import { kubeconfigFact, parseKubeconfigs } from '../probes/kubeconfigs.ts';
 import { parsePackages } from '../probes/packages.ts';
@@ -67,6 +68,7 @@ export function parseHost(answer: string, probes: MergedProbes, ownMs = Infinity
     packages: shared.packages(of('packages'), probes.packages),
     images: shared.images(of('images')),
     ...parseSilence(of('images')),
+    ...parseCacheUsers(sections.get('cacheusers')),
     certificates: Object.fromEntries(
       parseCertificates(of('certificates')).flatMap(([path, [first]]) =>
         first === undefined ? [] : [[path, certificateFact(first, nowMs)]],

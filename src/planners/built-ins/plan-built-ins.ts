@@ -80,11 +80,16 @@ export function planBuiltIns(
     on,
     needs: addon.artifacts?.archive === undefined ? api : [...api, ...images],
   });
-  const installed = parts.addons.map((addon) =>
-    board.add({ ...draftOf(addon), title: addon.steps.install, actions: applyPart(planning, addon, context) }),
-  );
-  const removed = parts.unwanted.map((addon) =>
-    board.add({ ...draftOf(addon), title: addon.steps.remove, actions: removePart(planning, addon, context) }),
-  );
+  const isPlain = ({ hasOwnPhases }: BuiltInAddon): boolean => hasOwnPhases !== true;
+  const installed = parts.addons
+    .filter(isPlain)
+    .map((addon) =>
+      board.add({ ...draftOf(addon), title: addon.steps.install, actions: applyPart(planning, addon, context) }),
+    );
+  const removed = parts.unwanted
+    .filter(isPlain)
+    .map((addon) =>
+      board.add({ ...draftOf(addon), title: addon.steps.remove, actions: removePart(planning, addon, context) }),
+    );
   return { record: dns, network, all: [dns, dnsSettings, network, ...installed, ...removed] };
 }

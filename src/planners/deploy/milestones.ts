@@ -14,6 +14,7 @@ import type { Preparation } from '../machine/prepare.ts';
 import type { RemovalBasis, RemovalSteps } from '../removal/remove-node.ts';
 import type { SettingsSteps } from '../settings/plan-settings.ts';
 import type { UnstartedMember } from '../nodes/unstarted-members.ts';
+import type { Parts } from '../../parts/parts-of.ts';
 
 /**
  * What the phases of a deployment leave for later ones.
@@ -73,6 +74,8 @@ export interface Milestones {
   readonly undrained: readonly StepHandle[];
   /** Waits for the serving certificates of kubelets. */
   readonly certificates: StepsByNode;
+  /** The parts without a DNS cache that the run removes. */
+  readonly keptParts: Parts;
 }
 
 export type Reached<K extends keyof Milestones> = Pick<Milestones, K>;

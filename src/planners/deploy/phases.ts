@@ -2,6 +2,7 @@ import type { Deployment } from './deployment.ts';
 import type { Reached } from './milestones.ts';
 import { clearEtcd, disarmEtcd } from './phases/clear-etcd.ts';
 import { create, prepare } from './phases/create.ts';
+import { endDnsCache, startDnsCache } from './phases/dns-cache.ts';
 import { finishNodes } from './phases/finish-nodes.ts';
 import { finishRollouts } from './phases/finish-rollouts.ts';
 import { closeFirewalls, openFirewalls } from './phases/firewalls.ts';
@@ -63,6 +64,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(connectHeld)
     .next(installBuiltIns)
     .next(installNetworkAddons)
+    .next(startDnsCache)
     .next(changeSettings)
     .next(switchKubeProxy)
     .next(announceMoves)
@@ -79,6 +81,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(finishRollouts)
     .next(installAddons)
     .next(recordAuthors)
+    .next(endDnsCache)
     .next(narrowKubeletFilters)
     .next(closeFirewalls)
     .next(settleDefaults).reached;

@@ -10,6 +10,7 @@ import { constant, sharedDocument, text, type ClusterScoped, type SharedDocument
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import { flagsWithDefaults, volumesOf } from './default-flags.ts';
 import { settingsTree } from './shared-text.ts';
+import { podNameServers } from '../../model/dns-cache.ts';
 
 export const KUBEADM_API = 'kubeadm.k8s.io/v1beta4';
 
@@ -102,7 +103,7 @@ export function kubeletConfiguration(wide: ClusterWide, defaults: Features): Sha
     },
     authorization: { mode: 'Webhook' },
     cgroupDriver: 'systemd',
-    clusterDNS: wide.dns?.clusterDNS ?? [wide.network.dnsAddress],
+    clusterDNS: podNameServers(wide),
     clusterDomain: wide.network.dnsDomain,
     healthzBindAddress: '127.0.0.1',
     healthzPort: 10_248,

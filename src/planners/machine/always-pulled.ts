@@ -1,5 +1,6 @@
+import { dnsCacheImage } from '../../catalogue/components.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
-import { nodeImagesOf } from '../../parts/lists-of.ts';
+import { hasDnsCache, nodeImagesOf } from '../../parts/lists-of.ts';
 import type { Planning } from '../planning/planning.ts';
 import { followsReleaseDns } from '../../model/addon-spec.ts';
 
@@ -23,5 +24,6 @@ export function podImages({ wide, parts, release, addonWork = [] }: Planning): r
     ...(wide.dns?.provider === 'none' && !upgradesDns ? [] : [images.coredns]),
     ...(wide.addons['metricsServer'] === true ? [images['metrics-server']] : []),
     ...nodeImagesOf(parts).map((role) => images[role]),
+    ...(hasDnsCache(parts) ? [dnsCacheImage.name] : []),
   ];
 }

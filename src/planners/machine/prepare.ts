@@ -6,7 +6,7 @@ import { unitKey } from '../../facts/keys.ts';
 import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import { CLOUD_HOSTS_TEMPLATES } from '../../facts/preflight/cloud-hosts-templates.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { archivesOf } from '../../parts/lists-of.ts';
+import { archivesOf, hasDnsCache } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
 import { sharedByKey } from '../../util/shared-by-key.ts';
@@ -238,6 +238,8 @@ export function imageActions(
     'images-node',
     ...archivesOf(parts.addons).map(({ name }) => name),
     ...(needsEtcdBridge(board, context, release) ? ['images-etcd-bridge'] : []),
+    // Without the archive, the node pulls the image.
+    ...(hasDnsCache(parts) && artifactsOf(planning, context).has('images-dns-cache') ? ['images-dns-cache'] : []),
   ];
   const pulled = alwaysPulls(wide) ? podImages(planning) : undefined;
   return archives.map((archive) => {

@@ -13,7 +13,7 @@ const EFFECTS: readonly (readonly [RegExp, string])[] = [
   [/^os\.packages/, 'installs the missing packages'],
   [/^spec\.backup\.upload/, 'counts from the next upload on'],
   [/^spec\.backup/, 'changes the schedule of snapshots'],
-  [/^spec\.dns\.clusterDNS/, 'restarts the kubelet, and counts for new pods'],
+  [/^spec\.dns\.(clusterDNS|cache)/, 'restarts the kubelet, and counts for new pods'],
   [/^spec\.dns\.replicas/, 'starts or ends pods of CoreDNS'],
   [/^spec\.dns\.(resources|nodeSelector|tolerations)/, 'replaces the pods of CoreDNS'],
   [/^spec\.dns\.(upstreams|stubDomains|extra)/, 'changes the Corefile of CoreDNS'],

@@ -28,7 +28,7 @@ import { FIELDS_OF_POLICIES, drainNeedOf, type DrainNeed } from './drained-field
 import { canariesOf, isReady, provingPods } from '../machine/proving-pods.ts';
 import { isOpenOn, withStepRollback } from '../machine/step-rollback.ts';
 
-const kubeletStep = (node: string): string => `${node}/kubelet`;
+export const kubeletStep = (node: string): string => `${node}/kubelet`;
 
 const READY_SECONDS = 120;
 

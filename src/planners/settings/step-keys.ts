@@ -15,6 +15,7 @@ import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { differenceOf, differences, hiddenChange, mergedByNodes, type ChangedKey } from './changed-keys.ts';
 import { below } from './machine-settings.ts';
 import { machineStepKeys } from './machine-step-keys.ts';
+import { DNS_CACHE_ADDRESS, DNS_CACHE_WORKLOAD } from '../../model/dns-cache.ts';
 
 type Keys = readonly ChangedKey[];
 
@@ -89,7 +90,7 @@ function nodeKeys(action: Extract<Action, { kind: 'node-settings' }>, { nodes }:
 function sharedKeys({ wide }: Planning, { configMaps, workloads }: ClusterFacts): Keys {
   const applied = readYaml(configMaps[APPLIED_SETTINGS]?.[APPLIED_ENTRY] ?? '');
   if (!isFields(applied)) return [];
-  const { mtu, policy, plugin, dnsAddress } = wide.network;
+  const { mtu, policy, plugin } = wide.network;
   const kubelet = readYaml(configMaps['kube-system/kubelet-config']?.['kubelet'] ?? '');
   const listed = isFields(kubelet) ? kubelet['clusterDNS'] : undefined;
   const servers = Array.isArray(listed) ? listed.filter((each) => typeof each === 'string') : undefined;
@@ -98,9 +99,19 @@ function sharedKeys({ wide }: Planning, { configMaps, workloads }: ClusterFacts)
   return [
     ...differenceOf('spec.network.mtu', Number.isInteger(applied['mtu']) ? applied['mtu'] : undefined, mtu),
     ...(plugin === 'flannel' ? differenceOf('spec.network.policy', enforced, policy ?? enforced) : []),
-    ...(servers === undefined
-      ? []
-      : differenceOf('spec.dns.clusterDNS', servers, wide.dns?.clusterDNS ?? [dnsAddress])),
+    ...(servers === undefined ? [] : nameServerKeys(wide, servers, DNS_CACHE_WORKLOAD in workloads)),
     ...missing.flatMap((key) => differenceOf(`spec.addons.${key}.enabled`, false, wide.addons[key] === true)),
+  ];
+}
+
+function nameServerKeys({ dns, network }: Planning['wide'], servers: readonly string[], hasCache: boolean): Keys {
+  const wasOn = hasCache && servers.includes(DNS_CACHE_ADDRESS) && dns?.clusterDNS?.join() !== servers.join();
+  return [
+    ...differenceOf('spec.dns.cache', wasOn, dns?.cache === true),
+    ...differenceOf(
+      'spec.dns.clusterDNS',
+      wasOn ? [network.dnsAddress] : servers,
+      dns?.clusterDNS ?? [network.dnsAddress],
+    ),
   ];
 }

@@ -7,6 +7,7 @@ import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
 import type { PartlyClusterFile } from '../salvage.ts';
 import type { Check } from './check.ts';
+import { DNS_CACHE_ADDRESS } from '../../model/dns-cache.ts';
 
 type Dns = NonNullable<NonNullable<PartlyClusterFile['spec']>['dns']>;
 
@@ -19,6 +20,7 @@ export const checkDns: Check = ({ spec }) => {
   return [
     ...addressFindings(dns, services),
     ...unused(dns),
+    ...twoServerLists(dns),
     ...loops(dns, address),
     ...zones(dns),
     ...misplaced(dns),
@@ -65,8 +67,13 @@ function unused(dns: Dns): readonly SpecFinding[] {
   }));
 }
 
+function twoServerLists({ cache, clusterDNS }: Dns): readonly SpecFinding[] {
+  if (cache !== true || clusterDNS === undefined) return [];
+  return [{ code: 'dns-cache-bypassed', path: at('clusterDNS'), message: 'clusterDNS cannot be set with cache: true' }];
+}
+
 function loops(
-  { upstreams = [], stubDomains = {}, clusterDNS = [] }: Dns,
+  { upstreams = [], stubDomains = {}, cache, clusterDNS = cache === true ? [DNS_CACHE_ADDRESS] : [] }: Dns,
   own: string | undefined,
 ): readonly SpecFinding[] {
   const lists = [

@@ -74,6 +74,7 @@ export const addonCases = {
   'dns-loop': [
     dns('upstreams: [¦127.0.0.53]'),
     dns('upstreams: [192.0.2.1, ¦10.96.0.10]'),
+    dns('cache: true, upstreams: [¦169.254.20.10]'),
     dns('clusterDNS: [169.254.25.10], stubDomains: { a.example: [¦169.254.25.10] }'),
   ],
   'dns-zone-taken': [dns('stubDomains: { cluster.local: ¦[192.0.2.1] }'), dns('extraServers: ¦".:53 { log }"')],
@@ -85,6 +86,7 @@ export const addonCases = {
   ],
   'dns-request-over-limit': [dns('resources: { requests: { memory: ¦1Gi }, limits: { memory: 1G } }')],
   'dns-setting-unused': [dns('provider: none, replicas: ¦3')],
+  'dns-cache-bypassed': [dns('cache: true, clusterDNS: ¦[169.254.25.10]')],
   'corefile-misplaced': [
     dns('extraPlugins: ¦"forward . 192.0.2.1"'),
     dns('extraPlugins: ¦"a.example:53 { log }"'),

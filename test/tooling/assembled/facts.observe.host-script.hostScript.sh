@@ -105,6 +105,18 @@ printf '\n%s %s\n' "$kw_mark" packages
 # images
 [ -S /run/containerd/containerd.sock ] && command -v ctr >/dev/null && { ctr -n k8s.io images ls 'name~="/"' && echo "#complete" || echo silent; }
 printf '\n%s %s\n' "$kw_mark" images
+# cacheusers
+if [ -e /sys/class/net/nodelocaldns ]; then
+kw_runtime_data=$(sed -n 's/^root *= *.\(.*\).$/\1/p' /etc/containerd/config.toml /etc/containerd/conf.d/10-kubewright.toml 2>/dev/null | tail -n 1)
+[ -n "$kw_runtime_data" ] || kw_runtime_data=/var/lib/containerd
+if running=$(timeout $((20 * ${KW_FACTOR:-1})) crictl pods --state Ready --no-trunc); then {
+  find "$kw_runtime_data/io.containerd.grpc.v1.cri/sandboxes" -maxdepth 2 -name resolv.conf -size -64k \
+    -exec grep -LwF 169.254.20.10 {} + || :
+  printf '%s\n' "$running"
+} | awk '/^\// { count = split($0, part, "/"); free[part[count - 1]]; next }
+!($1 in free) { for (i = 2; i < NF; i++) if ($i == "Ready") { print $(i + 2) "/" $(i + 1); break } }'; else echo 'pods that containerd did not list'; fi
+fi
+printf '\n%s %s\n' "$kw_mark" cacheusers
 # identity
 for f in /proc/sys/kernel/hostname /etc/machine-id /sys/class/dmi/id/product_uuid; do line=; read -r line 2>/dev/null < "$f"; printf '%s\n' "$line"; done
 for i in /sys/class/net/*; do [ "${i##*/}" = lo ] || { mac=; read -r mac 2>/dev/null < "$i/address"; printf 'mac|%s|%s\n' "${i##*/}" "$mac"; }; done

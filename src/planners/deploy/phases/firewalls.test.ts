@@ -12,6 +12,9 @@ import { foldPlan, settle } from '../../testing/fold-plan.ts';
 import { withCluster, withHost } from '../../testing/running.ts';
 import { nodeBytes } from '../../testing/plan-bytes.ts';
 import { entryOf, inShop, judge } from '../../../addons/testing/judge-bench.ts';
+import { fileWith } from '../../../sim/testing/small-file.ts';
+import { DNS_CACHE_AGENT } from '../../../sim/sim-agents.ts';
+import { DNS_CACHE_WORKLOAD } from '../../../model/dns-cache.ts';
 
 const node = (name: string, address: string): NodeEntry => ({
   name,
@@ -172,4 +175,30 @@ it.each([
   const { plan } = planDeploy({ ...inputFor(cluster, running(cluster, 'ufw')), addonWork });
   const { add = [] } = changesIn(plan)['cp-1/firewall'] ?? {};
   expect(add.map((rule) => rule.split(' ')[0])).toEqual(expected);
+});
+
+it("admits pods to kubewright's DNS cache from its installation to its removal", () => {
+  const withCache = (cache: boolean): Cluster =>
+    fileWith(`dns: { cache: ${cache} }\nmachines: { firewall: open }`).cluster;
+  const [on, off] = [withCache(true), withCache(false)];
+  const rules = ['53/tcp from 10.244.0.0/16', '53/udp from 10.244.0.0/16'];
+  expect(changesIn(planOf(on, running(off, 'ufw')))['w-1/firewall']?.add).toEqual(rules);
+
+  const cached = withCluster(running(on, 'ufw'), ({ workloads }) => ({
+    workloads: {
+      ...workloads,
+      [DNS_CACHE_WORKLOAD]: { ...workloads[DNS_CACHE_WORKLOAD]!, desired: 3, agent: DNS_CACHE_AGENT },
+    },
+  }));
+  expect(
+    changesIn(
+      planOf(
+        off,
+        withHost(cached, 'w-2', () => ({ dnsCacheUsers: ['a/b'] })),
+      ),
+    ),
+  ).toEqual({});
+  const removal = planOf(off, cached);
+  expect(changesIn(removal)['w-1/firewall-close']?.remove).toEqual(rules);
+  expect(needsOf(removal, 'w-1/firewall-close')).toContain('cluster/dns-cache');
 });

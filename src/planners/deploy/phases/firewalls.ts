@@ -70,9 +70,9 @@ function oneFirst(planning: Planning): (context: NodeContext, draft: Draft) => S
  */
 export function closeFirewalls(
   { planning, concerned }: Deployment,
-  { prepared, firewalls, removed }: Reached<'prepared' | 'firewalls' | 'removed'>,
+  { prepared, firewalls, removed, keptParts }: Reached<'prepared' | 'firewalls' | 'removed' | 'keptParts'>,
 ): object {
-  const rules = rulesByRole(planning, concerned);
+  const rules = rulesByRole({ ...planning, parts: keptParts }, concerned);
   if (rules === undefined) return {};
   const add = oneFirst(planning);
   for (const context of concerned) {
