@@ -15,6 +15,7 @@ import { extraWordsIn, fieldsOfFlags, keptKubeletFlags } from './kubelet-flags.t
 import { meantFields } from './meant-fields.ts';
 import type { Notes } from './notes.ts';
 import { spread, spreadValue } from './spread.ts';
+import { DNS_CACHE_ADDRESS, DNS_CACHE_WORKLOAD } from '../../../model/dns-cache.ts';
 
 const CONTAINERD = /^(unix:\/\/)?(\/var)?\/run\/containerd\/containerd\.sock$/;
 /** Fields that users cannot set, with the values that a kubelet has anyway. */
@@ -102,7 +103,11 @@ export function readKubelets(found: FoundCluster, notes: Notes): void {
   const [first] = running.values();
   const servers = first?.['clusterDNS'];
   const address = notes.settings.findLast(({ path }) => path.join('.') === 'spec.dns.address')?.value;
-  notes.set(['spec', 'dns', 'clusterDNS'], JSON.stringify(servers) === JSON.stringify([address]) ? undefined : servers);
+  const hasOwnCache = DNS_CACHE_WORKLOAD in found.facts.workloads;
+  const isCached = hasOwnCache && JSON.stringify(servers) === JSON.stringify([DNS_CACHE_ADDRESS, address]);
+  const isUsual = isCached || JSON.stringify(servers) === JSON.stringify([address]);
+  notes.set(['spec', 'dns', 'clusterDNS'], isUsual ? undefined : servers);
+  if (isCached) notes.set(['spec', 'dns', 'cache'], true);
   if ([...running.values()].every((fields) => fields['protectKernelDefaults'] === true))
     for (const [name, value] of Object.entries(KERNEL_DEFAULTS)) notes.set(['spec', 'os', 'sysctls', name], value);
 }

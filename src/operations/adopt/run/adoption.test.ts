@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { sourceAtHand } from '../../../app/releases/artifact-source.ts';
 import { KUBELET_CONFIG, KUBELET_FLAGS, manifestPath, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { KUBELET_DROP_IN } from '../../../shell/remote-paths.ts';
@@ -245,8 +246,10 @@ it('takes what import writes, and leaves out the add-ons and the address that th
   );
   const { text } = await importInventory(join(folder, 'hosts.yaml'), { signal: new AbortController().signal });
   const keysIn = (file = ''): readonly string[] =>
-    ['upstreams', 'replicas', 'loadBalancer', 'storage', 'virtualAddress'].filter((key) => file.includes(`${key}:`));
-  expect(keysIn(text)).toHaveLength(5);
+    ['upstreams', 'replicas', 'cache', 'loadBalancer', 'storage', 'virtualAddress'].filter((key) =>
+      file.includes(`${key}:`),
+    );
+  expect(keysIn(text)).toHaveLength(6);
   const { loaded, report } = await checkOn(foreign('kubespray'), await load(text));
   expect(report.findings.filter(({ severity }) => severity === 'error')).toEqual([]);
   expect(keysIn(loaded?.text)).toEqual([]);
@@ -258,6 +261,19 @@ it('writes clusterDNS only if pods ask another address than that of the service'
   for (const machine of world.machines.values())
     machine.write(KUBELET_CONFIG, machine.text(KUBELET_CONFIG).replace('10.96.0.10', '10.96.0.3'));
   expect((await completedFile(world)).text).not.toContain('clusterDNS');
+});
+
+it("writes spec.dns.cache only if kubelets use kubewright's own cache", async () => {
+  const world = foreign('kubeadm');
+  for (const machine of world.machines.values()) {
+    const config = { ...parse(machine.text(KUBELET_CONFIG)), clusterDNS: ['169.254.20.10', '10.96.0.3'] } as object;
+    machine.write(KUBELET_CONFIG, stringify(config));
+  }
+  const keys = async () => (await completedFile(world)).text.match(/\b(cache|clusterDNS):/g);
+  expect(await keys()).toEqual(['clusterDNS:']);
+  const own = { annotations: {}, desired: 1, ready: 1, isRolledOut: true, podNodes: [] };
+  world.cluster!.workloads = { ...world.cluster!.workloads, 'kube-system/DaemonSet/kubewright-dns-cache': own };
+  expect(await keys()).toEqual(['cache:']);
 });
 
 it('adopts a cluster with an external cloud provider, if all kubelets have it', async () => {

@@ -104,3 +104,12 @@ it.each([
   ['nodelocaldns_external_zones: [{ zones: [a.example] }]', /nodelocaldns_external_zones .*spec.dns.stubDomains/],
   ['kube_master_memory_reserved: 2Gi', /kube_master_memory_reserved .*kubeReserved/],
 ])('says what to do about %s', async (variables, words) => expect((await importWith(variables)).report).toMatch(words));
+
+it.each([
+  ['ndots: 2', true],
+  ['enable_nodelocaldns: "yes"', true],
+  ['enable_nodelocaldns: false', undefined],
+  ['dns_mode: manual, manual_dns_server: 192.0.2.53', undefined],
+])('with %s, spec.dns.cache is %s', async (variables, cache) =>
+  expect(((await importWith(variables)).spec as { dns: { cache?: true } }).dns.cache).toBe(cache),
+);

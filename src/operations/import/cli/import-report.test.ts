@@ -33,8 +33,8 @@ it('starts with what a new cluster lacks, and only counts variables with no effe
       API servers: they reach kubelets by address instead of by DNS name
       containerd: by default, pods need no capability for ping and for ports below 1024
       Calico: the defaults of the preset, which include usage reports
-    converted: kube_version, kube_proxy_mode
-    not listed: 9 variables with no effect
+    converted: kube_version, enable_nodelocaldns, kube_proxy_mode
+    not listed: 8 variables with no effect
     verdict: import found nothing that blocks adopt. adopt --check decides
     "
   `);

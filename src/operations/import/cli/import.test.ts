@@ -30,6 +30,7 @@ describe('import', () => {
     expect(spec?.['dns']).toEqual({
       domain: 'prod.example',
       address: '10.233.0.3',
+      cache: true,
       replicas: 3,
       resources: { requests: { cpu: '100m', memory: '70Mi' }, limits: { memory: '1Gi' } },
       upstreams: ['192.0.2.53'],
@@ -120,8 +121,8 @@ describe('import', () => {
         API servers: they reach kubelets by address instead of by DNS name
         containerd: by default, pods need no capability for ping and for ports below 1024
       TODO for a new cluster: version, address. adopt asks the running cluster
-      converted: kube_network_plugin, kube_proxy_mode
-      not listed: 3 variables with no effect
+      converted: kube_network_plugin, kube_proxy_mode, enable_nodelocaldns
+      not listed: 2 variables with no effect
       verdict: 1 setting will block adopt. adopt --check decides
         the group etcd  hosts.ini:1  adopt moves etcd only to 3 or more control planes, and the inventory has 1. Add control planes with Kubespray first
       adopt may need --allow adopt-untried: the inventory does not show all that decides it

@@ -248,7 +248,7 @@ function settingNotes(first: Machine): readonly string[] {
   return [
     ...ifSo(
       first.isOn('enable_nodelocaldns'),
-      'the cluster has NodeLocal DNSCache (enable_nodelocaldns). adopt keeps it. For a new cluster, see docs/dns-cache.md',
+      "the cluster has NodeLocal DNSCache (enable_nodelocaldns). adopt keeps it. With spec.dns.cache, a new cluster gets kubewright's, at 169.254.20.10",
     ),
     ...ifSo(first.hasIpv6() && !first.isOn('ipv4_stack'), 'the cluster has only IPv6, and the file has only IPv4'),
   ];

@@ -193,12 +193,14 @@ const RESOURCES = {
   dns_memory_limit: ['limits', 'memory'],
 };
 
-/** Writes `spec.dns`. The address of the DNS cache stays out, because a new cluster has no such cache. */
 function draftDns(draft: Draft, first: Machine): void {
   const clusterDomain = first.take('dns_domain');
   if (clusterDomain?.value !== DEFAULT_DNS_DOMAIN) draft.set([...DNS, 'domain'], clusterDomain, 'needed');
   draft.set([...DNS, 'address'], first.take('skydns_server') ?? thirdServiceAddress(first));
   if (['manual', 'none'].includes(textOf(first.peek('dns_mode')) ?? '')) return draftUsersDns(draft, first);
+  const cache = first.take('enable_nodelocaldns');
+  if (cache !== undefined && (isTrue(cache.value) || isUnknown(cache.value)))
+    draft.set([...DNS, 'cache'], withText(cache, isTrue));
   draft.set(
     [...DNS, 'replicas'],
     asYaml(first.take(first.isOn('enable_dns_autoscaler') ? 'dns_min_replicas' : 'coredns_replicas')),

@@ -124,7 +124,8 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     'for a new cluster, set kubeReserved and systemReserved in the kubelet.config of each control plane',
   ],
   [/^nodelocaldns_external_zones$/, 'for a new cluster, write the zones into spec.dns.stubDomains'],
-  [/^nodelocaldns_ip$/, 'if a new cluster gets NodeLocal DNSCache, write its address into spec.dns.clusterDNS'],
+  [/^nodelocaldns_ip$/, "adopt keeps it. kubewright's own DNS cache always has the address 169.254.20.10"],
+  [/^enable_nodelocaldns$/, 'import sets spec.dns.cache only for a cluster with CoreDNS'],
   [/^kube_network_node_prefix$/, 'the network plugin does not use it'],
   [/^(coredns|dns_min)_replicas$/, 'Kubespray uses dns_min_replicas with its autoscaler, and coredns_replicas without'],
   [/^kube_vip_/, 'import takes from kube-vip only an address for the API. For services, use spec.addons.loadBalancer'],
@@ -143,8 +144,8 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   ],
   [/^dns_etchosts$/, 'write these lines as a hosts block in spec.dns.extraPlugins'],
   [
-    /^(enable_)?(core|nodelocal|sky)?dns_|^(enable_nodelocaldns|searchdomains|nameservers|ndots|resolvconf_mode)$/,
-    'spec.dns has no such setting. kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are',
+    /^(enable_)?(core|nodelocal|sky)?dns_|^(searchdomains|nameservers|ndots|resolvconf_mode)$/,
+    'spec.dns has no such setting. kubewright installs no autoscaler, and leaves the resolvers of nodes as they are',
   ],
   [
     /^(container_manager$|containerd_|docker_|crio_|kata_|gvisor_)/,

@@ -31,6 +31,7 @@ const IMPLIED = new Set([
   'kube_controller_node_monitor_grace_period',
   'kube_controller_manager_bind_address',
   'kube_scheduler_bind_address',
+  'enable_nodelocaldns',
   'dns_cpu_requests',
   'dns_memory_requests',
   'dns_memory_limit',
