@@ -132,13 +132,15 @@ while ($client = $tcp->accept) {
 
 const afterBoot = (lines: string): string => `printf '\\n${lines}\\n' >> "$(ls /etc/systemd/network/10-*.network)"`;
 
+/** With this route, queries stay on the machine while the cache's link is missing. */
+export const keepOnMachine = (address: string): string => `ip route replace unreachable ${address}
+${afterBoot(`[Route]\nDestination=${address}/32\nType=unreachable`)}`;
+
 /** Gives all machines the cache's binary, and a name server at the second address of `server`, which is no node. */
 export async function prepareSite(machines: readonly Machine[], server: Machine): Promise<void> {
   const address = secondAddressOf(server);
-  // With this route, queries stay on the machine while the cache's link is missing.
   const script = `set -e; mkdir -p ${FOLDER}; : > ${LOOKUPS}; echo nameserver ${address} > /etc/resolv.conf
-ip route replace unreachable ${CACHE_ADDRESS}
-${afterBoot(`[Route]\nDestination=${CACHE_ADDRESS}/32\nType=unreachable`)}`;
+${keepOnMachine(CACHE_ADDRESS)}`;
   await Promise.all(machines.map((machine) => read(machine, script)));
   await Promise.all(machines.map((machine) => copyFile(NODE_CACHE, join(rootOf(machine), CACHE_PROGRAM))));
   await read(
