@@ -12,6 +12,7 @@ export const SLOW_TESTS: readonly string[] = [
   'src/sim/{settings,two-minors,unstarted-member,upgrade,upgrade-members,upgrade-runtime,webhooks,workloads}',
   'src/sim/{canary,large-cluster,late-crashes,limits,next-start,other-kubewrights,tried-defaults,upgrade-again}',
   'src/sim/{batches,etcd-image,reservations,rollback,rollback-crashes,small-clusters,trust-and-names,until}',
+  'src/sim/pod-settings',
   'src/app/deploy/choose-{etcd,runtime}',
   'src/operations/adopt/cli/adopt',
   'src/operations/adopt/run/{adoption,adoption-variants,etcd-move,file-settings,hardened-life,held-worker,older-releases}',

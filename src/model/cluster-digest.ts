@@ -46,6 +46,7 @@ function plainNode(node: ClusterNode): object {
     ...(node.extraAddresses !== undefined && { extraAddresses: node.extraAddresses.openFor(node.name) }),
     ...(node.kubeletArgs !== undefined && { kubeletArgs: node.kubeletArgs.openFor(node.name) }),
     ...(node.kubeVipEnv !== undefined && { kubeVipEnv: node.kubeVipEnv.openFor(node.name) }),
+    ...(node.pods !== undefined && { pods: node.pods.openFor(node.name) }),
     ...(node.isHeld && { isHeld: true }),
     ...(node.system !== undefined && { system: node.system.openFor(node.name) }),
   };

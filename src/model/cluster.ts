@@ -12,6 +12,7 @@ import type { KubeletFilter } from './kubelet-filter.ts';
 import type { MachineSettings } from './machines.ts';
 import type { Membership } from './membership.ts';
 import { PLAIN_SYSTEM, type NodeSystem } from './node-system.ts';
+import type { PodSettings, PodsOfNode } from './pod-settings.ts';
 import type { DrainPolicy, RolloutCommands, RolloutConditions, RolloutGroup } from './rollout.ts';
 import type { RuntimeVersions } from './runtime-versions.ts';
 import type { ClusterScoped, NodeName, NodeScoped } from './scope.ts';
@@ -270,6 +271,8 @@ export interface ClusterNode {
   readonly taints: NodeScoped<readonly Taint[]>;
   /** Flags only for this node's components. Workers have none. */
   readonly args: NodeScoped<ComponentArgs<string>>;
+  /** Read it with `podSettingsOf`. It has the shared values too. Absent if there are none. */
+  readonly pods?: NodeScoped<PodsOfNode>;
   /** KubeletConfiguration fields only for this node's kubelet. They override the fields for all nodes. */
   readonly kubeletConfig: NodeScoped<Readonly<Record<string, unknown>>>;
   /** Flags of the kubelet from the cluster, the pool and the node. Absent if there are none. */
@@ -353,6 +356,10 @@ export function contextOf(cluster: Cluster, node: ClusterNode): NodeContext {
 
 export function systemOf({ name, system }: ClusterNode): NodeSystem {
   return system?.openFor(name) ?? PLAIN_SYSTEM;
+}
+
+export function podSettingsOf({ name, pods }: ClusterNode, component: ControlPlaneComponent): PodSettings {
+  return pods?.openFor(name)[component] ?? {};
 }
 
 /** The same cluster, in which these nodes are not on hold. Default: all nodes. */

@@ -51,3 +51,9 @@ export function fittingIpv6Prefix(podCIDR: string): number {
   const prefix = ipv6Prefix(podCIDR);
   return prefix < NODE_IPV6_PREFIX ? NODE_IPV6_PREFIX : Math.min(BLOCK_PREFIX, prefix + 16);
 }
+
+/** The addresses of both families in a text that stand for one machine, and not for a range such as `10.0.0.11/24`. */
+export function singleAddressesIn(text: string): readonly string[] {
+  const single = text.replaceAll(/(?<![\w/.:])(?:\d+(?:\.\d+){3}\/(?!32\b)|[\da-f]*:[\da-f:]+\/(?!128\b))\d+/gi, '');
+  return [...(single.match(/\d+(\.\d+){3}/g) ?? []), ...ipv6AddressesIn(single)];
+}

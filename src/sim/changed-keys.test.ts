@@ -149,6 +149,20 @@ const CASES: readonly (readonly [lines: readonly string[], after: string, before
     (name) =>
       [[`spec.controlPlane.${name}.extraArgs: `], `controlPlane: { ${name}: { extraArgs: { v: 3 } } }`] as const,
   ),
+  ...['apiServer', 'controllerManager', 'scheduler', 'etcd'].map(
+    (name) =>
+      [
+        [
+          `${name}.env.GOGC: not set -> 50`,
+          ...['limits.cpu', 'limits.memory', 'requests.cpu', 'requests.memory'].map(
+            (key) => `${name}.resources.${key}: `,
+          ),
+        ],
+        `controlPlane: { ${name}: { env: { GOGC: 50 }, resources: ` +
+          '{ requests: { cpu: 0.3, memory: 1Gi }, limits: { cpu: 1, memory: 2Gi } } } }',
+      ] as const,
+  ),
+  [['etcd.env.GOGC: 50 -> not set'], '', 'controlPlane: { etcd: { env: { GOGC: 50 } } }'],
   [['spec.controlPlane.etcd.extraArgs: '], 'controlPlane: { etcd: { extraArgs: { log-level: warn } } }'],
   [['spec.kubeProxy.config.configSyncPeriod: '], 'kubeProxy: { config: { configSyncPeriod: 20m } }'],
   [['spec.machines.swap: not set -> disable'], 'machines: { swap: disable }'],

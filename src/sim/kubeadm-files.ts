@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { MEMBER_PATCHES } from '../actions/kinds/member-patches-shell.ts';
 import {
@@ -71,9 +72,10 @@ type Volumes = NonNullable<NonNullable<ClusterDocument['apiServer']>['extraVolum
 interface Pod {
   readonly command: readonly string[];
   readonly image: string;
+  readonly patch: readonly Operation[];
 }
 
-function manifest({ command, image }: Pod, extra: Volumes = []): string {
+function manifest({ command, image, patch }: Pod, extra: Volumes = []): string {
   const volumes = extra.map(({ name, hostPath, pathType }) => ({ hostPath: { path: hostPath, type: pathType }, name }));
   const volumeMounts = extra.map(({ name, mountPath, readOnly }) => ({
     mountPath,
@@ -81,12 +83,19 @@ function manifest({ command, image }: Pod, extra: Volumes = []): string {
     ...(readOnly === true && { readOnly }),
   }));
   const byName = (a: { readonly name: string }, b: { readonly name: string }): number => (a.name < b.name ? -1 : 1);
+  const added = (parent: string): readonly (readonly [string, unknown])[] =>
+    patch.flatMap(({ path, value }) =>
+      posix.dirname(path) === parent ? [[posix.basename(path).replace('~1', '/'), value] as const] : [],
+    );
+  const [fields, labels] = [Object.fromEntries(added('/spec/containers/0')), added('/metadata/labels')];
+  const flags = patch.flatMap(({ path, value }) => (path === COMMAND_END ? [value] : []));
   return JSON.stringify({
     kind: 'Pod',
     spec: {
-      containers: [{ command, image, volumeMounts: volumeMounts.toSorted(byName) }],
+      containers: [{ command: [...command, ...flags], image, volumeMounts: volumeMounts.toSorted(byName), ...fields }],
       volumes: volumes.toSorted(byName),
     },
+    ...(labels.length > 0 && { metadata: { labels: Object.fromEntries(labels) } }),
   });
 }
 
@@ -94,6 +103,9 @@ interface Arg {
   readonly name: string;
   readonly value: string;
 }
+
+const isReplaced = (own: string, given: string): boolean =>
+  own === 'authorization-mode' && given === 'authorization-config';
 
 /**
  * The command of a component. kubeadm's own flags come first, without those in the shared configuration (kubeadm 3175).
@@ -117,7 +129,7 @@ function commandOf(
   const defaults = [
     ...kubeadmFlags(component, { ...source, etcdVersion: imageVersion(imageOf('etcd', document)) }),
     ...joining,
-  ].filter(({ name }) => !extra.some((arg) => arg.name === name));
+  ].filter(({ name }) => !extra.some((arg) => arg.name === name || isReplaced(name, arg.name)));
   return [CONTROL_PLANE_PROGRAMS[component], ...[...defaults, ...extra].map(({ name, value }) => `--${name}=${value}`)];
 }
 
@@ -133,12 +145,14 @@ interface Source {
   readonly document: ClusterDocument;
 }
 
-/** The flags that this machine's patches add to the command of a component. */
-function patchesOf(machine: SimMachine, component: ControlPlaneComponent): readonly string[] {
+interface Operation {
+  readonly path: string;
+  readonly value: unknown;
+}
+
+function patchOf(machine: SimMachine, component: ControlPlaneComponent): readonly Operation[] {
   const text = machine.text(componentPatch(component));
-  const operations =
-    text === '' ? [] : parseYamlOnce<readonly { readonly path: string; readonly value: string }[]>(text);
-  return operations.flatMap(({ path, value }) => (path === COMMAND_END ? [value] : []));
+  return text === '' ? [] : parseYamlOnce<readonly Operation[]>(text);
 }
 
 function writeManifest(
@@ -153,10 +167,7 @@ function writeManifest(
   const name = CONTROL_PLANE_PROGRAMS[component];
   const volumes =
     component === 'apiServer' || component === 'scheduler' ? document[component]?.extraVolumes : undefined;
-  machine.write(
-    manifestPath(name),
-    manifest({ command: [...command, ...patchesOf(machine, component)], image }, volumes),
-  );
+  machine.write(manifestPath(name), manifest({ command, image, patch: patchOf(machine, component) }, volumes));
 }
 
 const SERVERS = ['apiServer', 'controllerManager', 'scheduler'] as const;

@@ -48,6 +48,16 @@ export const componentProblemCodes = {
     'the component would not start on any control plane',
     'write both flags, or neither',
   ),
+  'resources-invalid': error(
+    'a request or limit of a component is not valid',
+    'the component would not start',
+    'cpu like 2 or 500m, and memory like 512Mi or 8Gi',
+  ),
+  'env-invalid': error(
+    'a variable of a component is not valid',
+    'the component would not get it, or not start',
+    'a name of letters, digits and "_"',
+  ),
   'component-on-worker': error(
     'a worker has settings of a component of control planes',
     'workers do not run this component',

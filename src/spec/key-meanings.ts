@@ -209,7 +209,9 @@ const ofComponent =
   (name: string) =>
   (key: string): KeyMeaning | undefined => {
     if (key === 'certsans') return name === 'apiServer' ? to('controlPlane.certSANs') : NOT_IN_POD;
-    return /^(resources|(extra)?envs?|image|replicas|nodeselector|tolerations)$/.test(key) ? NOT_IN_POD : undefined;
+    if (/^((extra)?envs?|environment)$/.test(key)) return { to: [], how: 'write env: { NAME: VALUE }' };
+    if (/^(requests|limits)$/.test(key)) return { to: [], how: `write it as resources.${key}` };
+    return /^(image|replicas|nodeselector|tolerations)$/.test(key) ? NOT_IN_POD : undefined;
   };
 const FORCED_DRAIN: KeyMeaning = {
   to: ['drain.podsThatStay'],

@@ -178,8 +178,9 @@ it("fields with kubewright's own values are valid, and change nothing", () => {
 const inApiServer = (settings: string): Parts => inSpec(`controlPlane: { apiServer: { ${settings} } }`);
 
 it.each([
-  [inApiServer('resources: { requests: { cpu: 2 } }'), '"resources" -> remove it: kubewright has no such setting'],
-  [inApiServer('extraEnvs: { GOMEMLIMIT: 7GiB }'), '"extraEnvs" -> remove it: kubewright has no such setting'],
+  [inApiServer('requests: { cpu: 2 }'), '"requests" -> write it as resources.requests'],
+  [inApiServer('extraEnvs: { GOMEMLIMIT: 7GiB }'), '"extraEnvs" -> write env: { NAME: VALUE }'],
+  [inApiServer('replicas: 3'), '"replicas" -> remove it: kubewright has no such setting'],
   [inApiServer('certSANs: [a.io]'), 'write it as spec.controlPlane.certSANs'],
   [inSpec('controlPlane: { etcd: { certSANs: [a.io] } }'), '"certSANs" -> remove it: kubewright has no such setting'],
   [inSpec('ssh: { proxy: a.io }'), 'write it as spec.ssh.jump'],

@@ -41,6 +41,8 @@ export interface LoadOptions {
    */
   readonly readFile?: ReadFile;
   readonly readNodes?: ReadNodes;
+  /** Chooses the part of the file's content that counts. It must keep the positions in lists. */
+  readonly only?: (content: unknown) => unknown;
   /** Without it, the address of a node cannot be a name. */
   readonly addressesOf?: AddressesOf;
   /** Returns why ssh could not read one of its files. Absent if there will be no connections. */
@@ -59,7 +61,8 @@ export type LoadResult =
 export function loadCluster(text: string, fileName: string, options: LoadOptions): LoadResult {
   const read = readWithListedNodes(text, fileName, options.readNodes);
   if (read.located === undefined) return { ok: false, problems: sortProblems(read.problems) };
-  const { located, raw } = read;
+  const { located } = read;
+  const raw = options.only?.(read.raw) ?? read.raw;
   const ofNames = options.addressesOf === undefined ? [] : replaceNamedAddresses(raw, options.addressesOf);
   const parsed = clusterFileSchema.safeParse(raw);
   const issues = issuesOf(parsed.error, raw);
@@ -268,7 +271,7 @@ function listening(node: Partly<NodeEntry>, spec: NonNullable<PartlyClusterFile[
     (key) => role === 'control-plane' && spec.controlPlane?.[key]?.listenOn !== undefined,
   );
   const flags = bound.map(
-    (key) => [key, { extraArgs: { [LISTEN_SETTINGS[key]]: address, ...node[key]?.extraArgs } }] as const,
+    (key) => [key, { ...node[key], extraArgs: { [LISTEN_SETTINGS[key]]: address, ...node[key]?.extraArgs } }] as const,
   );
   const config = { [LISTEN_SETTINGS.kubelet]: address, ...kubelet?.config };
   return {

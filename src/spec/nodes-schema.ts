@@ -237,10 +237,12 @@ export const node = z.strictObject({
     .optional()
     .describe('SSH settings for this machine, if they differ from spec.ssh'),
   kubeVip: nodeKubeVipSchema,
-  apiServer: component.optional().describe('node scope: flags of the API server on this control plane'),
-  controllerManager: component.optional().describe('node scope: flags of the controller manager on this control plane'),
-  scheduler: component.optional().describe('node scope: flags of the scheduler on this control plane'),
-  etcd: component.optional().describe('node scope: flags of the etcd member on this control plane'),
+  apiServer: component.optional().describe('node scope: settings of the API server on this control plane'),
+  controllerManager: component
+    .optional()
+    .describe('node scope: settings of the controller manager on this control plane'),
+  scheduler: component.optional().describe('node scope: settings of the scheduler on this control plane'),
+  etcd: component.optional().describe('node scope: settings of the etcd member on this control plane'),
   kubelet: z
     .strictObject({
       config: configuration('fields of KubeletConfiguration for this node, with precedence over spec.kubelet.config'),

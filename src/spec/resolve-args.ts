@@ -1,6 +1,8 @@
 import type { ComponentArg } from '../model/cluster.ts';
+import type { ControlPlaneComponent } from '../model/control-plane-components.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import type { DocumentPath } from './document-path.ts';
+import type { PodLevel } from './pod-settings.ts';
 import type { ExtraArgs, ClusterFile } from './schema.ts';
 import { sourceAt, type LocatedDocument } from './yaml-document.ts';
 
@@ -48,4 +50,21 @@ export function kubeletArgsOf(
     args = [...inherited, ...componentArgs(written, located, ['spec', ...place, 'kubelet', 'extraArgs'])];
   }
   return args.toSorted((a, b) => compareStrings(a.name, b.name));
+}
+
+/** The places with settings for the static pods of a control plane. The node precedes the cluster. */
+export function podLevelsOf(
+  spec: ClusterFile['spec'],
+  index: number,
+  located: LocatedDocument,
+): (component: ControlPlaneComponent) => readonly PodLevel[] {
+  const levels = [
+    [spec.controlPlane, ['controlPlane']],
+    [spec.nodes[index], ['nodes', index]],
+  ] as const;
+  return (component) =>
+    levels.map(([level, place]) => ({
+      written: level?.[component],
+      sourceOf: (name) => sourceAt(located, ['spec', ...place, component, 'env', name]),
+    }));
 }

@@ -26,6 +26,7 @@ import { sharedArgs } from '../model/flag-table.ts';
 import { canonicalIPv6, NODE_IPV6_PREFIX } from '../model/ipv6.ts';
 import { membership } from '../model/membership.ts';
 import type { NodeSystem } from '../model/node-system.ts';
+import type { PodsOfNode } from '../model/pod-settings.ts';
 import { addressInRange, NODE_POD_RANGE_PREFIX } from '../model/ranges.ts';
 import { DEFAULT_DRAIN, type MaxUnavailable, type RolloutCondition, type RolloutGroup } from '../model/rollout.ts';
 import { RUNTIME_KEYS, runtimeVersionsBy } from '../model/runtime-versions.ts';
@@ -33,9 +34,10 @@ import { constant, NodeScoped, text, type NodeName } from '../model/scope.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import { withDerivedSettings } from './derived-settings.ts';
 import { envTexts } from './kube-vip-schema.ts';
+import { resolvePods } from './pod-settings.ts';
 import { withoutRepeatedFields } from './repeated-fields.ts';
 import { resolveAddons, resolveOpenVersion } from './resolve-addons.ts';
-import { componentArgs, kubeletArgsOf } from './resolve-args.ts';
+import { componentArgs, kubeletArgsOf, podLevelsOf } from './resolve-args.ts';
 import { resolveDns } from './resolve-dns.ts';
 import { endpointNames, resolveEndpoint } from './resolve-endpoint.ts';
 import { resolveKubeVip, resolveKubeVipSecrets } from './resolve-kube-vip.ts';
@@ -67,6 +69,7 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
         kubeletConfig: ownKubeletConfig(spec, entry),
         kubeletArgs: kubeletArgsOf(spec, index, located),
         system: systemOf(entry),
+        pods: entry.role === 'control-plane' ? resolvePods(podLevelsOf(spec, index, located)) : undefined,
       }),
     )
     .sort((a, b) => compareStrings(a.name, b.name));
@@ -269,13 +272,14 @@ interface Inherited {
   readonly kubeletConfig: Readonly<Record<string, unknown>>;
   readonly kubeletArgs: readonly ComponentArg<string>[];
   readonly system: NodeSystem | undefined;
+  readonly pods: PodsOfNode | undefined;
 }
 
 function resolveNode(
   entry: NodeEntry,
   index: number,
   located: LocatedDocument,
-  { kubeletConfig, kubeletArgs, system }: Inherited,
+  { kubeletConfig, kubeletArgs, system, pods }: Inherited,
 ): ClusterNode {
   const name = nodeName(entry);
   const extraAddresses = [...new Set(entry.extraAddresses?.map(canonicalIPv6))].sort(compareStrings);
@@ -299,6 +303,7 @@ function resolveNode(
     ...(extraAddresses.length > 0 && { extraAddresses: new NodeScoped(name, extraAddresses) }),
     ...(kubeletArgs.length > 0 && { kubeletArgs: new NodeScoped(name, kubeletArgs) }),
     ...(system !== undefined && { system: new NodeScoped(name, system) }),
+    ...(pods !== undefined && { pods: new NodeScoped(name, pods) }),
     ...(entry.kubeVip && { kubeVipEnv: new NodeScoped(name, envTexts(entry.kubeVip.env)) }),
     ...(entry.pool !== undefined && { pool: entry.pool }),
     ...(entry.hold === true && { isHeld: true }),

@@ -89,13 +89,13 @@ const controlPlane = z.strictObject({
     .describe(
       'files that every control plane gets, with the files that they refer to. Each is a path on your workstation, or { content: TEXT }',
     ),
-  apiServer: listener.prefault({}).describe('cluster scope: flags of every API server'),
-  controllerManager: listener.prefault({}).describe('cluster scope: flags of every controller manager'),
-  scheduler: listener.prefault({}).describe('cluster scope: flags of every scheduler'),
+  apiServer: listener.prefault({}).describe('cluster scope: settings of every API server'),
+  controllerManager: listener.prefault({}).describe('cluster scope: settings of every controller manager'),
+  scheduler: listener.prefault({}).describe('cluster scope: settings of every scheduler'),
   etcd: component
     .extend({ dataDir: etcdDataDir, version: etcdVersion })
     .prefault({})
-    .describe('cluster scope: flags of every etcd member'),
+    .describe('cluster scope: settings of every etcd member'),
 });
 
 const kubeProxy = z.strictObject({

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { podSettingsShape } from './pod-settings.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { dataDirSchema } from './system-schema.ts';
 
@@ -13,7 +14,7 @@ export const extraArgs = z
   .describe('flags of the component by name, without "--". A list repeats the flag, in this order');
 
 /** One program of a control plane. */
-export const component = z.strictObject({ extraArgs: extraArgs.default({}) });
+export const component = z.strictObject({ extraArgs: extraArgs.default({}), ...podSettingsShape });
 
 export const configuration = (describe: string) => z.record(z.string(), z.json()).default({}).describe(describe);
 

@@ -1,19 +1,7 @@
 import { withoutSecrets } from '../diagnosis/plain-line.ts';
 import { withoutCredentials } from './proxy-variables.ts';
 import { yamlLeaves, type YamlLeaf } from './yaml-leaves.ts';
-import { PEM_IN_BASE64, secretPatterns } from '../../util/secret-patterns.ts';
-
-/**
- * Names of fields with credentials. Names of fields with only the path of a credential end differently
- * (`tlsPrivateKeyFile`).
- */
-const SECRET_NAME = new RegExp(
-  '(^|[^a-z]|[a-z](?=[A-Z]))(token|passw(or)?d|passphrase|secret|' +
-    '(client|private|api|access|secret|encryption)[-_]?key([-_]?data)?)$',
-  'i',
-);
-
-const looksSecret = (text: string): boolean => secretPatterns.some(({ likely }) => likely?.test(text) === true);
+import { hasSecretName, isCredential } from '../../util/credential-forms.ts';
 
 const NOT_SHOWN = '(a credential, not shown)';
 
@@ -43,13 +31,6 @@ export function shownText(text: string): string {
   return isCredential(text) ? withoutSecrets(text) : text;
 }
 
-function isCredential(text: string): boolean {
-  if (withoutCredentials(text) !== text || looksSecret(text)) return true;
-  return [...text.matchAll(PEM_IN_BASE64)].some(([encoded]) =>
-    looksSecret(Buffer.from(encoded, 'base64').toString('latin1')),
-  );
-}
-
 /**
  * Checks the key, the `name` next to the value in a list of names and values, and the flag.
  * Any header of the kubelet may be a login.
@@ -59,13 +40,6 @@ function namesCredential(
   values: ReadonlyMap<string, string>,
 ): boolean {
   if (path.includes('staticPodURLHeader.')) return true;
-  const [, flag, given] = /^--?([\w-]+)=(.+)$/.exec(value) ?? [];
-  if (flag !== undefined && given !== undefined && isSecret(flag, given)) return true;
   const beside = path.endsWith('.value') ? values.get(path.replace(/value$/, 'name')) : undefined;
-  return isSecret(beside ?? path.split('.').at(-1) ?? '', value);
-}
-
-/** Paths and switches are not credentials. */
-function isSecret(name: string, value: string): boolean {
-  return value !== '' && !value.startsWith('/') && !/^(true|false|null|\d+)$/.test(value) && SECRET_NAME.test(name);
+  return hasSecretName(beside ?? path.split('.').at(-1) ?? '', value);
 }

@@ -1,5 +1,6 @@
+import { URL_LOGINS } from '../../util/credential-forms.ts';
+
 const PROXY_VARIABLE = /^(?:https?|no|all|ftp)_proxy$/i;
-const CREDENTIALS = /\/\/[^/@\s]*@/g;
 
 /** Whether an environment variable sets a proxy, or the hosts that are reached without it. */
 export function isProxyVariable(name: string): boolean {
@@ -8,5 +9,5 @@ export function isProxyVariable(name: string): boolean {
 
 /** A URL or a list of URLs, without user names and passwords. */
 export function withoutCredentials(value: string): string {
-  return value.replaceAll(CREDENTIALS, '//');
+  return value.replaceAll(URL_LOGINS, '//');
 }

@@ -1,3 +1,4 @@
+import { OWNED, ownedLabel } from '../../model/pod-settings.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import type { HostPath, HttpProbe, LineSetting, LineText, ManifestFact } from '../machine/machine-facts.ts';
 import { isProxyVariable, withoutCredentials } from '../machine/proxy-variables.ts';
@@ -114,7 +115,9 @@ function containerWords(leaves: readonly YamlLeaf[]): readonly LineText[] {
   return [...under('spec.containers.0.command.'), ...under('spec.containers.0.args.')];
 }
 
+/** Without those of a cluster file, which are intended. */
 function environmentOf(leaves: readonly YamlLeaf[]): readonly LineSetting[] {
+  if (valueOf(leaves, `metadata.labels.${ownedLabel('env')}`) === OWNED) return [];
   return leaves.flatMap(({ path, value, line }) => {
     const [, prefix] = /^(spec\.containers\.\d+\.env\.\d+)\.name$/.exec(path) ?? [];
     return prefix !== undefined && isProxyVariable(value)

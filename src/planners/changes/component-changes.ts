@@ -1,7 +1,8 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { joinState } from '../../facts/join-state.ts';
 import { fileKey, platformKey } from '../../facts/keys.ts';
-import type { Cluster, ClusterNode, ClusterWide } from '../../model/cluster.ts';
+import { manifestPath } from '../../facts/kubernetes-paths.ts';
+import { podSettingsOf, type Cluster, type ClusterNode, type ClusterWide } from '../../model/cluster.ts';
 import {
   CONTROL_PLANE_PROGRAMS,
   controlPlaneComponents,
@@ -14,6 +15,7 @@ import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
 import { flagsWithDefaults } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { COMMAND_END, DERIVED_FIELDS, KUBELET_PATCH, componentPatch, readPatch } from '../documents/patches.ts';
+import { differingPodFields } from '../documents/pod-settings.ts';
 import type { NodeChange } from './change.ts';
 import { isFields } from '../../util/fields.ts';
 import { FILE_FLAGS, controlPlaneFileKeys, isInFileFolder, keyOfFlag } from '../../model/control-plane-files.ts';
@@ -97,6 +99,7 @@ export function nodeSettingChanges(cluster: Cluster, board: DraftBoard): readonl
       const components = node.role === 'control-plane' ? controlPlaneComponents : [];
       return [
         ...components.flatMap((component) => flagChanges(node, component, { board, patches })),
+        ...components.flatMap((component) => podChanges(node, component, board)),
         ...kubeletChanges(node, patches),
       ];
     });
@@ -158,6 +161,18 @@ function flagChanges(
       what: `${path} sets ${value} for ${program}, but the cluster file does not`,
     })),
   ];
+}
+
+function podChanges(node: ClusterNode, component: ControlPlaneComponent, board: DraftBoard): readonly NodeChange[] {
+  const program = CONTROL_PLANE_PROGRAMS[component];
+  const file = board.peekHost(toHostId(node.name))?.files[manifestPath(program)];
+  if (file?.type !== 'file' || file.text === undefined) return [];
+  return differingPodFields(file.text, podSettingsOf(node, component)).map((field) => ({
+    change: 'node-setting',
+    node: node.name,
+    component: program,
+    what: `${program} and the cluster file differ in ${field}`,
+  }));
 }
 
 /** Ignores fields that kubewright derives from the host. */

@@ -35,6 +35,7 @@ import type { DeployPlan, Reach } from '../board/step-types.ts';
 import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
 import { decideStart, type Start } from './decide-start.ts';
 import { planKeepSettings } from '../nodes/plan-kept-settings.ts';
+import { unfitRequests } from '../settings/check-requests.ts';
 import { checkManifestCopies } from '../settings/manifest-copies.ts';
 import { foundNetworkOf } from '../../facts/found-network.ts';
 import { changedKeys, type ChangedKey } from '../settings/changed-keys.ts';
@@ -210,7 +211,7 @@ function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> =
   const staying = concerned.filter((context) => !leaving.rejoins.some((rejoin) => rejoin.context === context));
   const changing = concerned.filter((context) => takesTurns(planning, context));
   const isUpgrade = changes.some((change) => change.change === 'version' && change.why === undefined);
-  notes.refused.push(...blockedByUntil(planning, isUpgrade));
+  notes.refused.push(...blockedByUntil(planning, isUpgrade), ...unfitRequests(planning, concerned));
   const keys = isRunning ? changedKeys(planning, changing, changes) : [];
   notes.risks.push(...lostAddresses(keys, cluster.wide));
   planKeepSettings(planning, removals);

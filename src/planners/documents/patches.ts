@@ -1,13 +1,15 @@
 import { answersAt } from '../../facts/machine/addresses.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
-import type { ComponentArg, NodeContext } from '../../model/cluster.ts';
+import { podSettingsOf, type ClusterNode, type ComponentArg, type NodeContext } from '../../model/cluster.ts';
 import {
   CONTROL_PLANE_PROGRAMS,
   controlPlaneComponents,
   type ControlPlaneComponent,
 } from '../../model/control-plane-components.ts';
 import { readYaml } from '../../facts/read-yaml.ts';
+import { OWNED, ownedLabel, POD_FIELDS, type PodSettings } from '../../model/pod-settings.ts';
 import { reservationFor } from '../../model/reservation.ts';
+import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
 import { isFields, type Fields } from '../../util/fields.ts';
 import { mergeTrees } from '../../util/merge-trees.ts';
 import { nodeText, settingsTree } from './shared-text.ts';
@@ -18,7 +20,7 @@ export const PATCHES_DIR = '/etc/kubewright/patches';
 
 export const KUBELET_PATCH = `${PATCHES_DIR}/kubeletconfiguration0+merge.yaml`;
 
-/** The patch with the flags of a component on one node. */
+/** The patch with the flags, resources and variables of a component on one node. */
 export function componentPatch(component: ControlPlaneComponent): string {
   return `${PATCHES_DIR}/${CONTROL_PLANE_PROGRAMS[component]}0+json.yaml`;
 }
@@ -81,26 +83,31 @@ function derivedSettings({ node, wide }: NodeContext, { platform, size }: HostTr
 export function patchFiles(context: NodeContext, facts: HostTraits): readonly NodeFile[] {
   const { node, wide } = context;
   const args = node.args.openFor(node.name);
-  const patched = controlPlaneComponents.filter((component) => args[component].length > 0);
+  const patched = controlPlaneComponents.filter((component) => isPatched(node, component));
   return [
     { path: KUBELET_PATCH, mode: '600', text: kubeletPatch(context, facts) },
     ...patched.map((component) => ({
       path: componentPatch(component),
       mode: '600',
-      text: nodeText(podPatch(component, args[component], wide.args[component])),
+      text: nodeText([
+        ...podPatch(component, args[component], wide.args[component]),
+        ...settingsPatch(podSettingsOf(node, component)),
+      ]),
     })),
   ];
 }
 
+const isPatched = (node: ClusterNode, component: ControlPlaneComponent): boolean =>
+  node.args.openFor(node.name)[component].length + Object.keys(podSettingsOf(node, component)).length > 0;
+
 /**
- * Patches of components that have no flags of their own on this node.
+ * Patches of components that need none on this node.
  * They must go, because kubeadm would still apply them.
  */
 export function unwantedPatches({ node }: NodeContext): readonly string[] {
-  const args = node.args.openFor(node.name);
   return node.role === 'worker'
     ? []
-    : controlPlaneComponents.filter((component) => args[component].length === 0).map(componentPatch);
+    : controlPlaneComponents.filter((component) => !isPatched(node, component)).map(componentPatch);
 }
 
 /** Kubelet settings of this node only. */
@@ -126,7 +133,27 @@ export const LOOPBACK_PROBES: Readonly<Partial<Record<ControlPlaneComponent, rea
 interface JsonPatch {
   readonly op: 'add' | 'replace';
   readonly path: string;
-  readonly value: string;
+  readonly value: unknown;
+}
+
+/** The settings as fields of a container, in a fixed order. */
+export function containerFields({ resources, env }: PodSettings): Fields {
+  const variables = Object.entries(env ?? {})
+    .toSorted(([a], [b]) => compareStrings(a, b))
+    .map(([name, value]) => ({ name, value }));
+  return {
+    ...(env && { env: variables }),
+    ...(resources && { resources: JSON.parse(canonicalJson(resources)) as unknown }),
+  };
+}
+
+/** Shared values are patches too, because kubeadm's configuration has no resources. `add` also replaces a field. */
+function settingsPatch(settings: PodSettings): readonly JsonPatch[] {
+  const fields = containerFields(settings);
+  return POD_FIELDS.filter((field) => field in fields).flatMap((field): readonly JsonPatch[] => [
+    { op: 'add', path: `/spec/containers/0/${field}`, value: fields[field] },
+    { op: 'add', path: `/metadata/labels/${ownedLabel(field).replace('/', '~1')}`, value: OWNED },
+  ]);
 }
 
 /**

@@ -36,7 +36,10 @@ const EFFECTS: readonly (readonly [RegExp, string])[] = [
   [/^spec\.kubeProxy\./, 'replaces the pods of kube-proxy'],
   [/^spec\.podSecurity/, 'restarts one API server after another'],
   [/^spec\.addons\./, 'removes the add-on'],
-  [/\.extraArgs$|^spec\.controlPlane\.files\./, 'restarts the component on one control plane after another'],
+  [
+    /^\w+\.(env|resources)\.|\.extraArgs$|^spec\.controlPlane\.files\./,
+    'restarts the component on one control plane after another',
+  ],
 ];
 
 const isName = ({ key }: ChangedKey): boolean => Object.values<string>(NAME_KEYS).includes(key);

@@ -1,10 +1,15 @@
 import { parse, TomlError } from 'smol-toml';
+import { textOfFile } from '../../facts/applied-copy.ts';
 import { fileKey } from '../../facts/keys.ts';
 import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
 import { OWN_MODULES, OWN_SYSCTLS } from '../../facts/machine/system-files.ts';
 import { parseFileList, USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
-import { systemOf, type NodeContext } from '../../model/cluster.ts';
-import { controlPlaneComponents, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { podSettingsOf, systemOf, type NodeContext } from '../../model/cluster.ts';
+import {
+  CONTROL_PLANE_PROGRAMS,
+  controlPlaneComponents,
+  type ControlPlaneComponent,
+} from '../../model/control-plane-components.ts';
 import { systemOn } from '../../model/node-system.ts';
 import { RUNTIME_COMPONENTS, RUNTIME_KEYS, type RuntimeVersions } from '../../model/runtime-versions.ts';
 import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
@@ -17,7 +22,9 @@ import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
 import { hasRegistry } from '../machine/registry-actions.ts';
 import { hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
-import { HOSTS_FILE } from '../../facts/kubernetes-paths.ts';
+import { podKeys, podSettingsIn } from '../documents/pod-settings.ts';
+import type { PodSettings } from '../../model/pod-settings.ts';
+import { HOSTS_FILE, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { isNameLine, namesIn } from '../../facts/machine/host-names.ts';
 import { parseCaList, shownCa } from '../../facts/machine/trusted-ca-list.ts';
 import { TRUSTED_CA_LIST } from '../../shell/trust-store.ts';
@@ -45,6 +52,7 @@ export function wantedOn(planning: Planning, context: NodeContext): Settings {
     ...Object.fromEntries(wide.registries.map(({ name, mirrors }) => [mirrorsKey(name), mirrors])),
     ...below('kubelet.config', node.kubeletConfig.openFor(node.name)),
     ...flagKeys((component) => node.args.openFor(node.name)[component].map(({ name, value }) => `${name}=${value}`)),
+    ...podsKeys((component) => podSettingsOf(node, component)),
   };
 }
 
@@ -78,8 +86,18 @@ export function foundOn(planning: Planning, context: NodeContext, parsed: Map<st
     ...mirrorKeys(planning, context, textOf(REGISTRY_LIST)),
     ...kubeletKeys(patchAt(KUBELET_PATCH), context),
     ...flagKeys((component) => flagsIn(patchAt(componentPatch(component)))),
+    ...podsKeys((component) => {
+      const path = manifestPath(CONTROL_PLANE_PROGRAMS[component]);
+      const text = textOfFile(planning.board.peekHost(hostIdOfNode(context))?.files[path]);
+      return text === '' ? podSettingsOf(context.node, component) : podSettingsIn(text);
+    }),
   };
 }
+
+const podsKeys = (settingsOf: (component: ControlPlaneComponent) => PodSettings): Settings =>
+  Object.fromEntries(
+    controlPlaneComponents.flatMap((name) => Object.entries(below(name, podKeys(name, settingsOf(name))))),
+  );
 
 const hostKeys = (names: readonly (readonly [string, readonly string[]])[]): Settings =>
   Object.fromEntries(names.map(([name, addresses]) => [`os.hosts[${name}]`, addresses]));

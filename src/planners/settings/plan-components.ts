@@ -4,13 +4,14 @@ import { holdsCredential } from '../../facts/machine/credentials.ts';
 import { clusterKey, fileKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { etcdVersionIn } from '../../facts/node-versions.ts';
-import type { NodeContext } from '../../model/cluster.ts';
+import { podSettingsOf, type NodeContext } from '../../model/cluster.ts';
 import {
   CONTROL_PLANE_PROGRAMS,
   controlPlaneComponents,
   type ControlPlaneComponent,
 } from '../../model/control-plane-components.ts';
 import type { Features } from '../../model/features.ts';
+import type { PodSettings } from '../../model/pod-settings.ts';
 import { networkWorkloads } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { byNode, isPlanned, isRefused, type StepsByNode, type SomeStep } from '../board/step-handle.ts';
@@ -31,6 +32,7 @@ import {
 } from '../planning/planning.ts';
 import { goal, means, type Setting } from '../board/step-types.ts';
 import { planServingCertificate } from './plan-serving-certificate.ts';
+import { podKeys, podSettingsIn, withPodSettings } from '../documents/pod-settings.ts';
 import { wantedCommand, withExistingCluster } from './static-pod-command.ts';
 import { changedManifest, commandIn } from './static-pod-manifest.ts';
 import { fileActions } from '../machine/control-plane-files.ts';
@@ -43,8 +45,8 @@ import { flagSettings, settingsOf } from '../machine/settings-of.ts';
 import { unusedChain } from '../nodes/company-ca.ts';
 
 /**
- * Drafts the flags and the certificate names of running control planes, one after another.
- * Each is proven before the next. Only a component with other flags restarts. Returns the proofs.
+ * Drafts the settings and the certificate names of running control planes, one after another.
+ * Each is proven before the next. Only a component with other settings restarts. Returns the proofs.
  */
 export function planComponents(planning: Planning, contexts: readonly NodeContext[], turns: Turns): StepsByNode {
   planning.board.look(
@@ -124,7 +126,9 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
     defaults,
     etcdVersion: etcdVersionIn(program, file.text),
   });
-  const text = changedText(file.text, from, defaults, {
+  const pod = podSettingsOf(context.node, component);
+  const edit = (now: string): string => withPodSettings(from?.(now) ?? now, component, pod);
+  const text = changedText(file.text, edit, defaults, {
     component,
     command,
     volumes: volumesOf(component, context.wide, defaults),
@@ -157,7 +161,12 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
   });
   const files = fileActions(planning, context, component);
   const change = [...files, ...settings];
-  const values = [...flagSettings(found, command), ...settingsOf(planning, context, files)];
+  const wordsOf = (each: PodSettings): readonly string[] =>
+    Object.entries(podKeys(component, each)).map(([key, value]) => `${key}=${value}`);
+  const values = [
+    ...flagSettings([...found, ...wordsOf(podSettingsIn(file.text))], [...command, ...wordsOf(pod)]),
+    ...settingsOf(planning, context, files),
+  ];
   const changes = [{ node: context.node.name, topic: program, settings: recordedOf(values, turn) }];
   const step = { id, title: `change the settings of ${program}`, on: { hostId }, changes };
   if (component !== 'apiServer')
@@ -254,11 +263,11 @@ export function healthOf(
 
 function changedText(
   text: string,
-  from: ComponentTurn['from'],
+  edit: (text: string) => string,
   defaults: Features,
   wanted: Parameters<typeof changedManifest>[1],
 ): string | undefined {
-  const base = from?.(text) ?? text;
+  const base = edit(text);
   const changed = changedManifest(base, wanted) ?? (base === text ? undefined : base);
   // Without the default, a member gets the flag only if it restarts anyway.
   if (wanted.component !== 'etcd' || (changed === undefined && !defaults.has('no-empty-etcd'))) return changed;

@@ -23,6 +23,8 @@ export interface NodeEntry {
 
 interface ComponentEntry {
   readonly extraArgs: Readonly<Record<string, string>>;
+  readonly resources?: object;
+  readonly env?: object;
 }
 
 export interface ClusterEntry {
@@ -31,6 +33,7 @@ export interface ClusterEntry {
   readonly certSANs: readonly string[];
   /** Flags of the API servers. */
   readonly extraArgs: Readonly<Record<string, string>>;
+  readonly apiServer?: Omit<ComponentEntry, 'extraArgs'>;
   readonly controllerManager?: ComponentEntry;
   readonly scheduler?: ComponentEntry;
   readonly etcd?: Partial<ComponentEntry> & { readonly version?: string };
@@ -167,7 +170,7 @@ function clusterFile({
         files: entry.files && Object.fromEntries(Object.keys(entry.files).map((key) => [key, `/${key}`])),
         certSANs,
         schedulable: entry.schedulable,
-        apiServer: { extraArgs },
+        apiServer: { extraArgs, ...entry.apiServer },
         controllerManager,
         scheduler,
         etcd,

@@ -2,8 +2,15 @@ import { classifyField, classifyFlag } from '../../model/flag-table.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
 import { placedNodes, type Check } from './check.ts';
-import { placedArgs, placedFields, programOf, type PlacedArgs, type PlacedFields } from './placed-settings.ts';
-import { canonicalIPv6, ipv6AddressesIn } from '../../model/ipv6.ts';
+import {
+  placedArgs,
+  placedFields,
+  placedVariables,
+  programOf,
+  type PlacedArgs,
+  type PlacedFields,
+} from './placed-settings.ts';
+import { canonicalIPv6, ipv6AddressesIn, singleAddressesIn } from '../../model/ipv6.ts';
 
 /** A setting at any place in the file. */
 interface PlacedSetting {
@@ -20,8 +27,10 @@ export const checkNodeAddresses: Check = (file) => {
   const addresses = placedNodes(file).flatMap(({ node }) =>
     [node.address ?? [], node.ipv6Address ?? []].flat().map(canonicalIPv6),
   );
-  return [...placedArgs(file).flatMap(argsIn), ...placedFields(file).flatMap(fieldsIn)].flatMap((setting) =>
-    addressIn(setting, addresses),
+  // A range in NO_PROXY may be written with the address of a node.
+  const variables = placedVariables(file).map((each) => ({ ...each, value: singleAddressesIn(String(each.value)) }));
+  return [...placedArgs(file).flatMap(argsIn), ...placedFields(file).flatMap(fieldsIn), ...variables].flatMap(
+    (setting) => addressIn(setting, addresses),
   );
 };
 
@@ -53,15 +62,22 @@ function addressIn({ value, path, place }: PlacedSetting, addresses: readonly st
       (place.scope === 'cluster' || ![place.address, canonicalIPv6(place.ipv6Address ?? '')].includes(word)),
   );
   if (found === undefined) return [];
+  const way = /^no_proxy$/i.test(String(path.at(-1))) && { fix: 'write the network of the nodes as a CIDR' };
   if (place.scope === 'cluster')
     return [
       {
         code: 'node-address-in-cluster-scope',
         path,
         message: `${path.at(-1)} contains ${found}, the address of one node`,
+        ...way,
       },
     ];
   return [
-    { code: 'address-of-other-node', path, message: `${path.at(-1)} contains ${found}, the address of another node` },
+    {
+      code: 'address-of-other-node',
+      path,
+      message: `${path.at(-1)} contains ${found}, the address of another node`,
+      ...way,
+    },
   ];
 }

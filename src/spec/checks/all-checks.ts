@@ -30,6 +30,7 @@ import {
   checkPools,
   checkRoles,
 } from './nodes.ts';
+import { checkResources, checkVariables } from './pod-settings.ts';
 import { checkMaxPods, checkOverlaps, checkPodRange, checkRanges } from './ranges.ts';
 import { checkSecrets } from './secrets.ts';
 import { checkEtcdDataDir, checkSystem } from './system.ts';
@@ -57,6 +58,8 @@ export const allChecks: readonly Check[] = [
   checkDns,
   checkFlags,
   checkFlagValues,
+  checkResources,
+  checkVariables,
   checkNodeAddresses,
   checkConfigurationFields,
   checkKubeletSurprises,

@@ -4,7 +4,7 @@ import {
   type ControlPlaneComponent,
 } from '../../model/control-plane-components.ts';
 import type { ConfigurationKind, ClassifiedComponent } from '../../model/flag-table.ts';
-import type { DocumentPath } from '../document-path.ts';
+import { valueAt, type DocumentPath } from '../document-path.ts';
 import type { PartlyClusterFile } from '../salvage.ts';
 import type { ExtraArgs } from '../schema.ts';
 import { placedNodes } from './check.ts';
@@ -60,16 +60,18 @@ function argsOfKubelets(file: PartlyClusterFile): readonly PlacedArgs[] {
   ];
 }
 
-function argsOfControlPlanes(file: PartlyClusterFile): readonly PlacedArgs[] {
+type ComponentArgs = PlacedArgs & { readonly component: ControlPlaneComponent };
+
+function argsOfControlPlanes(file: PartlyClusterFile): readonly ComponentArgs[] {
   const { controlPlane } = file.spec ?? {};
-  return controlPlaneComponents.flatMap((component): readonly PlacedArgs[] => [
+  return controlPlaneComponents.flatMap((component): readonly ComponentArgs[] => [
     {
       component,
       args: controlPlane?.[component]?.extraArgs ?? {},
       under: ['spec', 'controlPlane', component, 'extraArgs'],
       place: { scope: 'cluster' },
     },
-    ...placedNodes(file).map(({ index, node }): PlacedArgs => {
+    ...placedNodes(file).map(({ index, node }): ComponentArgs => {
       const under = ['spec', 'nodes', index, component, 'extraArgs'];
       return {
         component,
@@ -79,6 +81,25 @@ function argsOfControlPlanes(file: PartlyClusterFile): readonly PlacedArgs[] {
       };
     }),
   ]);
+}
+
+/** One entry of an `env` of a component. */
+interface PlacedVariable extends Pick<PlacedArgs, 'place'> {
+  readonly component: ControlPlaneComponent;
+  readonly name: string;
+  readonly value: unknown;
+  readonly path: DocumentPath;
+}
+
+export function placedVariables(file: PartlyClusterFile): readonly PlacedVariable[] {
+  return argsOfControlPlanes(file).flatMap(({ component, under, place }) => {
+    const at = under.with(-1, 'env');
+    const variables = Object.entries(valueAt(file, at) ?? {}).filter(([, value]) => value !== undefined);
+    return variables.map(([name, value]: readonly [string, unknown]) => ({
+      ...{ component, name, value, place },
+      path: [...at, name],
+    }));
+  });
 }
 
 /** Every `config` of the file. */

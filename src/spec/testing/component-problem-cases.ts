@@ -4,6 +4,7 @@ import { flags, kubelet, kubeProxy, nodeKubelet, spec, nodes } from './problem-t
 
 const nodeFlags = (flag: string, component: string): string =>
   clusterText({ nodes: [controlPlane(1, `${component}: { extraArgs: { ${flag} } }`)] });
+const inApiServer = (settings: string): string => spec(`controlPlane: { apiServer: { ${settings} } }`);
 const inline = (key: string, content: string): string =>
   clusterText({
     spec: `controlPlane: { files: { ${key}: ¦{ content: "{ apiVersion: ${apiVersionOf(key)}, ${content} }" } } }`,
@@ -93,6 +94,23 @@ export const componentCases = {
     nodeFlags('listen-metrics-urls: ¦"http://10.0.0.11:2381"', 'etcd'),
   ],
   'flag-needs-other': [flags('¦oidc-client-id: kubernetes'), flags('¦oidc-issuer-url: https://id.example.com')],
+  'resources-invalid': [
+    ...['512m', '512', '8GB', '0', '[1Gi]'].map((text) => inApiServer(`resources: { limits: { memory: ¦${text} } }`)),
+    ...['0', '-1', '1Gi', '0.0001'].map((text) => inApiServer(`resources: { requests: { cpu: ¦${text} } }`)),
+    inApiServer('resources: { requests: { memory: 2Gi }, limits: { memory: ¦2G } }'),
+    inApiServer('resources: { limits: { cpu: ¦200m } }'),
+    clusterText({
+      spec: 'controlPlane: { etcd: { resources: { limits: { cpu: ¦1 } } } }',
+      nodes: [controlPlane(1, 'etcd: { resources: { requests: { cpu: 2 } } }')],
+    }),
+  ],
+  'env-invalid': [
+    inApiServer('env: { ¦A=B: a }'),
+    ...['API_TOKEN: ¦abc', 'HTTPS_PROXY: ¦"http://ops:abc@a.io"', 'A: ¦$(B)', 'A: ¦"a\\nb"', 'GOMEMLIMIT: ¦7Gi'].map(
+      (text) => inApiServer(`env: { ${text} }`),
+    ),
+    spec('controlPlane: { etcd: { env: { ETCD_FORCE_NEW_CLUSTER: ¦true } } }'),
+  ],
   'component-on-worker': [
     nodes(controlPlane(1), worker('¦apiServer: { extraArgs: {} }')),
     nodes(controlPlane(1), worker('¦etcd: {}')),
@@ -101,9 +119,13 @@ export const componentCases = {
   'address-of-other-node': [
     nodes(controlPlane(1, 'apiServer: { extraArgs: { bind-address: ¦10.0.0.21 } }'), worker('labels: {}')),
     nodeKubelet('address: ¦10.0.0.11'),
+    nodes(controlPlane(1, 'etcd: { env: { PEER: ¦10.0.0.21 } }'), worker('labels: {}')),
   ],
   'node-address-in-cluster-scope': [
     flags('oidc-client-id: a, oidc-issuer-url: ¦"https://10.0.0.21:8443/"'),
+    ...['10.0.0.21', '10.0.0.0/8,10.0.0.21/32', 'http://10.0.0.21/8', '10.0.0.21:4317'].map((text) =>
+      inApiServer(`env: { NO_PROXY: ¦"${text}" }`),
+    ),
     kubelet('tracing: ¦{ endpoint: "10.0.0.21:4317" }'),
     flags('distributed-tracing-address: ¦"10.0.0.21:4317"', 'etcd'),
   ],
