@@ -96,6 +96,18 @@ const EXAMPLES: Variables = {
   cilium_pool_mask_size: 25,
   cloud_provider: 'external',
   kubelet_custom_flags: ['--v=4'],
+  kubeadm_patches: [
+    {
+      target: 'kube-apiserver',
+      patch: {
+        spec: {
+          containers: [
+            { name: 'kube-apiserver', resources: { requests: { cpu: 1 } }, env: [{ name: 'a', value: 'b' }] },
+          ],
+        },
+      },
+    },
+  ],
   eviction_hard: { 'memory.available': '200Mi' },
   calico_ip_auto_method: 'first-found',
   calico_ip6_auto_method: 'first-found',

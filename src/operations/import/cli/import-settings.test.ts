@@ -148,3 +148,55 @@ it('converts the cloud provider, drains and the placement of CoreDNS', async () 
 
 it("marks Kubespray's default mode of kube-proxy as deprecated", async () =>
   expect((await imported({ 'hosts.ini': HOSTS })).text).toMatch(/# Notice: .*deprecated.*nftables.*\n +mode: ipvs\n/));
+
+const importVariables = (variables: object) =>
+  imported({ 'hosts.ini': HOSTS, 'group_vars/all.json': JSON.stringify(variables) });
+const patchOf = (target: string, container: object): object => ({
+  target,
+  patch: { spec: { containers: [{ name: target, ...container }] } },
+});
+
+it('takes resources and variables from the patches of kubeadm', async () => {
+  const { spec, report } = await importVariables({
+    kubeadm_patches: [
+      patchOf('kube-apiserver', { resources: { requests: { cpu: 1, memory: '4Gi' } } }),
+      patchOf('kube-apiserver', { resources: { requests: { cpu: 2 } }, env: [{ name: 'GOGC', value: '50' }] }),
+      {
+        target: 'kube-scheduler',
+        type: 'json',
+        patch: [{ op: 'add', path: '/spec/containers/0/resources/limits', value: { memory: '1Gi' } }],
+      },
+    ],
+  });
+  expect(spec?.['controlPlane']).toMatchObject({
+    apiServer: { resources: { requests: { cpu: '2', memory: '4Gi' } }, env: { GOGC: '50' } },
+    scheduler: { resources: { limits: { memory: '1Gi' } } },
+  });
+  expect(report).toContain('found nothing that blocks');
+  expect(report).not.toContain('left out');
+});
+
+it.each([
+  [patchOf('kube-apiserver', { image: 'a' }), 'import takes from patches only'],
+  [patchOf('kube-apiserver', { env: [{ name: 'API_TOKEN', value: 'hunter2' }] }), 'import takes from patches only'],
+  [patchOf('kube-apiserver', { env: [{ name: 'PEER', value: '192.0.2.2' }] }), 'address'],
+  [patchOf('etcd', { env: [{ name: 'PEER', value: 'a' }] }), 'does not run as a static pod'],
+])('leaves out the patch %j', async (patch, why) => {
+  const { text, report } = await importVariables({ kubeadm_patches: [patch] });
+  expect(report).toMatch(new RegExp(`left out: kubeadm_patches .*${why}`));
+  expect(text + report).not.toMatch(/hunter2|env:/);
+});
+
+it.each([
+  [{ etcd_extra_vars: { GOGC: 50, ETCD_MAX_TXN_OPS: 256 } }, { env: { GOGC: 50 }, extraArgs: { 'max-txn-ops': 256 } }],
+  [{ etcd_deployment_type: 'kubeadm', etcd_extra_vars: { 'max-txn-ops': 256 } }, { extraArgs: { 'max-txn-ops': 256 } }],
+  [{ etcd_extra_vars: { ETCD_HEARTBEAT_INTERVAL: 120 } }, { extraArgs: { 'heartbeat-interval': 120 } }],
+  [{ etcd_deployment_type: 'docker', etcd_memory_limit: '2G' }, { resources: { limits: { memory: '2Gi' } } }],
+])('converts %j for etcd', async (variables, etcd) =>
+  expect((await importVariables(variables)).spec?.['controlPlane']).toMatchObject({ etcd }),
+);
+
+it('gives etcd no limit that Kubespray does not use', async () => {
+  const { text, report } = await importVariables({ etcd_memory_limit: '512M' });
+  expect([text.includes('512M'), report]).toEqual([false, expect.stringContaining('limit of etcd in Docker')]);
+});

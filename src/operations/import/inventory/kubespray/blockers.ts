@@ -1,8 +1,9 @@
 import { isAdoptedKubeletFlag } from '../../../../model/flag-table.ts';
 import { kubeletFieldOf } from '../../../../model/kubelet-flag-fields.ts';
-import { fieldOf, isList, itemsIn, textOf, type Value } from '../ansible/variable.ts';
+import { isList, itemsIn, textOf, type Value } from '../ansible/variable.ts';
 import { admissionPluginsOf } from './draft-files.ts';
 import { isControlPlane, isEtcdMember } from './draft-nodes.ts';
+import { isPlainPatch } from './draft-pods.ts';
 import { hasOwnOptions } from './draft-registries.ts';
 import type { Machine } from './machine.ts';
 
@@ -91,17 +92,14 @@ export const BLOCKERS = {
   },
 } satisfies Readonly<Record<string, Blocker>>;
 
-const changesOnlyMetadata = (patch: Value): boolean =>
-  fieldOf(fieldOf(patch, 'patch'), 'metadata') !== undefined && fieldOf(fieldOf(patch, 'patch'), 'spec') === undefined;
-
 /** Variables whose effect depends on their content, on the release of Kubespray, or on the machines. */
 export const DOUBTS: Readonly<Record<string, Blocker>> = {
   apiserver_extra_volumes: { what: 'volumes that no flag needs', on: isControlPlane },
   controller_manager_extra_volumes: { what: 'volumes that no flag needs', on: isControlPlane },
   scheduler_extra_volumes: { what: 'volumes that no flag needs', on: isControlPlane },
   kubeadm_patches: {
-    what: 'most changes of static pods',
-    when: (patches) => !isList(patches) || !patches.every(changesOnlyMetadata),
+    what: 'other changes of static pods than flags, CPU, memory and variables',
+    when: (patches) => !isList(patches) || !patches.every(isPlainPatch),
   },
   kubelet_custom_flags: {
     what: 'flags without a place in the cluster file, unless they repeat the value in effect',

@@ -7,6 +7,7 @@ import { fieldOf, isEmpty, isList, isUnknown, textOf } from '../ansible/variable
 import { DEFAULT_VALUES } from './default-values.ts';
 import { usesOidcFlags } from './draft-files.ts';
 import { isControlPlane } from './draft-nodes.ts';
+import { furtherEtcdSettings, patchedSettings } from './draft-pods.ts';
 import { asYaml, settingAt, withText, type Draft, type Setting } from './draft.ts';
 import { gateListOf, gatesOf } from './feature-gates.ts';
 import type { Found, Machine } from './machine.ts';
@@ -84,15 +85,24 @@ export function draftComponents(draft: Draft, nodes: readonly Machine[], etcd: M
   spreadWithListeners(
     draft,
     ['spec', 'controlPlane'],
-    controlPlanes.map((each) => ({ ...each, settings: flagsOf(draft, each.node) })),
+    controlPlanes.map((each) => ({
+      ...each,
+      settings: [...flagsOf(draft, each.node), ...patchedSettings(draft, each.node)],
+    })),
     COMPONENTS.map(([component]) => component),
   );
   if (nodes.filter(isControlPlane).every(({ groups }) => groups.has('kube_node')))
     draft.set(['spec', 'controlPlane', 'schedulable'], { value: true });
   draft.set(['spec', 'controlPlane', 'etcd', 'dataDir'], etcd.take('etcd_data_dir'));
   const isUnit = etcd.peek('etcd_deployment_type') !== 'kubeadm';
-  for (const [flag, name] of Object.entries({ ...ETCD, ...(isUnit && ETCD_UNIT) }))
-    draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], joined(etcd.take(name)));
+  const further = furtherEtcdSettings(draft, etcd);
+  for (const [flag, name] of Object.entries({ ...ETCD, ...(isUnit && ETCD_UNIT) })) {
+    const found = joined(etcd.take(name));
+    if (found !== undefined && further.some(({ path }) => path[1] === flag))
+      draft.leave(found, 'etcd_extra_vars sets the same flag');
+    else draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], found);
+  }
+  for (const { path, found } of further) draft.set(['spec', 'controlPlane', 'etcd', ...path], found);
   spreadWithListeners(
     draft,
     ['spec'],

@@ -172,6 +172,10 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     'the address of a webhook may be a secret. Write its kubeconfig into a file, and name that in spec.controlPlane.files',
   ],
   [
+    /^(kube_(apiserver|controller|scheduler)|etcd)_(cpu|memory)_(limit|requests)$/,
+    'import takes only the memory limit of etcd in Docker. For the others, write resources under spec.controlPlane',
+  ],
+  [
     /^etcd_/,
     'import takes only some flags, and only from the hosts of etcd. Set further flags in spec.controlPlane.etcd',
   ],
