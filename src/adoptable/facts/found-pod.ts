@@ -11,7 +11,11 @@ const podSchema = z.object({
           command: z.array(z.string()).default([]),
           args: z.array(z.string()).optional(),
           image: z.string().default(''),
-          env: z.array(z.object({ name: z.string() })).default([]),
+          env: z
+            .array(
+              z.object({ name: z.string(), value: z.coerce.string().default(''), valueFrom: z.unknown().optional() }),
+            )
+            .default([]),
           resources: z.record(z.string(), z.record(z.string(), z.unknown())).default({}),
           volumeMounts: z.array(z.object({ name: z.string(), mountPath: z.string() })).default([]),
         }),

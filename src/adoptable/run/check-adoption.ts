@@ -32,7 +32,7 @@ import { readKubelets } from '../plan/checks/read-kubelets.ts';
 import { noteNamesAndCas, readNodeNeeds } from '../plan/checks/read-node-needs.ts';
 import { readRuntimes } from '../plan/checks/read-runtime.ts';
 import type { FoundCluster } from '../plan/found-cluster.ts';
-import { completeFile, poolsOf, type CompletedFile } from './complete-file.ts';
+import { completeFile, poolsOf, resumedFile, type CompletedFile } from './complete-file.ts';
 import { afterEtcdMove, leftOutWords, lookAtAll, seenPartOf, surveyNodes, withSurveys } from './look-for-adoption.ts';
 import { readCompanyCa } from '../plan/checks/read-company-ca.ts';
 
@@ -63,12 +63,11 @@ export async function checkAdoption(
   const notes = new Notes();
   checkNodes(found, notes);
   const hasOtherNodes = notes.findings().length > 0;
-  const isResumed = isContinued(given, found, snapshot);
+  const resumed = resumedFile(given);
+  const isResumed = isContinued(resumed.loaded, found, snapshot);
   checkMembership(found, notes);
   for (const line of leftOutWords(given.cluster, snapshot)) context.onProgress(line);
-  const { loaded, findings } = isResumed
-    ? { loaded: given, findings: [] }
-    : readCluster(given, { found, snapshot }, notes);
+  const { loaded, findings } = isResumed ? resumed : readCluster(given, { found, snapshot }, notes);
   // Preflight would take the machines of other nodes for new ones.
   const preflight =
     loaded === undefined || hasOtherNodes || isResumed

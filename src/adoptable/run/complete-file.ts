@@ -3,7 +3,7 @@ import { isMap, isSeq, parseDocument, type Document } from 'yaml';
 import { minorOf, minors } from '../../catalogue/catalogue.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
 import { certificatesIn } from '../../model/pem.ts';
-import type { FileSetting, GivenPool, Notes } from '../plan/checks/notes.ts';
+import { Notes, type FileSetting, type GivenPool } from '../plan/checks/notes.ts';
 import { isFields } from '../../util/fields.ts';
 import type { Finding } from '../../rules/finding.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
@@ -12,10 +12,11 @@ import { isError } from '../../spec/problem.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
 import { KUBESPRAYS_RESOLVED } from '../../shell/resolver-shell.ts';
+import { laterFindings, splitLater } from './later-keys.ts';
 
 /** The cluster file with the settings of the running cluster. Nothing is written yet. */
 export interface CompletedFile {
-  /** Undefined if it is not valid. The notes have the reasons then. */
+  /** Its cluster lacks the keys that wait for `apply`. Undefined if it is not valid. The notes have the reasons then. */
   readonly loaded: LoadedCluster | undefined;
   /** What changes in it. */
   readonly findings: readonly Finding[];
@@ -23,7 +24,7 @@ export interface CompletedFile {
 
 /**
  * Keys that an adoption carries out, or that describe only the workstation.
- * Any other would change the cluster in a way that `--undo` does not know.
+ * Any other would change the cluster in a way that `--undo` does not know. Most of those wait (`later-keys.ts`).
  */
 const OF_NODES = 'role|labels|taints|ssh|hold|os\\.(sysctls|hosts|trustedCAs)';
 const CARRIED_OUT = new RegExp(
@@ -53,7 +54,8 @@ export function poolsOf({ text, cluster }: LoadedCluster): readonly GivenPool[] 
 }
 
 /** Writes what the check has read into the text of the file. The running cluster wins over the file. Comments stay. */
-export function completeFile({ path, text, cluster }: LoadedCluster, notes: Notes): CompletedFile {
+export function completeFile(given: LoadedCluster, notes: Notes): CompletedFile {
+  const { path, text, cluster } = given;
   const document = parseDocument(text.replaceAll(TODO_LINE, ''), { merge: true });
   const listed = valueAt(document.toJS(), ['spec', 'nodes']);
   const open = Array.isArray(listed) ? listed.filter((node) => valueAt(node, ['address']) === null) : [];
@@ -64,7 +66,8 @@ export function completeFile({ path, text, cluster }: LoadedCluster, notes: Note
   // These keys now have the values of the running cluster.
   const read = notes.settings.flatMap((setting) => (setting.node === undefined ? [`${setting.path.join('.')}.`] : []));
   const isCarriedOut = (key: string): boolean => CARRIED_OUT.test(key) || read.some((own) => `${key}.`.startsWith(own));
-  for (const key of new Set(keysOf(document.toJS()).filter((each) => !isCarriedOut(each))))
+  const { now, later } = splitLater(document.toJS());
+  for (const key of new Set(keysOf(now).filter((each) => !isCarriedOut(each))))
     notes.reject('adopt-file', `${path} has ${key}`, {
       fix: 'remove it for now, and add it again after adopt --finish',
     });
@@ -78,9 +81,16 @@ export function completeFile({ path, text, cluster }: LoadedCluster, notes: Note
     fix: 'nothing. You can change them after adopt --finish',
   };
   return {
-    loaded: load(path, { before: text, after }, cluster.userFiles?.originals, notes),
-    findings: evidence.length === 0 ? [] : [change],
+    loaded: load(given, after, notes),
+    findings: [...(evidence.length === 0 ? [] : [change]), ...laterFindings(later)],
   };
+}
+
+/** A file that an earlier run has completed, as that run saw it. */
+export function resumedFile(given: LoadedCluster): CompletedFile & { readonly loaded: LoadedCluster } {
+  const { later } = splitLater(parseDocument(given.text, { merge: true }).toJS());
+  const loaded = later.length === 0 ? undefined : load(given, given.text, new Notes());
+  return { loaded: loaded ?? given, findings: laterFindings(later) };
 }
 
 function keysOf(value: unknown, above = ''): readonly string[] {
@@ -121,20 +131,23 @@ function write(document: Document, { node, path: below, value }: FileSetting, no
   ];
 }
 
-function load(
-  path: string,
-  { before, after }: { readonly before: string; readonly after: string },
-  named: ReadonlyMap<string, string> | undefined,
-  notes: Notes,
-): LoadedCluster | undefined {
+function load({ path, text: before, cluster }: LoadedCluster, after: string, notes: Notes): LoadedCluster | undefined {
   // The texts come from nodes. A path in one of them must not lead to a file of the workstation.
   // Only the user's own `os.trustedCAs` are known, and they are public.
   const readFile: ReadFile = (source) => {
-    const text = named?.get(source) ?? '';
+    const text = cluster.userFiles?.originals.get(source) ?? '';
     if (certificatesIn(text) !== undefined) return { text, isSecret: false };
     return { why: 'adopt copies only the files that flags name. Put its content into the file that refers to it' };
   };
-  const result = loadCluster(after, path, { minors, home: homedir(), readFile, whyMissing: () => undefined });
+  const addressesOf = (_name: string, node: string): readonly string[] =>
+    cluster.nodes.flatMap(({ name, address }) => (name === node ? [address.openFor(name)] : []));
+  const options = { minors, home: homedir(), addressesOf };
+  // The keys that wait must fit the cluster's settings too. Their files are not needed for that.
+  const whole = loadCluster(after, path, options);
+  const only = (content: unknown): unknown => splitLater(content).now;
+  const result = whole.ok
+    ? loadCluster(after, path, { ...options, only, readFile, whyMissing: () => undefined })
+    : whole;
   const minor = result.ok ? minorOf(result.cluster.wide.kubernetesVersion) : undefined;
   if (result.ok && minor !== undefined)
     return {

@@ -29,17 +29,10 @@ import { readUnseenMembers } from './check-etcd-move.ts';
 import { convertedFlag } from './converted-flags.ts';
 import type { Notes } from './notes.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
+import { readPodSettings } from './read-pod-settings.ts';
 import { spread } from './spread.ts';
 import { wholeAdmission } from '../admission-files.ts';
 import { LISTEN_SETTINGS } from '../../../model/listen-on.ts';
-
-/** What kubeadm requests for each component, and all that it writes below `resources`. */
-const REQUESTS: Readonly<Record<ControlPlaneComponent, string>> = {
-  apiServer: 'cpu=250m',
-  controllerManager: 'cpu=200m',
-  scheduler: 'cpu=100m',
-  etcd: 'cpu=100m,memory=100Mi',
-};
 
 /** The fields that kubeadm writes (kubeadm util/staticpod), and those that have a check of their own. */
 const OF_POD = /^(containers|initContainers|hostNetwork|priority|priorityClassName|securityContext|volumes)$/;
@@ -53,7 +46,7 @@ interface Source {
 }
 
 /**
- * Reads the flags, files and volumes of the control planes into the cluster file.
+ * Reads the flags, files, resources and variables of the control planes into the cluster file.
  * Rejects those that have no place there.
  */
 export function readFlags(source: Source): void {
@@ -78,6 +71,7 @@ export function readFlags(source: Source): void {
         ...(component !== 'etcd' && { listener: { setting: LISTEN_SETTINGS[component], nodes: controlPlanes } }),
       });
     for (const node of controlPlanes) checkPod(node, component, notes);
+    readPodSettings(found, component, notes);
   }
   readFiles(controlPlanes, notes);
   if (encryptsSecrets(found)) checkKey(controlPlanes, notes);
@@ -90,7 +84,11 @@ export function keptFlags(
   component: ControlPlaneComponent,
 ): readonly Flag[] {
   const program = CONTROL_PLANE_PROGRAMS[component];
-  return runningFlags(node, program).flatMap(([name, written]): readonly Flag[] => {
+  const running = runningFlags(node, program);
+  return running.flatMap(([name, written], index): readonly Flag[] => {
+    // A patch adds the value of a node after kubeadm's own or the shared one, and only the last counts.
+    const isOverridden = running.findLastIndex(([other]) => other === name) > index;
+    if (isOverridden && classifyFlag(program, name).scope === 'node') return [];
     const value = /^(true|false)$/i.test(written) ? written.toLowerCase() : withUsualPki(written, node.host);
     if (keyOfFlag(component, name) !== undefined || name.startsWith(ENCRYPTION_FLAG)) return [];
     if (name === 'audit-log-path' && value !== '-') return [[name, auditLogPath(node, value)]];
@@ -155,7 +153,7 @@ function ownFlags(source: Source, node: FoundNode, component: ControlPlaneCompon
 }
 
 /**
- * Each upgrade replaces the manifests. Only flags and their volumes survive that,
+ * Each upgrade replaces the manifests. Only flags, their volumes, resources and variables survive that,
  * so a manifest must have no other changes.
  */
 function checkPod(node: FoundNode, component: ControlPlaneComponent, notes: Notes): void {
@@ -176,15 +174,6 @@ function checkPod(node: FoundNode, component: ControlPlaneComponent, notes: Note
     ...Object.keys(container).filter((key) => !OF_CONTAINER.test(key)),
   ];
   if (others.length > 0) reject(`has ${others.join(', ')}`);
-  checkVariables(node, program, container.env, notes);
-  const resources = Object.entries(container.resources).map(
-    ([group, amounts]) =>
-      `${group}:${Object.entries(amounts)
-        .map(([name, amount]) => `${name}=${String(amount)}`)
-        .join(',')}`,
-  );
-  if (resources.some((words) => words !== `requests:${REQUESTS[component]}`))
-    reject(`has resources of its own (${resources.join(' ')})`);
   checkVolumes(pod, running, reject);
 }
 
@@ -210,6 +199,8 @@ function readFiles(controlPlanes: readonly FoundNode[], notes: Notes): void {
     else files.set(key, { content: text });
   }
   notes.set(['spec', 'controlPlane', 'files'], Object.fromEntries(files));
+  // The file of the cluster decides about Pod Security, and a cluster file cannot have both.
+  if (files.has('admission')) notes.set(['spec', 'podSecurity'], undefined);
 }
 
 function checkKey(controlPlanes: readonly FoundNode[], notes: Notes): void {
@@ -227,17 +218,6 @@ function checkKey(controlPlanes: readonly FoundNode[], notes: Notes): void {
           ? 'With Kubernetes 1.34 or newer, all Secrets are written again with it'
           : 'Backups contain it'),
     );
-}
-
-function checkVariables(
-  node: FoundNode,
-  program: Parameters<typeof manifestPath>[0],
-  variables: readonly { readonly name: string }[],
-  notes: Notes,
-): void {
-  for (const { name } of variables)
-    if (/^(https?|no)_proxy$/i.test(name)) notes.converts(`${program} loses ${name} at the next upgrade`, node.name);
-    else notes.reject('adopt-setting', `${manifestPath(program)} sets the variable ${name}`, { node: node.name });
 }
 
 /** Kubespray's `kube_token_auth` mounts it. Newer releases have no flag that reads it, so it can go. */

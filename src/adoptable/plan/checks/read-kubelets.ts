@@ -121,9 +121,11 @@ function readFoldersAndGroups(nodes: readonly FoundNode[], notes: Notes): void {
       RESERVED_GROUPS.map((field) => ({ node: node.name, field, group: writtenConfig(node)?.[field] ?? '' })),
     )
     .filter(({ group }) => group !== '');
-  notes.set(['spec', 'machines', 'reservedCgroups'], groups.length > 0 ? 'create' : undefined);
+  const hasSlices = groups.some(({ group }) => sliceOf(group) !== undefined);
+  notes.set(['spec', 'machines', 'reservedCgroups'], hasSlices ? 'create' : undefined);
   for (const { node, field, group } of groups)
-    if (sliceOf(group) === undefined)
+    if (!hasSlices) notes.keeps(`the cgroup in ${field}. Machines that join later must have it too`, node);
+    else if (sliceOf(group) === undefined)
       notes.reject('adopt-setting', `${field} of the kubelet is not a slice like /kube.slice`, {
         node,
         why: 'kubewright creates only such groups',

@@ -176,10 +176,11 @@ function wordingOf(flags: AdoptFlags): Wording<PlannedAdoption> {
           `${renderSummary(plan, { paint, members: summaryViewOf(planned).members })}--dry-run ` +
           'shows each step with its diffs\n',
     unasked: () => ({ command: 'adopt', hint: 'run the same command with --dry-run to see the plan, then with --yes' }),
-    closing: ({ canUndo, unreachedMembers }, { verification }) => ({
+    closing: ({ canUndo, unreachedMembers, laterKeys }, { verification }) => ({
       goal: GOAL,
       next: [
         `kubewright adopt --finish${own}, when your workloads are healthy${canUndo ? `. Until then, kubewright adopt --undo${own} rolls back` : ''}`,
+        ...(laterKeys.length === 0 ? [] : [`kubewright apply${own} after that, for ${laterKeys.join(', ')}`]),
         ...unreachedMembers.map((member) => `stop etcd on the machine of ${member}, and delete its data and keys`),
         'do not run Kubespray or kubeadm upgrade on this cluster any more',
       ],

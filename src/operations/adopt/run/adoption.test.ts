@@ -193,7 +193,10 @@ it('lists every reason against an adoption at once, and prints no secret', async
       isLearner: true,
     },
   ];
-  const reasons = await reasonsAgainst(world, await fileOf({ podSecurity: 'baseline' }));
+  const reasons = await reasonsAgainst(
+    world,
+    await fileOf({ os: { files: { '/etc/systemd/system/kubelet.service.d/a.conf': { content: 'a' } } } }),
+  );
   const expected = [
     '--anonymous-auth=false',
     '--cloud-provider',
@@ -203,7 +206,7 @@ it('lists every reason against an adoption at once, and prints no secret', async
     'cgroupfs',
     'hosts.toml has header',
     'etcd4',
-    'spec.podSecurity',
+    'a.conf',
   ];
   expect(expected.filter((words) => !reasons.includes(words))).toEqual([]);
   expect(reasons).not.toContain('c2VjcmV0');

@@ -3,10 +3,18 @@ import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
-import { HOSTS_FILE, KUBELET_CONFIG, KUBELET_FLAGS } from '../../../facts/kubernetes-paths.ts';
+import {
+  HOSTS_FILE,
+  KUBELET_CONFIG,
+  KUBELET_FLAGS,
+  manifestPath,
+  type StaticPod,
+} from '../../../facts/kubernetes-paths.ts';
 import { CONTAINERD_CONFIG } from '../../../facts/machine/runtime-config.ts';
 import { KUBELET_DROP_IN } from '../../../shell/remote-paths.ts';
 import { TRUST_STORES } from '../../../shell/trust-store.ts';
+import { applyOn, planOn } from '../../../sim/deployment.ts';
+import { mishaps, withMishap } from '../../../sim/mishaps.ts';
 import { settleWorld } from '../../../sim/sim-controllers.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
 import { folderWith } from '../../import/testing/import-bench.ts';
@@ -15,8 +23,12 @@ import {
   checkOn,
   completedFile,
   fileOf,
+  finishOn,
+  adoptOn,
   foreign,
   layoutOf,
+  load,
+  edited,
   nodeEntry,
   NODES,
   reasonsAgainst,
@@ -131,4 +143,91 @@ it('gives the nodes os.hosts and os.trustedCAs, tells of other names, and undoes
   expect(worker.paths(`${TRUST_STORES.apt.folder}/`)).toHaveLength(1);
   expect(await run(undoOn, world, loaded)).toEqual([]);
   expect(layoutOf(world)).toEqual(before);
+});
+
+function withContainer(world: SimWorld, program: StaticPod, fields: (node: string) => object): SimWorld {
+  for (const machine of [...world.machines.values()].filter((each) => each.has(manifestPath(program)))) {
+    const pod = parse(machine.text(manifestPath(program))) as { spec: { containers: object[] } };
+    Object.assign(pod.spec.containers[0]!, fields(machine.name));
+    machine.write(manifestPath(program), JSON.stringify(pod));
+  }
+  settleWorld(world);
+  return world;
+}
+const variables = (env: object): object => ({
+  env: Object.entries(env).map(([name, value]) => ({ name, value: value as string })),
+});
+
+it('reads resources and variables, undoes its labels, and lets apply remove them later', async () => {
+  const world = withContainer(foreign('kubeadm'), 'kube-apiserver', (node) => ({
+    resources: { limits: { cpu: '1', memory: node === 'cp-2' ? '2048Mi' : '1Gi' } },
+    ...variables({ GOGC: '50' }),
+  }));
+  const before = layoutOf(world);
+  const loaded = await completedFile(world);
+  expect(specOf(loaded)['controlPlane']).toHaveProperty('apiServer', {
+    resources: { requests: { cpu: '1' }, limits: { cpu: '1' } },
+    env: { GOGC: '50' },
+  });
+  expect(specOf(loaded)['nodes']).toHaveProperty('1.apiServer', { resources: { limits: { memory: '2Gi' } } });
+  expect(await adopted(world, loaded)).toEqual([]);
+  expect(await run(undoOn, world, loaded)).toEqual([]);
+  expect(layoutOf(world)).toEqual(before);
+  expect([...(await adopted(world, loaded)), ...(await run(finishOn, world, loaded))]).toEqual([]);
+  const without = await edited(loaded, (document) => document.deleteIn(['spec', 'controlPlane', 'apiServer', 'env']));
+  expect(await run(applyOn, world, without)).toEqual([]);
+  expect(world.machine('cp-1').text(manifestPath('kube-apiserver'))).not.toContain('GOGC');
+});
+
+it('gives a member of etcd that moves into a static pod the values of the file', async () => {
+  const world = foreign('kubespray');
+  const loaded = await completedFile(world, await fileOf({ controlPlane: { etcd: { env: { GOGC: 50 } } } }));
+  expect(await adopted(world, loaded)).toEqual([]);
+  expect(world.machine('cp-3').text(manifestPath('etcd'))).toContain('GOGC');
+});
+
+it('drops a proxy whose exceptions list the nodes', async () => {
+  const proxy = { HTTPS_PROXY: 'http://proxy.example.com:3128', NO_PROXY: '10.0.0.11,10.0.0.12,10.0.0.13' };
+  const world = withContainer(foreign('kubeadm'), 'kube-scheduler', () => variables(proxy));
+  expect(JSON.stringify((await checkOn(world)).report)).toContain('loses HTTPS_PROXY at the next upgrade');
+  expect((await completedFile(world)).text).not.toContain('PROXY');
+});
+
+it.each([
+  [variables({ PEER: '10.0.0.11' }), 'PEER contains 10.0.0.11, the address of another node'],
+  [variables({ API_TOKEN: 'hunter2' }), 'contains a password'],
+  [{ env: [{ name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }] }, 'IP with valueFrom'],
+  [{ resources: { requests: { 'ephemeral-storage': '1Gi' } } }, 'ephemeral-storage'],
+])('rejects a static pod with %j', async (fields, reason) => {
+  const world = withContainer(foreign('kubeadm'), 'kube-scheduler', () => fields);
+  expect(await reasonsAgainst(world)).toContain(reason);
+  expect(JSON.stringify((await checkOn(world)).report)).not.toContain('hunter2');
+});
+
+it('leaves packages, files and snapshots to the first apply, also after an interruption', async () => {
+  const world = foreign('kubeadm');
+  const given = await fileOf({ os: { packages: ['jq'], files: { '/etc/a.conf': { content: 'a' } } }, backup: {} });
+  const later = { code: 'adopt-later', evidence: ['spec.backup', 'spec.os.files./etc/a.conf', 'spec.os.packages'] };
+  expect((await checkOn(world, given)).report.findings).toContainEqual(expect.objectContaining(later));
+  const loaded = await completedFile(world, given);
+  await withMishap(world, loaded, { mishap: mishaps.killed, at: 30, command: adoptOn });
+  expect((await checkOn(world, loaded)).report.findings).toContainEqual(expect.objectContaining(later));
+  expect([...(await run(adoptOn, world, loaded)), ...(await run(finishOn, world, loaded))]).toEqual([]);
+  expect([world.machine('w-1').has('/etc/a.conf'), world.machine('cp-1').paths('/').join()]).toEqual([
+    false,
+    expect.not.stringContaining('kubewright-etcd-snapshot'),
+  ]);
+  expect(await run(applyOn, world, loaded)).toEqual([]);
+  expect(world.machine('w-1').text('/etc/a.conf')).toBe('a');
+  expect((await planOn(world, loaded)).plan.steps).toEqual([]);
+});
+
+it('keeps add-ons in the file without reading their files, and takes the names of nodes as addresses', async () => {
+  const given = await fileOf({ addons: { gateway: {}, charts: { a: { chart: './a', namespace: 'a' } } } });
+  const text = given.text.replace('10.0.0.21', 'w-1.example.com');
+  const { loaded, report } = await checkOn(foreign('kubeadm'), { ...given, text });
+  expect(report.findings.filter(({ severity }) => severity === 'error')).toEqual([]);
+  expect(loaded?.cluster.addonSpecs).toBeUndefined();
+  const written = await load(loaded!.text.replace('w-1.example.com', '10.0.0.21'));
+  expect(written.cluster.addonSpecs?.map(({ name }) => name)).toContain('a');
 });

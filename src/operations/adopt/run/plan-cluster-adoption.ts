@@ -32,6 +32,7 @@ import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { runnableFor } from '../../../app/plans/runnable-plan.ts';
 import { judgeOf, operatorSecrets } from '../../../app/files/operator-secrets.ts';
 import { checkAdoption, type AdoptionCheck } from '../../../adoptable/run/check-adoption.ts';
+import { LATER_CODE } from '../../../adoptable/run/later-keys.ts';
 import { lookAtAll, seenPartOf, withSurveys } from '../../../adoptable/run/look-for-adoption.ts';
 
 export interface PlannedAdoption extends PlannedCluster {
@@ -41,6 +42,8 @@ export interface PlannedAdoption extends PlannedCluster {
   readonly canUndo: boolean;
   /** Members of etcd that the plan removes, and that the user must stop. */
   readonly unreachedMembers: readonly string[];
+  /** Keys of the file that only the first `apply` carries out. */
+  readonly laterKeys: readonly string[];
 }
 
 /** Checks the cluster and plans its conversion. Changes nothing. Throws `refused` with the report of the check. */
@@ -59,6 +62,7 @@ export async function planClusterAdoption(given: LoadedCluster, context: PlanReq
     report,
     canUndo: !movesEtcd(found) && !found.nodes.some(({ host }) => hasMovedEtcd(host)),
     unreachedMembers: unreachedMembers(found),
+    laterKeys: report.findings.find(({ code }) => code === LATER_CODE)?.evidence ?? [],
   };
 }
 

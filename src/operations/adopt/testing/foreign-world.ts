@@ -4,15 +4,19 @@ import {
   ADMIN_CONF,
   KUBELET_CONF,
   KUBELET_CONFIG,
+  KUBELET_FLAGS,
+  MANIFESTS_DIR,
   PKI_DIR,
   SUPER_ADMIN_CONF,
   manifestPath,
 } from '../../../facts/kubernetes-paths.ts';
 import type { Cluster } from '../../../model/cluster.ts';
+import { FILE_FOLDERS } from '../../../model/control-plane-files.ts';
 import { ENCRYPTION_FLAG, PLAIN_TEXT, encryptionConfig } from '../../../model/encryption-config.ts';
 import { foreignObjects } from '../../../model/foreign.ts';
 import { LOCAL_BALANCERS, UNIT_ETCD_CA } from '../../../adoptable/plan/found-cluster.ts';
 import { ETCD_UNIT } from '../../../shell/adoption-paths.ts';
+import { API_SERVER_DIR } from '../../../shell/remote-paths.ts';
 import { sha256 } from '../../../util/sha256.ts';
 import { unitMemberName } from './adoption-effects.ts';
 import { ETCD_UNIT_COMMAND } from '../../../sim/encode-survey.ts';
@@ -20,6 +24,7 @@ import { parseYamlOnce, type ClusterDocument } from '../../../sim/kubeadm-docume
 import { writeManifests } from '../../../sim/kubeadm-files.ts';
 import { NO_LINES } from '../../../sim/ledger-on-disk.ts';
 import { FOREIGN_KEYS } from '../../../sim/secrets-in-use.ts';
+import { settleWorld } from '../../../sim/sim-controllers.ts';
 import type { SimMachine } from '../../../sim/sim-machine.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
 import { makeOlder } from '../../../sim/testing/older-world.ts';
@@ -35,6 +40,7 @@ const AGENTS = [
   ['kube-system/DaemonSet/calico-node', calicoAgent()],
   ['kube-system/DaemonSet/nodelocaldns', DNS_CACHE_AGENT],
 ] as const;
+const SERVING = `${PKI_DIR}/apiserver.crt`;
 const UNITS = '/etc/systemd/system';
 const flags = (values: Readonly<Record<string, string>>): object => ({
   extraArgs: Object.entries(values).map(([name, value]) => ({ name, value })),
@@ -95,6 +101,34 @@ export function makeForeign(world: SimWorld, cluster: Cluster, layout: Layout): 
         : [[name, { ...workload, annotations: {} }]],
     ),
   );
+}
+
+/**
+ * Changes a deployed cluster into one that only kubeadm has made, with the same settings. The files that flags name
+ * move out of kubewright's folder.
+ */
+export function makeByKubeadm(world: SimWorld, cluster: Cluster): void {
+  const moved = (text: string): string => text.replaceAll('/etc/kubewright/', '/etc/kubernetes/own/');
+  const textsOf = (folders: readonly string[]) =>
+    [...world.machines.values()].flatMap((machine) =>
+      folders.flatMap((folder) => machine.paths(folder)).map((path) => [machine, path, machine.text(path)] as const),
+    );
+  const named = textsOf([API_SERVER_DIR, FILE_FOLDERS.scheduler]);
+  makeOlder(world, cluster);
+  const written = [...named, ...textsOf([MANIFESTS_DIR])];
+  const { 'kube-system/kubeadm-config': held = {} } = present(world.cluster).configMaps;
+  const served = new Map([...world.machines.values()].map((each) => [each, each.facts.certificates[SERVING]]));
+  makeForeign(world, cluster, 'kubeadm');
+  present(world.cluster).configMaps = { ...present(world.cluster).configMaps, 'kube-system/kubeadm-config': held };
+  for (const [machine, certificate] of served) if (certificate !== undefined) machine.certify(SERVING, certificate);
+  for (const [machine, path, text] of written) machine.write(moved(path), moved(text));
+  for (const { name, kubeletArgs } of cluster.nodes) {
+    const machine = world.machine(name);
+    const words = (kubeletArgs?.openFor(name) ?? []).map((flag) => `--${flag.name}=${flag.value} `).join('');
+    machine.write(KUBELET_FLAGS, machine.text(KUBELET_FLAGS).replace('="', `="${words}`));
+    machine.start('kubelet.service');
+  }
+  settleWorld(world);
 }
 
 /** With ipvs and the DNS cache, all nodes have the same addresses on two dummy interfaces. */
