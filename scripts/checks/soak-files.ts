@@ -33,6 +33,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'outages/power-cut': { sharedCluster: true },
   'releases/catalogue': { releases: knownVersions() },
   'releases/first-release': { releases: ['1.36.8'] },
+  'settings/first-day': { releases: ['1.36.8'] },
   'systems/cloud-image': { vm: true },
   'systems/lab-host': { vm: true },
   'systems/publishers-stages': { releases: ['1.36.8'] },

@@ -158,7 +158,10 @@ Network:
     simulated: [test/soak/charts/public-charts.test.ts]
     note: 3.32.1 with vxlan, built from source without eBPF code and BIRD.
   - what: A change of kube-proxy's mode under an adopted Calico
-  - what: NodeLocal DNSCache in a new cluster
+  - what: NodeLocal DNSCache with `spec.dns.cache`
+    long: [network/dns-cache, settings/first-day]
+    simulated: [src/sim/dns-cache.test.ts]
+    note: 1.26.8 in the lab's own image, on a bridge instead of a dummy link, with flannel and iptables.
   - what: firewalld with ipvs and a DNS cache
     long: [network/firewalled-ipvs]
     simulated: [src/sim/found-parts.test.ts]
@@ -418,8 +421,17 @@ Programs and images:
     long: [downloads/mirrors, downloads/proxy-and-registries]
     note: With local servers.
   - what: "The company's CAs and host names: `os.trustedCAs`, `os.hosts`"
+    long: [downloads/proxy-and-registries, settings/first-day]
     simulated: [test/artifacts/trust-store.test.ts, src/sim/trust-and-names.test.ts]
     note: With Debian's tools. The trust store of the RHEL family is untested.
+  - what: An intermediate of the company as the cluster's CA
+    long: [settings/first-day]
+    simulated: [test/artifacts/company-ca.test.ts, src/operations/keys/run/company-ca.test.ts]
+    note: On machines with one control plane. Its adoption, and rotations from or to a self-signed CA, are only simulated.
+  - what: '`resources` and `env` of the control plane'
+    long: [settings/first-day]
+    simulated: [test/artifacts/pod-settings.test.ts, src/sim/pod-settings.test.ts]
+    note: On machines for the API server of a new cluster. Changes of the values and their adoption are only simulated.
 
 Clusters of other tools:
   - what: Adoption with pools, or with further flags of the kubelet

@@ -6,6 +6,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import { privateKeyIn } from '../../model/pem.ts';
 import type { SlotId } from '../../plan/plan.ts';
 import { CA_FIELD, COMPANY_CA_SLOTS } from '../../planners/nodes/company-ca.ts';
+import type { OnProgress } from '../../util/progress.ts';
 import { secretOf } from './operator-secrets.ts';
 
 const DAY_MS = 86_400_000;
@@ -26,7 +27,7 @@ export function companyChain({ wide }: Cluster): string {
  */
 export function companyCaSecrets(
   cluster: Cluster,
-  { withIssuers, onProgress }: { readonly withIssuers: boolean; readonly onProgress: (line: string) => void },
+  { withIssuers, onProgress }: { readonly withIssuers: boolean; readonly onProgress: OnProgress },
   nowMs = Date.now(),
 ): ReadonlyMap<SlotId, Uint8Array> {
   const { wide, caKey } = cluster;
@@ -54,7 +55,8 @@ export function companyCaSecrets(
     throw unfit(`its key does not belong to ${name}`, 'name the key of the first certificate in the file');
   if (endsWithin(daysOfPeriod(wide.validityPeriod)))
     onProgress(
-      `notice: ${name} expires on ${intermediate.validTo}, and the certificates that it signs stop working with it. Run kubewright rotate ca before`,
+      `${name} expires on ${intermediate.validTo}, and the certificates that it signs stop working with it. Run kubewright rotate ca before`,
+      'notice',
     );
   return new Map([
     [COMPANY_CA_SLOTS.key.slot, Buffer.from(key)],

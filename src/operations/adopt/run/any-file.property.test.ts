@@ -1,10 +1,15 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import fc from 'fast-check';
-import { expect, it, vi } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
+import { makeCompany } from '../../../../test/lab-support/company-ca.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import { contextOf, podSettingsOf, type Cluster, type NodeContext } from '../../../model/cluster.ts';
 import { controlPlaneComponents } from '../../../model/control-plane-components.ts';
+import { podNameServers } from '../../../model/dns-cache.ts';
 import { NO_FEATURES } from '../../../model/features.ts';
 import { settingsTree } from '../../../planners/documents/shared-text.ts';
 import { apiServerFiles } from '../../../planners/files/api-server.ts';
@@ -15,10 +20,17 @@ import { isWhole } from '../../../sim/testing/sweep-points.ts';
 import type { Fields } from '../../../util/fields.ts';
 import { mergeTrees } from '../../../util/merge-trees.ts';
 import { completedFile, edited, load } from '../testing/adopting.ts';
-import { anySpec, fileText } from '../testing/any-file.ts';
+import { anySpecWith, fileText } from '../testing/any-file.ts';
 import { makeByKubeadm } from '../testing/foreign-world.ts';
 
 vi.setConfig({ testTimeout: 1_200_000 });
+
+const { folder, first } = makeCompany(mkdtempSync(join(tmpdir(), 'kw-company-')));
+afterAll(() => rmSync(folder, { recursive: true }));
+const anySpec = anySpecWith({
+  certificate: { content: readFileSync(first.chain, 'utf8') },
+  key: { fromFile: first.key },
+});
 
 const overrides = (later: string, word: string): boolean =>
   ['--bind-address=', '--listen-metrics-urls='].some((flag) => later.startsWith(flag) && word.startsWith(flag));
@@ -64,7 +76,8 @@ function storedSettings(cluster: Cluster): object {
   return {
     ...{ certSANs, keyType, validityPeriod, isSchedulable, clusterInfo, kubeProxyMode, registries, nodes },
     ...{ podCIDR, nodePodPrefix, serviceCIDR, dnsDomain },
-    clusterDNS: wide.dns?.clusterDNS ?? [wide.network.dnsAddress],
+    nameServers: podNameServers(wide),
+    companyCa: wide.companyCa,
     kubeProxy: settingsTree(wide.kubeProxyConfig),
   };
 }

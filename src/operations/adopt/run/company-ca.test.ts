@@ -19,6 +19,7 @@ import {
   run,
   undoOn,
 } from '../testing/adopting.ts';
+import { withPkiMount } from '../testing/foreign-world.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 const { folder, first, sibling } = makeCompany(mkdtempSync(join(tmpdir(), 'kw-company-')));
@@ -35,11 +36,10 @@ function withIntermediate({ ofPods = '', published = intermediate } = {}): SimWo
     machine.write(CLUSTER_CA, intermediate, { mode: '644' });
     if (ofPods === '' || !machine.has(manifest)) continue;
     machine.write(OWN_CHAIN, ofPods, { mode: '644' });
-    const text = machine
-      .text(manifest)
-      .replace(`root-ca-file=${CLUSTER_CA}`, `root-ca-file=${OWN_CHAIN}`)
-      .replace('"volumeMounts":[', `$&{"name":"k8s-certs","mountPath":"${PKI_DIR}"}`)
-      .replace('"volumes":[', `$&{"name":"k8s-certs","hostPath":{"path":"${PKI_DIR}"}}`);
+    const text = withPkiMount(machine.text(manifest)).replace(
+      `root-ca-file=${CLUSTER_CA}`,
+      `root-ca-file=${OWN_CHAIN}`,
+    );
     machine.write(manifest, text, machine.file(manifest) as { readonly mode: string });
   }
   settleWorld(world);

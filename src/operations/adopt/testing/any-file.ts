@@ -102,6 +102,7 @@ const OF_KEYS: readonly Choice[] = [
   at('network', { podCIDR: '10.128.0.0/14', nodePodPrefix: 23 }),
   at('dns.domain', 'example.internal'),
   at('dns.clusterDNS', ['10.96.0.11']),
+  at('dns.cache', true),
   at('kubeProxy.mode', 'nftables'),
   at('kubelet.config', { serializeImagePulls: false, evictionHard: { 'memory.available': '200Mi' } }),
   at('registries', { 'docker.io': { mirrors: ['https://mirror.example.com'] } }),
@@ -123,7 +124,9 @@ function isValid(spec: Fields): boolean {
 const specOf = (choices: readonly Choice[]): Fields =>
   choices.reduce<Fields>((spec, choice) => choice.map((each) => mergeTrees(spec, each)).find(isValid) ?? spec, {});
 
-/** The keys of any valid file, for `fileText`. */
-export const anySpec: Arbitrary<Fields> = fc
-  .tuple(fc.shuffledSubarray([...OF_KEYS]), fc.array(fc.constantFrom(...OF_PROGRAMS), { maxLength: 30, size: 'max' }))
-  .map((choices) => specOf(choices.flat()));
+/** The keys of any valid file, for `fileText`. `ca` is a value for `controlPlane.ca`. */
+export function anySpecWith(ca: Fields): Arbitrary<Fields> {
+  const ofKeys = fc.shuffledSubarray([...OF_KEYS, at('controlPlane.ca', ca)]);
+  const ofPrograms = fc.array(fc.constantFrom(...OF_PROGRAMS), { maxLength: 30, size: 'max' });
+  return fc.tuple(ofKeys, ofPrograms).map((choices) => specOf(choices.flat()));
+}

@@ -103,6 +103,12 @@ export function makeForeign(world: SimWorld, cluster: Cluster, layout: Layout): 
   );
 }
 
+/** kubeadm gives this mount to the controller manager. Simulated manifests have only the mounts of the user. */
+export const withPkiMount = (manifest: string): string =>
+  manifest
+    .replace('"volumeMounts":[', `$&{"name":"k8s-certs","mountPath":"${PKI_DIR}"}`)
+    .replace('"volumes":[', `$&{"name":"k8s-certs","hostPath":{"path":"${PKI_DIR}"}}`);
+
 /**
  * Changes a deployed cluster into one that only kubeadm has made, with the same settings. The files that flags name
  * move out of kubewright's folder.
@@ -121,7 +127,8 @@ export function makeByKubeadm(world: SimWorld, cluster: Cluster): void {
   makeForeign(world, cluster, 'kubeadm');
   present(world.cluster).configMaps = { ...present(world.cluster).configMaps, 'kube-system/kubeadm-config': held };
   for (const [machine, certificate] of served) if (certificate !== undefined) machine.certify(SERVING, certificate);
-  for (const [machine, path, text] of written) machine.write(moved(path), moved(text));
+  for (const [machine, path, text] of written)
+    machine.write(moved(path), moved(path === manifestPath('kube-controller-manager') ? withPkiMount(text) : text));
   for (const { name, kubeletArgs } of cluster.nodes) {
     const machine = world.machine(name);
     const words = (kubeletArgs?.openFor(name) ?? []).map((flag) => `--${flag.name}=${flag.value} `).join('');

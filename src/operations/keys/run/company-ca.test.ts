@@ -98,7 +98,7 @@ describe('a new cluster', () => {
     inDays(600);
     expect(onProgress).not.toHaveBeenCalled();
     inDays(700);
-    expect(onProgress).toHaveBeenCalledWith(expect.stringContaining('expires on'));
+    expect(onProgress).toHaveBeenCalledWith(expect.stringContaining('expires on'), 'notice');
   });
 });
 
