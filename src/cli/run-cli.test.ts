@@ -262,7 +262,7 @@ describe('a wrong command line', () => {
     [
       'rollback',
       'unknown command kubewright rollback',
-      'write the earlier version into spec.kubernetes.version, then run kubewright plan and kubewright apply --allow downgrade',
+      'write the earlier version into spec.kubernetes.version, then run kubewright plan and kubewright apply --allow downgrade. See docs/rollback.md',
     ],
     [
       'repair',

@@ -37,6 +37,10 @@ export const KUBEADM_REQUESTS: Readonly<Record<ControlPlaneComponent, Texts>> = 
 export const ownedLabel = (field: keyof PodSettings): string => `kubewright.dev/${field}`;
 export const OWNED = 'cluster-file';
 
+/** The flag that etcd reads from a variable. One variable with this prefix has none. */
+export const etcdFlagOf = (variable: string): string | undefined =>
+  /^ETCD_(?!UNSUPPORTED_ARCH$)(.+)/.exec(variable)?.[1]?.toLowerCase().replaceAll('_', '-');
+
 const UNITS = [
   ['Ti', 1024 ** 4],
   ['T', 1e12],

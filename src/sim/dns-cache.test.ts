@@ -108,14 +108,15 @@ describe('switched on', () => {
     expect(serversOf(world)).toEqual([CACHED, CACHED]);
   });
 
-  it("is rejected next to the user's cache, which stays without the key", async () => {
-    const world = plain();
+  it.each([plain, cached])("is rejected next to the user's cache, which stays without the key", async (start) => {
+    const world = start();
     const theirs = { annotations: {}, desired: 2, ready: 2, isRolledOut: true, podNodes: [], agent: DNS_CACHE_AGENT };
     world.cluster!.workloads = { ...world.cluster!.workloads, 'kube-system/DaemonSet/nodelocaldns': theirs };
     await expect(planOn(world, on)).rejects.toMatchObject({
       details: [expect.stringMatching(/spec.dns.cache.*kube-system\/DaemonSet\/nodelocaldns/)],
     });
-    expect(await apply(world, off)).toEqual([]);
+    await apply(world, off);
+    expect(world.cluster!.workloads).toHaveProperty(['kube-system/DaemonSet/nodelocaldns'], theirs);
   });
 });
 

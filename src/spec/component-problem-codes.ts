@@ -48,11 +48,14 @@ export const componentProblemCodes = {
     'the component would not start on any control plane',
     'write both flags, or neither',
   ),
-  'resources-invalid': error(
-    'a request or limit of a component is not valid',
-    'the component would not start',
-    'cpu like 2 or 500m, and memory like 512Mi or 8Gi',
-  ),
+  'resources-invalid': {
+    ...error(
+      'a request or limit of a component is not valid',
+      'the component would not start',
+      'cpu like 2 or 500m, and memory like 512Mi or 8Gi',
+    ),
+    says: 'is not an amount of this resource',
+  },
   'env-invalid': error(
     'a variable of a component is not valid',
     'the component would not get it, or not start',

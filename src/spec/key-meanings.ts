@@ -213,6 +213,8 @@ const ofComponent =
     if (/^(requests|limits)$/.test(key)) return { to: [], how: `write it as resources.${key}` };
     return /^(image|replicas|nodeselector|tolerations)$/.test(key) ? NOT_IN_POD : undefined;
   };
+const ofResources = (key: string): KeyMeaning | undefined =>
+  /^(cpu|memory)$/.test(key) ? { to: [], how: 'move it under requests, or under limits' } : undefined;
 const FORCED_DRAIN: KeyMeaning = {
   to: ['drain.podsThatStay'],
   how: 'to delete pods despite their PodDisruptionBudgets after the time limit, write podsThatStay: delete',
@@ -234,7 +236,10 @@ const MEANINGS_AT: Readonly<Record<string, (key: string) => KeyMeaning | undefin
   ...Object.fromEntries(['spec', 'spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.os.files.PATH`, ofFile])),
   ...Object.fromEntries(
     controlPlaneComponents.flatMap((name) =>
-      ['controlPlane', 'nodes'].map((owner) => [`spec.${owner}.${name}`, ofComponent(name)]),
+      ['controlPlane', 'nodes'].flatMap((owner) => [
+        [`spec.${owner}.${name}`, ofComponent(name)],
+        [`spec.${owner}.${name}.resources`, ofResources],
+      ]),
     ),
   ),
   'spec.ssh': (key) => (key === 'proxy' ? to('ssh.jump') : undefined),

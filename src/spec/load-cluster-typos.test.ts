@@ -180,6 +180,7 @@ const inApiServer = (settings: string): Parts => inSpec(`controlPlane: { apiServ
 it.each([
   [inApiServer('requests: { cpu: 2 }'), '"requests" -> write it as resources.requests'],
   [inApiServer('extraEnvs: { GOMEMLIMIT: 7GiB }'), '"extraEnvs" -> write env: { NAME: VALUE }'],
+  [inApiServer('resources: { cpu: 2 }'), '"cpu" -> move it under requests'],
   [inApiServer('replicas: 3'), '"replicas" -> remove it: kubewright has no such setting'],
   [inApiServer('certSANs: [a.io]'), 'write it as spec.controlPlane.certSANs'],
   [inSpec('controlPlane: { etcd: { certSANs: [a.io] } }'), '"certSANs" -> remove it: kubewright has no such setting'],

@@ -22,6 +22,12 @@ const TYPE_WORDS: Readonly<Record<string, string>> = {
   int: 'a whole number',
 };
 
+/** Keys that have another form in the objects of Kubernetes. */
+const FORMS: ReadonlyMap<string, string> = new Map([
+  ['env', ' like { NAME: VALUE }'],
+  ['taints', '. A taint is like key=value:NoSchedule'],
+]);
+
 /** All issues of the schema. If the schema rejects a key, it does not check the value below it, so this does. */
 export function issuesOf(refused: z.ZodError | undefined, raw: unknown): readonly z.core.$ZodIssue[] {
   return (refused?.issues ?? []).flatMap((issue) =>
@@ -156,7 +162,8 @@ function wrongType(path: DocumentPath, value: unknown, expected: string): SpecFi
   const read = path.length === 0 && !Array.isArray(value) ? `one ${typeof value}` : shown(value);
   const subject = typeof path.at(-1) === 'number' ? `an item of ${lastKey(path)}` : lastKey(path);
   const keys = expected === 'object' ? keysAt(clusterFileSchema, path).slice(0, SHOWN_KEYS) : [];
-  const fix = keys.length === 0 ? `write ${wanted}` : `write ${wanted} with keys such as ${keys.join(', ')}`;
+  const like = FORMS.get(lastKey(path)) ?? (keys.length === 0 ? '' : ` with keys such as ${keys.join(', ')}`);
+  const fix = `write ${wanted}${like}`;
   return { code: 'type-wrong', path, message: `${subject} is ${read}, not ${wanted}`, fix };
 }
 

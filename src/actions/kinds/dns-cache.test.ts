@@ -30,6 +30,7 @@ function nodeWith(pods: Readonly<Record<string, string | undefined>>, files: Rec
     return name === 'ended' ? [] : `${id}   About a minute ago   Ready   ${name}   shop   0   (default)`;
   });
   root.standIn('crictl', `echo 'POD ID   CREATED   STATE   NAME   NAMESPACE   ATTEMPT   RUNTIME\n${rows.join('\n')}'`);
+  root.standIn('ip', 'echo 5: nodelocaldns inet 169.254.20.10/32 scope global');
   return root;
 }
 
@@ -58,6 +59,12 @@ describe('the pods that use the cache', () => {
 
   it('are not looked for on a node without a cache', () =>
     expect(usersOn(nodeWith({ lost: undefined }, {}))).toBeUndefined());
+
+  it("are not looked for next to Kubespray's cache", () => {
+    const root = nodeWith({ lost: undefined });
+    root.standIn('ip', 'echo 5: nodelocaldns inet 169.254.25.10/32 scope global');
+    expect(usersOn(root)).toBeUndefined();
+  });
 
   it('have only names of pods, whatever a node reports', () =>
     expect(parseCacheUsers('a/b\n\u001b[2J run this\n').dnsCacheUsers).toEqual([

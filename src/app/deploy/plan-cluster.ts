@@ -73,7 +73,7 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
     // 1. Look. Without a lock or a bundle, this also decides the versions of containerd and runc.
     const { sources, look: first } = followEtcd(followRuntime(offered, await firstLook(loaded, offered.last, context)));
     for (const line of [...runtimeNotices(first.input), ...etcdNotices(first.input)])
-      context.onProgress(`${line}`, 'notice');
+      context.onProgress(line, 'notice');
 
     // 2. Repair before all else.
     const stage = await planRepairStage(loaded, sources.last, first, context);

@@ -5,6 +5,7 @@ import { validationJson, type ValidationJson } from '../../contract/validation.t
 import { AppError } from '../../errors/app-error.ts';
 import { readLock } from '../artifacts/artifact-lock.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
+import { validateCompanyCa } from '../files/company-ca-key.ts';
 
 export interface ValidateRequest {
   readonly file: string | undefined;
@@ -27,6 +28,7 @@ export async function validateCluster({ file, text, secrets, signal }: ValidateR
     ...(text !== undefined && { text }),
   });
   const { name, kubernetesVersion } = cluster.wide;
+  const ofCa = validateCompanyCa(cluster, secrets);
   await using tools = new LocalTools(cachedPrograms(kubernetesVersion), signal, { isSealed: true });
   const results = await Promise.allSettled([
     readLock(path).then(() => []),
@@ -43,7 +45,12 @@ export async function validateCluster({ file, text, secrets, signal }: ValidateR
     });
   const unchecked = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
   if (!secrets) unchecked.push('secrets and files for ssh');
-  return validationJson({ cluster: name, file: path, warnings, unchecked });
+  return validationJson({
+    cluster: name,
+    file: path,
+    warnings: [...warnings, ...ofCa.warnings],
+    unchecked: [...unchecked, ...ofCa.unchecked],
+  });
 }
 
 /** Passes on every error that is not about a file of the user. */

@@ -1,4 +1,4 @@
-import { createPrivateKey } from 'node:crypto';
+import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { AppError } from '../../errors/app-error.ts';
 import { nameOf, readCertificates } from '../../model/ca-chain.ts';
 import { daysOfPeriod, RENEWAL_DAYS } from '../../model/certificates.ts';
@@ -7,7 +7,7 @@ import { privateKeyIn } from '../../model/pem.ts';
 import type { SlotId } from '../../plan/plan.ts';
 import { CA_FIELD, COMPANY_CA_SLOTS } from '../../planners/nodes/company-ca.ts';
 import type { OnProgress } from '../../util/progress.ts';
-import { secretOf } from './operator-secrets.ts';
+import { secretOf, whyMissing } from './operator-secrets.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -21,6 +21,64 @@ export function companyChain({ wide }: Cluster): string {
   return chain;
 }
 
+function intermediateOf(cluster: Cluster): X509Certificate {
+  const [intermediate] = readCertificates(companyChain(cluster));
+  if (intermediate === undefined) throw new AppError('internal', 'the chain has passed the checks, but is empty');
+  return intermediate;
+}
+
+const endsWithin = (days: number, { validTo }: X509Certificate, nowMs: number): boolean =>
+  Date.parse(validTo) < nowMs + days * DAY_MS;
+
+/** Why the chain cannot become that of a cluster now, and what to do. */
+function flawOfDates(cluster: Cluster, nowMs: number): readonly [string, string] | undefined {
+  const leastDays = cluster.wide.renewalDays ?? RENEWAL_DAYS;
+  for (const each of readCertificates(companyChain(cluster))) {
+    if (Date.parse(each.validFrom) > nowMs)
+      return [`${nameOf(each)} is not valid before ${each.validFrom}`, 'wait, or correct your clock'];
+    if (endsWithin(leastDays, each, nowMs))
+      return [
+        `${nameOf(each)} is valid only until ${each.validTo}`,
+        `get a certificate that is valid for more than ${leastDays} days`,
+      ];
+  }
+  return undefined;
+}
+
+/** Throws `cluster-file-invalid` if the key is missing, or does not fit. */
+function keyOf(cluster: Cluster): string {
+  const intermediate = intermediateOf(cluster);
+  const name = nameOf(intermediate);
+  if (cluster.caKey === undefined) throw unfit(`this run needs the key of ${name}`, 'add key: { fromFile: PATH }');
+  const key = privateKeyIn(secretOf(cluster.caKey, `the key of ${CA_FIELD}`, 'any text'));
+  if (key === undefined)
+    throw unfit('its key is not one unencrypted private key in PEM format', 'openssl pkey -in FILE converts a key');
+  if (!intermediate.checkPrivateKey(createPrivateKey(key)))
+    throw unfit(`its key does not belong to ${name}`, 'name the key of the first certificate in the file');
+  return key;
+}
+
+/**
+ * For `validate`, which does not know whether the cluster exists. A running one needs no key, and its intermediate may
+ * be about to expire. Throws `cluster-file-invalid` for a key that is there, and does not fit.
+ */
+export function validateCompanyCa(
+  cluster: Cluster,
+  readsSecrets: boolean,
+  nowMs = Date.now(),
+): { readonly warnings: readonly string[]; readonly unchecked: readonly string[] } {
+  if (cluster.wide.companyCa === undefined) return { warnings: [], unchecked: [] };
+  const flaw = flawOfDates(cluster, nowMs);
+  const warnings =
+    flaw === undefined ? [] : [`warning: ${CA_FIELD}: ${flaw[0]}. For a new cluster or rotate ca, ${flaw[1]}`];
+  if (!readsSecrets) return { warnings, unchecked: [] };
+  const why = cluster.caKey === undefined ? 'the file names none' : whyMissing(cluster.caKey, 'any text');
+  if (why === undefined) keyOf(cluster);
+  const unchecked =
+    why === undefined ? [] : [`the key of ${CA_FIELD}, which only a new cluster and rotate ca need: ${why}`];
+  return { warnings, unchecked };
+}
+
 /**
  * Reads the key for a run in which the intermediate becomes the cluster's CA. No other run needs it.
  * Throws `cluster-file-invalid` if the key does not fit, or if the chain is not valid for long enough.
@@ -30,36 +88,16 @@ export function companyCaSecrets(
   { withIssuers, onProgress }: { readonly withIssuers: boolean; readonly onProgress: OnProgress },
   nowMs = Date.now(),
 ): ReadonlyMap<SlotId, Uint8Array> {
-  const { wide, caKey } = cluster;
-  const text = companyChain(cluster);
-  const chain = readCertificates(text);
-  const [intermediate] = chain;
-  if (intermediate === undefined) throw new AppError('internal', 'the chain has passed the checks, but is empty');
-  const leastDays = wide.renewalDays ?? RENEWAL_DAYS;
-  const endsWithin = (days: number, { validTo } = intermediate): boolean => Date.parse(validTo) < nowMs + days * DAY_MS;
-  for (const each of chain) {
-    if (Date.parse(each.validFrom) > nowMs)
-      throw unfit(`${nameOf(each)} is not valid before ${each.validFrom}`, 'wait, or correct your clock');
-    if (endsWithin(leastDays, each))
-      throw unfit(
-        `${nameOf(each)} is valid only until ${each.validTo}`,
-        `get a certificate that is valid for more than ${leastDays} days`,
-      );
-  }
-  const name = nameOf(intermediate);
-  if (caKey === undefined) throw unfit(`this run needs the key of ${name}`, 'add key: { fromFile: PATH }');
-  const key = privateKeyIn(secretOf(caKey, `the key of ${CA_FIELD}`, 'any text'));
-  if (key === undefined)
-    throw unfit('its key is not one unencrypted private key in PEM format', 'openssl pkey -in FILE converts a key');
-  if (!intermediate.checkPrivateKey(createPrivateKey(key)))
-    throw unfit(`its key does not belong to ${name}`, 'name the key of the first certificate in the file');
-  if (endsWithin(daysOfPeriod(wide.validityPeriod)))
+  const flaw = flawOfDates(cluster, nowMs);
+  if (flaw !== undefined) throw unfit(...flaw);
+  const [intermediate, key] = [intermediateOf(cluster), keyOf(cluster)];
+  if (endsWithin(daysOfPeriod(cluster.wide.validityPeriod), intermediate, nowMs))
     onProgress(
-      `${name} expires on ${intermediate.validTo}, and the certificates that it signs stop working with it. Run kubewright rotate ca before`,
+      `${nameOf(intermediate)} expires on ${intermediate.validTo}, and the certificates that it signs stop working with it. Run kubewright rotate ca before`,
       'notice',
     );
   return new Map([
     [COMPANY_CA_SLOTS.key.slot, Buffer.from(key)],
-    [COMPANY_CA_SLOTS.certificate.slot, Buffer.from(withIssuers ? text : String(intermediate))],
+    [COMPANY_CA_SLOTS.certificate.slot, Buffer.from(withIssuers ? companyChain(cluster) : String(intermediate))],
   ]);
 }

@@ -5,6 +5,7 @@ import { keyJson, type KeyJson } from '../../contract/key.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { ClusterNode, ClusterWide, ComponentArg } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents, eachComponent } from '../../model/control-plane-components.ts';
+import { DNS_CACHE_ADDRESS } from '../../model/dns-cache.ts';
 import { ALL_FEATURES } from '../../model/features.ts';
 import {
   classifyField,
@@ -249,7 +250,7 @@ function impliedDefaults(path: DocumentPath, wide?: ClusterWide): readonly Layer
   const bySource = {
     kubewright: {
       kubeProxy: { mode: 'iptables' },
-      dns: { cache: false },
+      dns: { cache: false, ...(wide?.dns?.cache && { clusterDNS: [DNS_CACHE_ADDRESS, address] }) },
       kubelet: { dataDir: DATA_DIRS.kubelet },
       containerd: { dataDir: DATA_DIRS.containerd, defaultRuntime: 'runc' },
       ssh: { userFromConfig: false },

@@ -54,7 +54,8 @@ export async function runAndVerify(
     else finished = { ...event, ...left };
   };
   try {
-    const ran = await applyCluster(planned, { ...context, emit, onWarning: onLine, onProgress: onLine });
+    const onWarning = (line: string): void => onLine(line, 'warning');
+    const ran = await applyCluster(planned, { ...context, emit, onWarning, onProgress: onLine });
     const outcome = repair === undefined ? ran : withRepair(ran, repair, planned);
     if (verify === undefined || outcome.result !== 'succeeded' || outcome.stepsRun === 0) return outcome;
     const verification = await verifyFor(watcher, verify);

@@ -72,7 +72,7 @@ export async function judgeWorkloads(
   const nodes = maintenanceOf(plan, background);
   if (nodes.length === 0) return unjudged;
   if (nodes.some(({ drain }) => drain?.how === 'evicts'))
-    for (const edit of rebootEdits(seen, cluster.wide)) context.onProgress(`${edit}`, 'notice');
+    for (const edit of rebootEdits(seen, cluster.wide)) context.onProgress(edit, 'notice');
   const isNeeded = nodes.some(({ drain, leaves }) => drain !== undefined || leaves !== undefined);
   const [facts] = await Promise.all([readWorkloads(host, isNeeded, context), sayUnmetConditions(plan, host, context)]);
   if (facts === undefined) return unjudged;

@@ -151,7 +151,7 @@ const GUESSES: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /^(rollback|downgrade)$/,
-    'write the earlier version into spec.kubernetes.version, then run kubewright plan and kubewright apply --allow downgrade',
+    'write the earlier version into spec.kubernetes.version, then run kubewright plan and kubewright apply --allow downgrade. See docs/rollback.md',
   ],
   [/^(node )?repair$/, 'kubewright verify finds the cause, and kubewright apply repairs it'],
   [

@@ -16,14 +16,15 @@ const OTHER_PODS = `/^\\// { count = split($0, part, "/"); free[part[count - 1]]
  * the name servers from its start, in a file of containerd. A pod counts unless that file proves otherwise.
  */
 export const PRINT_CACHE_USERS = `${RUNTIME_DATA_SHELL}
-if running=$(timeout ${limit(20)} crictl pods --state Ready --no-trunc); then {
+if running=$(timeout ${limit(8)} crictl pods --state Ready --no-trunc); then {
   find "$kw_runtime_data/io.containerd.grpc.v1.cri/sandboxes" -maxdepth 2 -name resolv.conf -size -64k \\
     -exec grep -LwF ${DNS_CACHE_ADDRESS} {} + || :
   printf '%s\\n' "$running"
 } | awk ${quote(OTHER_PODS)}; else echo ${quote(UNLISTED)}; fi`;
 
-/** Without the interface, no cache has run since the boot. */
-export const CACHE_USERS = `if [ -e /sys/class/net/${DNS_CACHE_LINK} ]; then\n${PRINT_CACHE_USERS}\nfi`;
+/** Without the address, the cache has not run since the boot. Kubespray's cache has the same interface. */
+export const CACHE_USERS = `if [ -e /sys/class/net/${DNS_CACHE_LINK} ] &&
+  ip -o address show dev ${DNS_CACHE_LINK} | grep -qwF ${DNS_CACHE_ADDRESS}; then\n${PRINT_CACHE_USERS}\nfi`;
 
 const POD = /^[a-z\d-]{1,63}\/[a-z\d.-]{1,253}$/;
 

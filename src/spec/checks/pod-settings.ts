@@ -3,7 +3,7 @@ import {
   controlPlaneComponents,
   type ControlPlaneComponent,
 } from '../../model/control-plane-components.ts';
-import { KUBEADM_REQUESTS, RESOURCE_NAMES } from '../../model/pod-settings.ts';
+import { etcdFlagOf, KUBEADM_REQUESTS, RESOURCE_NAMES } from '../../model/pod-settings.ts';
 import { amountOf } from '../../model/quantity.ts';
 import { isSecretSetting } from '../../util/credential-forms.ts';
 import { formatPath, valueAt, type DocumentPath } from '../document-path.ts';
@@ -62,11 +62,12 @@ function flawOfVariable(
       why: 'plans show it, and so does the pod in the API',
       fix: 'remove it. For a proxy, allow the control planes by their addresses',
     };
-  if (component === 'etcd' && name.startsWith('ETCD_'))
+  const flag = component === 'etcd' ? etcdFlagOf(name) : undefined;
+  if (flag !== undefined)
     return {
       message: `etcd reads ${name} as a flag`,
       why: 'kubewright checks only flags, and etcd does not start if it has both',
-      fix: `write ${name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-')} under extraArgs`,
+      fix: flag === 'data-dir' ? 'write it as spec.controlPlane.etcd.dataDir' : `write ${flag} under extraArgs`,
     };
   if (/\p{Cc}|\$[($]/u.test(text))
     return {

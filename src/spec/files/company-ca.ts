@@ -57,7 +57,7 @@ function flawOfOrder(chain: readonly X509Certificate[], all: readonly X509Certif
   const [first, last] = [chain[0], chain.at(-1)];
   if (first === undefined || last === undefined) return 'it has no certificate';
   if (isRoot(first))
-    return `it starts with the root ${nameOf(first)}, below which every certificate would be a login. The intermediate must come first`;
+    return `it starts with the root ${nameOf(first)}. Put the intermediate first, and its issuers after it`;
   if (!isRoot(last)) return `it lacks the certificate that has signed ${nameOf(last)}. Add the issuers up to the root`;
   const stray = all.find((each) => !pemOf(chain).includes(String(each)));
   return stray && `${nameOf(stray)} is not an issuer of the first certificate, ${nameOf(first)}`;

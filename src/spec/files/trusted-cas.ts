@@ -8,6 +8,8 @@ type Read = { readonly text: string; readonly cas: readonly TrustedCa[] } | Omit
 
 const ID_DIGITS = 16;
 const LONGEST_NAME = 64;
+const TO_PEM =
+  'the lines from BEGIN CERTIFICATE to END CERTIFICATE. openssl x509 -inform der -in FILE converts a binary file';
 
 /** Reads one entry of `os.trustedCAs`. */
 export function readCas(source: string, readFile: ReadFile | undefined): Read {
@@ -17,7 +19,7 @@ export function readCas(source: string, readFile: ReadFile | undefined): Read {
       code: 'file-missing',
       message: `${source} cannot be read: ${read.why}`,
       why: 'nodes get its certificates',
-      fix: 'a path from the folder of the cluster file',
+      fix: read.why.includes('UTF-') ? TO_PEM : 'a path from the folder of the cluster file',
     };
   if (read.text.includes('PRIVATE KEY-----'))
     return {
@@ -34,7 +36,7 @@ export function readCas(source: string, readFile: ReadFile | undefined): Read {
       code: 'ca-invalid',
       message: `${source} is not a file of readable certificates in PEM format`,
       why: 'nodes would not trust the CA',
-      fix: 'the lines from BEGIN CERTIFICATE to END CERTIFICATE. openssl x509 -inform der -in FILE converts a binary file',
+      fix: read.text.includes('BEGIN PKCS7') ? 'openssl pkcs7 -print_certs -in FILE converts it' : TO_PEM,
     };
   return { text: read.text, cas: blocks.map(caOf) };
 }

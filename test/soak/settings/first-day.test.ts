@@ -79,7 +79,8 @@ ${KUBECTL} logs client; ${KUBECTL} delete pod client > /dev/null`,
     );
   }
 
-  async function expectSettings(): Promise<void> {
+  /** Returns the findings of `audit`. */
+  async function checkSettings(): Promise<readonly string[]> {
     const [controlPlane, worker] = members() as [Machine, Machine];
     const image = `${registry.host.replace(gateway, REGISTRY)}/pause@${registry.digest}`;
     for (const machine of members()) {
@@ -103,7 +104,7 @@ ${KUBECTL} logs client; ${KUBECTL} delete pod client > /dev/null`,
 
     await mustKubewright(['plan', '--exit-code', '--source', 'go', '-f', file]);
     await mustKubewright(['verify', '-f', file]);
-    expect((await audited(['-f', file])).codes).toEqual([]);
+    return (await audited(['-f', file])).codes;
   }
 
   beforeAll(async () => {
@@ -127,7 +128,7 @@ ${KUBECTL} logs client; ${KUBECTL} delete pod client > /dev/null`,
     await writeFile({ withKey: true });
     await apply();
     await writeFile();
-    await expectSettings();
+    expect(await checkSettings()).toEqual([]);
   });
 
   it('reach a control plane that replaces the first one, without the key', async () => {
@@ -137,14 +138,14 @@ ${KUBECTL} logs client; ${KUBECTL} delete pod client > /dev/null`,
     state.controlPlanes = ['cp-2'];
     await writeFile();
     await apply('--allow', 'remove=cp-1');
-    await expectSettings();
+    expect(await checkSettings()).toEqual([]);
   });
 
   it('hold through an upgrade', async () => {
     state.version = '1.36.8';
     await writeFile();
     await apply();
-    await expectSettings();
+    expect(await checkSettings()).toEqual([]);
   });
 
   it('hold through a rotation to the next intermediate, which apply does not do', async () => {
@@ -153,7 +154,7 @@ ${KUBECTL} logs client; ${KUBECTL} delete pod client > /dev/null`,
     expect((await kubewright(['apply', '--yes', '--source', 'go', '-f', file])).stderr).toContain('rotate ca');
     await run('rotate', 'ca', '--allow', `rotate-ca=${LAB.name}`);
     await writeFile();
-    await expectSettings();
+    expect(await checkSettings()).toEqual([]);
   });
 
   it('hold through a restore on another control plane, without the key', async () => {
@@ -166,6 +167,6 @@ ${KUBECTL} logs client; ${KUBECTL} delete pod client > /dev/null`,
     await writeFile();
     const allowed = ['restore', 'replace'].flatMap((code) => ['--allow', `${code}=${LAB.name}`]);
     await run('restore', path, '--identity', identity, '--source', 'go', '--dead', 'cp-2', ...allowed);
-    await expectSettings();
+    expect(await checkSettings()).toEqual([]);
   });
 });

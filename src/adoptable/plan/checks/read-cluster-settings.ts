@@ -161,6 +161,8 @@ function readIpv6Addresses({ nodes, facts }: FoundCluster, isDual: boolean, note
 function leaveAddons(notes: Notes, dns: { readonly domain: string; readonly address: string | undefined }): void {
   notes.set(['spec', 'addons', 'metricsServer'], { enabled: false });
   for (const preset of ['loadBalancer', 'storage']) notes.set(['spec', 'addons', preset], undefined);
+  // It came from the addresses of the load balancer.
+  notes.set(['spec', 'addons', 'gateway', 'address'], undefined);
   notes.set(['spec', 'endpoint', 'virtualAddress'], undefined);
   notes.set(['spec', 'dns'], { provider: 'none', ...dns });
   // `readKubelets` looks for this key.

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { holdsCredential } from '../../../facts/machine/credentials.ts';
 import { manifestPath } from '../../../facts/kubernetes-paths.ts';
 import { isProxyVariable } from '../../../facts/machine/proxy-variables.ts';
@@ -14,12 +15,22 @@ export function readPodSettings(found: FoundCluster, component: ControlPlaneComp
   const controlPlanes = controlPlanesOf(found);
   // A member that moves into a static pod gets the values of the file.
   if (component === 'etcd' && controlPlanes.some(getsEtcdPod)) return;
-  const read = (key: readonly string[], valuesOn: (node: FoundNode) => Fields): void =>
-    spread(notes, new Map(controlPlanes.map((node) => [node.name, valuesOn(node)])), {
+  const isNeutral = (value: unknown): boolean => nodesNamedIn(String(value), found).length === 0;
+  const read = (key: readonly string[], valuesOn: (node: FoundNode) => Fields): void => {
+    const byNode = new Map(controlPlanes.map((node) => [node.name, valuesOn(node)]));
+    // A later control plane must not get a proxy without its exceptions.
+    const proxies = [...byNode.values()].map((values) =>
+      Object.entries(values).filter(([name]) => isProxyVariable(name)),
+    );
+    const sharesProxy = proxies.every(
+      (each) => isDeepStrictEqual(each, proxies[0]) && each.every(([, value]) => isNeutral(value)),
+    );
+    spread(notes, byNode, {
       shared: ['spec', 'controlPlane', component, ...key],
       own: [component, ...key],
-      mayShare: (_name, value) => nodesNamedIn(String(value), found).length === 0,
+      mayShare: (name, value) => (isProxyVariable(name) ? sharesProxy : isNeutral(value)),
     });
+  };
   read(['resources', 'requests'], (node) => requestsOn(node, component, notes));
   read(['resources', 'limits'], (node) => amountsOn(node, component, 'limits'));
   read(['env'], (node) => variablesOn(found, node, component, notes));

@@ -193,6 +193,23 @@ it('drops a proxy whose exceptions list the nodes', async () => {
   expect((await completedFile(world)).text).not.toContain('PROXY');
 });
 
+it('does not share a proxy whose exceptions belong to one node', async () => {
+  const proxyOf = (node: string) => ({
+    HTTPS_PROXY: 'http://proxy.example.com:3128',
+    NO_PROXY: `10.0.0.1${node.at(-1)}`,
+  });
+  const world = withContainer(foreign('kubeadm'), 'kube-scheduler', (node) => variables(proxyOf(node)));
+  const spec = specOf(await completedFile(world));
+  expect(JSON.stringify(spec['controlPlane'])).not.toContain('PROXY');
+  expect(spec['nodes']).toHaveProperty('1.scheduler.env', proxyOf('cp-2'));
+});
+
+it('keeps a gateway, without the address of the load balancer that it removes', async () => {
+  const addons = { loadBalancer: { addresses: ['10.0.0.240/28'] }, gateway: { address: '10.0.0.241' } };
+  const spec = specOf(await completedFile(foreign('kubeadm'), await fileOf({ addons })));
+  expect(spec['addons']).toEqual({ gateway: {}, metricsServer: { enabled: false } });
+});
+
 it.each([
   [variables({ PEER: '10.0.0.11' }), 'PEER contains 10.0.0.11, the address of another node'],
   [variables({ API_TOKEN: 'hunter2' }), 'contains a password'],

@@ -180,6 +180,8 @@ it.each([
   [patchOf('kube-apiserver', { image: 'a' }), 'import takes from patches only'],
   [patchOf('kube-apiserver', { env: [{ name: 'API_TOKEN', value: 'hunter2' }] }), 'import takes from patches only'],
   [patchOf('kube-apiserver', { env: [{ name: 'PEER', value: '192.0.2.2' }] }), 'address'],
+  [patchOf('kube-scheduler', { name: 'scheduler', image: 'a' }), 'another name than its target'],
+  [{ target: 'kubeletconfiguration', patch: { maxPods: 200 } }, 'into spec.kubelet.config'],
   [patchOf('etcd', { env: [{ name: 'PEER', value: 'a' }] }), 'does not run as a static pod'],
 ])('leaves out the patch %j', async (patch, why) => {
   const { text, report } = await importVariables({ kubeadm_patches: [patch] });
@@ -190,6 +192,7 @@ it.each([
 it.each([
   [{ etcd_extra_vars: { GOGC: 50, ETCD_MAX_TXN_OPS: 256 } }, { env: { GOGC: 50 }, extraArgs: { 'max-txn-ops': 256 } }],
   [{ etcd_deployment_type: 'kubeadm', etcd_extra_vars: { 'max-txn-ops': 256 } }, { extraArgs: { 'max-txn-ops': 256 } }],
+  [{ etcd_extra_vars: { ETCD_UNSUPPORTED_ARCH: 'arm' } }, { env: { ETCD_UNSUPPORTED_ARCH: 'arm' } }],
   [{ etcd_extra_vars: { ETCD_HEARTBEAT_INTERVAL: 120 } }, { extraArgs: { 'heartbeat-interval': 120 } }],
   [{ etcd_deployment_type: 'docker', etcd_memory_limit: '2G' }, { resources: { limits: { memory: '2Gi' } } }],
 ])('converts %j for etcd', async (variables, etcd) =>

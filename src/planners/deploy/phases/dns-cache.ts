@@ -36,14 +36,12 @@ export function startDnsCache(
 ): Reached<'api' | 'builtIns'> {
   const { board, parts, wide, release } = planning;
   if (!parts.addons.includes(dnsCache)) return { api, builtIns };
-  if (!isInstalled(planning)) {
-    for (const other of otherCaches(planning)) {
-      const why = `the cluster has another DNS cache, ${other}, and both need the same interface. Keep that one, or remove it first`;
-      notes.refused.push({ where: 'spec.dns.cache', why });
-    }
-    if (release.imageSet !== 'published')
-      notes.risks.push(`source go does not build NodeLocal DNSCache, so each node pulls ${dnsCacheImage.name}`);
+  for (const other of otherCaches(planning)) {
+    const why = `the cluster has another DNS cache, ${other}, and both need the same interface. Keep that one, or remove it first`;
+    notes.refused.push({ where: 'spec.dns.cache', why });
   }
+  if (!isInstalled(planning) && release.imageSet !== 'published')
+    notes.risks.push(`source go does not build NodeLocal DNSCache, so each node pulls ${dnsCacheImage.name}`);
   const installed = board.add({
     ...STEP,
     title: dnsCache.steps.install,
@@ -81,7 +79,7 @@ export function startDnsCache(
 
 function otherCaches({ parts: { found = [] }, addonWork = [] }: Planning): readonly string[] {
   const running = found.flatMap(({ name, openings = [] }) =>
-    openings.some((each) => each.for === 'dns-cache') ? name : [],
+    name !== DNS_CACHE_WORKLOAD && openings.some((each) => each.for === 'dns-cache') ? name : [],
   );
   const coming = addonWork.flatMap((work) =>
     'entry' in work && work.hasDnsCache ? `the add-on ${work.entry.name}` : [],

@@ -49,10 +49,12 @@ function backupOf({
 }
 
 describe('a backup', () => {
-  it('needs the file with its own intermediate, but no key', () => {
+  it.each([false, true])('needs the file with the intermediate that signs. During a rotation: %s', (isRotating) => {
     const { folder, first, next } = makeCompany(mkdtempSync(join(tmpdir(), 'kw-company-')));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    const backup = backupOf({ ca: readFileSync(first.certificate, 'utf8') });
+    const backup = backupOf({
+      ca: [first, ...(isRotating ? [next] : [])].map(({ certificate }) => readFileSync(certificate, 'utf8')).join(''),
+    });
     const fileWith = ({ chain }: Issued, { cluster, ...rest } = loaded()): LoadedCluster => ({
       ...rest,
       cluster: { ...cluster, wide: { ...cluster.wide, companyCa: { chain: readFileSync(chain, 'utf8') } } },

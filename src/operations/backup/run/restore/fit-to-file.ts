@@ -2,6 +2,7 @@ import type { ClusterFacts } from '../../../../facts/cluster-facts.ts';
 import { configuredVersionKey } from '../../../../facts/node-versions.ts';
 import type { Features } from '../../../../model/features.ts';
 import { compareVersions, minorsBetween } from '../../../../model/kubernetes-version.ts';
+import { certificateBlocks } from '../../../../model/pem.ts';
 import { known } from '../../../../plan/fact.ts';
 import { toHostId } from '../../../../plan/plan.ts';
 import { configuresEncryption, keptDefaults } from '../../../../planners/changes/cluster-record.ts';
@@ -50,7 +51,9 @@ export function fitToFile({ path, cluster }: LoadedCluster, backup: OpenedBackup
   const contradictions = listChanges(cluster, board, { isRunning: true }).flatMap((change) =>
     change.change === 'setting' && change.why !== undefined ? [`${change.field}: ${change.why}`] : [],
   );
-  const otherCa = whyOtherCa(cluster.wide, Buffer.from(backup.files.get('pki/ca.crt') ?? []).toString('utf8'));
+  // During a rotation there are two. The first one signs, so the nodes' proxies need its issuers.
+  const [signing = ''] = certificateBlocks(Buffer.from(backup.files.get('pki/ca.crt') ?? []).toString('utf8'));
+  const otherCa = whyOtherCa(cluster.wide, signing);
   if (otherCa !== undefined) contradictions.push(`${CA_FIELD}: ${otherCa}`);
   if (contradictions.length === 0) return { defaults: restorableFeatures(board, backup, cluster) };
   throw new AppError('refused', `${path} does not fit the cluster in the backup; nothing was changed`, {

@@ -1,6 +1,7 @@
-import { isAdoptedKubeletFlag } from '../../../../model/flag-table.ts';
+import { classifyFlag, isAdoptedKubeletFlag } from '../../../../model/flag-table.ts';
 import { kubeletFieldOf } from '../../../../model/kubelet-flag-fields.ts';
-import { isList, itemsIn, textOf, type Value } from '../ansible/variable.ts';
+import { etcdFlagOf } from '../../../../model/pod-settings.ts';
+import { isDictionary, isList, itemsIn, textOf, type Value } from '../ansible/variable.ts';
 import { admissionPluginsOf } from './draft-files.ts';
 import { isControlPlane, isEtcdMember } from './draft-nodes.ts';
 import { isPlainPatch } from './draft-pods.ts';
@@ -98,7 +99,7 @@ export const DOUBTS: Readonly<Record<string, Blocker>> = {
   controller_manager_extra_volumes: { what: 'volumes that no flag needs', on: isControlPlane },
   scheduler_extra_volumes: { what: 'volumes that no flag needs', on: isControlPlane },
   kubeadm_patches: {
-    what: 'other changes of static pods than flags, CPU, memory and variables',
+    what: 'other changes than flags, CPU, memory, variables and fields of the kubelet',
     when: (patches) => !isList(patches) || !patches.every(isPlainPatch),
   },
   kubelet_custom_flags: {
@@ -120,7 +121,13 @@ export const DOUBTS: Readonly<Record<string, Blocker>> = {
   bootstrap_os: { what: 'Flatcar and CoreOS', when: (name) => /flatcar|coreos/.test(textOf(name) ?? '') },
   allow_unsupported_distribution_setup: { what: 'distributions whose packages it does not know' },
   kube_config_dir: { what: "files that are not at kubeadm's paths" },
-  etcd_extra_vars: { what: 'flags of etcd that kubewright sets itself', on: isEtcdMember },
+  etcd_extra_vars: {
+    what: 'flags of etcd that kubewright sets itself',
+    on: isEtcdMember,
+    when: (variables) =>
+      !isDictionary(variables) ||
+      [...variables.keys()].some((name) => classifyFlag('etcd', etcdFlagOf(name) ?? name).scope !== 'cluster'),
+  },
   cilium_identity_allocation_mode: { what: "Cilium's data in etcd", on: (node) => node.hasPlugin('cilium') },
   containerd_version: {
     what: 'containerd before 1.6',

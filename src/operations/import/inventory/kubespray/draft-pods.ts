@@ -1,4 +1,5 @@
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../../../model/control-plane-components.ts';
+import { etcdFlagOf } from '../../../../model/pod-settings.ts';
 import type { DocumentPath } from '../../../../spec/document-path.ts';
 import { isSecretName } from '../ansible/resolve-references.ts';
 import { fieldOf, isDictionary, isList, itemsIn, textOf, type Value } from '../ansible/variable.ts';
@@ -63,6 +64,16 @@ export function isPlainPatch(item: Value): boolean {
   return isOfMetadata || !partsOf(item).includes(undefined);
 }
 
+function whyLeft(item: Value, parts: readonly Part[]): string {
+  const target = textOf(fieldOf(item, 'target')) ?? '';
+  if (target === 'kubeletconfiguration') return 'write the fields of this patch into spec.kubelet.config';
+  const containers = itemsIn(fieldOf(fieldOf(fieldOf(item, 'patch'), 'spec'), 'containers'));
+  if (containers.some((container) => fieldOf(container, 'name') !== target))
+    return 'it has a container with another name than its target, and kubewright adds no containers';
+  const rule = 'import takes from patches only CPU, memory and variables without secrets of the control plane';
+  return parts.some((part) => part !== undefined) ? `${rule}. Those of this patch are converted` : rule;
+}
+
 /** The resources and variables that `kubeadm_patches` gives the static pods of a control plane. The last patch wins. */
 export function patchedSettings(draft: Draft, node: Machine): readonly Setting[] {
   const hasEtcdPod = node.peek('etcd_deployment_type') === 'kubeadm';
@@ -73,10 +84,7 @@ export function patchedSettings(draft: Draft, node: Machine): readonly Setting[]
     }
     const parts = partsOf(item.value);
     if (parts.includes(undefined) || fieldOf(fieldOf(item.value, 'patch'), 'metadata') !== undefined)
-      draft.leave(
-        item,
-        'import takes from patches only CPU, memory and variables without secrets of the control plane',
-      );
+      draft.leave(item, whyLeft(item.value, parts));
     return parts.flatMap((part) =>
       part === undefined ? [] : settingAt(part[0], withText({ ...item, value: part[1] })),
     );
@@ -88,7 +96,14 @@ export function patchedSettings(draft: Draft, node: Machine): readonly Setting[]
 export function furtherEtcdSettings(draft: Draft, etcd: Machine): readonly Setting[] {
   const type = etcd.peek('etcd_deployment_type');
   const extra = draft.entriesOf(etcd.take('etcd_extra_vars')).flatMap(([name, found]) => {
-    const flag = type === 'kubeadm' ? name : /^ETCD_(.+)/.exec(name)?.[1]?.toLowerCase().replaceAll('_', '-');
+    if (type === 'kubeadm' && /^[A-Z_]+$/.test(name)) {
+      draft.leave(
+        found,
+        'Kubespray passes these as flags to a static pod. For a variable, write controlPlane.etcd.env',
+      );
+      return [];
+    }
+    const flag = type === 'kubeadm' ? name : etcdFlagOf(name);
     return settingAt(flag === undefined ? ['env', name] : ['extraArgs', flag], found);
   });
   const memory = type === 'docker' ? etcd.take('etcd_memory_limit') : undefined;

@@ -142,7 +142,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     /^(calico|cilium|flannel|kube_ovn|kube_router|macvlan|weave|multus|typha)_|^kube_network_plugin_multus$/,
     'write settings of the network plugin as values of its chart, under spec.addons.charts',
   ],
-  [/^dns_etchosts$/, 'write these lines as a hosts block in spec.dns.extraPlugins'],
+  [/^dns_etchosts$/, 'write these lines as a hosts block in spec.dns.extraPlugins, and end it with fallthrough'],
   [
     /^(enable_)?(core|nodelocal|sky)?dns_|^(searchdomains|nameservers|ndots|resolvconf_mode)$/,
     'spec.dns has no such setting. kubewright installs no autoscaler, and leaves the resolvers of nodes as they are',
