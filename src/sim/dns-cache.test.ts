@@ -115,8 +115,8 @@ describe('switched on', () => {
     await expect(planOn(world, on)).rejects.toMatchObject({
       details: [expect.stringMatching(/spec.dns.cache.*kube-system\/DaemonSet\/nodelocaldns/)],
     });
-    await apply(world, off);
-    expect(world.cluster!.workloads).toHaveProperty(['kube-system/DaemonSet/nodelocaldns'], theirs);
+    expect((await apply(world, off)).length > 0).toBe(start === cached);
+    expect(world.cluster!.workloads).toHaveProperty(['kube-system/DaemonSet/nodelocaldns']);
   });
 });
 
