@@ -17,10 +17,12 @@ import {
   manifestPath,
 } from '../../facts/kubernetes-paths.ts';
 import { STARTED_LATER } from '../../facts/unit-inputs.ts';
+import { API_SERVER_PORT } from '../../model/cluster.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { toHostId, type Content } from '../../plan/plan.ts';
-import { kubectl } from '../../shell/kubectl.ts';
+import { CONTROLLER_KUBECONFIG, kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { shellFile } from '../../shell/shell-file.ts';
 import { TOKEN_DESCRIPTION } from './tokens.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { DRIFTED_EXIT, inputsOf, type Kind, type Progress } from '../kind.ts';
@@ -56,7 +58,22 @@ const WAKE_KUBELET = `{
   systemctl try-restart kubelet.service
 } > /dev/null 2>&1 &
 waker=$!
-trap '{ kill "$waker" && wait "$waker"; } 2> /dev/null || :' EXIT`;
+trap 'end_detourer; { kill "$waker" && wait "$waker"; } 2> /dev/null || :' EXIT`;
+
+const detourShell = (node: string): string =>
+  shellFile('actions/kinds/join-detour.sh', {
+    values: {
+      JOINING_NODE: node,
+      KUBELET_CONF,
+      BOOTSTRAP_KUBELET_CONF,
+      CONTROLLER_KUBECONFIG,
+      ETCD_MANIFEST: manifestPath('etcd'),
+      API_SERVER_PORT,
+      DETOUR_AFTER_SECONDS: 15,
+      WEBHOOK_SECONDS: 180,
+    },
+    shell: { KUBECTL: kubectl(timeFlag('--request-timeout', 40)) },
+  });
 
 /** `kubeadm init` with this configuration: the cluster exists and this node is its control plane. */
 export interface KubeadmInitAction {
@@ -168,9 +185,9 @@ function kubeadmScript(
   };
 }
 
-function nextToJoin({ role, firstImages = [], etcdImage }: KubeadmJoinAction): readonly string[] {
+function nextToJoin({ node, role, firstImages = [], etcdImage }: KubeadmJoinAction): readonly string[] {
   if (role === 'control-plane')
-    return [...(etcdImage === undefined ? [] : [joinPatchesShell(etcdImage)]), WAKE_KUBELET];
+    return [...(etcdImage === undefined ? [] : [joinPatchesShell(etcdImage)]), detourShell(node), WAKE_KUBELET];
   // kubeadm makes this directory only on control planes. Without it, the kubelet logs an error every second.
   return [
     command('mkdir', '-p', '-m', '700', MANIFESTS_DIR),
@@ -308,7 +325,11 @@ export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
   ],
   cures: () => ['no-answer'],
   lasts: ({ role }) => (role === 'control-plane' ? { followsProgress: true } : {}),
-  script: (action) => kubeadmScript('join', action.config, { meanwhile: [...nextToJoin(action), AWAIT_SIGNATURE] }),
+  script: (action) =>
+    kubeadmScript('join', action.config, {
+      meanwhile: [...nextToJoin(action), AWAIT_SIGNATURE],
+      after: action.role === 'control-plane' ? ['end_detour'] : [],
+    }),
   predict: ({ node, role }, view) => ({
     ...withHost(view, (facts) => joinedHost(facts, role)),
     cluster: view.cluster.state === 'known' ? known(joinedCluster(view.cluster.value, node, role)) : view.cluster,

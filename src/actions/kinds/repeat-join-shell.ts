@@ -13,6 +13,10 @@ const CONTINUED: readonly (readonly [error: string, ended: readonly string[]])[]
   ['check-etcd', ['preflight', 'control-plane-prepare']],
   ['kubelet-start', ['preflight', 'control-plane-prepare', 'check-etcd']],
   ['etcd-join', ['preflight', 'control-plane-prepare', 'check-etcd', 'kubelet-start']],
+  [
+    'control-plane-join/mark-control-plane',
+    ['preflight', 'control-plane-prepare', 'check-etcd', 'kubelet-start', 'etcd-join', 'kubelet-wait-bootstrap'],
+  ],
 ];
 
 /** A learner with less data has not failed for its size. */
@@ -30,6 +34,11 @@ has_slow_learner() {
     kw_pause=1 kw_until ${LEARNER_STILL_SECONDS} 'the new etcd member to get its data' learner_answers
 }`;
 
+/** kubeadm marks a new control plane through the proxy, which may choose its API server (`join-detour.sh`). */
+const AWAIT_WEBHOOKS = `has_met_webhook() {
+  grep -q 'phase control-plane-join/mark-control-plane' "$KW_IN/join.log" && await_webhooks
+}`;
+
 /**
  * Shell that runs `kubeadm join`, and continues it at the failed phase if it gave up at once, or on a learner that was
  * still busy. kubeadm sends some requests only once, and an API server or a member of etcd that has just joined may
@@ -43,6 +52,7 @@ export function repeatJoin(join: string): string {
       `${ended.length === 0 ? '' : `--skip-phases=${ended.join(',')}`} ;;`,
   ).join('\n');
   return `${AWAIT_LEARNER}
+${AWAIT_WEBHOOKS}
 attempt=1; skipped=
 while :; do
   began=$(date +%s)
@@ -50,7 +60,7 @@ while :; do
   read -r status < "$KW_IN/join.status"
   [ "$status" != 0 ] || break
   [ "$attempt" -lt ${ATTEMPTS} ] || exit "$status"
-  [ $(($(date +%s) - began)) -lt ${limit(OWN_RETRIES_SECONDS)} ] || has_slow_learner || exit "$status"
+  [ $(($(date +%s) - began)) -lt ${limit(OWN_RETRIES_SECONDS)} ] || has_slow_learner || has_met_webhook || exit "$status"
   case $(cat "$KW_IN/join.log") in
 ${phaseCases}
     *) exit "$status" ;;

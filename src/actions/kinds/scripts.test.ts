@@ -176,11 +176,21 @@ describe('slots', () => {
     expect(second).not.toBe(first);
   });
 
-  it("a token of the running cluster is kubeadm's, without what it says besides", () => {
-    root.standIn('kubeadm', 'echo warning >&2; echo abcdef.0123456789abcdef');
+  it("a token of the running cluster is kubeadm's, from the node's own API server, without what it says besides", () => {
+    root.moves('/etc/kubernetes');
+    mkdirSync(root.at('etc/kubernetes'), { recursive: true });
+    writeFileSync(root.at('etc/kubernetes/admin.conf'), '    server: https://proxy:7443\n');
+    writeFileSync(root.at('etc/kubernetes/controller-manager.conf'), '    server: https://10.0.0.11:6443\n');
+    const keep = `for last; do :; done; cp "$last" ${root.at('used')}`;
+    root.standIn('kubeadm', `${keep}; echo warning >&2; echo abcdef.0123456789abcdef`);
     const run = root.run([means({ kind: 'token-create', slot: slot('join-token'), minutes: 30 })]);
     expect(provided(run)).toEqual({ 'join-token': 'abcdef.0123456789abcdef' });
-    expect(root.calls()).toEqual(['kubeadm token create --ttl 30m --description kubewright']);
+    expect(root.calls()).toEqual([
+      expect.stringContaining('token create --ttl 30m --description kubewright --kubeconfig'),
+    ]);
+    expect(readFileSync(root.at('used'), 'utf8')).toBe(
+      '    server: https://10.0.0.11:6443\n    tls-server-name: kubernetes\n',
+    );
   });
 
   it('a token that cannot be made fails the step and gives nothing', () => {

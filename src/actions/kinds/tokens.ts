@@ -1,7 +1,7 @@
 import { clusterKey } from '../../facts/keys.ts';
 import type { ReportedKind } from '../../model/reported.ts';
 import type { Slot } from '../../plan/plan.ts';
-import { kubectl } from '../../shell/kubectl.ts';
+import { ADMIN_KUBECONFIG, kubectl, OWN_URL } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
@@ -51,6 +51,12 @@ const TRIED_TOKEN = {
   stringData: { description: TOKEN_DESCRIPTION, 'token-id': '000000' },
 };
 
+/** The proxy may choose the API server of an interrupted join, which reaches no webhook. */
+const OWN_KUBECONFIG = String.raw`${OWN_URL}
+edit="/^ *tls-server-name:/d; s|^\( *\)server: .*|\1server: $own\n\1tls-server-name: kubernetes|"
+[ -n "$own" ] || edit=
+(umask 077; sed "$edit" ${ADMIN_KUBECONFIG} > "$KW_IN/admin.conf")`;
+
 export const tokenCreateKind: MeansKind<TokenCreateAction> = {
   words: ({ minutes }) =>
     `make a bootstrap token for ${minutes % 60 === 0 ? count(minutes / 60, 'hour') : count(minutes, 'minute')}`,
@@ -60,8 +66,9 @@ export const tokenCreateKind: MeansKind<TokenCreateAction> = {
   writes: () => [{ verb: 'create', object: refOf(TRIED_TOKEN), body: TRIED_TOKEN }],
   script: ({ slot, minutes }) => ({
     shell:
-      'token=$(env -i PATH="$PATH" HOME=/root ' +
-      `${command('kubeadm', 'token', 'create', '--ttl', `${minutes}m`, '--description', TOKEN_DESCRIPTION)})\n` +
+      `${OWN_KUBECONFIG}\ntoken=$(env -i PATH="$PATH" HOME=/root ` +
+      `${command('kubeadm', 'token', 'create', '--ttl', `${minutes}m`, '--description', TOKEN_DESCRIPTION)} ` +
+      '--kubeconfig "$KW_IN/admin.conf")\n' +
       `printf %s "$token" | kw_slot ${inputName(slot).slice('slot-'.length)}`,
   }),
   provides: ({ slot }) => [{ slot, value: 'token' }],
