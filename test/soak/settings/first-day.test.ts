@@ -79,7 +79,7 @@ ${KUBECTL} logs client; ${KUBECTL} delete pod client > /dev/null`,
     );
   }
 
-  /** Returns the findings of `audit`. */
+  /** Returns the errors and warnings of `audit`. */
   async function checkSettings(): Promise<readonly string[]> {
     const [controlPlane, worker] = members() as [Machine, Machine];
     const image = `${registry.host.replace(gateway, REGISTRY)}/pause@${registry.digest}`;
@@ -104,7 +104,8 @@ ${KUBECTL} logs client; ${KUBECTL} delete pod client > /dev/null`,
 
     await mustKubewright(['plan', '--exit-code', '--source', 'go', '-f', file]);
     await mustKubewright(['verify', '-f', file]);
-    return (await audited(['-f', file])).codes;
+    const { findings } = (await audited(['-f', file])).report;
+    return findings.flatMap(({ severity, code }) => (severity === 'notice' ? [] : code));
   }
 
   beforeAll(async () => {
