@@ -106,10 +106,11 @@ printf '\n%s %s\n' "$kw_mark" packages
 [ -S /run/containerd/containerd.sock ] && command -v ctr >/dev/null && { ctr -n k8s.io images ls 'name~="/"' && echo "#complete" || echo silent; }
 printf '\n%s %s\n' "$kw_mark" images
 # cacheusers
-if [ -e /sys/class/net/nodelocaldns ]; then
+if [ -e /sys/class/net/nodelocaldns ] &&
+  ip -o address show dev nodelocaldns | grep -qwF 169.254.20.10; then
 kw_runtime_data=$(sed -n 's/^root *= *.\(.*\).$/\1/p' /etc/containerd/config.toml /etc/containerd/conf.d/10-kubewright.toml 2>/dev/null | tail -n 1)
 [ -n "$kw_runtime_data" ] || kw_runtime_data=/var/lib/containerd
-if running=$(timeout $((20 * ${KW_FACTOR:-1})) crictl pods --state Ready --no-trunc); then {
+if running=$(timeout $((8 * ${KW_FACTOR:-1})) crictl pods --state Ready --no-trunc); then {
   find "$kw_runtime_data/io.containerd.grpc.v1.cri/sandboxes" -maxdepth 2 -name resolv.conf -size -64k \
     -exec grep -LwF 169.254.20.10 {} + || :
   printf '%s\n' "$running"
