@@ -57,7 +57,7 @@ function partsOf(item: Value): readonly Part[] {
   return parts.map((part) => part && [[component, ...part[0]], part[1]]);
 }
 
-/** Whether a patch changes nothing but metadata, resources and variables of a static pod. */
+/** Whether a patch changes only metadata, resources and variables of a static pod. */
 export function isPlainPatch(item: Value): boolean {
   const patch = fieldOf(item, 'patch');
   const isOfMetadata = fieldOf(patch, 'metadata') !== undefined && fieldOf(patch, 'spec') === undefined;
