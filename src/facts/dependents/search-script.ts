@@ -29,18 +29,18 @@ const MOST_HITS = 1000;
  * with FAILURE. After `failed`, the search ends. Tokens are in base64 for URLs (apiserver, storage/continue.go).
  */
 const SEARCH = `search() {
-  failure=$1; shift
+  failure=$1 at=$d/$1; shift
   while [ "$#" -gt 0 ]; do
-    urls=; more=; : > "$d/tokens"
-    for page; do urls="$urls ${urlOf('$page')}"; echo "\${page%%[?]*}"; done > "$d/lists"
-    api -f --fail-early ${RETRIES} --max-time ${limit(PAGE_SECONDS)} $urls 2> "$d/error" |
-      awk -v wanted="$wanted" -v listFile="$d/lists" -v tokenFile="$d/tokens" "$reader"
+    urls=; more=; : > "$at.tokens"
+    for page; do urls="$urls ${urlOf('$page')}"; echo "\${page%%[?]*}"; done > "$at.lists"
+    api -f --fail-early ${RETRIES} --max-time ${limit(PAGE_SECONDS)} $urls 2> "$at.error" |
+      awk -v wanted="$wanted" -v listFile="$at.lists" -v tokenFile="$at.tokens" "$reader"
     while read -r token; do
       [ -z "$token" ] || more="$more \${1%&continue=*}&continue=$token"
       shift
-    done < "$d/tokens"
+    done < "$at.tokens"
     if [ "$#" -gt 0 ]; then
-      printf '%s\\t%s\\t%s\\n' "$failure" "\${1%%[?]*}" "$(tail -n 1 "$d/error")"
+      printf '%s\\t%s\\t%s\\n' "$failure" "\${1%%[?]*}" "$(tail -n 1 "$at.error")"
       [ "$failure" != failed ] || exit
       shift
     fi
@@ -80,8 +80,11 @@ export function searchScript(addresses: readonly string[], server?: string): str
     `reader=${quote(PAGE_READER)}`,
     SEARCH,
     '{ set -f',
+    // The custom lists are many and short, so they mostly wait while the others keep awk busy.
+    `{ ${CUSTOM_LISTS}; } > "$d/found" 2> /dev/null & trap 'kill $! 2> /dev/null' EXIT`,
     command('search', 'failed', ...BUILT_IN_LISTS.map(({ path, labels, fields }) => path + queryOf(labels, fields))),
-    CUSTOM_LISTS,
+    'wait $! && cat "$d/found" || exit',
+    'trap - EXIT',
     'echo end',
     `} | ${command('awk', '-F', '\\t', BOUND)}`,
   ].join('\n');

@@ -150,18 +150,18 @@ BEGIN {
   tokens("/dev/stdin")
 }'
 search() {
-  failure=$1; shift
+  failure=$1 at=$d/$1; shift
   while [ "$#" -gt 0 ]; do
-    urls=; more=; : > "$d/tokens"
-    for page; do urls="$urls https://kubernetes$page"; echo "${page%%[?]*}"; done > "$d/lists"
-    api -f --fail-early --retry 10 --retry-max-time $((15 * ${KW_FACTOR:-1})) --max-time $((30 * ${KW_FACTOR:-1})) $urls 2> "$d/error" |
-      awk -v wanted="$wanted" -v listFile="$d/lists" -v tokenFile="$d/tokens" "$reader"
+    urls=; more=; : > "$at.tokens"
+    for page; do urls="$urls https://kubernetes$page"; echo "${page%%[?]*}"; done > "$at.lists"
+    api -f --fail-early --retry 10 --retry-max-time $((15 * ${KW_FACTOR:-1})) --max-time $((30 * ${KW_FACTOR:-1})) $urls 2> "$at.error" |
+      awk -v wanted="$wanted" -v listFile="$at.lists" -v tokenFile="$at.tokens" "$reader"
     while read -r token; do
       [ -z "$token" ] || more="$more ${1%&continue=*}&continue=$token"
       shift
-    done < "$d/tokens"
+    done < "$at.tokens"
     if [ "$#" -gt 0 ]; then
-      printf '%s\t%s\t%s\n' "$failure" "${1%%[?]*}" "$(tail -n 1 "$d/error")"
+      printf '%s\t%s\t%s\n' "$failure" "${1%%[?]*}" "$(tail -n 1 "$at.error")"
       [ "$failure" != failed ] || exit
       shift
     fi
@@ -169,14 +169,16 @@ search() {
   done
 }
 { set -f
-search failed '/api/v1/configmaps?limit=500&labelSelector=owner!%3Dhelm&fieldSelector=' '/api/v1/secrets?limit=500&labelSelector=&fieldSelector=type!%3Dhelm.sh%2Frelease.v1' '/apis/apps/v1/daemonsets?limit=500&labelSelector=&fieldSelector=' '/apis/apps/v1/deployments?limit=500&labelSelector=&fieldSelector=' '/apis/apps/v1/statefulsets?limit=500&labelSelector=&fieldSelector=' '/apis/apps/v1/replicasets?limit=500&labelSelector=!pod-template-hash&fieldSelector=' '/api/v1/replicationcontrollers?limit=500&labelSelector=&fieldSelector=' '/api/v1/podtemplates?limit=500&labelSelector=&fieldSelector=' '/apis/batch/v1/cronjobs?limit=500&labelSelector=&fieldSelector=' '/apis/batch/v1/jobs?limit=500&labelSelector=&fieldSelector=' '/api/v1/pods?limit=500&labelSelector=!pod-template-hash%2C!controller-revision-hash&fieldSelector=status.phase!%3DSucceeded%2Cstatus.phase!%3DFailed' '/api/v1/services?limit=500&labelSelector=&fieldSelector=' '/apis/discovery.k8s.io/v1/endpointslices?limit=500&labelSelector=endpointslice.kubernetes.io%2Fmanaged-by!%3Dendpointslice-controller.k8s.io%2Capp.kubernetes.io%2Fmanaged-by!%3Dprometheus-operator&fieldSelector=' '/apis/networking.k8s.io/v1/ingresses?limit=500&labelSelector=&fieldSelector=' '/apis/networking.k8s.io/v1/networkpolicies?limit=500&labelSelector=&fieldSelector=' '/api/v1/persistentvolumes?limit=500&labelSelector=&fieldSelector=' '/apis/storage.k8s.io/v1/storageclasses?limit=500&labelSelector=&fieldSelector=' '/api/v1/namespaces?limit=500&labelSelector=&fieldSelector=' '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?limit=500&labelSelector=&fieldSelector=' '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?limit=500&labelSelector=&fieldSelector='
-search unread '/apis/apiextensions.k8s.io/v1/customresourcedefinitions?limit=500&labelSelector=&fieldSelector=' > "$d/custom"
+{ search unread '/apis/apiextensions.k8s.io/v1/customresourcedefinitions?limit=500&labelSelector=&fieldSelector=' > "$d/custom"
 grep -v '^/' "$d/custom"
 set --
 for path in $(grep -Ev '^[^/]|/cilium.io/.*/cilium(nodes|endpoints|endpointslices|identities)$|projectcalico.org/.*/(blockaffinities|ipamblocks|ipamhandles|caliconodestatuses)$|/kubeovn.io/.*/ips$|/crd.antrea.io/.*/antrea(agent|controller)infos$|/(wgpolicyk8s.io|reports.kyverno.io|aquasecurity.github.io)/.*reports$' "$d/custom"); do
   set -- "$@" "$path"'?limit=500&labelSelector=projectcalico.org%2Fcreated-by!%3Dcalico-kube-controllers&fieldSelector='
 done
-search unread "$@"
+search unread "$@"; } > "$d/found" 2> /dev/null & trap 'kill $! 2> /dev/null' EXIT
+search failed '/api/v1/configmaps?limit=500&labelSelector=owner!%3Dhelm&fieldSelector=' '/api/v1/secrets?limit=500&labelSelector=&fieldSelector=type!%3Dhelm.sh%2Frelease.v1' '/apis/apps/v1/daemonsets?limit=500&labelSelector=&fieldSelector=' '/apis/apps/v1/deployments?limit=500&labelSelector=&fieldSelector=' '/apis/apps/v1/statefulsets?limit=500&labelSelector=&fieldSelector=' '/apis/apps/v1/replicasets?limit=500&labelSelector=!pod-template-hash&fieldSelector=' '/api/v1/replicationcontrollers?limit=500&labelSelector=&fieldSelector=' '/api/v1/podtemplates?limit=500&labelSelector=&fieldSelector=' '/apis/batch/v1/cronjobs?limit=500&labelSelector=&fieldSelector=' '/apis/batch/v1/jobs?limit=500&labelSelector=&fieldSelector=' '/api/v1/pods?limit=500&labelSelector=!pod-template-hash%2C!controller-revision-hash&fieldSelector=status.phase!%3DSucceeded%2Cstatus.phase!%3DFailed' '/api/v1/services?limit=500&labelSelector=&fieldSelector=' '/apis/discovery.k8s.io/v1/endpointslices?limit=500&labelSelector=endpointslice.kubernetes.io%2Fmanaged-by!%3Dendpointslice-controller.k8s.io%2Capp.kubernetes.io%2Fmanaged-by!%3Dprometheus-operator&fieldSelector=' '/apis/networking.k8s.io/v1/ingresses?limit=500&labelSelector=&fieldSelector=' '/apis/networking.k8s.io/v1/networkpolicies?limit=500&labelSelector=&fieldSelector=' '/api/v1/persistentvolumes?limit=500&labelSelector=&fieldSelector=' '/apis/storage.k8s.io/v1/storageclasses?limit=500&labelSelector=&fieldSelector=' '/api/v1/namespaces?limit=500&labelSelector=&fieldSelector=' '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?limit=500&labelSelector=&fieldSelector=' '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?limit=500&labelSelector=&fieldSelector='
+wait $! && cat "$d/found" || exit
+trap - EXIT
 echo end
 } | awk -F '\t' '
 $1 == "hit" && ++hits[$2, $5 ~ /^(kube-system|calico-system|calico-apiserver|tigera-operator|cilium|cilium-system|kube-flannel)?$/] > 1000 { more[$2]++; next }
