@@ -64,6 +64,19 @@ it('finds the workloads whose service accounts have permissions, and pods that n
     members: [{ workload: 'ci/StatefulSet/runner', pod: 'runner-0', node: 'w-1' }],
   }));
 
+it('tells a pod that fits on no node from one that has only just been created', () => {
+  const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', uid: '1', controller: true }];
+  const kept = (conditions: { type: string; status: string; reason: string }[], owners = ownerReferences) =>
+    API_CLIENT_LISTS.pods.keep({
+      metadata: { namespace: 'shop', name: 'db-0', ownerReferences: owners },
+      status: { phase: 'Pending', conditions },
+    });
+  expect(kept([{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }])).toMatchObject([
+    { node: undefined },
+  ]);
+  expect([kept([]), kept([], [])]).toMatchObject([[{ node: '' }], []]);
+});
+
 it('takes every workload if all service accounts have permissions', () =>
   expect(clientsWith({ ...named('/c'), subjects: EVERY_ACCOUNT }).workloads).toContain('shop/Deployment/web'));
 

@@ -19,7 +19,8 @@ export interface ApiClients {
 interface Member {
   readonly workload: string;
   readonly pod: string;
-  readonly node: string;
+  /** Undefined if the scheduler has found none. */
+  readonly node: string | undefined;
 }
 
 /** The value of `--allow` with which a rotation does not wait for the new pods of `namespace/Kind/name`. */
@@ -38,6 +39,7 @@ interface TokenHolder {
 const CONTROLLERS = ['ReplicaSet', 'DaemonSet', 'StatefulSet', 'Node'];
 const NAME = /^[a-z0-9.-]+\/[A-Za-z]+\/[a-z0-9.-]+$/;
 const ALL_ACCOUNTS = ['system:serviceaccounts', 'system:authenticated'];
+const UNFINISHED = 'status.phase!=Succeeded,status.phase!=Failed';
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 
 function holderOf(
@@ -69,10 +71,16 @@ function ofStatefulSet(set: Named<StatefulSet>): readonly TokenHolder[] {
 function ofPod(pod: Named<Pod>): readonly (TokenHolder | Member)[] {
   const { namespace = '', name, ownerReferences } = pod.metadata;
   const owner = ownerReferences?.find(({ controller }) => controller === true);
-  if (owner?.kind === 'StatefulSet')
-    return [{ workload: `${namespace}/StatefulSet/${owner.name}`, pod: name, node: pod.spec?.nodeName ?? '' }];
-  return CONTROLLERS.includes(owner?.kind ?? '') ? [] : holderOf('Pod', pod, pod.spec, false);
+  if (owner?.kind === 'StatefulSet') {
+    const node = isUnschedulable(pod) ? undefined : (pod.spec?.nodeName ?? '');
+    return [{ workload: `${namespace}/StatefulSet/${owner.name}`, pod: name, node }];
+  }
+  const hasNothingToLose = CONTROLLERS.includes(owner?.kind ?? '') || pod.status?.phase === 'Pending';
+  return hasNothingToLose ? [] : holderOf('Pod', pod, pod.spec, false);
 }
+
+const isUnschedulable = ({ status }: Pod): boolean =>
+  status?.conditions?.some(({ type, reason }) => type === 'PodScheduled' && reason === 'Unschedulable') === true;
 
 /** `NAMESPACE/ACCOUNT`, `NAMESPACE/*` or `*`. */
 function accountsOf({ metadata, subjects = [] }: Named<RoleBinding>): readonly string[] {
@@ -96,7 +104,7 @@ export const API_CLIENT_LISTS = {
   daemonSets: { path: '/apis/apps/v1/daemonsets', keep: ofSet('DaemonSet') },
   statefulSets: { path: '/apis/apps/v1/statefulsets', keep: ofStatefulSet },
   // Most pods belong to Deployments, which give them this label.
-  pods: { path: '/api/v1/pods', fields: 'status.phase=Running', labels: '!pod-template-hash', keep: ofPod },
+  pods: { path: '/api/v1/pods', fields: UNFINISHED, labels: '!pod-template-hash', keep: ofPod },
 } satisfies ApiLists;
 
 export function apiClientsOf({ bindings, clusterBindings, ...holders }: Listed<typeof API_CLIENT_LISTS>): ApiClients {

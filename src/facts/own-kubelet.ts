@@ -1,9 +1,11 @@
 import type { ClusterFacts } from './cluster-facts.ts';
 import { authorityDigests, isShared } from './decisions/authority-votes.ts';
+import type { HostFacts } from './host-facts.ts';
 import type { View } from './snapshot.ts';
 import { clusterKey, fileKey, platformKey } from './keys.ts';
 import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE } from './kubernetes-paths.ts';
 import type { Fact, Reading } from '../plan/fact.ts';
+import { STORE_DIR } from '../shell/remote-paths.ts';
 import { sha256 } from '../util/sha256.ts';
 
 /** The identity of a machine's kubelet in the cluster. */
@@ -46,6 +48,14 @@ export function kubeletIdentity(node: string, reading: Reading<View>): KubeletId
   // While a CA is replaced, one of the two may already have the new one.
   if (!isShared(digestsOf(held), digestsOf(Buffer.from(authority, 'base64').toString('utf8')))) return 'other-cluster';
   return subject.split(/[\s,=]+/).includes(`system:node:${node}`) ? 'own' : 'other-name';
+}
+
+export const KUBELET_PROGRAM = '/usr/local/bin/kubelet';
+
+/** Whether kubewright has installed the machine's kubelet. */
+export function hasOwnKubelet({ files }: HostFacts): boolean {
+  const kubelet = files[KUBELET_PROGRAM];
+  return kubelet?.type === 'link' && kubelet.target.startsWith(`${STORE_DIR}/`);
 }
 
 /** Requests for the facts that `kubeletIdentity` needs. */

@@ -41,7 +41,7 @@ kw_save() {
   if [ "$left" -lt "$limit" ]; then
     why="$((left / 1024)) MiB would stay free in $dir, and the kubelet evicts pods below $((limit / 1024)) MiB"
     [ -z "${2-}" ] || [ "$free" -lt "$limit" ] \
-      || { echo "no snapshot: $why. Free space there, or lower evictionHard of the kubelet"; return 1; }
+      || { echo "no snapshot: $why. Free space there, or lower evictionHard of the kubelet for nodefs and imagefs"; return 1; }
     echo "warning: $why"
   fi
   if [ -f "$ENCRYPTION_CONFIG" ]; then cp "$ENCRYPTION_CONFIG" "$dir/new.json" || return 1; fi

@@ -120,6 +120,15 @@ it('a CA rotation goes on without the named workers, which can join again later'
   expect([withOld(), world.cluster!.oldPods[KUBE_PROXY_WORKLOAD]]).toEqual([DOWN, DOWN]);
   for (const name of DOWN) world.machine(name).boot();
   const all = file({ holds: false });
+  // The simulated API server does not check their certificates. A worker that is Ready is never left out for its CA.
+  settleWorld(world);
+  expect(DOWN.filter((name) => world.isReady(name))).toEqual(DOWN);
+  expect(JSON.stringify((await planOn(world, all)).json.changes ?? [])).not.toContain('kubeadm reset');
+  for (const name of DOWN) world.machine(name).stop('kubelet.service');
+  const { plan, json } = await planOn(world, all);
+  expect(plan.steps.filter(({ id }) => id.startsWith('w-3/'))).toEqual([]);
+  expect(JSON.stringify(json.changes)).toContain('kubeadm reset there and kubectl delete node w-3');
+  await expect(rotateCaUntil(true, without())(world, all)).rejects.toThrow('on w-3, w-7 has no CA of the control');
   const cluster = world.cluster!;
   cluster.nodes = Object.fromEntries(Object.entries(cluster.nodes).filter(([name]) => !DOWN.includes(name)));
   for (const node of DOWN)
@@ -151,6 +160,15 @@ it.each([true, false])(
     expect(said).toContain(holds ? 'w-3 is on hold' : 'w-3/trust-new-ca');
   },
 );
+
+it('a rotation names the flag for a worker that is off and has no Node', async () => {
+  const world = running();
+  const { 'w-7': _deleted, ...nodes } = world.cluster!.nodes;
+  world.cluster!.nodes = nodes;
+  await expect(rotateCaUntil(true, without('w-3'))(world, file({ holds: false }))).rejects.toMatchObject({
+    hint: expect.stringMatching(/add --allow unreachable=w-7$/),
+  });
+});
 
 it('a rotation does not start while an unnamed worker that answers is not Ready', async () => {
   const world = copyWorld(deployed, file().cluster);

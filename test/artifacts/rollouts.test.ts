@@ -357,6 +357,13 @@ it('a rotation restarts all pods of a DaemonSet, although one is never ready and
   expect((await restart(workload, { excused: ['w-2'] })).left).toHaveLength(NODES.length);
 });
 
+it('a rotation names a node that is down and not excused', async () => {
+  const { workload } = await create('DaemonSet', 'third');
+  await setNode('w-4', 'Unknown');
+  const { exitCode, output } = await restart(workload, {}, 200);
+  expect([exitCode, output]).toEqual([1, expect.stringContaining('--allow unreachable=w-4 leaves it out')]);
+});
+
 it.each([
   ['Deployment', true, 2],
   ['StatefulSet', true, 2],

@@ -14,6 +14,7 @@ function read_pod() {
 function first_of(list, word) { return list == "" || word < list ? word : list }
 
 BEGIN { digest = ENVIRON["KW_DIGEST"] }
+part == "unready" { unready[$1] = 1 }
 part == "down" { down[$1] = 1 }
 part == "first-down" { was_down[$1] = 1 }
 part == "taken" { taken[$1] = 1 }
@@ -35,14 +36,16 @@ part == "pods" && read_pod() {
     if (!(node in ill) && (!(node in was_down) || (is_new && has_started && !is_ending))) suspect[node] = 1
     next
   }
-  used[node] = 1
+  used[node] = 1; place = pod (node == "" ? "" : " on " node)
+  if ((node in unready) && !is_ready) unnamed = first_of(unnamed, node)
   if (is_ready) served[node] = 1
   if (is_new) {
     fresh++
-    if (is_ready) { ready++; renewed[node] = 1 } else if (!(node in ill)) late = first_of(late, pod " on " node)
+    if (is_ready) { ready++; renewed[node] = 1 }
+    else if (kind == "StatefulSet" || !(node in ill)) late = first_of(late, place)
     next
   }
-  old++; left = first_of(left, pod " on " node)
+  old++; left = first_of(left, place)
   if (is_ready) { candidates++; candidate[candidates] = node " " pod }
   else if (!is_ending && (uid in was_unready)) {
     if (kind == "Deployment") due = due "delete - " pod "\n"; else stuck = pod
@@ -71,6 +74,7 @@ END {
   words = "of " (fresh + old) " pods, " (fresh + 0) " are new and " (ready + 0) " of these ready"
   if (old == 0) culprit = fallen
   if (culprit != "") words = words ". " culprit " is down, maybe because of the change"
+  else if (unnamed != "") words = words ". " unnamed " is down. If it is a worker, --allow unreachable=" unnamed " leaves it out"
   else if (late != "") words = words ". " late " is not ready"
   else if (left != "") words = words ". " left " is old"
   printf "%s %d %s\n%s", is_done ? "done" : "open", fresh + ready + (digest != "" ? 1000000 - old : candidates), words, due

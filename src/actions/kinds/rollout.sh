@@ -32,9 +32,9 @@ list_pods() { rollout_api get pods "--selector=${selector%,}" -o "$POD_FIELDS"; 
 # The server's table is a hundred times smaller than the Nodes. In a restart, only excused nodes may keep old pods.
 list_down() {
   : > "$at/nodes"
-  [ -n "$RESTARTED_FOR" ] || rollout_api get nodes --no-headers > "$at/nodes" || return 1
-  { awk '$2 !~ /^Ready(,|$)/ { print $1 }' "$at/nodes"; for node in $EXCUSED_NODES; do echo "$node"; done; } \
-    > "$at/down"
+  [ "$kind" = Deployment ] || rollout_api get nodes --no-headers > "$at/nodes" || return 1
+  awk '$2 !~ /^Ready(,|$)/ { print $1 }' "$at/nodes" > "$at/unready"
+  { [ -n "$RESTARTED_FOR" ] || cat "$at/unready"; for node in $EXCUSED_NODES; do echo "$node"; done; } > "$at/down"
   [ -e "$at/first-down" ] || cp "$at/down" "$at/first-down"
 }
 note_pods() {
@@ -48,6 +48,7 @@ judge_pods() {
   calm_since=; [ "$calm" = 0 ] || calm_since=$(date -u -d "$calm seconds ago" +%FT%TZ)
   KW_DIGEST=$RESTARTED_FOR awk -F'|' -v "kind=$kind" -v "name=$name" -v "wanted=$wanted" -v "present=$present" \
     -v "strategy=$strategy" -v "most=$most" -v "calm_since=$calm_since" -v "excused= $EXCUSED_NODES " "$ROLLOUT_JUDGE" \
+    part=unready "$at/unready" \
     part=down "$at/down" part=first-down "$at/first-down" part=taken "$at/taken" part=revisions "$at/revisions" \
     "partition=$((first + kept))" part=before "$at/before" part=pods "$at/pods" > "$at/verdict"
 }

@@ -9,6 +9,7 @@ import type { HostFacts } from '../../facts/host-facts.ts';
 import { manifestPath, type StaticPod } from '../../facts/kubernetes-paths.ts';
 import { componentOf, valueOf } from '../../facts/machine/components.ts';
 import { kubeletConfigPath } from '../../facts/machine/kubelet-files.ts';
+import { afterMissedAdoption } from '../../facts/left-behind.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -97,7 +98,7 @@ export const leftOutWords = ({ nodes }: Cluster, { hosts }: Snapshot): readonly 
   nodes.flatMap(({ name }) =>
     name in hosts
       ? []
-      : `${name} is on hold and stays as it is. When it returns, drain it, run kubectl delete node ${name}, and reset it with your old tool. Then remove its hold, and run kubewright apply`,
+      : `${name} is on hold and stays as it is. When it returns, ${afterMissedAdoption(name)}. Then remove its hold, and run kubewright apply`,
   );
 
 /** The path on the node of the file that a flag names. */

@@ -30,7 +30,8 @@ function malformedError(input: string): AppError {
     .toLowerCase()
     .replaceAll('_', '-')
     .replace('.sha256:', '.')
-    .replace(/ *[:=] */, '=');
+    .replace(/ *[:=] */, '=')
+    .replace(/^(old-pods=[^/]*)\/(?:.*\/)?/, '$1.');
   const advice = FORM.test(tidied) ? { hint: `did you mean --allow ${tidied}?` } : {};
   return new AppError('usage', `--allow ${JSON.stringify(input)}: write CODE or CODE=NODE`, advice);
 }

@@ -2,6 +2,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { API_CLIENT_LISTS, apiClientsOf, oldPodsWaiver, type ApiClients } from '../../facts/api-clients.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { plainLine } from '../../facts/diagnosis/plain-line.ts';
+import { hostOfNode } from '../../facts/observed.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -68,8 +69,18 @@ export async function lookAtWholeCluster(
   // A worker that is Ready serves pods, and would lose the cluster.
   const without: readonly string[] = named.flatMap(({ name }) => (nodes[name]?.isReady === true ? [] : name));
   const rest = cluster.nodes.filter(({ name }) => !without.includes(name));
+  for (const { name, role } of rest.filter((each) => allowed.some(({ node }) => node === each.name)))
+    onProgress(
+      `${allowFlags({ code: UNREACHABLE, node: name })} has no effect: ${name} ${role === 'worker' ? 'is Ready, so it' : 'is a control plane, which'} needs ${needed}`,
+      'warning',
+    );
   const unready = rest.flatMap(({ name, role }) => (role === 'worker' && nodes[name]?.isReady === false ? name : []));
-  const otherwise = wordsToGoOn(unready);
+  const isGone = ({ name, role }: Cluster['nodes'][number]): boolean =>
+    role === 'worker' &&
+    snapshot.cluster.state === 'known' &&
+    !(name in nodes) &&
+    hostOfNode(snapshot, name).state !== 'known';
+  const otherwise = wordsToGoOn([...unready, ...rest.filter(isGone).map(({ name }) => name)]);
   refuseHeld(rest, `every node needs ${needed}`, otherwise);
   const hosts = Object.entries(snapshot.hosts).filter(([name]) => !without.includes(name));
   refuseUnseenNodes(Object.fromEntries(hosts), needed, otherwise);
@@ -85,10 +96,18 @@ export async function lookAtWholeCluster(
   if (asked === undefined) throw new AppError('internal', `${via} is not in the fleet`);
   const ask = (script: string): Promise<string> => asked.read(script, { signal, timeoutMs: TIMEOUT_MS });
   const clients = apiClientsOf(await readLists(asked, API_CLIENT_LISTS, signal));
-  for (const consent of allowedIn(context.purpose).filter(({ code }) => code === 'old-pods'))
-    if (!clients.workloads.map(oldPodsWaiver).includes(wordsOfConsent(consent)))
-      onProgress(`${allowFlags(consent)} has no effect: the rotation restarts no such workload`, 'warning');
+  warnOfUnusedWaivers(clients, context);
   return { snapshot, without, unready, clients, ask };
+}
+
+function warnOfUnusedWaivers({ workloads }: ApiClients, { purpose, onProgress }: SettleContext): void {
+  const waivers = workloads.map(oldPodsWaiver);
+  for (const consent of allowedIn(purpose).filter(({ code }) => code === 'old-pods')) {
+    if (waivers.includes(wordsOfConsent(consent))) continue;
+    const meant = waivers.find((waiver) => waiver.endsWith(`.${consent.node}`));
+    const advice = meant === undefined ? '' : `. Did you mean --allow ${meant}?`;
+    onProgress(`${allowFlags(consent)} has no effect: the rotation restarts no such workload${advice}`, 'warning');
+  }
 }
 
 function wordsToGoOn(workers: readonly string[]): string {
@@ -97,7 +116,7 @@ function wordsToGoOn(workers: readonly string[]): string {
 }
 
 /**
- * Throws `refused` if the plan would wait in vain because of a worker that is down.
+ * Throws `refused` if the plan would wait in vain because of a worker that is down, or a pod that cannot run.
  * `isBegun`: the earlier run itself may have made a worker NotReady.
  */
 export function refuseEndlessWaits(
@@ -119,18 +138,20 @@ export function refuseEndlessWaits(
         : [],
     ),
   );
-  // Kubernetes replaces such a pod only when it is sure to have ended, and no other one before that.
-  const stuck = clients.members.filter(({ workload, node }) => without.includes(node) && awaited.includes(workload));
+  // Kubernetes replaces such a pod only when it is sure to have ended, and no other one before it is ready.
+  const members = clients.members.filter(({ workload }) => awaited.includes(workload));
+  const running = new Set(members.flatMap(({ workload, node }) => (node === undefined ? [] : workload)));
+  const stuck = members.filter(({ workload, node }) =>
+    node === undefined ? running.has(workload) : without.includes(node),
+  );
   if (stuck.length === 0) return;
   const flags = [...new Set(stuck.map(({ workload }) => `--allow ${oldPodsWaiver(workload)}`))].join(' ');
-  throw new AppError(
-    'refused',
-    'StatefulSets with a pod on a worker that is down cannot restart; nothing was changed',
-    {
-      details: stuck.map(({ workload, pod, node }) => plainLine(`${workload}: pod ${pod} is on ${node}`)),
-      hint: `if that machine is off, delete the pod with kubectl delete pod --force. To keep all their old pods, add ${flags}`,
-    },
-  );
+  throw new AppError('refused', 'StatefulSets cannot restart while one of their pods cannot run; nothing was changed', {
+    details: stuck.map(({ workload, pod, node }) =>
+      plainLine(`${workload}: pod ${pod} ${node === undefined ? 'fits on no node' : `is on ${node}, which is down`}`),
+    ),
+    hint: `make these pods run. If a machine is off, kubectl delete pod --force lets its pod start elsewhere, unless its volume is local. To keep all their old pods, add ${flags}`,
+  });
 }
 
 /** Returns the plan, ready to run. Throws `refused` if there is an obstacle. */

@@ -5,16 +5,13 @@ import {
   hasControlPlaneFiles,
   type ListedNode,
 } from '../../facts/decisions/control-plane-authorities.ts';
-import type { HostFacts } from '../../facts/host-facts.ts';
+import { hasOwnKubelet, KUBELET_PROGRAM } from '../../facts/own-kubelet.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import { APPLIED_SETTINGS } from '../../planners/documents/applied-settings.ts';
-import { STORE_DIR } from '../../shell/remote-paths.ts';
 import { refuseDuringAdoption } from './refuse-during-adoption.ts';
 
-const KUBELET = '/usr/local/bin/kubelet';
-
-export const creatorProbes: readonly ProbeRequest[] = [{ probe: 'file', path: KUBELET, text: false }];
+export const creatorProbes: readonly ProbeRequest[] = [{ probe: 'file', path: KUBELET_PROGRAM, text: false }];
 
 /**
  * Throws `refused` if the machines run a cluster that other software created. Every release of kubewright leaves two
@@ -32,7 +29,7 @@ export function refuseForeignCluster(nodes: readonly ListedNode[], snapshot: Sna
     {
       details: [
         `the cluster has no ConfigMap ${APPLIED_SETTINGS}`,
-        `kubewright did not install ${KUBELET} on any control plane that answered`,
+        `kubewright did not install ${KUBELET_PROGRAM} on any control plane that answered`,
       ],
       hint: 'check the addresses in the cluster file. To take this cluster over, run kubewright adopt --check. kubewright audit works on it as it is',
     },
@@ -46,9 +43,4 @@ export function isMadeByKubewright(nodes: readonly ListedNode[], snapshot: Snaps
   return knownHosts(snapshot).some(
     ([hostId, host]) => trusted.includes(hostId) && hasControlPlaneFiles(host) && hasOwnKubelet(host),
   );
-}
-
-function hasOwnKubelet({ files }: HostFacts): boolean {
-  const kubelet = files[KUBELET];
-  return kubelet?.type === 'link' && kubelet.target.startsWith(`${STORE_DIR}/`);
 }

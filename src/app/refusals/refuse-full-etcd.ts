@@ -10,6 +10,7 @@ import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 
 const TIMEOUT_MS = 600_000;
+const ADVISED_GIBIBYTES = 8;
 const mebibytes = (bytes: number): string => `${Math.ceil(bytes / 1024 ** 2)} MiB`;
 
 interface Rewrite {
@@ -54,13 +55,14 @@ export async function refuseFullEtcd(rewrite: Rewrite, { fleet, signal, onProgre
     return unchecked(typeof answer === 'object' && answer.state !== 'known' ? answer.why : 'etcd gave no answer');
   if (secretsBytes <= Math.max(0, roomBytes)) return;
 
-  const enough = Math.ceil((usedBytes + secretsBytes) / 1024 ** 3 + 0.5) * 1024 ** 3;
+  const gibibytes = Math.ceil((usedBytes + secretsBytes) / 1024 ** 3 + 0.5);
+  const size = `${gibibytes} GiB${gibibytes > ADVISED_GIBIBYTES ? `, more than the ${ADVISED_GIBIBYTES} GiB that etcd recommends` : ''}`;
   throw new AppError('refused', 'etcd would reach its quota while it encrypts the Secrets; nothing was changed', {
     details: [
       `member ${plainLine(name)} uses ${mebibytes(usedBytes)} of at most ${mebibytes(quotaBytes)}`,
       `the Secrets need ${mebibytes(secretsBytes)} more, because etcd keeps their old revisions for up to 10 minutes`,
     ],
-    hint: `set spec.controlPlane.etcd.extraArgs.${QUOTA_FLAG} to "${enough}", and run kubewright apply. Or delete Secrets that nobody needs, such as old Helm revisions, and wait 10 minutes`,
+    hint: `set spec.controlPlane.etcd.extraArgs.${QUOTA_FLAG} to "${gibibytes * 1024 ** 3}" (${size}), and run kubewright apply. Or delete Secrets that nobody needs, such as old Helm revisions, and wait 10 minutes`,
   });
 }
 

@@ -10,6 +10,7 @@ import { harmlessValue } from '../../render/harmless.ts';
 import { renderPlan } from '../../render/plan.ts';
 import { renderSummary } from '../../render/summary.ts';
 import { quote } from '../../shell/quote.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
 import { consentWords } from '../flags/consent-flags.ts';
 import { deadWords, fileWords, sourceFlagWords, untilWords } from '../flags/flags.ts';
 import { hostKeysWords, sudoWords } from '../flags/login-flags.ts';
@@ -42,6 +43,7 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
       fileEditOf(planned.loaded, paint) +
       renderFaults(json.faults ?? [], paint, !json.isRepair) +
       renderSummary(json, { paint, ...summaryViewOf(planned) }),
+    notes: holdAdvice,
     unasked: ({ loaded }) => (loaded.edited === undefined ? UNASKED : UNASKED_OF_EDIT),
     closing: ({ json, refused, snapshot }, { verification }) => ({
       namesResult: true,
@@ -60,6 +62,21 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
       }),
     }),
   };
+}
+
+/** Without a hold, every run ends with an error while a worker is down. */
+function holdAdvice({ loaded, snapshot: { hosts, cluster }, refused }: PlannedCluster): readonly string[] {
+  if (refused.length === 0 || cluster.state !== 'known') return [];
+  const unreachable = new Set(
+    Object.entries(hosts).flatMap(([name, { state }]) => (state === 'unreachable' ? name : [])),
+  );
+  const down = loaded.cluster.nodes.flatMap(({ name, role, isHeld }) => {
+    const isDown = unreachable.has(name) && cluster.value.nodes[name]?.isReady === false;
+    return role === 'worker' && isHeld !== true && isDown ? name : [];
+  });
+  return down.length === 0
+    ? []
+    : [`to let runs succeed without ${nameRanges(down)}, set hold: true in the cluster file`];
 }
 
 const fileEditOf = ({ path, edited }: PlannedCluster['loaded'], paint: Paint): string =>

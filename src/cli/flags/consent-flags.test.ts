@@ -26,6 +26,8 @@ it.each([
   ['apply --allow remvoe', 'did you mean --allow remove=NODE?'],
   ['apply --allow delete-claim=shop', 'did you mean --allow delete-claims=shop?'],
   ['apply --allow swap-on=w-1/data', 'write CODE or CODE=NODE'],
+  ['rotate ca --allow old-pods=shop/Deployment/web', 'did you mean --allow old-pods=shop.web?'],
+  ['rotate ca --allow old-pods=shop/web', 'did you mean --allow old-pods=shop.web?'],
   ['apply --allow remove:w-1', 'did you mean --allow remove=w-1?'],
   ['apply --allow DATA_LOSS=W-1', 'did you mean --allow data-loss=w-1?'],
   ['apply --allow remove=w-1,w-2', 'For several names, repeat the code'],

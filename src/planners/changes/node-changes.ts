@@ -1,6 +1,7 @@
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import { hostTraces, isUnrecognised, joinState } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
+import { whyLeftBehind } from '../../facts/left-behind.ts';
 import { whyUnrecognised } from '../../facts/unrecognised-node.ts';
 import type { Cluster, ClusterNode, Role } from '../../model/cluster.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
@@ -105,6 +106,15 @@ function departure(member: Member, nodes: readonly ClusterNode[]): NodeChange {
   };
 }
 
+function staying({ name, role }: ClusterNode, board: DraftBoard): NodeChange {
+  const [host, cluster] = [board.peekHost(toHostId(name)), board.peek()];
+  const isSeen = host !== undefined && cluster.state === 'known';
+  const why = role === 'worker' && isSeen ? whyLeftBehind(name, host, cluster.value) : undefined;
+  return why === undefined
+    ? { change: 'stays', node: name, role }
+    : { change: 'strange', node: name, why, isMember: true };
+}
+
 function changeOfMember(node: ClusterNode, member: Member, board: DraftBoard): NodeChange {
   const { name, role } = node;
   const { isControlPlane, internalIPs } = member;
@@ -117,8 +127,7 @@ function changeOfMember(node: ClusterNode, member: Member, board: DraftBoard): N
   // An interrupted join may leave a control plane without its label. `apply` finishes that join.
   if (isControlPlane && role === 'worker') return rejoins(otherRole);
   const reading = board.reading(toHostId(name));
-  if (member.hasVanished !== true && joinState(name, role, reading) !== 'foreign')
-    return { change: 'stays', node: name, role };
+  if (member.hasVanished !== true && joinState(name, role, reading) !== 'foreign') return staying(node, board);
   if (!isControlPlane && role === 'control-plane' && joinState(name, 'worker', reading) === 'joined')
     return rejoins(otherRole);
   if (member.wasLeaving) return rejoins('an earlier run started to remove it from the cluster');

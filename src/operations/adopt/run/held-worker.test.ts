@@ -6,6 +6,7 @@ import { SimWorld } from '../../../sim/sim-world.ts';
 import {
   adoptOn,
   completedFile,
+  edited,
   fileOf,
   finishOn,
   nodeEntry,
@@ -57,4 +58,16 @@ it.each([
   const left = flag === '--finish' ? (await planOn(world, loaded)).plan.steps : [];
   expect([failed, left]).toEqual([[], []]);
   expect(world.machine('w-2').facts.files).toEqual(files);
+});
+
+it('apply leaves that worker as it is when its hold ends too early, and says what it needs', async () => {
+  const world = withWorkerOff();
+  const loaded = await completedFile(world, held);
+  expect([...(await run(adoptOn, world, loaded)), ...(await run(finishOn, world, loaded))]).toEqual([]);
+  world.machine('w-2').boot();
+  const files = structuredClone(world.machine('w-2').facts.files);
+  const released = await edited(loaded, (file) => file.setIn(['spec', 'nodes', NODES.length, 'hold'], false));
+  const { planned } = await applyOn(world, released);
+  expect(world.machine('w-2').facts.files).toEqual(files);
+  expect(planned.refused.map(({ why }) => why).join()).toContain('reset it with your old tool');
 });

@@ -91,7 +91,8 @@ describe('rotate ca', () => {
   it('says what a worker needs that it leaves out, and keeps the exceptions in the next command', async () => {
     const kept = '--allow unreachable=w-3 --allow old-pods=shop.web';
     const words = ['--yes', '--allow', 'rotate-ca=demo', ...kept.split(' ')];
-    const { exitCode, stderr } = await run(worldWith(false, ['w-3']), ...words);
+    const { exitCode, stderr, stdout: end } = await run(worldWith(false, ['w-3']), ...words);
+    expect(end).toContain('kubectl delete node w-3');
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining('kubeadm reset there and kubectl delete node w-3')]);
     const { stdout } = await run(worldWith(false, ['w-3']), '--prepare', ...words);
     expect(stdout).toContain(`then replace the CAs: kubewright rotate ca ${kept}\n`);

@@ -21,7 +21,7 @@ export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<
     command: this.command,
     words: `${prepare ? ' --prepare' : ''}${kept}`,
     goal: prepare ? 'every node trusts the old and the new CAs' : 'the cluster has new CAs, and trusts only them',
-    next: ({ json, needsApply }) =>
+    next: ({ json, needsApply, without }) =>
       json.steps.length === 0
         ? []
         : prepare
@@ -32,6 +32,7 @@ export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<
           : [
               `next: older kubeconfigs no longer work. Get a new one: ${login}`,
               ...(needsApply ? [`then record the new CA for joins and renewals: kubewright apply${option}`] : []),
+              ...without.map(returnWords),
             ],
     notes: (planned) => notesOf(planned, prepare),
     consent: { code: 'rotate-ca', allowed, deed: 'a CA rotation' },

@@ -36,23 +36,32 @@ export async function rotateSaKey(this: CliContext, flags: RotateSaKeyFlags): Pr
     command: this.command,
     words: `${words}${kept}`,
     goal,
-    next: {
-      both: [
-        'next: give the new key to services outside of the cluster that check tokens: kubectl get --raw /openid/v1/jwks',
-        `then sign tokens with it: ${command}${kept}`,
-      ],
-      signing: [
-        'next: replace the tokens that users and services outside of the cluster have',
-        `then reject the old ones: ${command}${kept}`,
-      ],
-      new: ['next: older tokens no longer work. Make a new backup, because older ones contain the old key'],
-    }[until],
+    next: ({ json, without }) =>
+      json.steps.length === 0
+        ? []
+        : {
+            both: [
+              'next: give the new key to services outside of the cluster that check tokens: kubectl get --raw /openid/v1/jwks',
+              `then sign tokens with it: ${command}${kept}`,
+            ],
+            signing: [
+              'next: replace the tokens that users and services outside of the cluster have',
+              `then reject the old ones: ${command}${kept}`,
+            ],
+            new: [
+              'next: older tokens no longer work. Make a new backup, because older ones contain the old key',
+              ...without.map(returnWords),
+            ],
+          }[until],
     notes: (planned) => notesOf(planned, until === 'new'),
     consent: { code: 'rotate-sa-key', allowed, deed: 'a rotation of the service account key' },
     plan: async (loaded, context) =>
       (await this.verbs.rotateSaKey()).planClusterSaKeyRotation(loaded, { ...context, until }),
   });
 }
+
+const returnWords = (node: string): string =>
+  `${node} is down, and its pods keep old tokens. If it returns without a reboot, run kubewright node reboot ${node}`;
 
 function notesOf({ without, unmanaged, secrets }: PlannedSaKeyRotation, isWhole: boolean): readonly string[] {
   if (!isWhole) return [];
@@ -61,10 +70,7 @@ function notesOf({ without, unmanaged, secrets }: PlannedSaKeyRotation, isWhole:
   );
   return [
     'tokens that people made, such as with kubectl create token, stop working. To replace them first, run the command with --keep-old',
-    ...without.map(
-      (node) =>
-        `${node} is down, and its pods keep old tokens. If it returns without a reboot, run kubewright node reboot ${node}`,
-    ),
+    ...without.map(returnWords),
     ...(names.length === 0
       ? []
       : [`these Secrets get new tokens, and copies of the old ones stop working at once: ${names.join(', ')}`]),

@@ -1,6 +1,7 @@
 import { CA_FILES, TRUST_STATES, heldCas, type HeldCas, type TrustState } from '../../../facts/ca-rotation.ts';
 import { fileKey } from '../../../facts/keys.ts';
 import { PKI_DIR } from '../../../facts/kubernetes-paths.ts';
+import { afterMissedRotation } from '../../../facts/left-behind.ts';
 import type { View } from '../../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../../model/cluster.ts';
 import { known, type FactKey } from '../../../plan/fact.ts';
@@ -8,6 +9,7 @@ import type { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { API_PROXY_CA } from '../../../planners/files/api-proxy.ts';
 import { hostIdOfNode } from '../../../planners/planning/planning.ts';
 import { obstacle, type RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
+import { nameRanges } from '../../../util/name-ranges.ts';
 import { wholeCluster, type Exceptions } from './whole-cluster.ts';
 
 /** How far one node is with the replacement of the CAs. */
@@ -86,11 +88,7 @@ export function standingsOf(
 ): { readonly standings: readonly CaStanding[] } | { readonly obstacle: RotationObstacle } {
   const [next, ...otherNew] = new Set(members.flatMap(({ held }) => held.next ?? []));
   const [old, ...otherOld] = new Set(members.flatMap(({ held }) => held.trusted).filter((digest) => digest !== next));
-  if (otherNew.length + otherOld.length > 0)
-    return obstacle(
-      'the nodes trust different CAs, and not because of a rotation by kubewright',
-      `compare ${PKI_DIR}/ca.crt on all nodes. Each must have the same single CA before kubewright can replace it`,
-    );
+  if (otherNew.length + otherOld.length > 0) return differentCas(members);
   const standings = members.map(({ context, held }) => ({ context, held, state: trustOf(held, old, next) }));
   const odd = standings.find(({ state }) => state === undefined);
   if (odd !== undefined)
@@ -109,6 +107,26 @@ export function standingsOf(
       hasLogin: context.node.role === 'worker' || held.hasLogin,
     })),
   };
+}
+
+function differentCas(members: readonly Member[]): { readonly obstacle: RotationObstacle } {
+  const isWorker = ({ context }: Member): boolean => context.node.role === 'worker';
+  const ofControlPlanes = members.flatMap((each) => (isWorker(each) ? [] : each.held.trusted));
+  const behind = members.flatMap(({ context, held }) =>
+    held.trusted.some((digest) => ofControlPlanes.includes(digest)) || held.trusted.length === 0
+      ? []
+      : context.node.name,
+  );
+  const [first] = behind;
+  return first === undefined
+    ? obstacle(
+        'the nodes trust different CAs, and not because of a rotation by kubewright',
+        `compare ${PKI_DIR}/ca.crt on all nodes. Each must have the same single CA before kubewright can replace it`,
+      )
+    : obstacle(
+        `${PKI_DIR}/ca.crt on ${nameRanges(behind)} has no CA of the control planes`,
+        `if ${first} has missed a rotation, ${afterMissedRotation(first)}`,
+      );
 }
 
 function trustOf(

@@ -35,7 +35,13 @@ export interface CaRotationInput extends Exceptions {
 }
 
 export type CaRotationAnswer =
-  | { readonly plan: DeployPlan; readonly isBegun: boolean; readonly needsApply: boolean }
+  | {
+      readonly plan: DeployPlan;
+      readonly isBegun: boolean;
+      /** New kubeconfigs already work with the new CAs. */
+      readonly isPrepared: boolean;
+      readonly needsApply: boolean;
+    }
   | { readonly obstacle: RotationObstacle };
 
 /** Probes for every node. */
@@ -88,7 +94,8 @@ export function planCaRotation({
         ? issued
         : [casProof(board, standings, { state: 'issued', before: [] })],
     );
-  return { plan: board.plan(desired), isBegun: standings.some(({ hasNew }) => hasNew), needsApply };
+  const isPrepared = standings.filter(isControlPlane).every(({ hasLogin }) => hasLogin);
+  return { plan: board.plan(desired), isBegun: standings.some(({ hasNew }) => hasNew), isPrepared, needsApply };
 }
 
 interface RotationPlanning {

@@ -23,7 +23,7 @@ export interface PlannedCaRotation extends RunnablePlan {
   readonly unmanaged: ApiClients['others'];
   /** Workers that are down, and that the rotation leaves out. */
   readonly without: readonly string[];
-  /** Every node trusts the new CAs, and new kubeconfigs work with them. */
+  /** New kubeconfigs already work with the new CAs. */
   readonly isPrepared: boolean;
   readonly needsApply: boolean;
   /** Copies of the administrator's certificate on the machines. */
@@ -65,7 +65,7 @@ export async function planClusterCaRotation(
   return {
     ...(await wholeClusterPlan(loaded, seen, answer.plan, context, given)),
     needsApply: answer.needsApply,
-    isPrepared: !answer.plan.steps.some(({ actions }) => actions.some(({ action }) => action.kind === 'admin-login')),
+    isPrepared: answer.isPrepared,
     without,
     unmanaged: clients.others,
     copies: copiedLogins(cluster, snapshot),
