@@ -71,9 +71,13 @@ soak: ## run the long tests of TOPIC=NAME, or all for hours; continues where the
 soak-list: ## list the long tests that are left, or that have not passed since SINCE=COMMIT
 	$(RUN)scripts/setup.sh npm && $(TSX) scripts/soak.ts --list $(TOPIC_FLAG) $(SINCE_FLAG)
 
-conformance: ## run upstream's network tests on a lab (Linux, root), or SUITE=all on CLUSTER=FILE
+conformance: ## run upstream's network tests, or SUITE=all, on a lab (Linux, root) or on CLUSTER=FILE
+ifeq (all,$(SUITE)$(CLUSTER))
+	$(RUN)scripts/setup.sh lab build tests && $(TSX) scripts/soak.ts --topic=conformance
+else
 	$(RUN)scripts/setup.sh $(if $(CLUSTER),npm,lab build) && \
 	  $(TSX) scripts/conformance.ts --suite='$(SUITE)' $(if $(CLUSTER),--cluster='$(CLUSTER)')
+endif
 
 bench: ## measure plans, changes, the audit and the demo (Linux, root); the figures go to bench/results/
 	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/bench.ts

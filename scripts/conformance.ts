@@ -14,8 +14,8 @@ import type { ArtifactListJson } from '../src/contract/artifact-list.ts';
 import { AppError } from '../src/errors/app-error.ts';
 import { runProgram } from '../src/process/run-program.ts';
 import { labHosts } from './bench/lab-work.ts';
-import { isSelected, NEEDS_NGINX, selectionOf, type Selection } from './conformance/cases.ts';
-import { buildTestImages, imageNames, TEST_REGISTRY } from './conformance/test-images.ts';
+import { isSelected, NEEDS_ALPINE, selectionOf, type Selection } from './conformance/cases.ts';
+import { buildTestImages, IMAGE_IDS, imageNames, TEST_REGISTRIES } from './conformance/test-images.ts';
 import { prepareTestModule, type TestModule } from './conformance/test-program.ts';
 
 const TOOL = 'bin/kubewright';
@@ -44,14 +44,10 @@ try {
 }
 
 function chosenSuite(): Parameters<typeof selectionOf>[0] {
-  const { suite, check } = values;
+  const { suite } = values;
   if (suite !== 'network' && suite !== 'policies' && suite !== 'all')
     throw new AppError('usage', `there is no suite ${suite}`, {
       hint: 'write SUITE=network, SUITE=policies or SUITE=all',
-    });
-  if (suite === 'all' && ownCluster === undefined && check !== true)
-    throw new AppError('usage', 'the whole suite needs nodes with internet access', {
-      hint: 'name their cluster file with CLUSTER=FILE',
     });
   return suite;
 }
@@ -63,18 +59,24 @@ async function main(): Promise<void> {
   const release = presumedRelease(version);
   if (release === undefined) throw new AppError('usage', `kubewright does not know Kubernetes ${version}`);
   const module = await prepareTestModule(release, join(WORK, version));
-  const selection = selectionOf(suite, ownCluster !== undefined && values.lab === undefined);
+  const selection = selectionOf(suite, ownCluster === undefined || values.lab !== undefined);
   if (values.check === true) return checkOnly(module, selection);
 
   console.log(`conformance: building the tests of Kubernetes ${version}`);
   const programs = { ...(await module.build()), kubectl: await artifact('kubectl', version) };
+  const giveTo = (lab: string): Promise<string> =>
+    giveImages(
+      lab,
+      { version, sources: module.sources, nnp: programs.nnp },
+      cluster?.nodes.map(({ name }) => name),
+    );
   if (ownCluster !== undefined) {
-    const ofLab = values.lab === undefined ? {} : { registries: await giveImages(module, values.lab) };
+    const ofLab = values.lab === undefined ? {} : { registries: await giveTo(values.lab) };
     return runCases(ownCluster, programs, selection, { dnsDomain: cluster?.wide.network.dnsDomain ?? '', ...ofLab });
   }
   try {
     const file = await raiseLab();
-    const registries = await giveImages(module, LAB);
+    const registries = await giveTo(LAB);
     await runCases(file, programs, selection, { dnsDomain: 'cluster.local', registries });
   } finally {
     await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
@@ -87,17 +89,16 @@ async function checkOnly({ resolve: resolvePackages, sources }: TestModule, sele
     await readFile(join(sources, 'test/conformance/testdata/conformance.yaml'), 'utf8'),
   ) as readonly { readonly codename: string }[];
   const names = listed.map(({ codename }) => codename);
-  const gone = NEEDS_NGINX.filter((pattern) => !names.some((name) => name.includes(pattern)));
-  if (gone.length > 0)
-    throw new AppError('internal', 'cases that are left out no longer exist', {
-      details: gone,
+  if (!names.some((name) => name.includes(NEEDS_ALPINE)))
+    throw new AppError('internal', 'the case that is left out no longer exists', {
+      details: [NEEDS_ALPINE],
       hint: 'update scripts/conformance/cases.ts',
     });
   const nameOf = await imageNames(sources);
   console.log(
     `${names.filter((name) => isSelected(name, selection)).length} of ${names.length} conformance cases are selected`,
   );
-  console.log(`images for a lab: ${nameOf('Agnhost')}, ${nameOf('GlibcDnsTesting')}`);
+  console.log(`images for a lab: ${IMAGE_IDS.map(nameOf).join(', ')}`);
   console.log(`${await resolvePackages()} packages resolve`);
 }
 
@@ -127,20 +128,26 @@ async function raiseLab(): Promise<string> {
   return file;
 }
 
-/** Returns the list that tells the test program where its images are. */
-async function giveImages({ sources }: TestModule, lab: string): Promise<string> {
+/** `nodes`: if not all machines are in the cluster. Returns the list that tells the test program where its images are. */
+async function giveImages(
+  lab: string,
+  { version, sources, nnp }: Readonly<Record<'version' | 'sources' | 'nnp', string>>,
+  nodes: readonly string[] | undefined,
+): Promise<string> {
   const [registries, sshFile] = [join(WORK, 'registries.yaml'), join(WORK, 'ssh_config')];
-  const images = await buildTestImages(
-    { sources, agnhost: await artifact('agnhost', defaultVersion), coredns: await artifact('coredns', defaultVersion) },
-    WORK,
-  );
+  const [agnhost, coredns, etcd] = [
+    await artifact('agnhost', version),
+    await artifact('coredns', version),
+    await artifact('etcd', version),
+  ];
+  const images = await buildTestImages({ sources, agnhost, coredns, etcd, nnp }, WORK);
   const { hosts, sshConfig } = await labHosts(lab, WORK);
   await writeFile(sshFile, sshConfig);
-  for (const { name } of hosts)
+  for (const name of nodes ?? hosts.map((host) => host.name))
     await runProgram('ssh', ['-F', sshFile, '-S', 'none', name, 'ctr -n k8s.io images import -'], {
       stdin: createReadStream(images),
     });
-  await writeFile(registries, stringify({ promoterE2eRegistry: TEST_REGISTRY }));
+  await writeFile(registries, stringify(TEST_REGISTRIES));
   return registries;
 }
 

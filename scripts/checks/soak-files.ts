@@ -24,6 +24,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'adopt/ipvs': { vm: true },
   'audit/corruptions': { sharedCluster: true },
   'charts/presets': { vm: true },
+  'conformance/all': { releases: ['1.36.8'] },
   'install/cluster': { image: true },
   'install/executable': { image: true },
   'lives/adoption': { releases: ['1.36.8'] },

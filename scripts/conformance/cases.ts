@@ -6,23 +6,28 @@ export interface Selection {
   readonly timeout: string;
 }
 
-/** The test program of a lab gets its images from `test-images.ts`, which has no nginx. */
-export const NEEDS_NGINX: readonly string[] = [
-  'EndpointSlice should create Endpoints and EndpointSlices for Pods matching a Service',
-  'EndpointsController should create Endpoints for Pods matching a Service',
-];
+/** It pulls `kitten`, and expects Alpine in its `os-release`. The stand-in is Debian. */
+export const NEEDS_ALPINE = 'ImageVolume should succeed with pod and pull policy of Always';
 
 /** They need the kernel's module `sctp` on the nodes. Lab machines cannot load modules. */
 const SCTP = String.raw`\[Feature:SCTPConnectivity\]`;
 const POLICIES = String.raw`Netpol.*\[Feature:NetworkPolicy\]`;
+const CONFORMANCE = String.raw`\[Conformance\]`;
 
-/** `hasAllImages`: whether the nodes pull upstream's images. */
-export function selectionOf(suite: 'network' | 'policies' | 'all', hasAllImages: boolean): Selection {
-  // Certification allows no skipped case, and some cases must run alone.
-  if (suite === 'all') return { focus: String.raw`\[Conformance\]`, skip: [], parallel: 1, timeout: '8h' };
+/** `hasStandIns`: whether the nodes have the images of `test-images.ts` in place of upstream's. */
+export function selectionOf(suite: 'network' | 'policies' | 'all', hasStandIns: boolean): Selection {
   if (suite === 'policies') return { focus: POLICIES, skip: [SCTP], parallel: 4, timeout: '1h' };
-  const focus = String.raw`\[sig-network\].*(\[Conformance\]|${POLICIES})`;
-  return { focus, skip: [SCTP, ...(hasAllImages ? [] : NEEDS_NGINX)], parallel: 4, timeout: '1h' };
+  if (suite === 'network')
+    return {
+      focus: String.raw`\[sig-network\].*(${CONFORMANCE}|${POLICIES})`,
+      skip: [SCTP],
+      parallel: 4,
+      timeout: '1h',
+    };
+  // Ginkgo runs the serial cases alone, after the others.
+  if (hasStandIns) return { focus: CONFORMANCE, skip: [NEEDS_ALPINE], parallel: 8, timeout: '2h' };
+  // Certification allows neither skipped nor parallel cases.
+  return { focus: CONFORMANCE, skip: [], parallel: 1, timeout: '8h' };
 }
 
 export function isSelected(name: string, { focus, skip }: Selection): boolean {

@@ -7,6 +7,8 @@ import { runProgram } from '../../src/process/run-program.ts';
 
 const TESTS = 'k8s.io/kubernetes/test/e2e';
 const GINKGO = 'github.com/onsi/ginkgo/v2/ginkgo';
+/** The program in upstream's image `nonewprivs`. */
+const NNP = 'k8s.io/kubernetes/test/images/nonewprivs';
 
 export const ARCHITECTURE = process.arch === 'arm64' ? 'arm64' : 'amd64';
 
@@ -17,7 +19,7 @@ export interface TestModule {
   /** Downloads the modules, and returns the number of packages. It compiles nothing. */
   readonly resolve: () => Promise<number>;
   /** Go's cache makes a second build quick. */
-  readonly build: () => Promise<{ readonly tests: string; readonly ginkgo: string }>;
+  readonly build: () => Promise<Readonly<Record<'tests' | 'ginkgo' | 'nnp', string>>>;
 }
 
 /** Uses the same toolchain and versions of modules as source `go`, so both share compiled packages. */
@@ -43,7 +45,7 @@ export async function prepareTestModule(release: Release, folder: string): Promi
     wrapperModule(module, JSON.parse(await go('mod', 'edit', '-json', 'own.mod')) as object),
   );
   const stamps = Object.entries(module.stamps ?? {}).map(([variable, value]) => `-X ${variable}=${value}`);
-  const [tests, ginkgo] = [join(folder, 'e2e.test'), join(folder, 'ginkgo')];
+  const [tests, ginkgo, nnp] = [join(folder, 'e2e.test'), join(folder, 'ginkgo'), join(folder, 'nnp')];
   return {
     sources: Dir,
     resolve: async () =>
@@ -62,7 +64,8 @@ export async function prepareTestModule(release: Release, folder: string): Promi
         TESTS,
       );
       await go('build', '-trimpath', '-o', ginkgo, GINKGO);
-      return { tests, ginkgo };
+      await go('build', '-trimpath', '-o', nnp, NNP);
+      return { tests, ginkgo, nnp };
     },
   };
 }

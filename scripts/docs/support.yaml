@@ -127,7 +127,7 @@ Releases and sizes:
     long: [nodes/growth]
   - what: SSH to 250 machines, also through a bastion
     simulated: [scripts/bench/ssh-scale.ts, test/protocol/many-hosts.test.ts]
-    note: Only `apply --check`, against network namespaces with a real sshd.
+    note: Only `apply --check` and the locks of a run, against network namespaces with a real sshd.
   - what: Drains, lists and rollouts with thousands of pods
     long: [scale/kwok]
     simulated: [test/artifacts/lists.test.ts]
@@ -190,9 +190,12 @@ Network:
   - what: Virtual IP
     long: [access/api-access]
     note: Without the installation of keepalived from a mirror.
-  - what: Upstream's network tests
-    note: '`make conformance` runs 90 [selected cases](design/conformance.md#cases), and keeps no record.'
+  - what: Upstream's NetworkPolicy tests
+    note: '`make conformance` [runs them](design/conformance.md), and keeps no record.'
   - what: Upstream's whole conformance suite
+    long: [conformance/all]
+    note: The test demands 442 of the 443 cases of Kubernetes 1.36.8, with [stand-in images](design/conformance.md#stand-in-images). The other one needs upstream's Alpine image. This is no certification.
+  - what: The same with upstream's images
     publishers: -all$
 
 Add-ons:
