@@ -1,20 +1,23 @@
-// Writes docs/session.svg: a terminal while a cluster is created on lab machines.
-// Needs Linux, root, and `script` of util-linux.
+// Writes the README's pictures from one run on lab machines: the terminal, and the web UI afterwards.
+// Needs Linux, root, Chromium, and `script` of util-linux.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from '../src/process/run-program.ts';
 import { finalScreen, type Line } from './docs/final-screen.ts';
+import { picturePage } from './docs/page-picture.ts';
 import { sessionSvg, type RecordedCommand } from './docs/session-svg.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const TOOL = join(ROOT, 'bin/kubewright');
 const LAB = 'docs';
-const COLUMNS = 100;
-/** Longer output is shortened to its first and last lines. */
-const SHOWN = { first: 8, last: 10 };
+const COLUMNS = 110;
+/** The lines of `apply` in the picture: its plan and its end. A mark stands for the others. */
+const SHOWN = /^(cluster |  (cp-|w-|the cluster | {10})|done +verify the cluster|succeeded:|done:)/;
 
 const directory = await mkdtemp(join(tmpdir(), 'kubewright-session-'));
+/** With its own journals, so that the web UI has only this run. */
+const workstation = { cwd: directory, env: { TERM: 'xterm', XDG_STATE_HOME: directory } };
 try {
   await runProgram(TOOL, ['lab', 'up', '--name', LAB, '--control-planes', '3', '--workers', '1']);
   const { stdout } = await runProgram(TOOL, ['lab', 'cluster-file', '--name', LAB]);
@@ -22,14 +25,12 @@ try {
   const { stdout: list } = await runProgram(TOOL, ['artifacts', 'list', '-o', 'json', 'kubectl']);
   const { artifacts } = JSON.parse(list) as { readonly artifacts: readonly { readonly path?: string }[] };
   const programs = { kubewright: TOOL, kubectl: artifacts[0]?.path ?? 'kubectl' };
-  const recorded: RecordedCommand[] = [];
-  for (const command of [
-    'kubewright apply --yes',
-    'kubewright kubeconfig --out kubeconfig',
-    'kubectl --kubeconfig kubeconfig get nodes',
-  ])
-    recorded.push({ command, lines: shortened(await record(command, programs)) });
+  const apply = 'kubewright apply --yes';
+  const recorded: RecordedCommand[] = [{ command: apply, lines: shortened(await record(apply, programs)) }];
+  for (const command of ['kubewright kubeconfig --out kubeconfig', 'kubectl --kubeconfig kubeconfig get nodes'])
+    recorded.push({ command, lines: await record(command, programs) });
   await writeFile(join(ROOT, 'docs/session.svg'), sessionSvg(recorded));
+  await picturePage(TOOL, workstation, join(ROOT, 'docs/page.png'));
 } finally {
   await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
   await rm(directory, { recursive: true });
@@ -47,15 +48,13 @@ async function record(command: string, programs: Readonly<Record<string, string>
       `stty cols ${COLUMNS} rows 50; exec ${[programs[name], ...words].join(' ')}`,
       '/dev/null',
     ],
-    {
-      cwd: directory,
-      env: { TERM: 'xterm' },
-    },
+    workstation,
   );
-  return finalScreen(stdout.replaceAll(`${homedir()}/`, '~/'));
+  return finalScreen(stdout);
 }
 
 function shortened(lines: readonly Line[]): readonly Line[] {
-  if (lines.length <= SHOWN.first + SHOWN.last + 1) return lines;
-  return [...lines.slice(0, SHOWN.first), [{ text: '...', styles: [2] }], ...lines.slice(-SHOWN.last)];
+  const isShown = lines.map((line) => SHOWN.test(line.map(({ text }) => text).join('')));
+  const mark: Line = [{ text: '...', styles: [2] }];
+  return lines.flatMap((line, at) => (isShown[at] === true ? [line] : isShown[at - 1] === false ? [] : [mark]));
 }
