@@ -13,7 +13,11 @@ async function helpOf(words: readonly string[]): Promise<string> {
       exitCode: () => undefined,
       divert: () => ({ [Symbol.dispose]: () => undefined }),
     },
-    ...{ verbs, version: '', ask: async () => false, askSecret: async () => undefined, takeVariable: () => undefined },
+    verbs,
+    version: '',
+    ask: async () => false,
+    askSecret: async () => undefined,
+    takeVariable: () => undefined,
   });
   return printed.join('').trimEnd();
 }

@@ -40,7 +40,8 @@ export function ownEtcdOf(world: SimWorld, machine: SimMachine): OwnEtcdFacts {
       replica !== undefined && {
         log: { memberId: etcdMemberId, clusterId: 'c1', term: TERM, committed: replica.index, last: replica.index },
       }),
-    ...{ sizeBytes: etcdMemberId === undefined ? 0 : SIZE_BYTES, freeBytes: FREE_BYTES },
+    sizeBytes: etcdMemberId === undefined ? 0 : SIZE_BYTES,
+    freeBytes: FREE_BYTES,
     isAnswering,
     hasLeader: isAnswering && world.memberOf(machine) !== undefined && world.hasQuorum(),
     members: listed.map(({ id, name, isLearner }) => ({ id, name, isLearner })),

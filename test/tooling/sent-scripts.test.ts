@@ -121,7 +121,7 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   secretsSizeScript: ['key2'],
   stopListeningScript: ['0123abcd'],
   stopPodViewScript: [RUN],
-  'adoptable/surveyScript': [{ paths: [PATH], etcd: { login: [PATH, PATH, PATH], servers: [SERVER] } }],
+  'adoptable/adoptionSurveyScript': [{ paths: [PATH], etcd: { login: [PATH, PATH, PATH], servers: [SERVER] } }],
   'facts/surveyScript': [[paths.ping(ADDRESS), paths.tcp(ADDRESS, 443), paths.dns(ADDRESS, 'cluster.local')], true],
   upgradeScript: ['control-plane', '1.37'],
 };

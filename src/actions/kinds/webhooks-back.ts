@@ -59,7 +59,12 @@ export const webhooksBackKind: MeansKind<WebhooksBackAction> = {
   script: ({ allowed, graceSeconds = 0, deadlineSeconds }) => ({
     shell: shellFile('actions/kinds/webhooks-back.sh', {
       values: {
-        ...{ RESTORE_GATE, RESTORE_KEY, STEADY_SECONDS, POD_SECONDS, WEBHOOK_LINES, WORKLOAD_LINES },
+        RESTORE_GATE,
+        RESTORE_KEY,
+        STEADY_SECONDS,
+        POD_SECONDS,
+        WEBHOOK_LINES,
+        WORKLOAD_LINES,
         ALLOWED_WEBHOOKS: ` ${allowed.join(' ')} `,
         GRACE_SECONDS: graceSeconds,
         WEBHOOK_SECONDS: deadlineSeconds,

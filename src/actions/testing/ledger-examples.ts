@@ -1,7 +1,12 @@
 import type { LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 
 const item = (fields: Partial<LedgerItem> & Pick<LedgerItem, 'path' | 'what'>): LedgerItem => ({
-  ...{ existed: false, backup: '', was: '', written: ['d1'], now: 'file 644 root:root', digest: 'd1' },
+  existed: false,
+  backup: '',
+  was: '',
+  written: ['d1'],
+  now: 'file 644 root:root',
+  digest: 'd1',
   ...fields,
 });
 

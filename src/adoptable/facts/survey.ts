@@ -109,7 +109,7 @@ function controlPlaneSections({ login, servers }: NonNullable<SurveyRequest['etc
 }
 
 /** Reads a node in one round trip, and changes nothing. */
-export function surveyScript({ paths, etcd }: SurveyRequest): string {
+export function adoptionSurveyScript({ paths, etcd }: SurveyRequest): string {
   const sections: readonly ScriptSection[] = [
     { name: 'texts', shell: textsShell([...PATTERNS, command(...paths)].join(' ')) },
     { name: 'public', shell: `find ${FOR_LATER_NODES} -maxdepth 0 -type f -perm -004` },

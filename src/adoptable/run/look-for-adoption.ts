@@ -1,6 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
 import { onNode, podIn } from '../facts/found-pod.ts';
-import { parseSurvey, surveyScript, type SurveyRequest } from '../facts/survey.ts';
+import { parseSurvey, adoptionSurveyScript, type SurveyRequest } from '../facts/survey.ts';
 import { recordOn } from '../../facts/adoption/adoption-record.ts';
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import { hostOfNode } from '../../facts/observed.ts';
@@ -147,7 +147,7 @@ export async function surveyNodes(
       const [host, machine] = [hosts.get(toHostId(name)), fleet.get(toHostId(name))];
       if (host === undefined || machine === undefined) throw new AppError('internal', `${name} was not inspected`);
       const ask = async (request: SurveyRequest): Promise<FoundNode> => {
-        const answer = await machine.read(surveyScript(request), { signal, timeoutMs: TIMEOUT_MS });
+        const answer = await machine.read(adoptionSurveyScript(request), { signal, timeoutMs: TIMEOUT_MS });
         return { name, role, pool, address: address.openFor(name), host, survey: parseSurvey(answer) };
       };
       const request = requestFor(host);

@@ -64,13 +64,11 @@ export async function diagnoseComponents(look: FirstLook, request: DiagnosisRequ
   const { cluster, named, onProgress } = request;
   const first: DamageInput = {
     ...(look.release === undefined ? NOTHING_WANTED : wantedOf(cluster, look.snapshot, look.release)),
-    ...{
-      expected: expectedOf(cluster),
-      snapshot: look.snapshot,
-      inspections: new Map(),
-      hashes: [],
-      nowMs: Date.now(),
-    },
+    expected: expectedOf(cluster),
+    snapshot: look.snapshot,
+    inspections: new Map(),
+    hashes: [],
+    nowMs: Date.now(),
   };
   if (memberNodesOf(first).length === 0) return { damages: [], seen: first };
   const doubtsControlPlane = (): boolean =>

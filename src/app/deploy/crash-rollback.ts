@@ -157,14 +157,25 @@ async function plannedOf(
   const consentsNeeded = purpose.kind === 'run' ? [] : flags;
   const json = {
     ...toJson(cluster.wide.name, plan),
-    ...{ isRepair: true as const, ...(rollback && { changes: changesJson([rollback]) }) },
+    isRepair: true as const,
+    ...(rollback && { changes: changesJson([rollback]) }),
     faults: faultsOf(attempts.map(({ damage }) => damage)),
     allow: consentsNeeded.map(wordsOfConsent),
   };
   return {
     ...runnableFor(cluster, snapshot),
-    ...{ loaded, obtained, fleet: look.fleet, plan, json, snapshot, consentsNeeded, refused: [], given: look.secrets },
-    ...{ artifacts: filesOf(obtained), repaired: repairedIn(mode), attempts },
+    loaded,
+    obtained,
+    fleet: look.fleet,
+    plan,
+    json,
+    snapshot,
+    consentsNeeded,
+    refused: [],
+    given: look.secrets,
+    artifacts: filesOf(obtained),
+    repaired: repairedIn(mode),
+    attempts,
   };
 }
 

@@ -183,7 +183,12 @@ function plannedOf(
   const allow = consentsNeeded.map(wordsOfConsent);
   return {
     ...runnableFor(cluster, snapshot),
-    ...{ ...rest, fleet: look.fleet, plan, snapshot, refused: [], given: look.secrets },
+    ...rest,
+    fleet: look.fleet,
+    plan,
+    snapshot,
+    refused: [],
+    given: look.secrets,
     json: { ...toJson(cluster.wide.name, plan), isRepair: true, faults: faultsOf(damages), allow },
     consentsNeeded,
     artifacts: filesOf(rest.obtained),

@@ -168,7 +168,12 @@ function membersOf(seen: StatusView | undefined): StatusJson['etcd'] {
   if (seen?.etcdMembers.state !== 'known') return [];
   return seen.etcdMembers.value.map(
     ({ id, name, peerURLs: [peerURL], isLeader, isLearner, isHealthy, database, alarms = [] }) => ({
-      ...{ id, name, leader: isLeader, learner: isLearner, healthy: isHealthy, alarms },
+      id,
+      name,
+      leader: isLeader,
+      learner: isLearner,
+      healthy: isHealthy,
+      alarms,
       ...(name === '' && peerURL !== undefined && { address: new URL(peerURL).hostname }),
       ...(database !== undefined && { database }),
     }),

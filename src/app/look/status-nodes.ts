@@ -155,7 +155,12 @@ function ofClusterAlone(node: NodeFact): StatusNodeJson {
 export function returnedStatus({ name, address, host }: ReturnedMachine, now: Date): StatusNodeJson {
   const role = host.files[manifestPath('kube-apiserver')]?.type === 'file' ? 'control-plane' : 'worker';
   return {
-    ...{ name, role, address, inFile: false, ...standingOf(undefined), reached: true },
+    name,
+    role,
+    address,
+    inFile: false,
+    ...standingOf(undefined),
+    reached: true,
     components: [...(role === 'worker' ? [] : staticPods(host)), ...ofEveryNode(host, undefined)],
     firstToExpire: firstToExpire(host, role, now),
   };

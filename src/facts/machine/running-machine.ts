@@ -45,7 +45,9 @@ function parseIdentity(text: string, container: string): IdentityFacts {
   const marked = (mark: string, count: number) =>
     rest.filter((line) => line.startsWith(`${mark}|`)).map((line) => fieldsOf(line, count).slice(1));
   return {
-    ...{ hostname, machineId, productUuid: productUuidFact(productUuid, container) },
+    hostname,
+    machineId,
+    productUuid: productUuidFact(productUuid, container),
     macs: Object.fromEntries(marked('mac', 3).map(([name = '', mac = '']) => [name, mac])),
     sshHostKeys: marked('key', 2).map(([key = '']) => key),
   };

@@ -72,12 +72,10 @@ const anyUnit: Arbitrary<UnitFact> = fc.record(
 );
 
 const anyCertificate: Arbitrary<CertificateFact> = fc.record({
-  ...{
-    subject: fc.constant('CN=kube-apiserver'),
-    issuer: fc.constant('CN=kubernetes'),
-    notAfter: fc.constant('2027-01-01T00:00:00Z'),
-    fingerprint: anyDigest,
-  },
+  subject: fc.constant('CN=kube-apiserver'),
+  issuer: fc.constant('CN=kubernetes'),
+  notAfter: fc.constant('2027-01-01T00:00:00Z'),
+  fingerprint: anyDigest,
   names: fc.subarray(['kubernetes', 'api.example']),
   addresses: fc.subarray(['10.96.0.1', '10.0.0.9']),
 });
@@ -125,12 +123,10 @@ const anyOwnEtcd: Arbitrary<OwnEtcdFacts> = fc.record(
       committed: fc.nat({ max: 9 }),
       last: fc.constant(9),
     }),
-    ...{
-      sizeBytes: fc.constant(64 * 1024 ** 2),
-      freeBytes: fc.constantFrom(0, 1024 ** 4),
-      isAnswering: fc.boolean(),
-      hasLeader: fc.boolean(),
-    },
+    sizeBytes: fc.constant(64 * 1024 ** 2),
+    freeBytes: fc.constantFrom(0, 1024 ** 4),
+    isAnswering: fc.boolean(),
+    hasLeader: fc.boolean(),
     members: fc.subarray([
       { id: 'a1', name: 'cp-1', isLearner: false },
       { id: 'a2', name: 'cp-2', isLearner: false },
@@ -241,7 +237,9 @@ function anyMember(name: string): Arbitrary<EtcdMemberFact> {
   return fc
     .record(
       {
-        ...{ name: fc.constantFrom(name, ''), isLearner: fc.boolean(), isHealthy: fc.boolean() },
+        name: fc.constantFrom(name, ''),
+        isLearner: fc.boolean(),
+        isHealthy: fc.boolean(),
         database: fc.constantFrom(
           { sizeBytes: 9e8, usedBytes: 1e8, quotaBytes: 2e9 },
           { sizeBytes: 9e8, usedBytes: 8.9e8 },

@@ -23,8 +23,14 @@ export interface AppliedSettings extends FeatureRecord {
 }
 
 const OWN_FIELDS = {
-  ...{ networkPlugin: true, cloudProvider: true, mtu: true, dnsAddress: true },
-  ...{ kubelet: true, kubeProxy: true, defaults: true, features: true },
+  networkPlugin: true,
+  cloudProvider: true,
+  mtu: true,
+  dnsAddress: true,
+  kubelet: true,
+  kubeProxy: true,
+  defaults: true,
+  features: true,
 } satisfies Record<keyof AppliedSettings, true>;
 
 /** What a later kubewright has recorded. It goes back only into the entry that it comes from, so it spreads nowhere. */

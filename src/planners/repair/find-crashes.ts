@@ -66,8 +66,14 @@ function unaskedKubelet({ name: node, role, host }: MemberNode): Crash | undefin
   const { active = '' } = host.units[NODE_SERVICES.kubelet] ?? {};
   if (role !== 'worker' || !['activating', 'failed'].includes(active)) return undefined;
   return {
-    ...{ code: 'service-stopped', node, link: 'kubelet', title: `kubelet is crash-looping on ${node}`, evidence: [] },
-    ...{ fix: { text: `read journalctl -u kubelet on ${node}` }, cure: { by: 'nothing' }, isDown: true },
+    code: 'service-stopped',
+    node,
+    link: 'kubelet',
+    title: `kubelet is crash-looping on ${node}`,
+    evidence: [],
+    fix: { text: `read journalctl -u kubelet on ${node}` },
+    cure: { by: 'nothing' },
+    isDown: true,
   };
 }
 

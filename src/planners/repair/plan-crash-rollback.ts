@@ -82,7 +82,9 @@ function planSnapshot({ planning, contexts, seen }: Scope): SomeStep {
   const { name: node } = context.node;
   const name = `before-${planning.wide.kubernetesVersion}-rollback-first-${etcdWords(planning, context)}`;
   return planning.board.offerMeans({
-    ...{ id: `${node}/save-etcd`, title: 'save etcd', on: { hostId: hostIdOfNode(context) } },
+    id: `${node}/save-etcd`,
+    title: 'save etcd',
+    on: { hostId: hostIdOfNode(context) },
     actions: [means({ kind: 'etcd-saved', node, name })],
   });
 }
@@ -92,7 +94,9 @@ function turnsAlone(planning: Planning, context: NodeContext, needs: readonly Dr
   const [{ name: node }, on] = [context.node, { hostId: hostIdOfNode(context) }];
   // The kubelet deletes unused images when the disk fills up.
   const images = planning.board.add({
-    ...{ id: `${node}/images`, title: 'import the images', on },
+    id: `${node}/images`,
+    title: 'import the images',
+    on,
     actions: imageActions(planning, context),
   });
   return new Turns(planning.board, { needs: [...needs, ...after(images)], controlPlanes: servingNodes([context]) });
@@ -108,7 +112,9 @@ function planPods(planning: Planning, context: NodeContext, pod: StaticPod, need
   // The next plan would not drain a node that is still NotReady.
   if (step !== undefined && isPlanned(step) && pod === 'kube-apiserver')
     turns.addMeans({
-      ...{ id: `${node}/reporting`, title: `wait until ${node} is Ready`, on },
+      id: `${node}/reporting`,
+      title: `wait until ${node} is Ready`,
+      on,
       actions: [means({ kind: 'node-reporting', node, goesOn: true })],
     });
   return step;
@@ -128,7 +134,8 @@ function planKubelet(
   const draft = {
     id: `${node}/roll-back-kubelet`,
     title: `roll back the kubelet to v${planning.wide.kubernetesVersion}`,
-    ...{ on: { hostId: hostIdOfNode(context) }, needs },
+    on: { hostId: hostIdOfNode(context) },
+    needs,
     disrupts: isControlPlane(context) ? disruptionsOf(node, ['etcd'], seen) : [],
     actions: [...programs, ...flagsOfUpgrade(planning, context), start],
   };

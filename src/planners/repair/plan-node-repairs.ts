@@ -101,7 +101,8 @@ function planFiles(each: Case, { flaws, ownFlaws }: NonNullable<ReturnType<typeo
   const draft = {
     id: `${context.node.name}/${damage.cure.by === 'rebuild' ? 'rebuild' : 'repair'}`,
     title: restored.length === 0 ? `restart ${linkWords(damage.link ?? 'kubelet')}` : 'recreate damaged files',
-    ...{ on: { hostId: hostIdOfNode(context) }, needs: files.needs },
+    on: { hostId: hostIdOfNode(context) },
+    needs: files.needs,
   };
   const inTurn = (last: Draft): SomeStep =>
     order.turns.add(context, { ...last, disrupts: disruptedBy(each) }, damage.isDown);
@@ -164,7 +165,10 @@ function startOf({ context, damage, seen }: Case): NodeStartedAction {
   ];
   const failing = pods.filter((pod) => components !== undefined && components[pod]?.works !== true);
   return {
-    ...{ kind: 'node-started', node, pods, readers: [...new Set(readers)] },
+    kind: 'node-started',
+    node,
+    pods,
+    readers: [...new Set(readers)],
     failing: [...(unit === undefined ? [] : [unit]), ...failing],
     ...(paths.includes(HOSTS_FILE) && { hasNewHosts: true }),
   };
@@ -197,8 +201,11 @@ function planRebuild(each: Case, { turns, lastSteps }: Order): SomeStep {
     const peerURL = peerURLOf(address);
     const others = seen.expected.nodes.filter(({ name, role }) => role === 'control-plane' && name !== node);
     const removed = board.add({
-      ...{ id: `${node}/remove-member`, title: `remove the etcd member of ${node}`, needs: turns.afterControlPlanes() },
-      ...{ on: { anyOf: controlPlanesBut(node) }, reach: { node } },
+      id: `${node}/remove-member`,
+      title: `remove the etcd member of ${node}`,
+      needs: turns.afterControlPlanes(),
+      on: { anyOf: controlPlanesBut(node) },
+      reach: { node },
       gates: [{ gate: 'etcd-removable', node, peerURL, deadlineMs: QUORUM_DEADLINE_MS }],
       actions: [goal({ kind: 'member-absent', node, peerURL })],
     });
@@ -211,7 +218,8 @@ function planRebuild(each: Case, { turns, lastSteps }: Order): SomeStep {
   }
   if (link !== 'containerd' || isOtherFile(each)) return undefined;
   const budgets = {
-    ...{ id: `${node}/budgets`, title: `check the PodDisruptionBudgets for the pods of ${node}` },
+    id: `${node}/budgets`,
+    title: `check the PodDisruptionBudgets for the pods of ${node}`,
     on: { anyOf: CONTROL_PLANES },
     needs: finished(...lastSteps.values()),
     actions: [means({ kind: 'budgets-asked', node })],

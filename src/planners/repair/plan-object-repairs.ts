@@ -48,7 +48,9 @@ export function planPodRestarts(
     const isOfNode = cure.workloads.every((name) => name.includes('/DaemonSet/'));
     const id = `${isOfNode ? node : 'cluster'}/restart-pods`;
     const draft = {
-      ...{ id, on: { anyOf: CONTROL_PLANES } as const, needs: [...first, ...after([...steps.values()].at(-1))] },
+      id,
+      on: { anyOf: CONTROL_PLANES } as const,
+      needs: [...first, ...after([...steps.values()].at(-1))],
       title: `restart ${cure.workloads.map((name) => name.split('/').at(-1)).join(' and ')}${isOfNode ? ` on ${node}` : ''}`,
       actions: [means({ kind: 'pods-replaced', restarted: cure.workloads, woken: [], ...(isOfNode && { node }) })],
     };

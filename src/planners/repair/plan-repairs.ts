@@ -58,7 +58,9 @@ export function planRepairs(input: RepairInput, damages: readonly Damage[], with
     if (through === undefined) return cure.by === 'objects' ? ofObjects : lastSteps.get(node);
     const binding = board.texts.add(json(ADMIN_BINDING));
     return board.addMeans({
-      ...{ id: 'cluster/admin-binding', title: 'give administrators their rights again', needs },
+      id: 'cluster/admin-binding',
+      title: 'give administrators their rights again',
+      needs,
       on: { hostId: toHostId(through.node.name) },
       actions: [means({ kind: 'admin-binding', binding, server: apiServerOf(through) })],
     });

@@ -8,7 +8,12 @@ export const ORIGINAL = '127.0.0.1 localhost\n';
 export const OURS = hostsText(ORIGINAL, ENDPOINT);
 
 export const item = (fields: Partial<LedgerItem> & Pick<LedgerItem, 'path' | 'what'>): LedgerItem => ({
-  ...{ existed: false, backup: '', was: '', written: ['d1'], now: 'file 644 root:root', digest: 'd1' },
+  existed: false,
+  backup: '',
+  was: '',
+  written: ['d1'],
+  now: 'file 644 root:root',
+  digest: 'd1',
   ...fields,
 });
 export const tree = (path: string, now: string): LedgerItem =>

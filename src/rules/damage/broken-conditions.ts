@@ -33,8 +33,15 @@ export function memberView(input: MemberInput, surveys: ReadonlyMap<string, Surv
     fresh.map(({ node, host }) => [node.name, { state: 'known', value: host } as const]),
   );
   return {
-    ...{ ...input, fresh, surveys, nodes: fresh.map(({ node }) => node), snapshot: { ...input.snapshot, hosts } },
-    ...{ architectures: [], packages: { from: 'mirror' }, network: undefined, addresses: new Map() },
+    ...input,
+    fresh,
+    surveys,
+    nodes: fresh.map(({ node }) => node),
+    snapshot: { ...input.snapshot, hosts },
+    architectures: [],
+    packages: { from: 'mirror' },
+    network: undefined,
+    addresses: new Map(),
   };
 }
 
@@ -144,7 +151,12 @@ function causesAmong(broken: readonly Broken[], symptoms: readonly Symptom[], ar
 /** Its cure is the usual plan, because a change of the cluster file may be the fix. */
 export function damageOfFinding({ code, node, title, evidence, why, fix: text, command }: Finding): Damage {
   return {
-    ...{ code, title, evidence, condition: { why }, isDown: true, cure: { by: 'plan' } },
+    code,
+    title,
+    evidence,
+    condition: { why },
+    isDown: true,
+    cure: { by: 'plan' },
     ...(node !== undefined && { node }),
     fix: { text, ...(command !== undefined && { command }) },
   };

@@ -38,7 +38,10 @@ export function damageOfNode(memberNode: Examined, round: Round): Damage | undef
 export function damageOfRetired({ name: node }: Pick<Examined, 'name'>): Damage {
   const costs = [`brings ${node} back into the cluster, and terminates the pods that still run there`];
   return {
-    ...{ code: 'service-stopped', node, title: `kubelet is disabled on ${node}`, isDown: true },
+    code: 'service-stopped',
+    node,
+    title: `kubelet is disabled on ${node}`,
+    isDown: true,
     evidence: ['its Node object is deleted'],
     ...priced({ cure: { by: 'plan' }, effect: 'registers the node again', costs }, node),
   };
@@ -79,7 +82,9 @@ function ofLink(memberNode: Examined, broken: BrokenLink, inspection: Inspection
   const { title, lines } = wordsOfLink(node, isGone ? { ...broken, quote: '' } : broken, inspection, round);
   return {
     ...(isDoubtful && !hasProvenLoss(broken) ? ofFiles(node) : { code: codeOf(link), node, title }),
-    ...{ link, stronger, isDown: true },
+    link,
+    stronger,
+    isDown: true,
     ...(!hasFlaws && outside === undefined && failuresOf(broken)),
     ...remedy,
     evidence: [

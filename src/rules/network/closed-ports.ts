@@ -137,7 +137,10 @@ function ofWrongTurns(closed: readonly Closed[], turns: readonly (WrongTurn | un
     const key = `${on.node.name} ${title}`;
     const before = complaints.get(key);
     complaints.set(key, {
-      ...{ node: on.node.name, title, fix, isProven: true },
+      node: on.node.name,
+      title,
+      fix,
+      isProven: true,
       evidence: [...new Set([...(before?.evidence ?? []), ...evidence])],
       peers: [...(before?.peers ?? []), ...each.pair.map(({ node }) => node.name)],
       breaks: [...(before?.breaks ?? []), ...subjectsOf(each)],

@@ -29,12 +29,10 @@ export function readyHost({ name, address }: ExpectedNode, preflight: PreflightF
   return {
     ...bare,
     identity: {
-      ...{
-        hostname: name,
-        machineId: `id of ${name}`,
-        productUuid: known(`uuid of ${name}`),
-        sshHostKeys: [`ssh-ed25519 key-of-${name}`],
-      },
+      hostname: name,
+      machineId: `id of ${name}`,
+      productUuid: known(`uuid of ${name}`),
+      sshHostKeys: [`ssh-ed25519 key-of-${name}`],
       macs: { eth0: `52:54:00:00:00:${address.split('.').at(-1) ?? ''}` },
     },
     platform: { ...bare.platform, memoryBytes: 4 * GIBIBYTE },

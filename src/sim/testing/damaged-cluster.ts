@@ -42,8 +42,11 @@ import { TROUBLE_SCRIPT } from '../../facts/diagnosis/trouble-script.ts';
 import { troubleAnswer } from '../../facts/diagnosis/testing/trouble-answer.ts';
 
 const worker = (number: number): ClusterEntry['nodes'][number] => ({
-  ...{ name: `w-${number}`, address: `10.0.0.2${number}` },
-  ...{ role: 'worker', labels: {}, taints: [] },
+  name: `w-${number}`,
+  address: `10.0.0.2${number}`,
+  role: 'worker',
+  labels: {},
+  taints: [],
 });
 const ENTRY: ClusterEntry = { ...plainEntry, nodes: [...plainEntry.nodes, worker(2), worker(3)] };
 const cluster = clusterOf(ENTRY);

@@ -96,7 +96,10 @@ export function placedVariables(file: PartlyClusterFile): readonly PlacedVariabl
     const at = under.with(-1, 'env');
     const variables = Object.entries(valueAt(file, at) ?? {}).filter(([, value]) => value !== undefined);
     return variables.map(([name, value]: readonly [string, unknown]) => ({
-      ...{ component, name, value, place },
+      component,
+      name,
+      value,
+      place,
       path: [...at, name],
     }));
   });

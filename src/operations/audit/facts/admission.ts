@@ -104,7 +104,9 @@ export function parseWebhooks(webhooks: string, backends: string): readonly Webh
   return linesOf(webhooks).map((line) => {
     const [configuration = '', name = '', service = '', bundle = '', ...rules] = line.split('|');
     return {
-      ...{ configuration: configuration.replace(/^\w+/, (kind) => kind.toLowerCase()), name, service },
+      configuration: configuration.replace(/^\w+/, (kind) => kind.toLowerCase()),
+      name,
+      service,
       isServed: service === '' || ready.get(service) !== '',
       judgesPods: rules.some(judgesNewPods),
       ...endOf(bundle),

@@ -68,7 +68,13 @@ export async function planClusterRepair(request: RepairRequest): Promise<Planned
   checkWellFormed(plan);
   return {
     report: reportOf(chosen, audited),
-    ...{ journalName, plan, json: toJson(cluster, plan), refused, snapshot, controlPlanes, fleet },
+    journalName,
+    plan,
+    json: toJson(cluster, plan),
+    refused,
+    snapshot,
+    controlPlanes,
+    fleet,
     byHand: [...byHand, ...revertedRepairs({ view, findings })],
     ownValues: Object.fromEntries(view.machines.map(({ name, addresses }) => [name, addresses])),
     artifacts: new Map(),

@@ -100,8 +100,13 @@ function clusterView(nodes: readonly OurNode[]): ClusterView {
     apiEndpoints: controlPlanes.map(({ address }) => address),
     etcdMembers: known(
       controlPlanes.map(({ name, address }, index) => ({
-        ...{ id: `a${index}`, name, peerURLs: [`https://${address}:2380`], clientURLs: [`https://${address}:2379`] },
-        ...{ isLearner: false, isHealthy: true, isLeader: index === 0 },
+        id: `a${index}`,
+        name,
+        peerURLs: [`https://${address}:2380`],
+        clientURLs: [`https://${address}:2379`],
+        isLearner: false,
+        isHealthy: true,
+        isLeader: index === 0,
       })),
     ),
     workloads: {

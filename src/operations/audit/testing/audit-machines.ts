@@ -198,7 +198,11 @@ function publicKeysOf(certificates: Readonly<Record<string, MachineCertificate>>
 
 function kubeconfigsOf({ name, address, isControlPlane }: OurNode): Readonly<Record<string, KubeconfigView>> {
   const kubeconfig = (server: string, subject: string): KubeconfigView => ({
-    ...{ server, line: 5, tlsServerName: '', skipsVerification: false, authorities: [AUTHORITIES.cluster] },
+    server,
+    line: 5,
+    tlsServerName: '',
+    skipsVerification: false,
+    authorities: [AUTHORITIES.cluster],
     clientCertificate: certificate(subject),
   });
   const own = `https://${address}:6443`;

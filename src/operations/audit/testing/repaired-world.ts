@@ -85,15 +85,13 @@ function clusterFacts(view: ClusterView): ClusterFacts {
   );
   const tokens = view.tokens.state === 'known' ? view.tokens.value : [];
   return {
-    ...{
-      via: toHostId(view.via),
-      uid: 'uid',
-      version: view.version,
-      nodes: view.nodes,
-      configMaps: view.configMaps,
-      apiEndpoints: view.apiEndpoints,
-      etcdMembers: view.etcdMembers,
-    },
+    via: toHostId(view.via),
+    uid: 'uid',
+    version: view.version,
+    nodes: view.nodes,
+    configMaps: view.configMaps,
+    apiEndpoints: view.apiEndpoints,
+    etcdMembers: view.etcdMembers,
     workloads: Object.fromEntries(workloads) as ClusterFacts['workloads'],
     bootstrapTokens: tokens.map(({ id, description }) => ({ id, description })),
   };

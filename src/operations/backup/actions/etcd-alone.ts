@@ -133,15 +133,14 @@ const membersAfter = (name: string): Pick<ClusterFacts, 'etcdMembers'> => ({
 function clusterAfter(node: string, others: readonly string[]): ClusterFacts {
   const nodes = [node, ...others].map((name) => predictedNode(name, { isControlPlane: true }));
   return {
-    ...{
-      via: toHostId(node),
-      uid: '',
-      version: '',
-      nodes: Object.fromEntries(nodes.map((each) => [each.name, each])),
-      configMaps: {},
-      apiEndpoints: [],
-      workloads: {},
-    },
-    ...{ bootstrapTokens: [], ...membersAfter(node) },
+    via: toHostId(node),
+    uid: '',
+    version: '',
+    nodes: Object.fromEntries(nodes.map((each) => [each.name, each])),
+    configMaps: {},
+    apiEndpoints: [],
+    workloads: {},
+    bootstrapTokens: [],
+    ...membersAfter(node),
   };
 }

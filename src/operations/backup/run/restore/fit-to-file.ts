@@ -17,8 +17,15 @@ import { CA_FIELD, whyOtherCa } from '../../../../planners/nodes/company-ca.ts';
 /** The cluster of a backup as a board shows it. Machines and add-ons are left out. */
 export function boardOf({ objects: { uid, configMaps } }: OpenedBackup): DraftBoard {
   const facts: ClusterFacts = {
-    ...{ via: toHostId(''), uid, version: '', nodes: {}, configMaps, apiEndpoints: [] },
-    ...{ etcdMembers: known([]), workloads: {}, bootstrapTokens: [] },
+    via: toHostId(''),
+    uid,
+    version: '',
+    nodes: {},
+    configMaps,
+    apiEndpoints: [],
+    etcdMembers: known([]),
+    workloads: {},
+    bootstrapTokens: [],
   };
   return new DraftBoard({ hosts: {}, cluster: known(facts) });
 }
