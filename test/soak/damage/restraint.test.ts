@@ -65,7 +65,7 @@ it('keeps a Corefile with a typo', async () => {
     cp1,
     `${SYSTEM} patch configmap coredns -p ${quote(JSON.stringify({ data: { Corefile } }))}`,
     `${SYSTEM} delete --wait=false $(${SYSTEM} get pods -l k8s-app=kube-dns -o name | head -n 1)`,
-    `await '${SYSTEM} get pods -l k8s-app=kube-dns | grep -q CrashLoop'`,
+    `await '${SYSTEM} get pods -l k8s-app=kube-dns | grep -qE "Error|CrashLoop"'`,
   );
   expect(await run('apply --yes', [4])).toContain('line 2 of Corefile is: hots');
   expect(await read()).toBe(Corefile);
@@ -93,7 +93,12 @@ it('skips a worker whose kubelet cannot start', async () => {
   const hasArrived = label('despite');
   expect(await run('apply --yes', [4])).toMatch(/^next: .*ConditionPathExists=\/never/m);
   expect(await hasArrived()).toBe(true);
-  await shell(worker, `rm ${dropIn}; systemctl daemon-reload; systemctl start kubelet`);
+  await shell(
+    worker,
+    `rm ${dropIn}; systemctl daemon-reload; systemctl start kubelet`,
+    "await 'curl -fs 127.0.0.1:10248/healthz'",
+  );
+  await shell(cp1, 'kubectl wait node/w-1 --for=condition=Ready --timeout=90s');
 });
 
 it('restarts a containerd that hangs, and its containers stay', async () => {
