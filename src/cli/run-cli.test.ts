@@ -274,6 +274,13 @@ describe('a wrong command line', () => {
       'unknown command kubewright logs',
       'kubewright diagnose collects the logs of the nodes. For the logs of a pod, run kubectl logs POD',
     ],
+    ['validate prod.yaml', 'unexpected argument "prod.yaml"', 'name the cluster file with -f FILE'],
+    ['init -f prod.yaml', 'unknown flag -f', 'name the new file with --out FILE'],
+    [
+      'init --worker 10.0.0.1 10.0.0.2',
+      'unexpected argument "10.0.0.2"',
+      'write the addresses after --control-plane or --worker, with commas between them',
+    ],
     ['os upgrade', 'unknown command kubewright os upgrade', 'did you mean kubewright os update?'],
     [
       'node drain w-1 --timeout 5',

@@ -45,7 +45,7 @@ describe('clusterFileTemplate', () => {
           podCIDR: 10.244.0.0/16
           serviceCIDR: 10.96.0.0/16
 
-        # Your ssh configuration applies too. For a bastion, add jump.
+        # Your ssh configuration applies too, except its User. For a bastion, add jump.
         ssh:
           user: root
           identityFile: ~/.ssh/id_ed25519

@@ -12,6 +12,8 @@ export interface ClusterFileChoices {
   readonly jump?: string | undefined;
   readonly jumpHostKeys?: Readonly<Record<string, string>> | undefined;
   readonly nodes: readonly NodeChoice[];
+  /** The nodes are not the user's. */
+  readonly isExample?: boolean;
 }
 
 interface NodeChoice {
@@ -30,10 +32,11 @@ kubewright explain lists further keys, and kubewright explain KEY describes one.
 
 const ABOVE = {
   name: 'The name cannot change later.',
+  example: 'These nodes are examples. Replace them with your own machines.',
   nodes: 'Nodes reach each other at these addresses. If SSH needs another one, add ssh.host.',
   kubernetes: 'To upgrade the cluster, raise this version.',
   network: 'The CIDRs must not overlap the node network, and cannot change later.',
-  ssh: 'Your ssh configuration applies too. For a bastion, add jump.',
+  ssh: 'Your ssh configuration applies too, except its User. For a bastion, add jump.',
   controlPlane: 'There are no workers, so the control planes run your applications.',
 };
 
@@ -60,6 +63,7 @@ export function clusterFileTemplate({
   jump,
   jumpHostKeys = {},
   nodes,
+  isExample = false,
 }: ClusterFileChoices): string {
   const ssh = { user, identityFile, jump, ...(Object.keys(jumpHostKeys).length > 0 && { jumpHostKeys }) };
   const hasWorkers = nodes.some(({ role }) => role === 'worker');
@@ -79,6 +83,7 @@ export function clusterFileTemplate({
   document.commentBefore = comment(ABOUT);
   above(document, ['metadata', 'name'], ABOVE.name);
   for (const key of ['nodes', 'kubernetes', 'network', 'ssh'] as const) above(document, ['spec', key], ABOVE[key]);
+  if (isExample) above(document, ['spec', 'nodes'], `${ABOVE.example}\n${ABOVE.nodes}`);
   if (!hasWorkers) above(document, ['spec', 'controlPlane'], ABOVE.controlPlane);
   flowNodes(document);
   return `${document.toString({ lineWidth: 0, flowCollectionPadding: true })}${OPTIONAL}`;

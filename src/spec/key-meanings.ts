@@ -52,7 +52,11 @@ const KUBELET_FIELDS: KeyMeaning = {
  * The keys are from Kubespray, k0sctl, KubeOne, Talos, RKE and kubeadm, or are common guesses.
  */
 const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
-  ...each(['servers', 'instances', 'inventory', 'all', 'children', 'k8scluster'], ALL_NODES),
+  ...each(['servers', 'instances'], ALL_NODES),
+  ...each(['inventory', 'all', 'children', 'k8scluster'], {
+    ...ALL_NODES,
+    how: `${ALL_NODES.how}. kubewright import converts an inventory of Kubespray`,
+  }),
   hosts: { ...ALL_NODES, how: `${ALL_NODES.how}. Names for /etc/hosts belong under os.hosts` },
   ...each(['etchosts', 'nodeetchosts', 'extrahosts', 'extrahostentries'], to('os.hosts')),
   ...each(['cacerts', 'cacertificates', 'trustedroots', 'trustedcertificates'], to('os.trustedCAs')),

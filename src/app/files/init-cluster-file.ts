@@ -63,6 +63,7 @@ export function newClusterFile(request: InitRequest, asked?: AskedMachines): New
     identityFile: request.identityFile,
     jump: request.jump,
     jumpHostKeys: asked?.jumpHostKeys,
+    isExample,
     nodes: nodes.map((node, index) => (isOpen(node) ? { ...node, address: standInAddress(index) } : node)),
   });
   const checked = loadCluster(text, 'the new file', { minors: minorsForNewClusters, home: homedir() });

@@ -51,6 +51,17 @@ describe('init', () => {
     });
   });
 
+  it.each([
+    ['prod/cluster.yaml', 'keys/prod', '../keys/prod'],
+    ['prod/cluster.yaml', '~/key', '~/key'],
+    ['prod/cluster.yaml', '/keys/prod', '/keys/prod'],
+    ['-', './key', './key'],
+  ])('with --out %s, the key %s is %s in the file', async (out, key, identityFile) => {
+    const { written, verbs } = bench();
+    const { stdout } = await runOnBench(['init', ...THREE, `--out=${out}`, '--identity-file', key], { verbs });
+    expect(parse(written[0]?.text ?? stdout)).toMatchObject({ spec: { ssh: { identityFile } } });
+  });
+
   it('names the file that it wrote in what comes next', async () => {
     const { written, verbs } = bench();
     expect((await runOnBench(['init', ...THREE, '--out', 'prod.yaml', '--force'], { verbs })).stderr).toBe(

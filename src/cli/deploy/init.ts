@@ -1,3 +1,4 @@
+import { dirname, isAbsolute, relative } from 'node:path';
 import type { AskedMachines, NewClusterFile } from '../../app/files/init-cluster-file.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { quote } from '../../shell/quote.ts';
@@ -49,14 +50,21 @@ export async function init(
     throw new AppError('usage', '--node-cidr has no effect, because no machine is asked for its address', {
       hint: 'remove it, or write @HOST for the machines to ask',
     });
-  const { text, warnings, isExample } =
-    draft.toAsk.length === 0 ? draft : newClusterFile(request, await askMachines(this, draft, rest));
+  const asked = draft.toAsk.length === 0 ? undefined : await askMachines(this, draft, rest);
+  const identityFile = rest.identityFile && asSeenFrom(out, rest.identityFile);
+  const { text, warnings, isExample } = newClusterFile({ ...request, identityFile }, asked);
   if (out === STANDARD_OUTPUT) this.terminal.stdout.write(text);
   else await writeClusterFile(out, text, { force });
   for (const warning of warnings) say(this.terminal, warning);
   const plan = `kubewright plan${out === 'cluster.yaml' ? '' : ` -f ${quote(out)}`}`;
   if (out !== STANDARD_OUTPUT)
     say(this.terminal, `wrote ${out}; next: ${isExample ? `write your machines into it, then run ${plan}` : plan}`);
+}
+
+/** A path in a cluster file starts at the folder of that file. */
+function asSeenFrom(file: string, path: string): string {
+  const folder = dirname(file);
+  return folder === '.' || isAbsolute(path) || path.startsWith('~/') ? path : relative(folder, path);
 }
 
 async function askMachines(

@@ -34,7 +34,7 @@ export function usageError(error: unknown, command: string): AppError {
       hint: 'name one inventory, without -i. To merge several, import the output of ansible-inventory -i A -i B --list',
       cause: error,
     });
-  const guess = hintForUnknownFlag(error, command);
+  const guess = hintForUnknownFlag(error, command) ?? hintForArgument(error, command);
   const { what, meant = [], input = '', hint = guess ?? hintOf(input, meant, command), details = [] } = wordsOf(error);
   return new AppError('usage', what, { hint, details, cause: error });
 }
@@ -137,8 +137,12 @@ function hintForUnknownFlag(error: unknown, command: string): string | undefined
   const isLong = error instanceof FlagNotFoundError;
   const isForeign = isLong ? error.corrections.length === 0 : error instanceof AliasNotFoundError;
   if (isForeign && command.endsWith(' tunnel')) return `if it belongs to your command, write ${command} -- COMMAND`;
+  if (error instanceof AliasNotFoundError) return hintForGuess(command, `-${error.input}`);
   return isLong ? hintForGuess(command, `--${kebab(error.input)}`) : undefined;
 }
+
+const hintForArgument = (error: unknown, command: string): string | undefined =>
+  error instanceof UnexpectedPositionalError ? hintForGuess(command, error.input) : undefined;
 
 /**
  * Hints for commands and flags that people know from other tools or from other commands.
@@ -182,9 +186,12 @@ const GUESSES: readonly (readonly [RegExp, string])[] = [
     'write the names of the nodes after the command, without a flag',
   ],
   [/^node remove --(pool|all)$/, 'name each node that leaves'],
+  [/^init (-f|--file|\S+\.ya?ml)$/, 'name the new file with --out FILE'],
+  [/^init [\d.]+$/, 'write the addresses after --control-plane or --worker, with commas between them'],
+  [/^(validate|plan|apply|verify|status) \S+\.ya?ml$/, 'name the cluster file with -f FILE'],
 ];
 
-/** `command`: the part that was understood, such as `kubewright node`. `word`: the unknown command or flag after it. */
+/** `command`: the part that was understood, such as `kubewright node`. `word`: the unknown word after it. */
 function hintForGuess(command: string, word: string): string | undefined {
   const line = [...command.split(' ').slice(1), word].join(' ');
   return GUESSES.find(([pattern]) => pattern.test(line))?.[1];
