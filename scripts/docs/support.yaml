@@ -262,6 +262,7 @@ Build and change a cluster:
   - what: Packages and sysctls of new nodes
     long: [reboot/os-update]
     simulated: [src/sim/node-system.test.ts]
+  - what: Nodes with GPUs
   - what: Runtimes and data folders of new nodes
     simulated: [src/sim/node-system.test.ts]
   - what: Changes of these on running nodes, extra kernel modules, reset of data folders
