@@ -3,9 +3,16 @@ import type { NodeFact } from './cluster-facts.ts';
 
 /** What a rolling change is about. A Node records one attempt for each. */
 const TOPICS = [
-  ...['machine', 'kubelet', 'upgrade', 'kube-proxy'],
-  ...['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'],
-  ...['reboot', 'os-update'],
+  'machine',
+  'kubelet',
+  'upgrade',
+  'kube-proxy',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'etcd',
+  'reboot',
+  'os-update',
 ] as const;
 export type Topic = (typeof TOPICS)[number];
 

@@ -11,8 +11,13 @@ const DAY_MS = 86_400_000;
 
 /** Certificates that `kubeadm certs renew all` renews. CAs are not among them, and kubelets renew their own. */
 const CERTIFICATES = [
-  ...['apiserver', 'apiserver-etcd-client', 'apiserver-kubelet-client', 'front-proxy-client'],
-  ...['etcd/healthcheck-client', 'etcd/peer', 'etcd/server'],
+  'apiserver',
+  'apiserver-etcd-client',
+  'apiserver-kubelet-client',
+  'front-proxy-client',
+  'etcd/healthcheck-client',
+  'etcd/peer',
+  'etcd/server',
 ].map((name) => `${PKI_DIR}/${name}.crt`);
 const KUBECONFIGS = [ADMIN_CONF, `${KUBERNETES_DIR}/controller-manager.conf`, `${KUBERNETES_DIR}/scheduler.conf`];
 

@@ -90,16 +90,23 @@ async function prepareContainer(lab: LabState, machine: string): Promise<readonl
   return [
     'systemd-nspawn',
     // The machine gets its own terminal. On a pipe, systemd prints nothing, and the console log would be empty.
-    ...['--quiet', '--settings=no', '--boot', '--console=read-only', `--directory=${root}`],
-    ...[
-      `--machine=${nspawnName(lab.index, machine)}`,
-      `--hostname=${machine}`,
-      `--network-bridge=${bridgeName(lab.index)}`,
-    ],
+    '--quiet',
+    '--settings=no',
+    '--boot',
+    '--console=read-only',
+    `--directory=${root}`,
+    `--machine=${nspawnName(lab.index, machine)}`,
+    `--hostname=${machine}`,
+    `--network-bridge=${bridgeName(lab.index)}`,
     // Does not use the host's service manager, so that the machine stays in its cgroups.
-    ...['--register=no', '--keep-unit', '--link-journal=no', '--resolv-conf=off', '--timezone=off'],
+    '--register=no',
+    '--keep-unit',
+    '--link-journal=no',
+    '--resolv-conf=off',
+    '--timezone=off',
     // A node's container runtime needs the rights of a whole machine.
-    ...['--capability=all', '--system-call-filter=@known'],
+    '--capability=all',
+    '--system-call-filter=@known',
     // systemd 256 and later run on cgroup v1 only with this setting.
     ...(isUnified(await readHierarchies()) ? [] : ['--setenv=SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1']),
     ...(await presentDevices()).map((device) => `--bind=${device}`),

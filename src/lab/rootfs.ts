@@ -14,21 +14,24 @@ import { REPOSITORY, type Traits } from './systems/traits.ts';
 
 /** Includes udev. Without it, networkd waits forever, because /sys is writable in the machines. */
 const PACKAGES = [
-  ...[
-    'systemd-sysv',
-    'udev',
-    'dbus',
-    'openssh-server',
-    'sudo',
-    'iproute2',
-    'iptables',
-    'nftables',
-    'conntrack',
-    'socat',
-    'ethtool',
-    'ebtables',
-  ],
-  ...['kmod', 'procps', 'ca-certificates', 'curl', 'iputils-ping', 'haproxy'],
+  'systemd-sysv',
+  'udev',
+  'dbus',
+  'openssh-server',
+  'sudo',
+  'iproute2',
+  'iptables',
+  'nftables',
+  'conntrack',
+  'socat',
+  'ethtool',
+  'ebtables',
+  'kmod',
+  'procps',
+  'ca-certificates',
+  'curl',
+  'iputils-ping',
+  'haproxy',
 ] as const;
 /** These files belong to the build host or to one machine, or are useless in a network without internet access. */
 const REMOVED = ['etc/hostname', 'etc/resolv.conf', 'etc/apt/sources.list'] as const;

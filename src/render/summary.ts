@@ -16,8 +16,14 @@ const THE_CLUSTER = 'the cluster';
 const SHOWN_CHANGES = 3;
 /** Means that leave something on a node. */
 const LASTING: ReadonlySet<string> = new Set([
-  ...['etcd-saved', 'node-set-aside', 'admin-binding', 'files-recreated', 'member-rebuilt'],
-  ...['node-started', 'object-repaired', 'state-set-aside'],
+  'etcd-saved',
+  'node-set-aside',
+  'admin-binding',
+  'files-recreated',
+  'member-rebuilt',
+  'node-started',
+  'object-repaired',
+  'state-set-aside',
 ]);
 /** Kinds of actions without a lasting effect. */
 const PASSING: ReadonlySet<string> = new Set(['nodes-ready', 'rolled-out', 'kubelet-certificate', 'tokens-revoked']);

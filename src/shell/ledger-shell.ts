@@ -10,24 +10,22 @@ const LATER_TREES = ['/var/log/kubernetes'] as const;
  * before the first change to the machine. If one was absent or empty, everything in it later belongs to the cluster.
  */
 export const CLUSTER_TREES = [
-  ...[
-    '/etc/cni',
-    '/etc/kubernetes',
-    '/opt/cni',
-    '/opt/containerd',
-    '/usr/libexec/kubernetes',
-    '/usr/local/lib/kubewright',
-  ],
-  ...[
-    '/var/lib/cni',
-    '/var/lib/containerd',
-    '/var/lib/etcd',
-    '/var/lib/kubelet',
-    '/var/log/containers',
-    ...LATER_TREES,
-    '/var/log/pods',
-  ],
-  ...['/run/containerd', '/run/flannel', '/run/nri'],
+  '/etc/cni',
+  '/etc/kubernetes',
+  '/opt/cni',
+  '/opt/containerd',
+  '/usr/libexec/kubernetes',
+  '/usr/local/lib/kubewright',
+  '/var/lib/cni',
+  '/var/lib/containerd',
+  '/var/lib/etcd',
+  '/var/lib/kubelet',
+  '/var/log/containers',
+  ...LATER_TREES,
+  '/var/log/pods',
+  '/run/containerd',
+  '/run/flannel',
+  '/run/nri',
 ] as const;
 
 /** CA of the cluster that the machine belongs to. */
@@ -42,26 +40,20 @@ export const ACCEPT_REDIRECTS = '/proc/sys/net/ipv4/conf/all/accept_redirects';
 
 /** Kernel settings that the kubelet, kube-proxy and network plugins change by themselves. */
 const CLUSTER_SYSCTLS = [
-  ...[
-    'kernel/keys/root_maxbytes',
-    'kernel/keys/root_maxkeys',
-    'kernel/panic',
-    'kernel/panic_on_oops',
-    'vm/overcommit_memory',
-    'vm/panic_on_oom',
-  ],
-  ...[
-    'net/ipv4/conf/all/route_localnet',
-    'net/ipv4/ip_forward',
-    'net/ipv6/conf/all/forwarding',
-    'net/bridge/bridge-nf-call-iptables',
-  ],
-  ...[
-    'net/netfilter/nf_conntrack_acct',
-    'net/netfilter/nf_conntrack_max',
-    'net/netfilter/nf_conntrack_tcp_timeout_close_wait',
-    'net/netfilter/nf_conntrack_tcp_timeout_established',
-  ],
+  'kernel/keys/root_maxbytes',
+  'kernel/keys/root_maxkeys',
+  'kernel/panic',
+  'kernel/panic_on_oops',
+  'vm/overcommit_memory',
+  'vm/panic_on_oom',
+  'net/ipv4/conf/all/route_localnet',
+  'net/ipv4/ip_forward',
+  'net/ipv6/conf/all/forwarding',
+  'net/bridge/bridge-nf-call-iptables',
+  'net/netfilter/nf_conntrack_acct',
+  'net/netfilter/nf_conntrack_max',
+  'net/netfilter/nf_conntrack_tcp_timeout_close_wait',
+  'net/netfilter/nf_conntrack_tcp_timeout_established',
 ].map((name) => `/proc/sys/${name}`);
 
 /** Names of chains that kube-proxy, the kubelet, flannel, Cilium, Calico and CNI plugins make. */

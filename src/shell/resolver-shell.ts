@@ -9,8 +9,12 @@ export const RESTART_RESOLVED =
 
 /** Kubespray writes the cluster's DNS into these files (its role `preinstall`). */
 const RESOLVER_FILES = [
-  ...['/etc/resolv.conf', '/etc/resolvconf/resolv.conf.d/head', '/etc/dhclient.conf', '/etc/dhcp/dhclient.conf'],
-  ...[RESOLVED_CONFIG, KUBESPRAYS_RESOLVED],
+  '/etc/resolv.conf',
+  '/etc/resolvconf/resolv.conf.d/head',
+  '/etc/dhclient.conf',
+  '/etc/dhcp/dhclient.conf',
+  RESOLVED_CONFIG,
+  KUBESPRAYS_RESOLVED,
   '/etc/NetworkManager/conf.d/dns.conf',
 ];
 

@@ -3,8 +3,17 @@ import type { PodSpecJson } from '../facts/probes/workload-json.ts';
 import type { NetworkAgent } from '../model/network-agent.ts';
 
 const CALICO_PATHS = [
-  ...['/etc/cni/net.d', '/lib/modules', '/opt/cni/bin', '/proc', '/run/calico', '/run/nodeagent', '/run/xtables.lock'],
-  ...['/sys/fs', '/sys/fs/bpf', '/var/lib/calico', '/var/log/calico/cni'],
+  '/etc/cni/net.d',
+  '/lib/modules',
+  '/opt/cni/bin',
+  '/proc',
+  '/run/calico',
+  '/run/nodeagent',
+  '/run/xtables.lock',
+  '/sys/fs',
+  '/sys/fs/bpf',
+  '/var/lib/calico',
+  '/var/log/calico/cni',
 ];
 
 /** Calico with vxlan, as Kubespray installs it. */

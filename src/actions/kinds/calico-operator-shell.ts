@@ -13,13 +13,11 @@ const degraded = (field: string): string => `.status.conditions[?(@.type=="Degra
 const STATES = getLines(
   ['installations.operator.tigera.io,tigerastatuses.operator.tigera.io'],
   fieldLines(
-    ...[
-      '.kind',
-      '.metadata.name',
-      '.metadata.generation',
-      '.status.calicoVersion',
-      '.spec.calicoNetwork.linuxDataplane',
-    ],
+    '.kind',
+    '.metadata.name',
+    '.metadata.generation',
+    '.status.calicoVersion',
+    '.spec.calicoNetwork.linuxDataplane',
     ...['observedGeneration', 'status', 'reason', 'message'].map(degraded),
   ),
 );

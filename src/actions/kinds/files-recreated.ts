@@ -76,10 +76,23 @@ function copyShell({ copies }: FilesRecreatedAction): readonly string[] {
 /** As the kubelet writes it after its first request for a certificate. */
 function kubeletConfShell(server: string): string {
   const lines = [
-    ...['apiVersion: v1', 'clusters:', '- cluster:', '    certificate-authority-data: @CA', `    server: ${server}`],
-    ...['  name: default-cluster', 'contexts:', '- context:', '    cluster: default-cluster', '    user: default-auth'],
-    ...['  name: default-context', 'current-context: default-context', 'kind: Config', 'users:'],
-    ...['- name: default-auth', '  user:', `    client-certificate: ${KUBELET_CLIENT_CERTIFICATE}`],
+    'apiVersion: v1',
+    'clusters:',
+    '- cluster:',
+    '    certificate-authority-data: @CA',
+    `    server: ${server}`,
+    '  name: default-cluster',
+    'contexts:',
+    '- context:',
+    '    cluster: default-cluster',
+    '    user: default-auth',
+    '  name: default-context',
+    'current-context: default-context',
+    'kind: Config',
+    'users:',
+    '- name: default-auth',
+    '  user:',
+    `    client-certificate: ${KUBELET_CLIENT_CERTIFICATE}`,
     `    client-key: ${KUBELET_CLIENT_CERTIFICATE}`,
   ];
   return `ca=$(base64 -w0 < ${CLUSTER_CA})

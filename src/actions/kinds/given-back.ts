@@ -207,8 +207,12 @@ export const givenBackKind: Kind<GivenBackAction> = {
     const shellsOf = (...forms: readonly LedgerForm[]): readonly string[] =>
       others.flatMap((item) => (forms.includes(formOf(item)) ? [shellOf(item)] : []));
     const shell = [
-      ...[GIVE_BACK_SHELL, asPlanned(items), ...shellsOf('unit')],
-      ...[asPlanned(made), ...removing(made.map(({ path }) => path)), ...shellsOf('file')],
+      GIVE_BACK_SHELL,
+      asPlanned(items),
+      ...shellsOf('unit'),
+      asPlanned(made),
+      ...removing(made.map(({ path }) => path)),
+      ...shellsOf('file'),
       // Both mostly wait, for the disk and for systemd.
       sideBySide([...shellsOf('tree'), 'systemctl daemon-reload']),
       ...shellsOf('directory', 'setting', 'state'),

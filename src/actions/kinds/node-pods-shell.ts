@@ -22,9 +22,15 @@ const POD_LINE = [
 /** Prints one line for each pod of a node, for `READ_POD`. */
 export const listPods = (node: string, selector?: string): string =>
   kubectl(
-    ...['get', 'pods', '-A', REQUEST, '--field-selector', `spec.nodeName=${node}`],
+    'get',
+    'pods',
+    '-A',
+    REQUEST,
+    '--field-selector',
+    `spec.nodeName=${node}`,
     ...(selector === undefined ? [] : ['-l', selector]),
-    ...['-o', `go-template=${POD_LINE}`],
+    '-o',
+    `go-template=${POD_LINE}`,
   );
 
 /**

@@ -9,13 +9,14 @@ const condition = (type: string, field = 'status'): string => `.status.condition
 const get = (...words: readonly Word[]): string => kubectl(timeFlag('--request-timeout', 5), 'get', ...words);
 
 const POD_FIELDS = fieldLines(
-  ...[
-    '.metadata.namespace',
-    '.metadata.ownerReferences[0].kind',
-    '.metadata.ownerReferences[0].name',
-    '.metadata.name',
-  ],
-  ...[condition('Ready'), condition('Ready', 'reason'), condition('ContainersReady'), '.metadata.deletionTimestamp'],
+  '.metadata.namespace',
+  '.metadata.ownerReferences[0].kind',
+  '.metadata.ownerReferences[0].name',
+  '.metadata.name',
+  condition('Ready'),
+  condition('Ready', 'reason'),
+  condition('ContainersReady'),
+  '.metadata.deletionTimestamp',
 );
 /**
  * The controller manager changes only the condition Ready, and gives no reason (kubernetes, controller/util/node).

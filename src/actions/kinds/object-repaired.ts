@@ -129,9 +129,21 @@ const CREDENTIAL_MINUTES = 5;
 /** `openssl x509` signs only for whole days, and kubeadm's `super-admin.conf` would be written to the disk. */
 function emergencyShell({ binding, server }: AdminBindingAction): string {
   const signing = [
-    ...['[ca]', 'default_ca = own', '[own]', 'database = index', 'new_certs_dir = .', 'rand_serial = yes'],
-    ...['default_md = sha256', 'policy = names', 'x509_extensions = client', '[names]', 'organizationName = supplied'],
-    ...['commonName = supplied', '[client]', 'extendedKeyUsage = clientAuth', 'keyUsage = digitalSignature'],
+    '[ca]',
+    'default_ca = own',
+    '[own]',
+    'database = index',
+    'new_certs_dir = .',
+    'rand_serial = yes',
+    'default_md = sha256',
+    'policy = names',
+    'x509_extensions = client',
+    '[names]',
+    'organizationName = supplied',
+    'commonName = supplied',
+    '[client]',
+    'extendedKeyUsage = clientAuth',
+    'keyUsage = digitalSignature',
   ];
   const login = [
     '--client-certificate',

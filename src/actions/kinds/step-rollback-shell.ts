@@ -113,8 +113,15 @@ keep_values() { for path; do ! value=$(cat "$path" 2> /dev/null) || printf '%s %
  * and never during a step.
  */
 const WATCH = command(
-  ...['systemd-run', '--quiet', '--collect', '--description=Undo an unfinished change of kubewright'],
-  ...['flock', `${hostLayout.runDir}/lock`, '/bin/sh', '-c', `[ ! -e ${SETTLE} ] || exec /bin/sh ${SETTLE}`],
+  'systemd-run',
+  '--quiet',
+  '--collect',
+  '--description=Undo an unfinished change of kubewright',
+  'flock',
+  `${hostLayout.runDir}/lock`,
+  '/bin/sh',
+  '-c',
+  `[ ! -e ${SETTLE} ] || exec /bin/sh ${SETTLE}`,
 );
 
 /** Writes the rollback to the disk: first the program `settle`, then the copies, and `ARMED` last. */

@@ -16,8 +16,14 @@ export const canBeWoken = (component: string): boolean => CAN_BE_WOKEN.includes(
 export function wakePodShell(component: string, mirrorPod: Word): string {
   if (!canBeWoken(component)) return ':';
   const annotate = kubectl(
-    ...[timeFlag('--request-timeout', 2), '-n', 'kube-system', 'annotate', '--overwrite'],
-    ...['pod', mirrorPod, { shell: '"kubewright.dev/woken=$(date +%s)"' }],
+    timeFlag('--request-timeout', 2),
+    '-n',
+    'kube-system',
+    'annotate',
+    '--overwrite',
+    'pod',
+    mirrorPod,
+    { shell: '"kubewright.dev/woken=$(date +%s)"' },
   );
   return `[ -n "$(kw_pids ${quote(component)})" ] || ${annotate} > /dev/null 2>&1 || :`;
 }

@@ -112,7 +112,9 @@ export const aptManager: PackageManagerShell = {
   install: (from) => [SILENT, ...(from === undefined ? installFromMirror() : installFromArchive(from))],
   // apt-get downloads nothing while an installation is interrupted.
   download: (packages) => [
-    ...[SILENT, APT, 'kw_apt apt-get update -q || :'],
+    SILENT,
+    APT,
+    'kw_apt apt-get update -q || :',
     `[ -z "$(ls /var/lib/dpkg/updates)" ] || ${CONFIGURE} || :`,
     `kw_apt ${updateCommand(packages, '--download-only')}`,
   ],

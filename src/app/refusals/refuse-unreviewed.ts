@@ -40,8 +40,17 @@ const formerId = ({ id }: PlanStepJson): string =>
 
 /** These belong to the change that they accompany. Plans of earlier versions have only that change. */
 const IMPLIED: ReadonlySet<string> = new Set([
-  ...['etcd-handed-over', 'pod-tried', 'pod-starts', 'authors-recorded', 'entry-recorded'],
-  ...['way-back-armed', 'login-checked', 'change-kept', 'file-recorded', 'attempt-noted', 'attempts-closed'],
+  'etcd-handed-over',
+  'pod-tried',
+  'pod-starts',
+  'authors-recorded',
+  'entry-recorded',
+  'way-back-armed',
+  'login-checked',
+  'change-kept',
+  'file-recorded',
+  'attempt-noted',
+  'attempts-closed',
 ]);
 
 function unreviewedIn(step: PlanStepJson, reviewed: PlanStepJson | undefined): readonly string[] {

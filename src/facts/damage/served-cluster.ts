@@ -9,8 +9,15 @@ import { sectionScript } from '../section-script.ts';
  * The version 0 reads that server's cache. It keeps an empty cluster even after etcd has got the data of the others.
  */
 const NAMESPACE = command(
-  ...['kubectl', '--kubeconfig', CONTROLLER_KUBECONFIG, '--cache-dir', KUBECTL_CACHE, timeFlag('--request-timeout', 3)],
-  ...['get', '--raw', '/api/v1/namespaces/kube-system?resourceVersion=0'],
+  'kubectl',
+  '--kubeconfig',
+  CONTROLLER_KUBECONFIG,
+  '--cache-dir',
+  KUBECTL_CACHE,
+  timeFlag('--request-timeout', 3),
+  'get',
+  '--raw',
+  '/api/v1/namespaces/kube-system?resourceVersion=0',
 );
 
 /** Asks a control plane which cluster it serves. The ID of etcd does not tell, because a founder gets the same again. */

@@ -196,8 +196,14 @@ const IS_NOT_ADMITTED = `{ ${WITHOUT_WARNINGS}; } < "$d/create.error" > "$d/reje
 grep -qE ${quote(OF_ADMISSION)} "$d/rejected"`;
 /** Why pods do not start, as `POD|MESSAGE`. The newest comes last. */
 const WARNINGS = inNamespace(
-  ...['get', 'events', '--field-selector', 'involvedObject.kind=Pod,type=Warning', '--sort-by', '.lastTimestamp'],
-  ...['--output', 'jsonpath={range .items[*]}{.involvedObject.name}{"|"}{.message}{"\\n"}{end}'],
+  'get',
+  'events',
+  '--field-selector',
+  'involvedObject.kind=Pod,type=Warning',
+  '--sort-by',
+  '.lastTimestamp',
+  '--output',
+  'jsonpath={range .items[*]}{.involvedObject.name}{"|"}{.message}{"\\n"}{end}',
 );
 const LAST_WARNING = `${WARNINGS} | sed -n '/Readiness probe/d; s/^[^|]*|/a probe pod has not started yet: /p' | tail -n 1`;
 /** The list that ends the wait also has all else that the questions need. */

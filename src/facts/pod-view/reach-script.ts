@@ -31,25 +31,21 @@ const FIRST_CHECK_TRIES = 32;
  */
 function readyz({ endpointHost, apiPort }: ReachTargets, address: string): string {
   return command(
-    ...[
-      'curl',
-      '-sS',
-      '--noproxy',
-      '*',
-      '--connect-timeout',
-      limitWord(API_CONNECT_SECONDS),
-      '--max-time',
-      limitWord(API_TIMEOUT_SECONDS),
-      '--cacert',
-      CLUSTER_CA,
-    ],
-    ...[
-      '--resolve',
-      `${endpointHost}:${apiPort}:${address}`,
-      '-w',
-      '\\n%{http_code}',
-      `https://${endpointHost}:${apiPort}/readyz`,
-    ],
+    'curl',
+    '-sS',
+    '--noproxy',
+    '*',
+    '--connect-timeout',
+    limitWord(API_CONNECT_SECONDS),
+    '--max-time',
+    limitWord(API_TIMEOUT_SECONDS),
+    '--cacert',
+    CLUSTER_CA,
+    '--resolve',
+    `${endpointHost}:${apiPort}:${address}`,
+    '-w',
+    '\\n%{http_code}',
+    `https://${endpointHost}:${apiPort}/readyz`,
   );
 }
 

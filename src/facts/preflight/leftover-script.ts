@@ -24,19 +24,22 @@ const OWN_PROGRAMS = [
  * Docker and containerd are found by their programs.
  */
 const OTHER_UNITS = [
-  ...[
-    'k3s*',
-    'rke2*',
-    'k0s*',
-    'snap.microk8s*',
-    'snap.k8s*',
-    'minikube*',
-    'crio.service',
-    'cri-docker.*',
-    'kube-*.service',
-    'kubelet-*.service',
-  ],
-  ...['etcd*.service', 'flanneld.service', 'calico*.service', 'cilium*.service', 'weave*.service', 'rancher*.service'],
+  'k3s*',
+  'rke2*',
+  'k0s*',
+  'snap.microk8s*',
+  'snap.k8s*',
+  'minikube*',
+  'crio.service',
+  'cri-docker.*',
+  'kube-*.service',
+  'kubelet-*.service',
+  'etcd*.service',
+  'flanneld.service',
+  'calico*.service',
+  'cilium*.service',
+  'weave*.service',
+  'rancher*.service',
 ];
 
 /** Modules that containers and their networks load. */

@@ -17,19 +17,24 @@ const PREPARED = `${CONFIG_DIR}/api-proxy.cfg`;
  * The others may have their own file system.
  */
 const PLACES = [
-  ...['/etc', '/opt', '/run', '/usr/local', '/var/lib'],
-  ...[
-    '/etc/cni',
-    '/etc/containerd',
-    '/etc/kubernetes',
-    '/etc/systemd/system',
-    '/opt/cni',
-    '/opt/cni/bin',
-    '/usr/local/bin',
-    '/usr/local/lib',
-    '/var/log',
-  ],
-  ...['/var/lib/containerd', '/var/lib/etcd', '/var/lib/kubelet', '/var/lib/kubewright'],
+  '/etc',
+  '/opt',
+  '/run',
+  '/usr/local',
+  '/var/lib',
+  '/etc/cni',
+  '/etc/containerd',
+  '/etc/kubernetes',
+  '/etc/systemd/system',
+  '/opt/cni',
+  '/opt/cni/bin',
+  '/usr/local/bin',
+  '/usr/local/lib',
+  '/var/log',
+  '/var/lib/containerd',
+  '/var/lib/etcd',
+  '/var/lib/kubelet',
+  '/var/lib/kubewright',
 ];
 
 /** All mount points are printed once, at the end. The last line for a mount point counts. */
@@ -54,8 +59,15 @@ done`;
 
 /** Paths where packages and other installers put runtimes and kubelets. kubewright's are links in `/usr/local/bin`. */
 const PROGRAMS = [
-  ...['/usr/bin/containerd', '/usr/bin/dockerd', '/usr/bin/crio', '/usr/bin/kubelet', '/usr/bin/kubeadm'],
-  ...['/usr/local/bin/k3s', '/usr/local/bin/k0s', '/usr/local/bin/rke2', '/snap/bin/microk8s'],
+  '/usr/bin/containerd',
+  '/usr/bin/dockerd',
+  '/usr/bin/crio',
+  '/usr/bin/kubelet',
+  '/usr/bin/kubeadm',
+  '/usr/local/bin/k3s',
+  '/usr/local/bin/k0s',
+  '/usr/local/bin/rke2',
+  '/snap/bin/microk8s',
 ];
 
 /** Queries only parts that the kernel has already loaded, because a look must not load modules. */

@@ -29,8 +29,10 @@ export function cloudBootArguments({ data }: MachinePaths): readonly string[] {
     ...driveArguments(join(data, DISK), 'qcow2'),
     ...driveArguments(join(data, SEED), 'raw'),
     // Selects cloud-init's data source, so that it asks no metadata address.
-    ...['-smbios', 'type=1,serial=ds=nocloud'],
+    '-smbios',
+    'type=1,serial=ds=nocloud',
     // The GRUB of an image may be configured for a screen.
-    ...['-vga', 'std'],
+    '-vga',
+    'std',
   ];
 }

@@ -45,19 +45,19 @@ export async function prepareVm(
   return [
     QEMU,
     ...bootArguments(lab, machine, accelerator),
-    ...[
-      '-smp',
-      String(PROCESSOR_COUNT),
-      '-m',
-      String(MEMORY_MIB),
-      '-uuid',
-      uuidOf(machine.address),
-      '-device',
-      'virtio-rng-pci',
-      ...(await makeMonitor(paths)),
-    ],
-    ...['-netdev', `tap,id=lab,ifname=${linkName(lab.index, machine.name)},script=${attach},downscript=no`],
-    ...['-device', `virtio-net-pci,netdev=lab,romfile=,mac=${macOf(machine.address)}`],
+    '-smp',
+    String(PROCESSOR_COUNT),
+    '-m',
+    String(MEMORY_MIB),
+    '-uuid',
+    uuidOf(machine.address),
+    '-device',
+    'virtio-rng-pci',
+    ...(await makeMonitor(paths)),
+    '-netdev',
+    `tap,id=lab,ifname=${linkName(lab.index, machine.name)},script=${attach},downscript=no`,
+    '-device',
+    `virtio-net-pci,netdev=lab,romfile=,mac=${macOf(machine.address)}`,
   ];
 }
 
@@ -71,7 +71,8 @@ function bootArguments(lab: LabState, machine: LabMachineState, accelerator: Acc
   return [
     ...machineArguments(accelerator),
     ...kernelArguments(rootfs, [...KERNEL_OPTIONS, ...(describeSystem(system).hasAppArmor ? [] : ['apparmor=0'])]),
-    ...['-initrd', join(rootfs, 'initrd.img')],
+    '-initrd',
+    join(rootfs, 'initrd.img'),
     ...diskPaths(paths).flatMap((disk) => driveArguments(disk, 'raw')),
   ];
 }

@@ -35,17 +35,20 @@ const CONFIDENTIAL: AuditPolicyRule['resources'] = [
 
 /** Groups of Kubernetes itself. Objects of other groups may hold credentials in any field. */
 const KNOWN_GROUPS = [
-  ...[
-    '',
-    'admissionregistration.k8s.io',
-    'apiextensions.k8s.io',
-    'apiregistration.k8s.io',
-    'apps',
-    'autoscaling',
-    'batch',
-    'certificates.k8s.io',
-  ],
-  ...['networking.k8s.io', 'node.k8s.io', 'policy', 'rbac.authorization.k8s.io', 'scheduling.k8s.io', 'storage.k8s.io'],
+  '',
+  'admissionregistration.k8s.io',
+  'apiextensions.k8s.io',
+  'apiregistration.k8s.io',
+  'apps',
+  'autoscaling',
+  'batch',
+  'certificates.k8s.io',
+  'networking.k8s.io',
+  'node.k8s.io',
+  'policy',
+  'rbac.authorization.k8s.io',
+  'scheduling.k8s.io',
+  'storage.k8s.io',
 ];
 
 /** Groups whose controllers report what they see in the status of their objects. */

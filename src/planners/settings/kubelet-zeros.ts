@@ -5,26 +5,22 @@ import type { CountsAsNothing } from './differing-fields.ts';
  * pointers). In other fields, a zero is a real value.
  */
 const PLAIN = new Set([
-  ...[
-    'enableContentionProfiling',
-    'eventBurst',
-    'evictionMaxPodGracePeriod',
-    'kernelMemcgNotification',
-    'kubeAPIBurst',
-    'maxOpenFiles',
-    'maxPods',
-    'nodeLeaseDurationSeconds',
-  ],
-  ...[
-    'podsPerCore',
-    'port',
-    'protectKernelDefaults',
-    'readOnlyPort',
-    'registryBurst',
-    'rotateCertificates',
-    'runOnce',
-    'serverTLSBootstrap',
-  ],
+  'enableContentionProfiling',
+  'eventBurst',
+  'evictionMaxPodGracePeriod',
+  'kernelMemcgNotification',
+  'kubeAPIBurst',
+  'maxOpenFiles',
+  'maxPods',
+  'nodeLeaseDurationSeconds',
+  'podsPerCore',
+  'port',
+  'protectKernelDefaults',
+  'readOnlyPort',
+  'registryBurst',
+  'rotateCertificates',
+  'runOnce',
+  'serverTLSBootstrap',
 ]);
 
 /** Durations that are pointers, so a zero is a real value. */

@@ -30,7 +30,8 @@ export const HOSTS = item({
 
 /** A short version of the ledger after a deployment. */
 export const DEPLOYED: readonly LedgerItem[] = [
-  ...[tree('/etc/kubernetes', '30 755 root:root'), tree('/opt/cni', '9 755 root:root')],
+  tree('/etc/kubernetes', '30 755 root:root'),
+  tree('/opt/cni', '9 755 root:root'),
   { ...tree('/var/lib/etcd', '6 700 root:root'), existed: true, was: '0 755 root:root' },
   item({ path: '/proc/sys/net/ipv4/ip_forward', what: 'sysctl', existed: true, was: '0', now: '1', digest: '' }),
   item({ path: 'network interfaces', what: 'links', existed: true, was: 'eth0', now: 'cni0 flannel.1', digest: '' }),

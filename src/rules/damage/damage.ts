@@ -57,8 +57,14 @@ export type Cure =
   | { readonly by: 'nothing' };
 
 export const DAMAGE_CODES = [
-  ...['service-stopped', 'component-down', 'api-not-ready', 'disk-full'],
-  ...['file-damaged', 'object-damaged', 'no-leader', 'addon-down'],
+  'service-stopped',
+  'component-down',
+  'api-not-ready',
+  'disk-full',
+  'file-damaged',
+  'object-damaged',
+  'no-leader',
+  'addon-down',
 ] as const;
 
 /** One way to end a damage. */

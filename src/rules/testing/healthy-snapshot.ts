@@ -202,18 +202,14 @@ const spread: WorkloadFact = { annotations: {}, desired: 2, ready: 2, isRolledOu
 const CONFIG_MAPS = foreignObjects({
   'kube-system/kubeadm-config': {
     ClusterConfiguration: [
-      ...[
-        'apiServer:',
-        '  certSANs: [k8s.example.com]',
-        'apiVersion: kubeadm.k8s.io/v1beta4',
-        'clusterName: demo',
-        `controlPlaneEndpoint: ${ENDPOINT.host}:${ENDPOINT.port}`,
-      ],
-      ...[
-        'etcd: { local: { dataDir: /var/lib/etcd } }',
-        'networking: { dnsDomain: cluster.local, podSubnet: 10.244.0.0/16, serviceSubnet: 10.96.0.0/16 }',
-        '',
-      ],
+      'apiServer:',
+      '  certSANs: [k8s.example.com]',
+      'apiVersion: kubeadm.k8s.io/v1beta4',
+      'clusterName: demo',
+      `controlPlaneEndpoint: ${ENDPOINT.host}:${ENDPOINT.port}`,
+      'etcd: { local: { dataDir: /var/lib/etcd } }',
+      'networking: { dnsDomain: cluster.local, podSubnet: 10.244.0.0/16, serviceSubnet: 10.96.0.0/16 }',
+      '',
     ].join('\n'),
   },
   'kube-system/kubelet-config': {

@@ -46,7 +46,9 @@ const RENEWAL = 'k8s-certs-renew';
  * Its timer would restart the control plane every month, and the files of its joins have tokens.
  */
 const OF_KUBESPRAY = [
-  ...[`${UNITS}/${RENEWAL}.timer`, `${UNITS}/${RENEWAL}.service`, `/usr/local/bin/${RENEWAL}.sh`],
+  `${UNITS}/${RENEWAL}.timer`,
+  `${UNITS}/${RENEWAL}.service`,
+  `/usr/local/bin/${RENEWAL}.sh`,
   ...[
     'kubelet.env',
     'kubelet-config.yaml',

@@ -42,8 +42,13 @@ const WITH_KUBECTL = `with_kubectl() {
  */
 export function askWithAnyLogin({ server, kubeconfigs }: ClusterAccess, questions: readonly ApiQuestion[]): string {
   const options = command(
-    ...['--server', server, '--tls-server-name', SERVER_NAME],
-    ...[timeFlag('--request-timeout', 8), '--cache-dir', KUBECTL_CACHE],
+    '--server',
+    server,
+    '--tls-server-name',
+    SERVER_NAME,
+    timeFlag('--request-timeout', 8),
+    '--cache-dir',
+    KUBECTL_CACHE,
   );
   return `own=${quote(server.replace('https://', ''))}
 kc() { kubectl --kubeconfig "$k" ${options} "$@"; }

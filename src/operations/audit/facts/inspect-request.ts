@@ -32,34 +32,31 @@ export interface BalancerSource {
 
 /** Flags for paths of certificates and keys. */
 export const CERTIFICATE_FLAGS: readonly string[] = [
-  ...[
-    'tls-cert-file',
-    'client-ca-file',
-    'etcd-cafile',
-    'etcd-certfile',
-    'kubelet-client-certificate',
-    'proxy-client-cert-file',
-    'requestheader-client-ca-file',
-  ],
-  ...[
-    'root-ca-file',
-    'cluster-signing-cert-file',
-    'cert-file',
-    'peer-cert-file',
-    'trusted-ca-file',
-    'peer-trusted-ca-file',
-  ],
+  'tls-cert-file',
+  'client-ca-file',
+  'etcd-cafile',
+  'etcd-certfile',
+  'kubelet-client-certificate',
+  'proxy-client-cert-file',
+  'requestheader-client-ca-file',
+  'root-ca-file',
+  'cluster-signing-cert-file',
+  'cert-file',
+  'peer-cert-file',
+  'trusted-ca-file',
+  'peer-trusted-ca-file',
 ];
 export const KEY_FLAGS: readonly string[] = [
-  ...[
-    'tls-private-key-file',
-    'etcd-keyfile',
-    'kubelet-client-key',
-    'proxy-client-key-file',
-    'service-account-signing-key-file',
-    'service-account-key-file',
-  ],
-  ...['cluster-signing-key-file', 'service-account-private-key-file', 'key-file', 'peer-key-file'],
+  'tls-private-key-file',
+  'etcd-keyfile',
+  'kubelet-client-key',
+  'proxy-client-key-file',
+  'service-account-signing-key-file',
+  'service-account-key-file',
+  'cluster-signing-key-file',
+  'service-account-private-key-file',
+  'key-file',
+  'peer-key-file',
 ];
 const KUBECONFIG_FLAGS = [
   'kubeconfig',

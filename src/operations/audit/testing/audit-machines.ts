@@ -218,12 +218,11 @@ function kubeconfigsOf({ name, address, isControlPlane }: OurNode): Readonly<Rec
 
 function processesOf(node: OurNode, commands: Readonly<Record<string, readonly string[]>>): readonly ProcessFact[] {
   const kubelet = [
-    ...[
-      '/usr/local/bin/kubelet',
-      '--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf',
-      '--kubeconfig=/etc/kubernetes/kubelet.conf',
-    ],
-    ...['--config=/var/lib/kubelet/config.yaml', `--node-ip=${node.address}`],
+    '/usr/local/bin/kubelet',
+    '--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf',
+    '--kubeconfig=/etc/kubernetes/kubelet.conf',
+    '--config=/var/lib/kubelet/config.yaml',
+    `--node-ip=${node.address}`,
   ];
   const all: readonly (readonly [name: string, args: readonly string[], unit: string])[] = [
     ...Object.entries(commands).map(([name, args]) => [name, args, ''] as const),
