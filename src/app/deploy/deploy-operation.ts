@@ -172,6 +172,9 @@ async function keepNewLock(
     );
   } catch (cause) {
     if (!(cause instanceof Error && 'syscall' in cause)) throw cause;
-    onProgress(`${path} could not be written (${systemWords(cause)}). Later runs may use other binaries and images`);
+    onProgress(
+      `${path} could not be written (${systemWords(cause)}). Later runs may use other binaries and images`,
+      'warning',
+    );
   }
 }

@@ -203,7 +203,7 @@ function sayUnusedConsents(damages: readonly Damage[], { purpose, onProgress }: 
   );
   const given = allowedIn(purpose).filter(({ code }) => code === 'rebuild' || code === COSTLY_REPAIR);
   for (const word of given.map(wordsOfConsent).filter((each) => !used.includes(each)))
-    onProgress(`--allow ${word} has no effect, because no repair needs it. A worker on hold gets none`);
+    onProgress(`--allow ${word} has no effect, because no repair needs it. A worker on hold gets none`, 'warning');
 }
 
 /** For a damage whose remedy may run, but has no step. `apply` does not advise itself. */
