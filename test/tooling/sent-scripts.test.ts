@@ -5,11 +5,13 @@ import { findingsIn } from '../../src/actions/testing/shellcheck.ts';
 import { issueScript } from '../../src/app/kubeconfigs/issue-login.ts';
 import { adminConfScript } from '../../src/app/kubeconfigs/kubeconfig.ts';
 import { apiAdditionsAfter } from '../../src/catalogue/api-additions.ts';
+import { OWN_ADDRESSES } from '../../src/facts/decisions/node-address.ts';
 import { mergeProbes, type ProbeRequest } from '../../src/facts/probe-request.ts';
 import { runsShell } from '../../src/facts/probes/runs.ts';
 import { paths } from '../../src/facts/surroundings/survey.ts';
 import { WORKLOAD_LISTS } from '../../src/facts/workloads/parse-workloads.ts';
 import { keyFilesShell, MEMBER_SHELL, revisionShell } from '../../src/operations/backup/facts/backup-shell.ts';
+import { PODS_SHELL } from '../../src/operations/backup/run/restore/unknown-pods.ts';
 import { watchedObjects } from '../../src/parts/lists-of.ts';
 import { hostLayout } from '../../src/shell/remote-paths.ts';
 import { LIST_SNAPSHOTS, snapshotKeysShell } from '../../src/shell/snapshot-shell.ts';
@@ -21,6 +23,7 @@ const TIMEOUT_MS = 300_000;
 /** By its name, an export is a whole script. The scripts of steps are in `src/actions/shellcheck.test.ts`. */
 const SCRIPT = /(?<=^export (?:const|function) )\w+(?:Script|_SCRIPTS?)\b/gm;
 const HOST_PROGRAM = /(?<=^export (?:const|function) )\w+Program\b/gm;
+const SENT_BY_NAME = /(?<=\.read\(\s*)([A-Z_]{4,}|\w+(Shell|Script))\b/g;
 const NOT_SENT = /\.test\.ts$|(^|\/)(testing|sim|lab|web-ui|cli)\/|(section-script|packed-sections)\.ts$/;
 
 const [ADDRESS, SERVER, PATH] = ['10.0.0.11', 'https://10.0.0.11:6443', '/etc/kubernetes/file'];
@@ -142,14 +145,19 @@ const scripts: Record<string, string> = {
   issue: issueScript('request', 3600, SERVER),
   keyFiles: keyFilesShell(['ca.key']),
   member: MEMBER_SHELL,
+  ownAddresses: OWN_ADDRESSES,
+  pods: PODS_SHELL,
   revision: revisionShell(7),
   snapshotKeys: snapshotKeysShell(PATH, ['ca.key']),
   snapshots: LIST_SNAPSHOTS,
 };
 
+const sourcePaths = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' }).filter(
+  (each) => each.endsWith('.ts') && !NOT_SENT.test(each),
+);
+
 beforeAll(async () => {
-  const files = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' });
-  for (const path of files.filter((each) => each.endsWith('.ts') && !NOT_SENT.test(each))) {
+  for (const path of sourcePaths) {
     const pattern = path.startsWith('hosts/programs/') ? HOST_PROGRAM : SCRIPT;
     for (const name of readFileSync(join(SOURCES, path), 'utf8').match(pattern) ?? []) {
       if (name.replace(/Script$/, '') in scripts) continue;
@@ -164,6 +172,16 @@ it('finds the scripts by their names, and has no arguments for others', () => {
   const names = Object.keys(scripts).map((key) => key.split('.').at(-2));
   const expected = [...Object.keys(ARGUMENTS).map((key) => key.split('/').at(-1)), 'runnerProgram', 'TROUBLE_SCRIPT'];
   expect(expected.filter((name) => !names.includes(name))).toEqual([]);
+});
+
+it('has each constant or piece of shell that the source gives to a host by its name', () => {
+  const names = sourcePaths.flatMap((path) => readFileSync(join(SOURCES, path), 'utf8').match(SENT_BY_NAME) ?? []);
+  const found = Object.keys(scripts).map((key) => key.split('.').at(-2));
+  const imports = readFileSync(import.meta.filename, 'utf8')
+    .match(/^import .*/gm)!
+    .join();
+  expect(names).toContain('MEMBER_SHELL');
+  expect(names.filter((name) => !found.includes(name) && !imports.includes(` ${name}`))).toEqual([]);
 });
 
 it('shellcheck finds nothing in any script that inspects a node or runs others', { timeout: TIMEOUT_MS }, () => {

@@ -7,7 +7,7 @@ const TIMEOUT_MS = 30_000;
 const LABELS = ['io.kubernetes.pod.namespace', 'io.kubernetes.pod.name'] as const;
 
 /** Prints the pods that the runtime has running, as JSON, or nothing if it does not answer. Needs no API server. */
-const PODS_SHELL = `timeout ${limit(20)} crictl pods --state ready -o json 2> /dev/null || :`;
+export const PODS_SHELL = `timeout ${limit(20)} crictl pods --state ready -o json 2> /dev/null || :`;
 
 /**
  * Pods on these machines that nothing in the backup would start again, by node, as `namespace/name`.
