@@ -21,12 +21,16 @@ import { prepareTestModule, type TestModule } from './conformance/test-program.t
 const TOOL = 'bin/kubewright';
 const LAB = 'kwconform';
 const SUBNET = '10.88.179.0/24';
+/** Without the label, a kubelet with a full disk deletes images that later cases need. */
+const IMPORT = 'ctr -n k8s.io images import --label io.cri-containerd.pinned=pinned -';
 
 const { values } = parseArgs({
   options: {
     suite: { type: 'string', default: 'network' },
     cluster: { type: 'string' },
     lab: { type: 'string' },
+    /** The release whose cases run. By default, that of the cluster. */
+    cases: { type: 'string' },
     check: { type: 'boolean' },
   },
 });
@@ -55,7 +59,7 @@ function chosenSuite(): Parameters<typeof selectionOf>[0] {
 async function main(): Promise<void> {
   const suite = chosenSuite();
   const cluster = ownCluster === undefined ? undefined : (await readClusterFile(ownCluster)).cluster;
-  const version = cluster?.wide.kubernetesVersion ?? defaultVersion;
+  const version = values.cases ?? cluster?.wide.kubernetesVersion ?? defaultVersion;
   const release = presumedRelease(version);
   if (release === undefined) throw new AppError('usage', `kubewright does not know Kubernetes ${version}`);
   const module = await prepareTestModule(release, join(WORK, version));
@@ -144,7 +148,7 @@ async function giveImages(
   const { hosts, sshConfig } = await labHosts(lab, WORK);
   await writeFile(sshFile, sshConfig);
   for (const name of nodes ?? hosts.map((host) => host.name))
-    await runProgram('ssh', ['-F', sshFile, '-S', 'none', name, 'ctr -n k8s.io images import -'], {
+    await runProgram('ssh', ['-F', sshFile, '-S', 'none', name, IMPORT], {
       stdin: createReadStream(images),
     });
   await writeFile(registries, stringify(TEST_REGISTRIES));

@@ -11,7 +11,7 @@ import { sessionSvg, type RecordedCommand } from './docs/session-svg.ts';
 const ROOT = join(import.meta.dirname, '..');
 const TOOL = join(ROOT, 'bin/kubewright');
 const LAB = 'docs';
-const COLUMNS = 110;
+const COLUMNS = 120;
 /** The lines of `apply` in the picture: its plan and its end. A mark stands for the others. */
 const SHOWN = /^(cluster |  (cp-|w-|the cluster | {10})|done +verify the cluster|succeeded:|done:)/;
 
@@ -19,6 +19,8 @@ const directory = await mkdtemp(join(tmpdir(), 'kubewright-session-'));
 /** With its own journals, so that the web UI has only this run. */
 const workstation = { cwd: directory, env: { TERM: 'xterm', XDG_STATE_HOME: directory } };
 try {
+  await runProgram(TOOL, ['lab', 'down', '--name', LAB], { expect: 'any' });
+  await runProgram(TOOL, ['artifacts', 'ensure']);
   await runProgram(TOOL, ['lab', 'up', '--name', LAB, '--control-planes', '3', '--workers', '1']);
   const { stdout } = await runProgram(TOOL, ['lab', 'cluster-file', '--name', LAB]);
   await writeFile(join(directory, 'cluster.yaml'), stdout);
