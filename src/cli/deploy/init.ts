@@ -51,7 +51,7 @@ export async function init(
       hint: 'remove it, or write @HOST for the machines to ask',
     });
   const asked = draft.toAsk.length === 0 ? undefined : await askMachines(this, draft, rest);
-  const identityFile = rest.identityFile && asSeenFrom(out, rest.identityFile);
+  const identityFile = asSeenFrom(out, rest.identityFile);
   const { text, warnings, isExample } = newClusterFile({ ...request, identityFile }, asked);
   if (out === STANDARD_OUTPUT) this.terminal.stdout.write(text);
   else await writeClusterFile(out, text, { force });
@@ -62,9 +62,9 @@ export async function init(
 }
 
 /** A path in a cluster file starts at the folder of that file. */
-function asSeenFrom(file: string, path: string): string {
+function asSeenFrom(file: string, path: string | undefined): string | undefined {
   const folder = dirname(file);
-  return folder === '.' || isAbsolute(path) || path.startsWith('~/') ? path : relative(folder, path);
+  return !path || folder === '.' || isAbsolute(path) || path.startsWith('~/') ? path : relative(folder, path);
 }
 
 async function askMachines(
