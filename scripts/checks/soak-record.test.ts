@@ -14,7 +14,8 @@ const git = (...args: readonly string[]) =>
   });
 const write = (path: string, text: string): void => writeFileSync(join(root, path), text);
 const pending = async (since?: string) => (await SoakRecord.open(root)).pending(NAMES, since);
-const ends = async (name: string, failed = 0) => (await SoakRecord.open(root)).note({ name, failed, seconds: 1 });
+const ends = async (name: string, failed = 0, passed = 1) =>
+  (await SoakRecord.open(root)).note({ name, passed, failed, seconds: 1 });
 
 async function commit(code: string): Promise<void> {
   write('code.ts', code);
@@ -83,8 +84,13 @@ it('continues with changes that are not committed, but credits no commit with th
 it('drops the result of a check during which the code was edited', async () => {
   const record = await SoakRecord.open(root);
   write('code.ts', 'edited');
-  await record.note({ name: 'outages/cut', failed: 0, seconds: 1 });
+  await record.note({ name: 'outages/cut', passed: 1, failed: 0, seconds: 1 });
   write('code.ts', 'first');
+  expect(await pending('HEAD')).toEqual(NAMES);
+});
+
+it('records no pass for a check whose tests were all skipped', async () => {
+  await ends('outages/cut', 0, 0);
   expect(await pending('HEAD')).toEqual(NAMES);
 });
 

@@ -61,18 +61,20 @@ export class SoakRecord {
 
   /**
    * A failure cancels the last pass. A result of code that was edited during the check is of no
-   * version, and is dropped.
+   * version, and is dropped. So is that of a check whose tests were all skipped.
    */
   async note({
     name,
+    passed,
     failed,
     seconds,
   }: {
     readonly name: string;
+    readonly passed: number;
     readonly failed: number;
     readonly seconds: number;
   }): Promise<void> {
-    if ((await digestOf(this.#root, isCode)) !== this.#code) return;
+    if (passed + failed === 0 || (await digestOf(this.#root, isCode)) !== this.#code) return;
     if (failed === 0) this.#write(PROGRESS, { code: this.#code, passed: [...this.#progress(), name] });
     if (this.#commit === undefined) return;
     const entries = Object.entries(this.#history()).filter(([other]) => other !== name);
