@@ -61,12 +61,14 @@ export function levelOf(
 
 function evidenceOf({ every = [], long = [], simulated = [] }: Row, passes: Passes, runs: readonly string[]): string {
   const link = (path: string): string => `[${path.replace(/^(test|src)\/(soak\/)?|\.test\.ts$/g, '')}](../${path})`;
-  const ofLong = long.map((name) => {
+  const withPass = (path: string): string => {
+    const name = /^test\/soak\/(.*)\.test\.ts$/.exec(path)?.[1];
+    if (name === undefined) return link(path);
     const pass = passes[name];
-    const when = pass === undefined ? 'no pass recorded' : whenOf(pass);
-    return `${link(`test/soak/${name}.test.ts`)} (${when})`;
-  });
-  return [...every.map(link), ...ofLong, ...runs, ...simulated.map(link)].join(', ');
+    return `${link(path)} (${pass === undefined ? 'no pass recorded' : whenOf(pass)})`;
+  };
+  const ofLong = long.map((name) => withPass(`test/soak/${name}.test.ts`));
+  return [...every.map(link), ...ofLong, ...runs, ...simulated.map(withPass)].join(', ');
 }
 
 /** The passes of `make test-publishers` that cover this row. */
