@@ -2,7 +2,7 @@ import { PAGE_READER, wantedWords } from './page-reader.ts';
 import {
   BUILT_IN_LISTS,
   DEFINITIONS,
-  CUSTOM_LABELS,
+  OWN_HOST_ENDPOINTS,
   SKIPPED_CUSTOM_LISTS,
   PLUGIN_NAMESPACES,
 } from './searched-lists.ts';
@@ -16,7 +16,7 @@ export const SEARCH_MARK = '# search for addresses';
 const PAGE = 500;
 const PAGE_SECONDS = 30;
 /**
- * An API server answers 429 until its cache of a kind is filled, which the first request may start.
+ * An API server answers a selector with 429 until its cache of a kind is filled, which the first request may start.
  * The retries end before a page can time out, because half a page would already be in the pipe.
  */
 const RETRIES = `--retry 10 --retry-max-time ${limit(PAGE_SECONDS / 2)}`;
@@ -52,12 +52,18 @@ const queryOf = (labels: readonly string[] = [], fields: readonly string[] = [])
   `?limit=${PAGE}&labelSelector=${encodeURIComponent(labels.join())}` +
   `&fieldSelector=${encodeURIComponent(fields.join())}`;
 
-/** The reader prints the paths of the custom lists. Any other line reports that their definitions are unread. */
+/**
+ * The reader prints the paths of the custom lists. Any other line reports that their definitions are unread.
+ * A selector would cost one retry for each kind that this API server has not served yet.
+ */
 const CUSTOM_LISTS = `${command('search', 'unread', DEFINITIONS + queryOf())} > "$d/custom"
 grep -v '^/' "$d/custom"
 set --
 for path in $(grep -Ev ${quote(['^[^/]', ...SKIPPED_CUSTOM_LISTS].join('|'))} "$d/custom"); do
-  set -- "$@" "$path"${quote(queryOf([CUSTOM_LABELS]))}
+  case $path in
+    *projectcalico.org/*/hostendpoints) set -- "$@" "$path"${quote(queryOf([OWN_HOST_ENDPOINTS]))} ;;
+    *) set -- "$@" "$path"${quote(queryOf())} ;;
+  esac
 done
 search unread "$@"`;
 

@@ -45,7 +45,7 @@ export const BUILT_IN_LISTS: readonly SearchedList[] = [
 export const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
 /** Calico marks the HostEndpoints that it keeps for each node. */
-export const CUSTOM_LABELS = 'projectcalico.org/created-by!=calico-kube-controllers';
+export const OWN_HOST_ENDPOINTS = 'projectcalico.org/created-by!=calico-kube-controllers';
 
 /** Patterns for the paths of custom resources that a program keeps for each node or pod, and of reports. */
 export const SKIPPED_CUSTOM_LISTS: readonly string[] = [
