@@ -1,6 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { HookTimes } from './scripts/checks/hook-times.ts';
+import { NO_LAB_TESTS } from './scripts/checks/no-lab-tests.ts';
 import { SLOW_TESTS } from './scripts/checks/slow-tests.ts';
 
 const MINUTE_MS = 60_000;
@@ -117,11 +118,21 @@ export default defineConfig({
           hookTimeout: LAB_TIMEOUT_MS,
         },
       },
+      {
+        test: {
+          name: 'soak-no-lab',
+          chaiConfig,
+          include: [...NO_LAB_TESTS],
+          testTimeout: LAB_TIMEOUT_MS,
+          hookTimeout: LAB_TIMEOUT_MS,
+        },
+      },
       { test: { name: 'e2e', include: ['test/e2e/**/*.test.ts'], ...onTheLab } },
       {
         test: {
           name: 'soak',
           include: ['test/soak/**/*.test.ts'],
+          exclude: [...NO_LAB_TESTS],
           ...onTheLab,
           testTimeout: 60 * MINUTE_MS,
           hookTimeout: 60 * MINUTE_MS,

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultVersion, knownVersions } from '../../src/catalogue/catalogue.ts';
 import type { Check, VitestCheck } from './check.ts';
+import { NO_LAB_TESTS } from './no-lab-tests.ts';
 import { ensureRelease, type Tier } from './tiers.ts';
 
 /** The lab from which tests with default settings start. See `test/lab-support/saved-cluster.ts`. */
@@ -73,7 +74,8 @@ function soakChecks(): readonly VitestCheck[] {
   const ofFiles = files.map((file): VitestCheck => {
     const name = file.replace('.test.ts', '');
     const env = { KUBEWRIGHT_TEST_ALONE: NEEDS[name]?.sharedCluster ? '0' : '1' };
-    return { name, vitestProject: 'soak', files: [`test/soak/${file}`], env };
+    const path = `test/soak/${file}`;
+    return { name, vitestProject: NO_LAB_TESTS.includes(path) ? 'soak-no-lab' : 'soak', files: [path], env };
   });
   return [sweep, catalogue, ...ofFiles];
 }
@@ -104,7 +106,7 @@ export function soakTiers(names: readonly string[]): readonly Tier[] {
   return [
     { name: 'sweep', atOnce: 1, checks: ofProject('unit') },
     { name: 'ready', atOnce: 1, blocking: true, checks: preparations },
-    { name: 'artifacts', atOnce: 1, checks: ofProject('artifacts') },
+    { name: 'artifacts', atOnce: 1, checks: [...ofProject('artifacts'), ...ofProject('soak-no-lab')] },
     { name: 'soak', atOnce: 1, onTheLab: true, checks: ofProject('soak') },
   ];
 }

@@ -6,7 +6,7 @@ import { addressAt, sitesHere } from '../../../src/artifacts/upstream/sites.ts';
 import { release } from '../../../src/catalogue/catalogue.ts';
 import { VirtualClock } from '../../../src/engine/virtual-clock.ts';
 import { below, itemsOf } from '../../../src/model/api-object.ts';
-import { featuresOfVersion } from '../../../src/model/features.ts';
+import { NO_FEATURES, withAsked } from '../../../src/model/features.ts';
 import { backupOf } from '../../../src/operations/backup/testing/backup-of.ts';
 import { waitsFor } from '../../../src/plan/waits-for.ts';
 import { copyWorld } from '../../../src/sim/grow-world.ts';
@@ -134,7 +134,7 @@ describe.skipIf(isSkipped)("Kubespray's default add-ons", () => {
 
   it('a backup is restored on bare machines, and applies no add-on', async () => {
     const [old, loaded] = [bench.world, await bench.loaded()];
-    const restoring = backupOf(old, loaded, undefined, featuresOfVersion(1))();
+    const restoring = backupOf(old, loaded, undefined, withAsked(NO_FEATURES, loaded.cluster.wide.defaults))();
     bench.world = new SimWorld(loaded.cluster, new VirtualClock());
     bench.world.countOnFrom(old);
     bench.world.backup = old.cluster;
