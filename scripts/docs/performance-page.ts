@@ -130,8 +130,8 @@ export function withHeadlineFigures(readme: string): string {
   const seconds = (values: readonly number[]): string => `${middle(values).toFixed(0)} s`;
   const basis = ({ length }: readonly unknown[]): string => (length === 1 ? 'one run' : `median of ${length} runs`);
   const sentences = [
-    `${HEADLINE_START} \`apply --no-verify\` builds and checks a cluster of four lab machines in`,
-    `${seconds(column(built, 'applySeconds'))} (${basis(built)}).`,
+    `${HEADLINE_START} \`apply --no-verify\` builds a cluster of four lab machines in`,
+    `${seconds(column(built, 'applySeconds'))}, including a check from outside (${basis(built)}).`,
     `A patch upgrade of five machines takes ${seconds(column(upgraded, 'applySeconds'))} (${basis(upgraded)}).`,
     '[Performance](docs/performance.md) has the method, and compares both with plain kubeadm.',
   ];
