@@ -194,7 +194,7 @@ Network:
     note: '`make conformance` [runs them](design/conformance.md), and keeps no record.'
   - what: Upstream's whole conformance suite
     long: [conformance/all]
-    note: The test demands 445 of the 446 cases of Kubernetes 1.36.3, on a cluster with 1.36.8 and [stand-in images](design/conformance.md#stand-in-images). The other one needs upstream's Alpine image. This is no certification.
+    note: 445 of the 446 cases of Kubernetes 1.36.3 pass, on a cluster with 1.36.8 and [stand-in images](design/conformance.md#stand-in-images). The other one needs upstream's Alpine image. This is no certification.
   - what: The same with upstream's images
     publishers: -all$
 
