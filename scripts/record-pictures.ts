@@ -17,7 +17,7 @@ const SHOWN = /^(cluster |  (cp-|w-|the cluster | {10})|done +verify the cluster
 
 const directory = await mkdtemp(join(tmpdir(), 'kubewright-session-'));
 /** With its own journals, so that the web UI has only this run. */
-const workstation = { cwd: directory, env: { TERM: 'xterm', XDG_STATE_HOME: directory } };
+const workstation = { cwd: directory, env: { TERM: 'xterm', NO_COLOR: '', XDG_STATE_HOME: directory } };
 try {
   await runProgram(TOOL, ['lab', 'down', '--name', LAB], { expect: 'any' });
   await runProgram(TOOL, ['artifacts', 'ensure']);
