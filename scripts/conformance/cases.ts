@@ -26,8 +26,8 @@ export function selectionOf(suite: 'network' | 'policies' | 'all', hasStandIns: 
     };
   // Ginkgo runs the serial cases alone, after the others.
   if (hasStandIns) return { focus: CONFORMANCE, skip: [NEEDS_ALPINE], parallel: 8, timeout: '2h' };
-  // Certification allows neither skipped nor parallel cases.
-  return { focus: CONFORMANCE, skip: [], parallel: 1, timeout: '8h' };
+  // Certification allows neither skipped nor parallel cases. Ginkgo must report before the nightly job is stopped.
+  return { focus: CONFORMANCE, skip: [], parallel: 1, timeout: '5h' };
 }
 
 export function isSelected(name: string, { focus, skip }: Selection): boolean {
