@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { runProgram } from '../../src/process/run-program.ts';
-import { SoakRecord } from './soak-record.ts';
+import { HISTORY, SoakRecord } from './soak-record.ts';
 
 const NAMES = ['outages/cut', 'deploy/kill'];
 let root = '';
@@ -92,6 +92,13 @@ it('drops the result of a check during which the code was edited', async () => {
 it('records no pass for a check whose tests were all skipped', async () => {
   await ends('outages/cut', 0, 0);
   expect(await pending('HEAD')).toEqual(NAMES);
+});
+
+it('records how many tests a pass has skipped', async () => {
+  await ends('deploy/kill');
+  await (await SoakRecord.open(root)).note({ name: 'outages/cut', passed: 1, failed: 0, skipped: 2, seconds: 1 });
+  const history = JSON.parse(readFileSync(join(root, HISTORY), 'utf8')) as Record<string, { skipped?: number }>;
+  expect(NAMES.map((name) => history[name]!.skipped)).toEqual([2, undefined]);
 });
 
 it('names a damaged record', async () => {

@@ -8,7 +8,13 @@ export const HISTORY = 'bench/results/soak.json';
 /** Only on this machine, and only until everything has passed: what a run with this code need not repeat. */
 const PROGRESS = '.test-results/soak-progress.json';
 
-export const passSchema = z.object({ commit: z.string(), day: z.string(), seconds: z.number() });
+export const passSchema = z.object({
+  commit: z.string(),
+  day: z.string(),
+  seconds: z.number(),
+  /** Tests of the file that did not run, as for want of a mirror. Absent if there are none. */
+  skipped: z.number().optional(),
+});
 export const historySchema = z.record(z.string(), passSchema);
 const progressSchema = z.object({ code: z.string(), passed: z.array(z.string()) });
 
@@ -67,18 +73,20 @@ export class SoakRecord {
     name,
     passed,
     failed,
+    skipped,
     seconds,
   }: {
     readonly name: string;
     readonly passed: number;
     readonly failed: number;
+    readonly skipped?: number | undefined;
     readonly seconds: number;
   }): Promise<void> {
     if (passed + failed === 0 || (await digestOf(this.#root, isCode)) !== this.#code) return;
     if (failed === 0) this.#write(PROGRESS, { code: this.#code, passed: [...this.#progress(), name] });
     if (this.#commit === undefined) return;
     const entries = Object.entries(this.#history()).filter(([other]) => other !== name);
-    if (failed === 0) entries.push([name, passOf(this.#commit, seconds)]);
+    if (failed === 0) entries.push([name, { ...passOf(this.#commit, seconds), skipped }]);
     this.#write(HISTORY, Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1))));
   }
 

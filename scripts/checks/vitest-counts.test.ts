@@ -109,3 +109,13 @@ it('names a group of which no test ran, although others of its file did', () => 
   const text = JSON.stringify({ testResults: [{ name: 'x.test.ts', status: 'passed', assertionResults: tests }] });
   expect(vitestCounts(text, 0).skippedParts).toEqual(['x.test.ts > upgrade']);
 });
+
+it('does not count the stages as skipped after which a run continues', () => {
+  const tests = [
+    { fullName: 'a', status: 'skipped', meta: { hasPassedEarlier: true } },
+    { fullName: 'b', status: 'passed', meta: { hasPassedEarlier: false } },
+    { fullName: 'c', status: 'skipped', meta: {} },
+  ];
+  const text = JSON.stringify({ testResults: [{ name: 'x.test.ts', status: 'passed', assertionResults: tests }] });
+  expect(vitestCounts(text, 0)).toEqual({ passed: 1, failed: 0, skipped: 1 });
+});

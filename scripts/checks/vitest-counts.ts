@@ -15,6 +15,8 @@ interface FileResult {
     readonly ancestorTitles?: readonly string[];
     readonly status: string;
     readonly failureMessages?: readonly string[];
+    /** `stagedLab` sets it for a stage that an earlier run has passed on the same machines. */
+    readonly meta?: { readonly hasPassedEarlier?: boolean };
   }[];
 }
 
@@ -25,7 +27,7 @@ const LONGEST_LINE = 300;
 export interface Counts {
   readonly passed: number;
   readonly failed: number;
-  /** Tests that did not run. Absent if there are none. */
+  /** Tests that did not run, also not in the run that this one continues. Absent if there are none. */
   readonly skipped?: number;
   /** Each file of which no test ran, and each such group as `FILE > GROUP`. Absent if there are none. */
   readonly skippedParts?: readonly string[];
@@ -66,7 +68,8 @@ export function vitestCounts(report: string | undefined, exitCode: number): Coun
   return { ...counted, failed: 0 };
 }
 
-const isSkipped = ({ status }: { readonly status: string }): boolean => status !== 'passed' && status !== 'failed';
+const isSkipped = ({ status, meta }: FileResult['assertionResults'][number]): boolean =>
+  status !== 'passed' && status !== 'failed' && meta?.hasPassedEarlier !== true;
 
 function skippedPartsOf({ name, assertionResults: tests }: FileResult): readonly string[] {
   const file = relative('.', name);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { levelOf } from './support-page.ts';
+import { levelOf, whenOf } from './support-page.ts';
 
 const passes = { 'backup/restore': { commit: 'a'.repeat(40), day: '2026-01-31', seconds: 1 } };
 
@@ -10,4 +10,10 @@ it.each([
   [{ long: ['backup/unrecorded'] }, 'untested'],
 ])('%j has the level %s', (evidence, level) => {
   expect(levelOf({ what: 'a feature', ...evidence }, passes)).toBe(level);
+});
+
+it('says that a pass has left out cases', () => {
+  const pass = passes['backup/restore'];
+  expect(whenOf(pass)).toBe('2026-01-31, aaaaaaaa');
+  expect(whenOf({ ...pass, skipped: 2 })).toBe('2026-01-31, aaaaaaaa, without 2 of its cases');
 });

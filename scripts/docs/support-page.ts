@@ -78,6 +78,6 @@ function publisherRuns({ publishers }: Row, passes: Passes): readonly string[] {
   return covering.map(([name, pass]) => `${name} (${whenOf(pass)})`);
 }
 
-function whenOf({ day, commit }: Passes[string]): string {
-  return `${day}, ${commit.slice(0, 8)}`;
+export function whenOf({ day, commit, skipped }: Passes[string]): string {
+  return `${day}, ${commit.slice(0, 8)}${skipped === undefined ? '' : `, without ${skipped} of its cases`}`;
 }

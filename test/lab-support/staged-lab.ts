@@ -77,7 +77,9 @@ export function stagedLab(lab: TestLab, { raise, saveEveryMs = 0, texts = {} }: 
   beforeEach(({ task, skip }) => {
     stages = task.suite!.tasks.length;
     const earlier = task.suite!.tasks.indexOf(task);
-    skip(passed().length > earlier, 'passed in an earlier run');
+    const hasPassedEarlier = passed().length > earlier;
+    Object.assign(task.meta, { hasPassedEarlier });
+    skip(hasPassedEarlier, 'passed in an earlier run');
     skip(passed().length < earlier, 'an earlier stage has not passed');
   });
 
