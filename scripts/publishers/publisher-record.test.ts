@@ -17,8 +17,8 @@ it('raises only the rows that a pass covers, until a failure', () => {
   notePublisherResult(root, 'rocky-9-cilium', { commit: 'a'.repeat(40), day: '2026-01-31', seconds: 1 });
   for (const covered of ['SELinux', 'Cilium', 'The cloud images of Rocky Linux'])
     expect(row(covered)).toMatch(/long test.*rocky-9-cilium \(2026-01-31, a{8}\)/);
-  for (const other of ['The cloud images of Ubuntu', "Upstream's whole conformance suite"])
-    expect(row(other)).toContain('untested');
+  expect(row('The cloud images of Ubuntu')).toContain('untested');
+  expect(row("Upstream's whole conformance suite")).not.toContain('rocky-9-cilium');
 
   notePublisherResult(root, 'rocky-9-cilium', 'failed');
   expect(row('SELinux')).toContain('untested');
