@@ -3,7 +3,7 @@
 ARG BASE=docker.io/library/debian:13-slim
 FROM ${BASE}
 
-# curl, jq and unzip are for the scripts of examples/workflows. Node 25 and newer need libatomic1.
+# curl, jq and unzip are for the scripts of examples/workflows. Node needs libatomic1.
 RUN apt-get update \
   && apt-get install --yes --no-install-recommends ca-certificates curl jq libatomic1 openssh-client procps unzip zstd \
   && rm -rf /var/lib/apt/lists/*

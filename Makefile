@@ -1,4 +1,4 @@
-# On a new Debian 12 machine with Node 20, Go, gcc, make and git, two commands do everything:
+# On a new Debian 12 machine with Node 26, Go 1.27, gcc, make and git, two commands do everything:
 # `make demo` and `make test`.
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:

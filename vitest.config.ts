@@ -38,7 +38,8 @@ const oneModuleGraph = {
   hookTimeout: 3 * MINUTE_MS,
   // Keeps compiled modules by their content. Otherwise, a run of a few tests spends most of its
   // time compiling the whole program.
-  experimental: { fsModuleCache: true, fsModuleCachePath: 'node_modules/.cache/vitest' },
+  fsModuleCache: true,
+  fsModuleCachePath: 'node_modules/.cache/vitest',
 };
 
 const pauses = 'KUBEWRIGHT_TEST_PAUSE' in process.env;

@@ -41,7 +41,7 @@ export async function bundle({ root, outDir, packages }) {
     splitting: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20.19',
+    target: 'node26',
     external: packages === 'external' ? dependenciesOf(root).filter((name) => !ALWAYS_BUNDLED.has(name)) : [],
     plugins: [sharedChunks(root), WITHOUT_TRANSLATIONS, EMBED_PROGRAMS],
     chunkNames: 'chunks/[name]-[hash]',

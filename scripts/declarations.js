@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
+import { API, flattenDiagnosticMessage } from 'typescript/sync';
 
 /** The files that the declarations of the entry import. */
 const PUBLIC = ['src/library/api.ts', 'src/errors/app-error.ts'];
@@ -12,13 +12,8 @@ const PUBLIC = ['src/library/api.ts', 'src/errors/app-error.ts'];
  * @param {string} outDir
  */
 export function writeDeclarations(root, outDir) {
-  /** @type {{ config?: object }} */
-  const read = ts.readConfigFile(join(root, 'tsconfig.json'), (path) => ts.sys.readFile(path));
-  const { tsBuildInfoFile: _cache, ...common } = ts.parseJsonConfigFileContent(
-    { ...read.config, include: PUBLIC },
-    ts.sys,
-    root,
-  ).options;
+  using compiler = new API({ cwd: root });
+  const { tsBuildInfoFile: _cache, ...common } = compiler.parseConfigFile(join(root, 'tsconfig.json')).options;
   const options = {
     ...common,
     noEmit: false,
@@ -29,13 +24,11 @@ export function writeDeclarations(root, outDir) {
     outDir,
   };
   const files = PUBLIC.map((path) => join(root, path));
-  const { diagnostics } = ts.createProgram(files, options).emit();
-  const entry = ts.transpileDeclaration(readFileSync(join(root, 'src/main/library.ts'), 'utf8'), {
+  const { diagnostics } = compiler.createProgram(files, options).emit();
+  const entry = compiler.transpileDeclaration(readFileSync(join(root, 'src/main/library.ts'), 'utf8'), {
     reportDiagnostics: true,
   });
-  const problems = [...diagnostics, ...(entry.diagnostics ?? [])].map(({ messageText }) =>
-    ts.flattenDiagnosticMessageText(messageText, '\n'),
-  );
+  const problems = [...diagnostics, ...(entry.diagnostics ?? [])].map((each) => flattenDiagnosticMessage(each, '\n'));
   if (problems.length > 0)
     throw new Error(`the declarations of the library cannot be written:\n${problems.join('\n')}`);
   mkdirSync(join(outDir, 'main'), { recursive: true });

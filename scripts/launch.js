@@ -19,7 +19,7 @@ import { pathToFileURL } from 'node:url';
 
 const DAY_MS = 24 * 3600 * 1000;
 const EXIT_USAGE = 2;
-const MIN_NODE = [20, 19];
+const MIN_NODE = 26;
 const BUILD_FILES = [
   'package.json',
   'package-lock.json',
@@ -65,10 +65,8 @@ function refuse(problem) {
  * @returns {string | undefined}
  */
 function cannotRun(root) {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  const [minMajor = 0, minMinor = 0] = MIN_NODE;
-  if (major < minMajor || (major === minMajor && minor < minMinor))
-    return `needs Node ${MIN_NODE.join('.')} or newer, this is ${process.versions.node}`;
+  if (Number.parseInt(process.versions.node, 10) < MIN_NODE)
+    return `needs Node ${MIN_NODE} or newer, this is ${process.versions.node}`;
   if (!existsSync(join(root, 'node_modules/esbuild')))
     return `the npm packages are not installed; run \`make setup\` in ${root}`;
   return undefined;

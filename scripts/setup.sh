@@ -20,11 +20,10 @@ is_unfit=false
 lacks() { say "$*"; is_unfit=true; }
 
 check_node() {
-  advice="kubewright needs Node 20.19 or newer. Install Node 24 from https://nodejs.org"
+  advice="kubewright needs Node 26 or newer. Install it from https://nodejs.org"
   [ -z "${SUDO_USER:-}" ] || advice="$advice. If sudo hides your own Node, run: $(sudo_command) make $target"
   command -v node >/dev/null 2>&1 || { lacks "Node is not on the PATH; $advice"; return; }
-  node -e 'const [a, b] = process.versions.node.split(".").map(Number);
-    process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)' || lacks "this is Node $(node --version); $advice"
+  node -e 'process.exit(parseInt(process.versions.node, 10) >= 26 ? 0 : 1)' || lacks "this is Node $(node --version); $advice"
 }
 
 # sudo replaces PATH, which hides a Node from nvm, and drops proxies. dpkg needs sbin, which a user's PATH may lack.

@@ -17,10 +17,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: '24'
+          node-version: '26'
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - run: make defaults
 
@@ -46,11 +46,11 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: '24'
+          node-version: '26'
       - uses: actions/setup-go@v6
         if: matrix.suite
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - name: Make room for the disks of the machines
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
@@ -86,10 +86,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: '24'
+          node-version: '26'
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - name: Make room for the disks of the machines
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet

@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: '24'
+          node-version: '26'
           check-latest: true
       - name: Compare the tag with the version
         run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"

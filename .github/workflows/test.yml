@@ -13,13 +13,9 @@ jobs:
   no-lab:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ['20.19', '22', '24', '26']
     # The tests need the packages of Debian 12, and an init that collects the processes which they kill.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       options: --init
     steps:
       - uses: actions/checkout@v5
@@ -28,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: make test-no-lab

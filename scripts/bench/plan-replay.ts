@@ -19,7 +19,7 @@ export async function preparePlanReplay(checkout: string, size: number, scratch:
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20.19',
+    target: 'node26',
     banner: { js: REQUIRE },
     // The program loads these only for downloads.
     external: ['*/trust-root.ts', '*/signature.ts'],

@@ -21,11 +21,9 @@ const script = (name: string, ...args: string[]): readonly [string, ...string[]]
   ...args,
 ];
 
-/** The native compiler. The package `typescript` has a `tsc` too, and stays for the scripts that use its API. */
-const TSC = 'node_modules/typescript-native/bin/tsc';
-const types: Check = { name: 'types', command: [TSC, '-p', '.'] };
+const types: Check = { name: 'types', command: [bin('tsc'), '-p', '.'] };
 /** The page has the types of a browser, which the rest must not see. */
-const pageTypes: Check = { name: 'types of the page', command: [TSC, '-p', 'src/web-ui'] };
+const pageTypes: Check = { name: 'types of the page', command: [bin('tsc'), '-p', 'src/web-ui'] };
 
 const staticChecks: readonly Check[] = [
   types,

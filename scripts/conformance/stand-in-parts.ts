@@ -63,7 +63,7 @@ export const ensureBusybox = (): Promise<string> =>
 export const ensureSampleApiServer = (tag: string): Promise<string> =>
   ensurePart(`sample-apiserver-${tag}`, async (file, cwd) => {
     const module = 'k8s.io/sample-apiserver';
-    await writeFile(join(cwd, 'go.mod'), `module stand-in\ngo 1.24\nrequire ${module} ${tag.replace(/^1/, 'v0')}\n`);
+    await writeFile(join(cwd, 'go.mod'), `module stand-in\ngo 1.27\nrequire ${module} ${tag.replace(/^1/, 'v0')}\n`);
     const env = { CGO_ENABLED: '0', GOFLAGS: '-mod=mod', GOWORK: 'off' };
     await runProgram('go', ['build', '-trimpath', '-ldflags', '-s -w', '-o', file, module], { cwd, env });
   });

@@ -11,10 +11,9 @@ it('names the libraries that a Node loads from its machine', () => {
 });
 
 it.each([
-  ['20.20.2', '2026-04-30T23:00Z', undefined],
-  ['20.20.2', '2026-05-01', '2026-04-30'],
-  ['24.1.0', '2027-01-02', undefined],
-  ['25.0.0', '2027-01-02', '2026-06-01'],
+  ['26.15.1', '2029-04-30T23:00Z', undefined],
+  ['26.15.1', '2029-05-01', '2029-04-30'],
+  ['27.0.0', '2029-05-01', undefined],
   ['99.0.0', '2027-01-02', undefined],
 ])('warns about Node %s on %s only if its support has ended', (version, now, end) => {
   expect(endedNodeWarning(version, new Date(now))?.match(/ended on ([\d-]+)/)?.[1]).toBe(end);

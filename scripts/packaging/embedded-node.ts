@@ -19,12 +19,6 @@ export function refuseSharedNode(buildVariables: object): void {
 
 /** The last day with security fixes, by major version (nodejs/Release, schedule.json). */
 const SUPPORT_ENDS: Readonly<Record<number, string>> = {
-  20: '2026-04-30',
-  21: '2024-06-01',
-  22: '2027-04-30',
-  23: '2025-06-01',
-  24: '2028-04-30',
-  25: '2026-06-01',
   26: '2029-04-30',
   27: '2030-04-30',
 };

@@ -1,7 +1,9 @@
-import ts from 'typescript';
+import { isParameterDeclaration } from 'typescript/ast/is';
+import * as ts from 'typescript/sync';
+import { compilerWith } from '../compiler.ts';
 import type { Direction, Surface } from './surface.ts';
 
-const OPTIONS: ts.CompilerOptions = {
+const OPTIONS: ts.RawCompilerOptions = {
   strict: true,
   module: ts.ModuleKind.NodeNext,
   lib: ['lib.es2023.d.ts'],
@@ -13,7 +15,7 @@ const GLOBALS = 'declare global { interface AbortSignal { readonly aborted: bool
 
 interface Walk {
   readonly program: ts.Program;
-  readonly checker: ts.TypeChecker;
+  readonly checker: ts.Checker;
   /** Exported aliases. They stand for schemas, whose fields are compared as JSON. */
   readonly aliases: ReadonlyMap<ts.Type, string>;
   readonly direction: Direction;
@@ -22,12 +24,12 @@ interface Walk {
 
 /** The exports of the library, with everything that its functions take and return. */
 export function librarySurface(entry: string, text: string): Surface {
+  const replaced = new Map<string, string>();
+  using compiler = compilerWith(replaced);
   // With only the declarations of the entry, the compiler does not read the whole program.
-  const declarations = ts.transpileDeclaration(text, {}).outputText + GLOBALS;
-  const host = ts.createCompilerHost(OPTIONS);
-  host.readFile = (path) => (path === entry ? declarations : ts.sys.readFile(path));
-  const program = ts.createProgram([entry], OPTIONS, host);
-  const checker = program.getTypeChecker();
+  replaced.set(entry, compiler.transpileDeclaration(text).outputText + GLOBALS);
+  const program = compiler.createProgram([entry], OPTIONS);
+  const { checker } = program.getProject();
   const source = program.getSourceFile(entry);
   const module = source && checker.getSymbolAtLocation(source);
   if (module === undefined) throw new Error(`${entry} is not a module`);
@@ -47,26 +49,30 @@ export function librarySurface(entry: string, text: string): Surface {
 }
 
 function placesOf(name: string, type: ts.Type, walk: Walk): Surface {
-  const forms = type.isUnion() && !walk.aliases.has(type) ? type.types : [type];
-  const objects = forms.filter((form) => isOpened(form, walk));
+  const forms = type.isUnionType() && !walk.aliases.has(type) ? type.getTypes() : [type];
+  const objects = forms.filter((form) => isOpened(form, walk)).toSorted((a, b) => positionOf(a) - positionOf(b));
   const inner = { ...walk, parents: [...walk.parents, ...objects] };
   const below = objects.flatMap((form, index) => partsOf(index === 0 ? name : `${name}<${index}>`, form, inner));
   return [[name, ...new Set(forms.flatMap((form) => traitsOf(form, walk)))], ...below];
 }
+
+/** The records number the objects of a union in the order of their declarations. The compiler sorts them by name. */
+const positionOf = (type: ts.Type): number => type.getSymbol()?.declarations[0]?.index ?? 0;
 
 function isOpened(type: ts.Type, { aliases, parents }: Walk): boolean {
   return (type.flags & ts.TypeFlags.Object) !== 0 && !aliases.has(type) && !parents.includes(type);
 }
 
 function isBuiltIn(symbol: ts.Symbol | undefined, { program }: Walk): boolean {
-  return symbol?.declarations?.some((node) => program.isSourceFileDefaultLibrary(node.getSourceFile())) ?? false;
+  return symbol?.declarations.some(({ path }) => program.getSourceFileMetadataByPath(path)?.isDefaultLibrary) ?? false;
 }
 
 function traitsOf(type: ts.Type, walk: Walk): readonly string[] {
   const mark = walk.direction === 'output' ? '!' : '';
-  if (type.isStringLiteral()) return [`=${type.value}`];
+  if (type.isStringLiteralType()) return [`=${type.value}`];
   if (!isOpened(type, walk)) return [mark + (walk.aliases.get(type) ?? walk.checker.typeToString(type))];
-  if (isBuiltIn(type.symbol, walk)) return [mark + type.symbol.name];
+  const symbol = type.getSymbol();
+  if (symbol !== undefined && isBuiltIn(symbol, walk)) return [mark + symbol.name];
   if (walk.direction === 'output') return ['!object'];
   const required = type.getProperties().filter(({ flags }) => !(flags & ts.SymbolFlags.Optional));
   return ['object', ...required.map(({ name }) => `!needs ${name}`)];
@@ -74,8 +80,8 @@ function traitsOf(type: ts.Type, walk: Walk): readonly string[] {
 
 function partsOf(name: string, type: ts.Type, walk: Walk): Surface {
   const { checker } = walk;
-  if (isBuiltIn(type.symbol, walk)) {
-    const items = checker.getTypeArguments(type as ts.TypeReference);
+  if (isBuiltIn(type.getSymbol(), walk)) {
+    const items = type.isTypeReference() ? checker.getTypeArguments(type) : [];
     return items.flatMap((item, index) => placesOf(`${name}[${index}]`, item, walk));
   }
   const [signature] = [...type.getCallSignatures(), ...type.getConstructSignatures()];
@@ -87,8 +93,12 @@ function partsOf(name: string, type: ts.Type, walk: Walk): Surface {
 function callOf(name: string, signature: ts.Signature, walk: Walk): Surface {
   const { checker, direction } = walk;
   const reversed: Walk = { ...walk, direction: direction === 'input' ? 'output' : 'input' };
-  const required = signature.getDeclaration().parameters.filter((node) => !checker.isOptionalParameter(node));
-  const parameters = signature.parameters.map((symbol) => checker.getTypeOfSymbol(symbol));
+  const symbols = signature.getParameters();
+  const required = symbols.filter(({ valueDeclaration }) => {
+    const node = valueDeclaration?.resolve();
+    return node !== undefined && isParameterDeclaration(node) && !checker.isOptionalParameter(node);
+  });
+  const parameters = symbols.map((symbol) => checker.getTypeOfSymbol(symbol));
   return [
     [`${name} call`, ...(direction === 'output' ? [`!minArguments ${required.length}`] : [])],
     ...parameters.flatMap((type, index) => placesOf(`${name}(${index})`, type, reversed)),

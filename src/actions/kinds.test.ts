@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { DRAINED_ANNOTATION, type ClusterFacts } from '../facts/cluster-facts.ts';
 import type { HostFacts } from '../facts/host-facts.ts';
@@ -7,6 +7,7 @@ import type { View } from '../facts/snapshot.ts';
 import { anyCluster, anyHost, nodeFact } from '../facts/testing/fact-arbitraries.ts';
 import { readThrough, recordBasis } from '../plan/basis.ts';
 import { known, unknown } from '../plan/fact.ts';
+import { runDetails } from '../util/testing/run-details.ts';
 import type { Action, ActionKind } from './action.ts';
 import { compileActions } from './compile.ts';
 import type { Progress } from './kind.ts';
@@ -33,7 +34,7 @@ const NODES = ['cp-1', 'cp-2', 'w-1'];
 const progressOf = (action: Action, view: View): Progress =>
   kindOf(action).progress(readThrough(recordBasis(), { facts: view }));
 
-function anyCase(kind: ActionKind): Arbitrary<{ readonly action: Action; readonly view: View }> {
+function anyCase(kind: ActionKind): fc.Arbitrary<{ readonly action: Action; readonly view: View }> {
   return anyAction(kind).chain((action) =>
     fc
       .record({ host: anyHost('cp-1', kindOf(action).probes()), cluster: anyCluster(NODES, WORKLOADS) })
@@ -111,8 +112,8 @@ function withOldEntries(action: Action, cluster: ClusterFacts): ClusterFacts {
 }
 
 describe.each(goalKinds)('%s', (kind) => {
-  it('is done after what it predicts, on any facts', () => {
-    fc.assert(
+  it('is done after what it predicts, on any facts', async () => {
+    await fc.assert(
       fc.property(anyCase(kind), ({ action, view }) => {
         expect(progressOf(action, kindOf(action).predict(view))).toBe('done');
       }),
@@ -120,8 +121,8 @@ describe.each(goalKinds)('%s', (kind) => {
     );
   });
 
-  it('predicts the same of what it has done already', () => {
-    fc.assert(
+  it('predicts the same of what it has done already', async () => {
+    await fc.assert(
       fc.property(anyCase(kind), ({ action, view }) => {
         const once = kindOf(action).predict(view);
         expect(kindOf(action).predict(once)).toEqual(once);
@@ -130,17 +131,17 @@ describe.each(goalKinds)('%s', (kind) => {
     );
   });
 
-  it('is not done on all of these facts: what it predicts is more than what is there', () => {
-    const always = fc.check(
+  it('is not done on all of these facts: what it predicts is more than what is there', async () => {
+    const always = await runDetails(
       fc.property(anyCase(kind), ({ action, view }) => progressOf(action, view) === 'done'),
       { numRuns: 100, endOnFailure: true },
     );
     expect(always.failed).toBe(true);
   });
 
-  it('is never done where what decides could not be checked', () => {
+  it('is never done where what decides could not be checked', async () => {
     const unseen: View = { host: unknown('not reached'), cluster: unknown('no API server answered') };
-    fc.assert(
+    await fc.assert(
       fc.property(anyAction(kind), (action) => {
         expect(progressOf(action, unseen)).toBe('unknown');
       }),
@@ -148,9 +149,9 @@ describe.each(goalKinds)('%s', (kind) => {
     );
   });
 
-  it('keeps unknown what it cannot know', () => {
+  it('keeps unknown what it cannot know', async () => {
     const unseen: View = { host: unknown('not reached'), cluster: unknown('no API server answered') };
-    fc.assert(
+    await fc.assert(
       fc.property(anyAction(kind), (action) => {
         expect(kindOf(action).predict(unseen).host).toEqual(unseen.host);
       }),
@@ -160,8 +161,8 @@ describe.each(goalKinds)('%s', (kind) => {
 });
 
 describe.each(actionKinds)('%s', (kind) => {
-  it('writes shell that parses, whatever its values', () => {
-    fc.assert(
+  it('writes shell that parses, whatever its values', async () => {
+    await fc.assert(
       fc.property(fc.array(anyAction(kind), { minLength: 10, maxLength: 12 }), (actions) => {
         const { script } = compileActions(actions.map((action) => ({ role: 'means', action })));
         const { status, stderr } = spawnSync('sh', ['-n'], { input: script, encoding: 'utf8' });
@@ -172,8 +173,8 @@ describe.each(actionKinds)('%s', (kind) => {
     );
   });
 
-  it('says in words and details nothing that exists only during a run', () => {
-    fc.assert(
+  it('says in words and details nothing that exists only during a run', async () => {
+    await fc.assert(
       fc.property(anyAction(kind), (action) => {
         const bound = kindOf(action);
         expect(bound.words()).not.toContain('\n');

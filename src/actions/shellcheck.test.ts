@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Action, ActionKind } from './action.ts';
 import { compileActions } from './compile.ts';
@@ -19,15 +19,17 @@ const PRELUDE = compiled([]);
 /** Stands for the prelude, which is checked once. In front of every kind, it would take most of the time. */
 const PRELUDE_VARIABLES = [...new Set(PRELUDE.match(/(?<=\s)[a-z]\w*=/g))].map((name) => `${name}''`).join(' ');
 
-function scriptOf(kind: ActionKind): string {
+async function scriptOf(kind: ActionKind): Promise<string> {
   const examples = actionExamples.filter((action) => action.kind === kind);
-  const actions = examples.length > 0 ? examples : fc.sample(anyAction(kind), { numRuns: 1, seed: 1 });
+  const actions = examples.length > 0 ? examples : await fc.sample(anyAction(kind), { numRuns: 1, seed: 1 });
   return PRELUDE_VARIABLES + compiled(actions).slice(PRELUDE.length);
 }
 
 describe('shellcheck', { timeout: TIMEOUT_MS }, () => {
-  it('finds nothing in the prelude and in the script of every kind', () => {
-    const scripts = Object.fromEntries(actionKinds.map((kind) => [kind, scriptOf(kind)]));
+  it('finds nothing in the prelude and in the script of every kind', async () => {
+    const scripts = Object.fromEntries(
+      await Promise.all(actionKinds.map(async (kind) => [kind, await scriptOf(kind)] as const)),
+    );
     expect(findingsIn({ prelude: PRELUDE, ...scripts })).toEqual([]);
   });
 
@@ -44,7 +46,7 @@ describe('shellcheck', { timeout: TIMEOUT_MS }, () => {
   it.each([
     ['a misspelt variable', 'echo "$kw_hsahed"', /SC215[34]/],
     ['syntax that only bash knows', '[[ -f /etc/hosts ]]', /SC3010/],
-  ])('finds %s', (_what, line, code) => {
-    expect(findingsIn({ mutant: `${scriptOf('absent')}\n${line}` })).toEqual([expect.stringMatching(code)]);
+  ])('finds %s', async (_what, line, code) => {
+    expect(findingsIn({ mutant: `${await scriptOf('absent')}\n${line}` })).toEqual([expect.stringMatching(code)]);
   });
 });

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import type { Action } from './action.ts';
 import { compileActions } from './compile.ts';
@@ -46,11 +46,9 @@ it('a deletion gives up on a finalizer, and names it', () => {
   ]);
 });
 
-it('no action lets kubectl wait for a finalizer without a time limit', () => {
-  const actions: readonly Action[] = [
-    ...actionExamples,
-    ...actionKinds.flatMap((kind) => fc.sample(anyAction(kind), { numRuns: 4, seed: 1 })),
-  ];
+it('no action lets kubectl wait for a finalizer without a time limit', async () => {
+  const samples = await Promise.all(actionKinds.map((kind) => fc.sample(anyAction(kind), { numRuns: 4, seed: 1 })));
+  const actions: readonly Action[] = [...actionExamples, ...samples.flat()];
   const deletions = actions.flatMap((action) =>
     (
       kindOf(action)

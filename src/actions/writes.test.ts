@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { resourceOfKind, type ApiWrite } from '../facts/writes/api-write.ts';
 import type { Action } from './action.ts';
@@ -53,18 +53,18 @@ function undeclared<A>(kind: MeansKind<A>, action: A): readonly string[] {
   });
 }
 
-it.each(actionKinds)('%s declares what it writes through the API', (name) => {
+it.each(actionKinds)('%s declares what it writes through the API', async (name) => {
   const kind = registry[name] as MeansKind<Action>;
   const examples = actionExamples.filter((action) => action.kind === name);
-  const actions = [...examples, ...fc.sample(anyAction(name), { numRuns: 20, seed: 1 })];
+  const actions = [...examples, ...(await fc.sample(anyAction(name), { numRuns: 20, seed: 1 }))];
   expect(actions.flatMap((action) => undeclared(kind, action))).toEqual([]);
 });
 
 it.each(actionKinds.filter((name) => 'writes' in registry[name] || 'untriedWrites' in registry[name]))(
   '%s fails this test without its declaration',
-  (name) => {
+  async (name) => {
     const { writes: _writes, untriedWrites: _why, ...kind } = registry[name] as MeansKind<Action>;
-    const actions = [...actionExamples, ...fc.sample(anyAction(name), { numRuns: 5, seed: 1 })];
+    const actions = [...actionExamples, ...(await fc.sample(anyAction(name), { numRuns: 5, seed: 1 }))];
     expect(actions.flatMap((action) => (action.kind === name ? undeclared(kind, action) : []))).not.toEqual([]);
   },
 );

@@ -1,4 +1,5 @@
 import { dnsCacheImage, firstComponents } from '../catalogue/components.ts';
+import { firstGo } from '../catalogue/go-toolchains.ts';
 import { hostPackagesOf } from '../catalogue/host-packages.ts';
 import { keptImages, type KeptVersions } from '../catalogue/kept-components.ts';
 import type { Component, Release } from '../catalogue/release.ts';
@@ -224,14 +225,25 @@ export function artifactVersion(release: Release, name: ArtifactName): string {
     'assembled-3': name === 'images-node' ? '+3' : '+2',
     'assembled-4': name === 'images-node' ? '+4' : '+2',
   };
-  return `${release.versions[component]}${ways[release.imageSet]}${name === 'images-node' ? raisedImages(release) : ''}`;
+  const marks = name === 'images-node' ? `${raisedImages(release)}${raisedGo(release)}` : '';
+  return `${release.versions[component]}${ways[release.imageSet]}${marks}`;
 }
 
 /** Such as `+flannel-0.28.10`. Empty for the first versions, which earlier locks and bundles have. */
 const raisedImages = ({ versions }: Release): string =>
   keptImages.map((name) => (versions[name] === firstComponents[name] ? '' : `+${name}-${versions[name]}`)).join('');
 
+/** Such as `+go-1.27.5`. It stands for all programs of a lock or a bundle. */
+const raisedGo = ({ imageSet, componentsToolchain: go }: Release): string =>
+  imageSet === 'published' || go === firstGo ? '' : `+go-${go}`;
+
 const PLAIN_VERSION = /^\d{1,3}\.\d{1,3}\.\d{1,3}$/;
+
+/** The Go that built the artifacts of a lock or a bundle from source `go`. */
+export function goIn(artifacts: readonly { readonly name: string; readonly version: string }[]): string {
+  const version = artifacts.find(({ name }) => name === 'images-node')?.version ?? '';
+  return /\+go-(\d{1,3}\.\d{1,3}\.\d{1,3})(?:\+|$)/.exec(version)?.[1] ?? firstGo;
+}
 
 /** The versions of kubewright's own choice that the artifacts of a lock or a bundle have. */
 export function keptIn(artifacts: readonly { readonly name: string; readonly version: string }[]): KeptVersions {

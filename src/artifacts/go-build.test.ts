@@ -67,7 +67,7 @@ it('builds with the one toolchain of the catalogue, whatever the environment say
   expect(
     goVariables({ module: kubernetesModule(known), architecture: 'amd64', toolchain: known.goToolchain }),
   ).toMatchObject({
-    GOTOOLCHAIN: 'go1.26.8',
+    GOTOOLCHAIN: 'go1.27.5',
     GOFLAGS: '-mod=mod',
     CGO_ENABLED: '0',
   });
@@ -120,14 +120,14 @@ esac`;
   try {
     await buildGo({
       module: kubernetesModule(known),
-      toolchain: '1.26.8',
+      toolchain: '1.27.5',
       architecture: 'amd64',
       outputs: new Map([['kubeadm', join(scratch, 'kubeadm')]]),
       scratch,
       signal: new AbortController().signal,
       onProgress: (phase, detail) => reported.push(`${phase}: ${detail}`),
     });
-    expect(reported).toEqual(['building: from source, with Go 1.26.8']);
+    expect(reported).toEqual(['building: from source, with Go 1.27.5']);
   } finally {
     vi.unstubAllEnvs();
     await rm(scratch, { recursive: true });
@@ -146,13 +146,13 @@ describe('buildUnits', () => {
       const graph = buildGraph({ ...known, goToolchain, componentsToolchain: goToolchain }, '/cache');
       return allArtifacts.map(graph.entryId);
     };
-    const [ids, others] = [idsWith('1.26.8'), idsWith('1.26.9')];
+    const [ids, others] = [idsWith('1.27.5'), idsWith('1.27.6')];
     const same = ids.filter((id) => others.includes(id)).map((id) => id.replace(/-.*/, ''));
     expect(same).toEqual(['pause', 'image', 'image', 'image', 'host']);
   });
 
   it('keeps the shared components if a minor version has another toolchain', () => {
-    const [graph, other] = [buildGraph(known, '/cache'), buildGraph({ ...known, goToolchain: '1.27.0' }, '/cache')];
+    const [graph, other] = [buildGraph(known, '/cache'), buildGraph({ ...known, goToolchain: '1.28.0' }, '/cache')];
     const changed = allArtifacts.filter((name) => graph.entryId(name) !== other.entryId(name));
     expect(changed.filter((name) => !/^kube(adm|let|ctl|-(?!router))/.test(name))).toEqual([
       'etcd',

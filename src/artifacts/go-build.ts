@@ -9,7 +9,7 @@ import type { GoModule, ModuleVersion } from './go-module.ts';
 
 export interface GoBuild {
   readonly module: GoModule;
-  /** For example `1.26.8`. */
+  /** For example `1.27.5`. */
   readonly toolchain: string;
   readonly architecture: Architecture;
   /** Full path for each program. */

@@ -5,12 +5,13 @@ import {
   upstreamImages,
   upstreamPolicy,
 } from '../catalogue/components.ts';
+import { firstGo, toolchainsWith } from '../catalogue/go-toolchains.ts';
 import { withKept } from '../catalogue/kept-components.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
 import type { PollClock } from '../util/poll.ts';
 import { usualArchitecture, workstationPlatform } from './architecture.ts';
-import { anyClusterArtifacts, artifactVersion, keptIn, type ArtifactName } from './artifact.ts';
+import { anyClusterArtifacts, artifactVersion, goIn, keptIn, type ArtifactName } from './artifact.ts';
 import { buildGraph, type BuildGraph } from './build-graph.ts';
 import { buildUnits, hostPackagesUnit } from './build-unit.ts';
 import { cacheRoot } from './cache.ts';
@@ -83,6 +84,13 @@ export function workstationGraph(
   );
 }
 
+/** Every place in the cache where the workstation's programs of a release may be, also from an earlier kubewright. */
+export function cachedWorkstationGraphs(release: Release): readonly BuildGraph[] {
+  return makerNames.flatMap((maker) =>
+    Object.values(releasesFrom(maker, release)).flatMap((made) => workstationGraph(maker, made) ?? []),
+  );
+}
+
 /** All artifacts that a source may have to provide for clusters. */
 export const deployArtifacts: readonly ArtifactName[] = [...anyClusterArtifacts, 'host-packages'];
 
@@ -96,15 +104,16 @@ export interface HeldArtifacts {
 /**
  * The release with the images of this source. The name of an image shows what is inside. If `held` lists the images or
  * the containerd of an earlier kubewright for this version of Kubernetes, the release keeps them, so that an update of
- * kubewright changes nothing in a cluster. Its versions of containerd, flannel and the like stay in an upgrade too.
+ * kubewright changes nothing in a cluster. Its versions of containerd, flannel, Go and the like stay in an upgrade too.
  */
 export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtifacts): Release {
+  const built = maker === 'go' && held?.source === 'go' ? withGo(release, goIn(held.artifacts)) : release;
   const {
     current,
     recent,
     first,
     second = first,
-  } = releasesFrom(maker, withEtcdPatch(release, etcdPatchIn(held?.artifacts ?? [])));
+  } = releasesFrom(maker, withEtcdPatch(built, etcdPatchIn(held?.artifacts ?? [])));
   const telling = maker === 'go' ? 'images-node' : 'images-policy';
   const kept = keptIn(held?.artifacts ?? []);
   if (held?.source !== maker || held.kubernetes !== release.kubernetes) return withKept(current, kept);
@@ -117,6 +126,8 @@ export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtif
   return maker === 'go' ? images : { ...images, hasDynamicContainerd: keeps('containerd') };
 }
 
+const withGo = (release: Release, go: string): Release => ({ ...release, ...toolchainsWith(go, release.oldestGo) });
+
 /**
  * The release with the images that this source has today, and with those that it had before, the newest first.
  * kubewright 0.1.0 had the first ones.
@@ -127,19 +138,22 @@ export function releasesFrom(
 ): Readonly<{
   current: Release;
   mirrored?: Release;
+  withFirstGo?: Release;
   recent: Release;
   previous: Release;
   second?: Release;
   first: Release;
 }> {
   const earlier = (made: Release): Release => withKept(made, firstComponents);
+  const withFirstGo = withGo(release, firstGo);
   if (maker === 'go')
     return {
       current: release,
-      recent: { ...withKept(release, recentComponents), imageSet: 'assembled-3' },
-      previous: { ...earlier(release), imageSet: 'assembled-3' },
-      second: { ...earlier(release), imageSet: 'assembled-2' },
-      first: { ...earlier(release), imageSet: 'assembled-1' },
+      withFirstGo,
+      recent: { ...withKept(withFirstGo, recentComponents), imageSet: 'assembled-3' },
+      previous: { ...earlier(withFirstGo), imageSet: 'assembled-3' },
+      second: { ...earlier(withFirstGo), imageSet: 'assembled-2' },
+      first: { ...earlier(withFirstGo), imageSet: 'assembled-1' },
     };
   const published = ({ version, image }: typeof upstreamPolicy | typeof firstUpstreamPolicy): Release => ({
     ...release,

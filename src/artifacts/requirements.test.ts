@@ -14,7 +14,7 @@ it('lists what a machine without any tool lacks, and one command for what Debian
     message: 'your workstation lacks go, gcc, which kubewright needs to build artifacts',
     hint:
       'run: apt-get install -y --no-install-recommends gcc; ' +
-      'install Go 1.26 or later from go.dev. The packages of Debian are older',
+      'install Go 1.27 or later from go.dev. The packages of Debian are older',
   });
 });
 

@@ -44,7 +44,7 @@ function checksFor(architecture: Architecture): Readonly<Record<Tool, Check>> {
   };
 }
 
-const GO_HINT = 'install Go 1.26 or later from go.dev. The packages of Debian are older';
+const GO_HINT = 'install Go 1.27 or later from go.dev. The packages of Debian are older';
 
 const allTools: readonly Tool[] = ['go', 'gcc', 'libc', 'pkg-config', 'libseccomp', 'mmdebstrap'];
 

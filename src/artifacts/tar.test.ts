@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { runProgram } from '../process/run-program.ts';
 import { bytesContent, fileContent, tarContent, type TarEntry } from './tar.ts';
@@ -64,7 +64,7 @@ it('gives back every content, announces its own size, and is the same bytes each
     { minKeys: 1, maxKeys: 5 },
   );
   await fc.assert(
-    fc.asyncProperty(files, async (contents) => {
+    fc.property(files, async (contents) => {
       const entries = Object.entries(contents).map(([path, bytes]): TarEntry => ({
         kind: 'file',
         path,

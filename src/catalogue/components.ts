@@ -1,8 +1,5 @@
 import { constant, text } from '../model/scope.ts';
 
-/** The Go toolchain that builds the components below. Each minor version of Kubernetes names its own. */
-export const componentsToolchain = '1.26.8';
-
 /**
  * Components that kubewright chooses. They are the same for all releases of Kubernetes, so these releases share the
  * programs, in the cache and on nodes. flannel has the version in its manifest.

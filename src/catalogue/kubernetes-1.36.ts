@@ -74,7 +74,7 @@ const kubeProxyFields136: FieldTypes = {
 /** The other minor versions are described by their differences from this one. */
 export const kubernetes136 = {
   minor: '1.36',
-  goToolchain: '1.26.8',
+  oldestGo: '1.26.8',
   agnhost: constant('2.63.0'),
   settings: {
     flags: flags136,

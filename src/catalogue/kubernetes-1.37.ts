@@ -5,7 +5,7 @@ import type { Minor } from './release.ts';
 
 export const kubernetes137 = {
   minor: '1.37',
-  goToolchain: '1.26.8',
+  oldestGo: '1.26.8',
   agnhost: constant('2.66.1'),
   settings: changedSettings(kubernetes136.settings, {
     flags: {

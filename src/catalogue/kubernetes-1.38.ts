@@ -6,7 +6,7 @@ import type { Minor } from './release.ts';
 export const kubernetes138 = {
   ...kubernetes137,
   minor: '1.38',
-  goToolchain: '1.27.3',
+  oldestGo: '1.27.3',
   settings: changedSettings(kubernetes137.settings, {
     flags: {
       'kube-apiserver': {

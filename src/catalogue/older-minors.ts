@@ -13,7 +13,7 @@ import type { Minor } from './release.ts';
 const etcdBridge = { version: '3.5.33', image: constant('registry.k8s.io/etcd:3.5.33-0') };
 
 /** Their image of agnhost has the name of the one of 1.35. */
-const shared = { goToolchain: '1.26.8', agnhost: kubernetes135.agnhost, etcdBridge, isOnlyForAdoption: true } as const;
+const shared = { oldestGo: '1.26.8', agnhost: kubernetes135.agnhost, etcdBridge, isOnlyForAdoption: true } as const;
 
 const without = (...removed: readonly string[]) => ({ added: [], removed });
 

@@ -1,7 +1,8 @@
 import { clusterScoped } from '../model/cluster-scoped.ts';
 import { compareVersions, minorsBetween } from '../model/kubernetes-version.ts';
 import { constant, text, type ClusterScoped } from '../model/scope.ts';
-import { componentImages, components, componentsToolchain, etcdPatches } from './components.ts';
+import { componentImages, components, etcdPatches } from './components.ts';
+import { defaultGo, toolchainsWith } from './go-toolchains.ts';
 import type { KubeadmComponent, KubeadmTags, Minor, Release } from './release.ts';
 
 /** `v1.14.2` and `3.6.8-0`: the number after the dash counts builds of an image. */
@@ -33,7 +34,7 @@ export const taggedWith = (repository: ClusterScoped<string>, version: string): 
 
 /** A patch release of a minor version. `tags` are those that its own kubeadm names, or that were recorded from it. */
 export function releaseOf(
-  { minor, goToolchain, agnhost, settings, etcdBridge }: Minor,
+  { minor, oldestGo, agnhost, settings, etcdBridge }: Minor,
   kubernetes: string,
   tags: KubeadmTags,
 ): Release {
@@ -46,8 +47,8 @@ export function releaseOf(
   return {
     kubernetes: clusterScoped(kubernetes),
     minor,
-    goToolchain,
-    componentsToolchain,
+    oldestGo,
+    ...toolchainsWith(defaultGo, oldestGo),
     versions: {
       kubernetes,
       etcd,

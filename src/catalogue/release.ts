@@ -1,6 +1,7 @@
 import { isBefore } from '../model/kubernetes-version.ts';
 import type { KnownSettings } from '../model/known-settings.ts';
 import type { ClusterScoped } from '../model/scope.ts';
+import type { Toolchains } from './go-toolchains.ts';
 
 /** A component whose version each release of kubeadm names. */
 export type KubeadmComponent = 'etcd' | 'coredns' | 'pause';
@@ -49,10 +50,10 @@ export interface Minor {
   /** Such as `1.36`. */
   readonly minor: string;
   /**
-   * The Go toolchain that builds Kubernetes, etcd and CoreDNS, without the leading `go`.
+   * The Go that builds Kubernetes, etcd and CoreDNS if a lock keeps an older one.
    * It never changes, because another one builds programs with other digests.
    */
-  readonly goToolchain: string;
+  readonly oldestGo: string;
   /** The version in test/images/agnhost/VERSION, which patch releases do not change. */
   readonly agnhost: ClusterScoped<string>;
   /** Flags and fields that its programs accept. */
@@ -83,11 +84,9 @@ export const proxyHasFragileNft = ({ imageSet, kubernetes }: Pick<Release, 'imag
   imageSet === 'published' ? isBefore(kubernetes, '1.37') : imageSet !== 'assembled-4';
 
 /** One Kubernetes version and everything that belongs to it. Versions have no leading `v`. */
-export interface Release extends Pick<Minor, 'minor' | 'settings' | 'goToolchain'> {
+export interface Release extends Pick<Minor, 'minor' | 'settings' | 'oldestGo'>, Toolchains {
   /** Full version, such as `1.36.3`. */
   readonly kubernetes: ClusterScoped<string>;
-  /** The Go toolchain that builds the components that all releases share. */
-  readonly componentsToolchain: string;
   readonly versions: Readonly<Record<Component, string>>;
   /** Full image names with tags, as manifests and the container runtime use them. */
   readonly images: Readonly<Record<ImageRole, ClusterScoped<string>>>;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../engine/events.ts';
 import type { PlanStepJson } from '../contract/plan.ts';
@@ -169,7 +169,7 @@ describe('words of nodes do nothing to a terminal but stand there', () => {
     const options = words[0] === 'apply' ? { isTerminal: true } : isTerminal;
     const plain = effectsOf(await runOnBench(words, { ...options, verbs: verbsSaying('words', 'one line') }));
     await fc.assert(
-      fc.asyncProperty(hostile, async (text) => {
+      fc.property(hostile, async (text) => {
         expect(effectsOf(await runOnBench(words, { ...options, verbs: verbsSaying(text, 'one line') }))).toEqual(plain);
       }),
       { numRuns: 40 },
@@ -178,7 +178,7 @@ describe('words of nodes do nothing to a terminal but stand there', () => {
 
   it.each(commands)('in the JSON of $command, which keeps them', async ({ words }) => {
     await fc.assert(
-      fc.asyncProperty(hostile, async (text) => {
+      fc.property(hostile, async (text) => {
         const { stdout } = await runOnBench([...words, '-o', 'json'], {
           ...isTerminal,
           verbs: verbsSaying(text, text),

@@ -1,6 +1,7 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Need } from '../plan/plan.ts';
+import { runDetails } from '../util/testing/run-details.ts';
 import type { RunEvent } from './events.ts';
 import { runPlanWith } from './run-plan.ts';
 import type { RunResult } from './run-result.ts';
@@ -94,7 +95,7 @@ async function run(scenario: Drawn, moves = nextMoves): Promise<Outcome> {
 }
 
 const property = (check: (outcome: Outcome) => boolean, moves = nextMoves) =>
-  fc.asyncProperty(drawn, async (scenario) => check(await run(scenario, moves)));
+  fc.property(drawn, async (scenario) => check(await run(scenario, moves)));
 
 const END_TYPES = new Set(['step.finished', 'step.failed', 'step.skipped']);
 const seqOf = (outcome: Outcome, step: string, types: ReadonlySet<string>): readonly number[] =>
@@ -206,8 +207,7 @@ const properties: readonly (readonly [string, (outcome: Outcome) => boolean])[] 
 
 describe('for every plan, failure and abort', () => {
   it.each(properties)('%s', async (_words, check) => {
-    const details = await fc.check(property(check), { numRuns: 300 });
-    expect(fc.defaultReportMessage(details)).toBeUndefined();
+    await expect(fc.assert(property(check), { numRuns: 300 })).resolves.toBeUndefined();
   });
 });
 
@@ -275,7 +275,7 @@ const mutants: readonly (readonly [string, (board: AnyBoard) => Moves<FakeStep>,
 
 describe('a scheduler with a mistake is found', () => {
   it.each(mutants)('one that %s', async (_words, moves, check) => {
-    const details = await fc.check(property(check, moves as typeof nextMoves), { numRuns: 1000, endOnFailure: true });
+    const details = await runDetails(property(check, moves as typeof nextMoves), { numRuns: 1000, endOnFailure: true });
     expect(details.failed).toBe(true);
     // The property itself must fail, not the code of the mutant.
     expect(details.errorInstance).toBeInstanceOf(Error);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { AnswerParser, type AnswerPart } from './answer-parser.ts';
 
@@ -35,8 +35,8 @@ test('a trailer cut short is no end', () => {
   expect(parse('##kw-run abc 1\nout##kw-end abc exi').map(({ type }) => type)).toEqual(['begun']);
 });
 
-test('output comes out byte for byte, however the answer is cut into pieces', () => {
-  fc.assert(
+test('output comes out byte for byte, however the answer is cut into pieces', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), fc.array(fc.nat(260)), (output, cuts) => {
       const bytes = Buffer.concat([Buffer.from('##kw-run abc x\n'), output, Buffer.from('##kw-end abc exited 3\n')]);
       const parts = parse(

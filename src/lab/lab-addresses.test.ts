@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   addressOf,
@@ -29,8 +29,8 @@ describe('chooseSubnet', () => {
     [['0.0.0.0/0'], undefined],
   ])('goes round %j', (taken, expected) => expect(chooseSubnet(3, taken)).toBe(expected));
 
-  it('gives two labs ranges that do not touch each other, the pods or the services', () => {
-    fc.assert(
+  it('gives two labs ranges that do not touch each other, the pods or the services', async () => {
+    await fc.assert(
       fc.property(index, index, (a, b) => {
         const first = chooseSubnet(a, []) ?? '';
         const second = chooseSubnet(b, [first]) ?? '';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   bridgeName,
@@ -38,8 +38,8 @@ describe('machine names', () => {
 });
 
 describe('cgroup names', () => {
-  it('never name machines of two labs alike', () => {
-    fc.assert(
+  it('never name machines of two labs alike', async () => {
+    await fc.assert(
       fc.property(labName, machineName, labName, machineName, (labA, nameA, labB, nameB) => {
         const a = cgroupName({ lab: labA, name: nameA });
         const b = cgroupName({ lab: labB, name: nameB });
@@ -48,8 +48,8 @@ describe('cgroup names', () => {
     );
   });
 
-  it('are recognised as those of their own lab only', () => {
-    fc.assert(
+  it('are recognised as those of their own lab only', async () => {
+    await fc.assert(
       fc.property(labName, labName, machineName, (lab, other, name) => {
         const cgroup = cgroupName({ lab: other, name });
         expect(machineOfCgroup(lab, cgroup)).toBe(lab === other ? name : undefined);

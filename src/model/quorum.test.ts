@@ -1,5 +1,6 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { runDetails } from '../util/testing/run-details.ts';
 import { hasQuorum, judgeQuorum, majority, tolerance, type QuorumMember, type QuorumVerdict } from './quorum.ts';
 
 it.each([
@@ -14,8 +15,8 @@ it.each([
   expect([majority(members), tolerance(members)]).toEqual([needed, spare]);
 });
 
-it('two parts of the members never both have quorum', () => {
-  fc.assert(
+it('two parts of the members never both have quorum', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 99 }), fc.nat(99), (members, size) => {
       const part = Math.min(size, members);
       expect(hasQuorum(members, part) && hasQuorum(members, members - part)).toBe(false);
@@ -23,8 +24,8 @@ it('two parts of the members never both have quorum', () => {
   );
 });
 
-it('quorum holds exactly as long as no more members are down than are tolerated', () => {
-  fc.assert(
+it('quorum holds exactly as long as no more members are down than are tolerated', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 99 }), fc.nat(99), (members, down) => {
       expect(hasQuorum(members, members - down)).toBe(down <= tolerance(members));
     }),
@@ -56,12 +57,12 @@ function statesOf(
 }
 
 /** Searches for members and a permitted step that stops writes. Undefined if there is none. */
-function breaking(judge: Judge): unknown {
+async function breaking(judge: Judge): Promise<unknown> {
   const member = fc.record({ isHealthy: fc.boolean(), isLearner: fc.boolean() });
   const members = fc
     .array(member, { minLength: 1, maxLength: 7 })
     .map((all) => all.map((each, index) => ({ ...each, name: `cp-${index + 1}` })));
-  const { counterexample } = fc.check(
+  const { counterexample } = await runDetails(
     fc.property(members, fc.constantFrom('joins', 'stops', 'leaves'), fc.nat(), (all, change, place) => {
       const own = all[place % all.length] as QuorumMember;
       fc.pre(writes(all));
@@ -79,11 +80,12 @@ function breaking(judge: Judge): unknown {
 }
 
 describe('a permitted step', () => {
-  it('never ends writes by itself, finished or interrupted', () => expect(breaking(judgeQuorum)).toBeUndefined());
+  it('never ends writes by itself, finished or interrupted', async () =>
+    expect(await breaking(judgeQuorum)).toBeUndefined());
 
-  it('would, if a member that leaves were judged without those that are down', () =>
+  it('would, if a member that leaves were judged without those that are down', async () =>
     expect(
-      breaking((members, step) =>
+      await breaking((members, step) =>
         judgeQuorum(
           members.map((member) => ({ ...member, isHealthy: true })),
           step,

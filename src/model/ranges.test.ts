@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   formatRange,
@@ -37,8 +37,8 @@ describe('an IPv4 address', () => {
     expect(isIPv4Address(text)).toBe(false);
   });
 
-  it('is any four octets', () => {
-    fc.assert(
+  it('is any four octets', async () => {
+    await fc.assert(
       fc.property(address, (text) => {
         expect(isIPv4Address(text)).toBe(true);
       }),
@@ -69,8 +69,8 @@ describe('a range', () => {
     expect([formatRange(parsed(text)), sizeOfRange(parsed(text))]).toEqual([network, size]);
   });
 
-  it('holds the address that it was written with, and is the same written again', () => {
-    fc.assert(
+  it('holds the address that it was written with, and is the same written again', async () => {
+    await fc.assert(
       fc.property(range, (text) => {
         const found = parsed(text);
         expect(rangeContains(found, text.split('/')[0] ?? '')).toBe(true);
@@ -79,8 +79,8 @@ describe('a range', () => {
     );
   });
 
-  it('overlaps another exactly if one holds the first address of the other', () => {
-    fc.assert(
+  it('overlaps another exactly if one holds the first address of the other', async () => {
+    await fc.assert(
       fc.property(range, range, (a, b) => {
         const [one, other] = [parsed(a), parsed(b)];
         expect(rangesOverlap(one, other)).toBe(rangeContains(one, other.network) || rangeContains(other, one.network));
@@ -97,8 +97,8 @@ describe('a range', () => {
     expect(nodeCapacity(parsed(text))).toBe(nodes);
   });
 
-  it('of the prefix for n nodes is large enough and no larger than needed', () => {
-    fc.assert(
+  it('of the prefix for n nodes is large enough and no larger than needed', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 60_000 }), (nodes) => {
         const prefix = prefixForNodes(nodes);
         expect(nodeCapacity(parsed(`10.0.0.0/${prefix}`))).toBeGreaterThanOrEqual(nodes);

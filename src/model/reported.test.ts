@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, test } from 'vitest';
 import { certificateTextOf, encryptionTextOf, privateKeyOf, publicKeyOf } from '../sim/pki-texts.ts';
 import { MARK, hostileValue } from './testing/hostile-values.ts';
@@ -33,8 +33,8 @@ test.each(cases)('%s: valid values pass as they are', (kind, values) => {
   expect(values.map((value) => parseReported(kind, value))).toEqual(values);
 });
 
-test.each(cases)('%s: nothing of a hostile value passes', (kind, [valid = '']) => {
-  fc.assert(
+test.each(cases)('%s: nothing of a hostile value passes', async (kind, [valid = '']) => {
+  await fc.assert(
     fc.property(hostileValue(valid), (value) => {
       expect(parseReported(kind, value) ?? '').not.toContain(MARK);
     }),

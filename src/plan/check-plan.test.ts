@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { checkPlan } from './check-plan.ts';
 import { toHostId, slotId, type Content, type Need, type Plan, type Slot, type Step } from './plan.ts';
@@ -107,13 +107,13 @@ it('takes a slot that the run brings along', () => {
   expect(given()).toEqual([{ step: 'a', problem: 'uses token, but none of its needed steps provides it' }]);
 });
 
-it('finds a cycle exactly if there is one', () => {
+it('finds a cycle exactly if there is one', async () => {
   const graph = fc.array(fc.array(fc.nat(7), { maxLength: 3 }), { minLength: 8, maxLength: 8 });
   const reaches = (edges: readonly number[][], from: number, to: number, seen = new Set<number>()): boolean =>
     (edges[from] ?? []).some(
       (next) => next === to || (!seen.has(next) && (seen.add(next), reaches(edges, next, to, seen))),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(graph, (edges) => {
       const problems = problemsOf(
         edges.map((needs, index) => step(`${index}`, { needs: after('succeeded', ...needs.map(String)) })),

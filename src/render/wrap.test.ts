@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
 import { paintFor } from './paint.ts';
@@ -28,9 +28,9 @@ it.each([
   '  $ systemctl restart containerd.service haproxy.service',
 ])('leaves a command whole, since it is copied: %s', (line) => expect(wrapText(line, COLUMNS)).toBe(line));
 
-it('loses no word, and makes no line longer than a word needs', () => {
+it('loses no word, and makes no line longer than a word needs', async () => {
   const word = fc.stringMatching(/^[a-z]{1,30}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { minLength: 1 }), fc.integer({ min: 40, max: 90 }), (words, columns) => {
       const lines = wrapText(words.join(' '), columns).split('\n');
       expect(lines.flatMap((line) => line.trim().split(' '))).toEqual(words);

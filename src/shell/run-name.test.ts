@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeRunName, encodeRunName } from './run-name.ts';
 
@@ -7,8 +7,8 @@ test('an id reads well as a name', () => {
   expect(encodeRunName('..')).toBe('_2e.');
 });
 
-test('any id comes back from its name, which is safe in paths, units and shells', () => {
-  fc.assert(
+test('any id comes back from its name, which is safe in paths, units and shells', async () => {
+  await fc.assert(
     fc.property(fc.string({ minLength: 1, maxLength: 40, unit: 'grapheme-ascii' }), (id) => {
       const name = encodeRunName(id);
       expect(name).toMatch(/^[A-Za-z0-9_][A-Za-z0-9._-]*$/);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { checkWellFormed } from '../app/plans/plan-json.ts';
 import type { RunEvent } from '../engine/events.ts';
@@ -100,7 +100,7 @@ it(
     'whatever ends the first run',
   async () => {
     await fc.assert(
-      fc.asyncProperty(fc.noBias(anyCase), async (drawn) => {
+      fc.property(fc.noBias(anyCase), async (drawn) => {
         expect(await problemsOf(drawn)).toEqual([]);
       }),
       { ...cases(20), endOnFailure: true },

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
@@ -23,7 +23,7 @@ interface Case {
   readonly share: number;
 }
 
-const anyCase: Arbitrary<Case> = fc.record({
+const anyCase: fc.Arbitrary<Case> = fc.record({
   entry: anyClusterEntry({ controlPlanes: 5, workers: 6 }),
   mishap: fc.constantFrom(...Object.values(mishaps)),
   share: fc.integer({ min: 1, max: 99 }),
@@ -34,7 +34,7 @@ const RECORDS_PER_NODE = 100;
 
 it('any cluster is deployed whatever befalls its first apply', async () => {
   await fc.assert(
-    fc.asyncProperty(anyCase, async ({ entry, mishap, share }) => {
+    fc.property(anyCase, async ({ entry, mishap, share }) => {
       const loaded = loadedOf(clusterOf(entry));
       const world = new SimWorld(loaded.cluster, new VirtualClock());
       const at = Math.ceil((entry.nodes.length * RECORDS_PER_NODE * share) / 100);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { HostFacts, LockFact } from '../facts/host-facts.ts';
 import type { CertificateFact } from '../facts/machine/machine-facts.ts';
@@ -71,14 +71,14 @@ function seen(facts: HostFacts): HostFacts {
   return { ...facts, files: Object.fromEntries(files), identity: { ...facts.identity, productUuid } };
 }
 
-it('the answer of a simulated machine is read as the facts that it is made of', () => {
+it('the answer of a simulated machine is read as the facts that it is made of', async () => {
   const anyFacts = anyHost('cp-1', requests).map((facts): HostFacts => ({
     ...facts,
     ...more,
     kubeconfigs: {},
     certificates: {},
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(anyFacts, (facts) => {
       const script = hostScript(probes, ':');
       const read = parseHost(encodeHost(facts, askedBy(script)), probes);
@@ -88,9 +88,9 @@ it('the answer of a simulated machine is read as the facts that it is made of', 
   );
 });
 
-it('certificates and kubeconfigs are read as what they say', () => {
+it('certificates and kubeconfigs are read as what they say', async () => {
   const facts = {
-    ...fc.sample(anyHost('cp-1', requests), 1)[0]!,
+    ...(await fc.sample(anyHost('cp-1', requests), { numRuns: 1 }))[0]!,
     certificates: { '/etc/kubernetes/pki/apiserver.crt': certificate },
     kubeconfigs: { '/etc/kubernetes/admin.conf': { server: 'https://x:7443', clientCertificate: certificate } },
   };
@@ -116,9 +116,9 @@ it('certificates and kubeconfigs are read as what they say', () => {
   });
 });
 
-it('the answer of a simulated cluster is read as the facts that it is made of', () => {
+it('the answer of a simulated cluster is read as the facts that it is made of', async () => {
   const workloads = ['kube-system/Deployment/coredns', 'kube-flannel/DaemonSet/kube-flannel-ds'];
-  fc.assert(
+  await fc.assert(
     fc.property(anyCluster(['cp-1', 'w-1'], workloads), (facts) => {
       const labelled = Object.fromEntries(
         Object.entries(facts.nodes).map(([name, node]) => [

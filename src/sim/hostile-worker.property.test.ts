@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { observeFleet } from '../app/look/observe-fleet.ts';
 import { observeStatus } from '../app/look/observe-status.ts';
@@ -96,7 +96,7 @@ describe('one hostile worker', () => {
   it('changes nothing in a plan but what is done on itself', async () => {
     expect(Object.keys(expected)).toContain('w-3/join');
     await fc.assert(
-      fc.asyncProperty(anyBehaviour, async (behaviour) => {
+      fc.property(anyBehaviour, async (behaviour) => {
         expect(await whatIsWrong(behaviour)).toEqual([]);
       }),
       { numRuns: isWhole ? 3000 : 25 },
@@ -105,7 +105,7 @@ describe('one hostile worker', () => {
 
   it('leaves nothing of its own on another machine when a plan is carried out', async () => {
     await fc.assert(
-      fc.asyncProperty(anyBehaviour, async (behaviour) => {
+      fc.property(anyBehaviour, async (behaviour) => {
         const own = await runningWorld();
         breakInto(own, HOSTILE, behaviour);
         await applyOn(own, grown).catch(unlessNamed);
@@ -137,7 +137,7 @@ describe('one hostile worker', () => {
     };
     const seen = await status(honest);
     await fc.assert(
-      fc.asyncProperty(anyBehaviour, async (behaviour) => {
+      fc.property(anyBehaviour, async (behaviour) => {
         expect(await status(behaviour)).toEqual(seen);
       }),
       { numRuns: isWhole ? 1000 : 10 },
@@ -146,7 +146,7 @@ describe('one hostile worker', () => {
 
   it('makes a reset take nothing else from another machine', async () => {
     await fc.assert(
-      fc.asyncProperty(anyBehaviour, async (behaviour) => {
+      fc.property(anyBehaviour, async (behaviour) => {
         const own = await runningWorld();
         breakInto(own, HOSTILE, behaviour);
         await resetOn(own, grown).catch(unlessNamed);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { KUBELET_CLIENT_CERTIFICATE, KUBELET_CONFIG, manifestPath, STATIC_PODS } from '../facts/kubernetes-paths.ts';
 import type { SimFault } from './repair-effects.ts';
@@ -121,7 +121,7 @@ const some = (names: object) => fc.option(fc.constantFrom(...Object.keys(names))
 const ofPlanes = fc.oneof(fc.record({ 'cp-1': some(ALL), 'cp-2': some(ALL), 'cp-3': some(ALL) }), some(ALL).map(onAll));
 
 it('does nothing costly without --allow, and never disrupts two control planes that serve', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     ofPlanes,
     some(OF_NODES),
     fc.constantFrom(...CHANGES),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { anyHistory, WORKERS, type History } from './testing/any-history.ts';
 import type { DamagedCluster } from './testing/damaged-cluster.ts';
@@ -9,7 +9,7 @@ vi.setConfig({ testTimeout: 600_000, hookTimeout: 3_600_000 });
 
 const { KUBEWRIGHT_SWEEP: sweep, KUBEWRIGHT_TEST_SEED: chosen } = process.env;
 const seed = chosen === undefined ? (fc.readConfigureGlobal().seed ?? Date.now()) : Number(chosen);
-const histories = fc.sample(anyHistory, { seed, numRuns: sweep === 'all' || chosen !== undefined ? 200 : 24 });
+const histories = await fc.sample(anyHistory, { seed, numRuns: sweep === 'all' || chosen !== undefined ? 200 : 24 });
 
 const breaks = ({ faults }: Lived, property: Property): boolean => faults.some((each) => each.property === property);
 

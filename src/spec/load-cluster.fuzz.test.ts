@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { loadCluster } from './load-cluster.ts';
 import type { Problem } from './problem.ts';
@@ -137,8 +137,8 @@ function faultsOfProblem({ line, column, path, message, why, fix }: Problem, lin
 }
 
 describe('any text gets an answer, each problem of it with a place', () => {
-  it('an edited example', () => {
-    fc.assert(
+  it('an edited example', async () => {
+    await fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 6 }), (edits) => {
         expect(faultsOfAnswer(apply(example, edits))).toEqual([]);
       }),
@@ -146,8 +146,8 @@ describe('any text gets an answer, each problem of it with a place', () => {
     );
   });
 
-  it('a tree of known keys', () => {
-    fc.assert(
+  it('a tree of known keys', async () => {
+    await fc.assert(
       fc.property(tree, (value) => {
         expect(faultsOfAnswer(JSON.stringify(value))).toEqual([]);
       }),
@@ -155,9 +155,9 @@ describe('any text gets an answer, each problem of it with a place', () => {
     );
   });
 
-  it('a tree under spec', () => {
+  it('a tree under spec', async () => {
     const head = { apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name: 'demo' } };
-    fc.assert(
+    await fc.assert(
       fc.property(tree, (spec) => {
         expect(faultsOfAnswer(JSON.stringify({ ...head, spec }))).toEqual([]);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../model/cluster.ts';
 import { digestOfCluster } from '../model/cluster-digest.ts';
@@ -46,9 +46,9 @@ describe('order in the file', () => {
     ]),
   ];
 
-  it('means nothing', () => {
+  it('means nothing', async () => {
     const expected = clusterOf(textOf(lines, specs, sans, fields));
-    fc.assert(
+    await fc.assert(
       fc.property(
         shuffled(lines),
         shuffled(specs),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { editDistance, suggest } from './suggest.ts';
 
@@ -14,9 +14,9 @@ it.each([
   expect(suggest(word, known)).toBe(meant);
 });
 
-it('a distance is zero for equal words alone, the same both ways, and never above the longer word', () => {
+it('a distance is zero for equal words alone, the same both ways, and never above the longer word', async () => {
   const word = fc.string({ maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(word, word, (a, b) => {
       const distance = editDistance(a, b);
       expect(distance === 0).toBe(a === b);

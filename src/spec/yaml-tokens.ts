@@ -8,8 +8,8 @@ export type Tokens = { readonly tokens: readonly CST.Token[] } | { readonly tooD
 
 /**
  * The tokens of a text, or the position where its nesting is too deep. This is checked before the composer reads the
- * text, because the composer is recursive. A hundred thousand brackets would end the whole process there (yaml 2.9,
- * Node 20), not only the call.
+ * text, because the composer is recursive. A hundred thousand brackets can end the whole process there (yaml 2.9),
+ * not only the call.
  */
 export function tokensOf(text: string, onNewLine: (offset: number) => void, lexer: Pick<Lexer, 'lex'>): Tokens {
   const parser = new Parser(onNewLine);

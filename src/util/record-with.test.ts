@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { recordWith, recordWithout } from './record-with.ts';
 
@@ -6,8 +6,8 @@ type Entries = Readonly<Record<string, object>>;
 
 const anyKey = fc.constantFrom('a', 'b', 'c', '7', 'state', 'constructor', '__proto__');
 
-it('reads like a copy, in whatever order versions are changed and read', () => {
-  fc.assert(
+it('reads like a copy, in whatever order versions are changed and read', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(), anyKey, fc.nat()), { size: 'medium' }), (changes) => {
       const pairs: (readonly [Entries, Entries])[] = [[{ b: {} }, { b: {} }]];
       for (const [changed, key, read] of changes) {
@@ -22,8 +22,8 @@ it('reads like a copy, in whatever order versions are changed and read', () => {
   );
 });
 
-it('reads like a copy after removals too, and keeps the order of each version', () => {
-  fc.assert(
+it('reads like a copy after removals too, and keeps the order of each version', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(), anyKey, fc.boolean()), { size: 'medium' }), (changes) => {
       const first = { a: {}, b: {}, c: {} };
       const made: { record: Entries; copy: Entries; keys: string[] }[] = [

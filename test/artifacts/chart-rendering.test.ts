@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { DRIFTED_EXIT } from '../../src/actions/kind.ts';
 import { mergeTrees } from '../../src/util/merge-trees.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, vi } from 'vitest';
 import { Redactor } from '../../src/engine/redact.ts';
 import type { AppError } from '../../src/errors/app-error.ts';
@@ -57,7 +57,7 @@ export async function keepsSecrets(bench: AddonBench, { name = 'vault', redacts 
     failure: fc.constantFrom(...FAILURES),
   });
   let round = 0;
-  return fc.asyncProperty(cases, async ({ secret, source, form, failure }) => {
+  return fc.property(cases, async ({ secret, source, form, failure }) => {
     vi.stubEnv('PW', secret);
     await patch({ stringData: { pw: source === 'lookup' ? secret : '-' }, metadata: { labels: null } });
     // The record hides earlier fields for good, so each round needs a new one.

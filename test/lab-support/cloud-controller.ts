@@ -8,7 +8,7 @@ import { sshArguments } from '../../src/lab/lab-ssh.ts';
 import { UNINITIALIZED_TAINT } from '../../src/model/cloud-provider.ts';
 import type { Machine } from './test-lab.ts';
 
-const MODULE = 'module cloud-controller\n\ngo 1.26.0\n\nrequire k8s.io/cloud-provider v0.36.8\n';
+const MODULE = 'module cloud-controller\n\ngo 1.27.0\n\nrequire k8s.io/cloud-provider v0.36.8\n';
 const FOLDER = '/opt/cloud-controller';
 
 /** Returns the path of the program. Without optimisation, the first build takes about four processor minutes. */

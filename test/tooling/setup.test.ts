@@ -69,7 +69,7 @@ describe('make on a new machine', () => {
     const unfit = { node: '', id: 'echo 1000', sudo: 'exit 1', getconf: 'echo 1', df: diskWith(14) };
     const { exitCode, ran, stdout } = await make('demo', 'Debian', unfit, { HTTPS_PROXY: 'secret' });
     expect({ exitCode, ran }).toEqual({ exitCode: 1, ran: [] });
-    expect(stdout).toMatch(/Node 24[^]*2 processors[^]*15%[^]*mmdebstrap[^]*needs root/);
+    expect(stdout).toMatch(/Node 26[^]*2 processors[^]*15%[^]*mmdebstrap[^]*needs root/);
     expect(stdout).toMatch(/sudo --preserve-env=\S*HTTPS_PROXY\S* env "PATH=\$PATH:\S+" make demo\n$/);
     expect(stdout).not.toContain('secret');
   });

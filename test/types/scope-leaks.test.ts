@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import ts from 'typescript';
+import * as ts from 'typescript/sync';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { compilerWith } from '../../scripts/compiler.ts';
 
 const CASE_FILES = ['scope-leaks.ts', 'observed-leaks.ts'].map((name) => fileURLToPath(new URL(name, import.meta.url)));
 const SCOPE_FILE = fileURLToPath(new URL('../../src/model/scope.ts', import.meta.url));
@@ -38,8 +39,8 @@ function casesOf(path: string): readonly Case[] {
  * Returns the lines with errors.
  */
 function linesWithErrors(replaced: ReadonlyMap<string, string>): readonly Place[] {
-  const options: ts.CompilerOptions = {
-    target: ts.ScriptTarget.ES2023,
+  const options: ts.RawCompilerOptions = {
+    target: ts.ScriptTarget.ESNext,
     module: ts.ModuleKind.NodeNext,
     moduleResolution: ts.ModuleResolutionKind.NodeNext,
     types: [],
@@ -50,15 +51,13 @@ function linesWithErrors(replaced: ReadonlyMap<string, string>): readonly Place[
     noEmit: true,
     skipLibCheck: true,
   };
-  const host = ts.createCompilerHost(options);
-  const read = host.readFile.bind(host);
-  host.readFile = (path) => replaced.get(path) ?? read(path);
-  const program = ts.createProgram(CASE_FILES, options, host);
+  using compiler = compilerWith(replaced);
+  const program = compiler.createProgram(CASE_FILES, options);
   return CASE_FILES.flatMap((path) => {
     const file = program.getSourceFile(path);
     if (file === undefined) throw new Error(`${path} is not in the program`);
-    const found = [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)];
-    return found.map(({ start = 0 }) => ({ path, line: file.getLineAndCharacterOfPosition(start).line }));
+    const found = [...program.getSyntacticDiagnostics(path), ...program.getSemanticDiagnostics(path)];
+    return found.map(({ pos }) => ({ path, line: file.getLineAndCharacterOfPosition(pos).line }));
   });
 }
 

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { foreign } from '../../model/foreign.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Action, ActionKind } from '../action.ts';
@@ -396,7 +396,7 @@ const byKind: AnyFields<ActionKind> = {
 };
 
 /** Any action of one kind, with values that break careless scripts. */
-export function anyAction(kind: ActionKind): Arbitrary<Action> {
-  const fields: Arbitrary<object> = byKind[kind];
+export function anyAction(kind: ActionKind): fc.Arbitrary<Action> {
+  const fields: fc.Arbitrary<object> = byKind[kind];
   return fields.map((rest) => ({ kind, ...rest }) as Action);
 }

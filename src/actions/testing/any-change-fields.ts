@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { node, path } from './any-values.ts';
 
 const image = fc.constant('registry.k8s.io/pause:3.10');

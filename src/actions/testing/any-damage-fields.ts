@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { KUBEADM_FILES } from '../../facts/damage/kubeadm-files.ts';
 import { STATIC_PODS } from '../../facts/kubernetes-paths.ts';
 import { type AnyFields, content, node, objectRef, path, slot, text, word, workload } from './any-values.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type AnyFields, node, slot } from './any-values.ts';
 
 export const anyLoginFields: AnyFields<

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { node, word, path } from './any-values.ts';
 
 /** The kinds for what users add to nodes: files, settings, commands and a cloud. */

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import type { LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import { slotId, type Content, type Slot } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
@@ -6,7 +6,7 @@ import type { Action, ActionKind } from '../action.ts';
 import { EXAMPLE_ABOUT, EXAMPLE_BYTES } from '../../addons/testing/addon-examples.ts';
 
 /** Any fields for each of these kinds. */
-export type AnyFields<Kinds extends ActionKind> = { readonly [K in Kinds]: Arbitrary<Omit<Action<K>, 'kind'>> };
+export type AnyFields<Kinds extends ActionKind> = { readonly [K in Kinds]: fc.Arbitrary<Omit<Action<K>, 'kind'>> };
 
 /** Words that break badly quoted shell: quotes, expansions, separators, globs, options, white space. */
 export const hostileWords = [
@@ -40,10 +40,10 @@ export const path = fc
   .map((parts) => `/etc/${parts.join('x').replaceAll('/', '-') || 'file'}`);
 export const node = fc.constantFrom('cp-1', 'cp-2', 'w-1');
 export const text = fc.constantFrom('one', 'two').map((words) => ({ text: sha256(words) }));
-export const slot: Arbitrary<Slot<'text'>> = fc
+export const slot: fc.Arbitrary<Slot<'text'>> = fc
   .constantFrom('join-token', 'pki/etcd/ca.key')
   .map((name) => ({ slot: slotId(name), type: 'text', secret: true, shown: `the ${name}` }));
-export const content: Arbitrary<Content> = fc.oneof(
+export const content: fc.Arbitrary<Content> = fc.oneof(
   text.map((only) => [only]),
   fc.tuple(text, slot, text),
   slot.map((only) => [only]),
@@ -64,7 +64,7 @@ export const encryptionKeys = ['key-0a1b2c3d', 'key-4e5f6071'];
 export const deadlineSeconds = fc.integer({ min: 1, max: 600 });
 export const workload = fc.constantFrom('kube-system/Deployment/coredns', 'kube-flannel/DaemonSet/kube-flannel-ds');
 
-const ledgerItem: Arbitrary<LedgerItem> = fc.record({
+const ledgerItem: fc.Arbitrary<LedgerItem> = fc.record({
   path,
   what: fc.constantFrom('file', 'program', 'tree', 'directory', 'unit', 'sysctl', 'secret'),
   existed: fc.boolean(),

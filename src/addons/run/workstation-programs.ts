@@ -1,6 +1,6 @@
 import { nativeArchitecture } from '../../artifacts/architecture.ts';
 import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
-import { makerNames, workstationGraph } from '../../artifacts/maker.ts';
+import { cachedWorkstationGraphs, workstationGraph } from '../../artifacts/maker.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../../app/releases/artifact-source.ts';
 import type { ProgramOf } from './local-tools.ts';
@@ -38,9 +38,8 @@ export function workstationPrograms(
 export function cachedPrograms(kubernetes: string): ProgramOf {
   return async (name) => {
     const release = findRelease(kubernetes) ?? presumedRelease(kubernetes);
-    for (const maker of makerNames) {
-      const graph = release && workstationGraph(maker, release);
-      const cached = graph && (await readArtifact(graph.dirOf(name)));
+    for (const graph of release === undefined ? [] : cachedWorkstationGraphs(release)) {
+      const cached = await readArtifact(graph.dirOf(name));
       if (cached !== undefined) return cached.path;
     }
     throw new AppError('program-missing', `its objects need ${name}, which is not in the cache yet`);

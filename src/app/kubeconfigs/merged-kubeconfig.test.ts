@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { KubeconfigEntries } from './kubeconfig.ts';
@@ -165,7 +165,7 @@ describe('mergedKubeconfig', () => {
     );
   });
 
-  it('loses no entry of anybody, whatever is in the file', () => {
+  it('loses no entry of anybody, whatever is in the file', async () => {
     const name = fc
       .oneof(fc.constantFrom('on', '012', '1.10', 'null', '~', 'a: b', '# x', 'ü'), fc.string({ minLength: 1 }))
       .filter((text) => !text.startsWith('demo'));
@@ -180,7 +180,7 @@ describe('mergedKubeconfig', () => {
       contexts: list('context'),
       preferences: fc.constant({}),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(config, fc.boolean(), (before, asJson) => {
         const text = asJson ? JSON.stringify(before) : stringify(before);
         const after = parse(merge(text)) as Config;

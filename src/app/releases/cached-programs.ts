@@ -1,7 +1,7 @@
 import { nativeArchitecture } from '../../artifacts/architecture.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
-import { makerGraph, makerNames, releaseFrom } from '../../artifacts/maker.ts';
+import { makerGraph, makerNames, releasesFrom } from '../../artifacts/maker.ts';
 import { everyRelease, patchRelease } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { compareVersions, minorsBetween } from '../../model/kubernetes-version.ts';
@@ -21,13 +21,16 @@ export async function openCachedPrograms(
   const releases = [...everyRelease, ...remembered]
     .filter(({ kubernetes }) => minorsBetween(kubernetes, version) === 0)
     .toSorted((a, b) => compareVersions(b.kubernetes, a.kubernetes));
-  for (const release of releases)
-    for (const maker of makerNames) {
-      const graph = makerGraph(maker, releaseFrom(maker, release), { root, architecture });
-      const found = (await listGraph(graph, ASKED_ARTIFACTS)).flatMap(({ artifact }) => artifact ?? []);
-      if (found.length === ASKED_ARTIFACTS.length)
-        return openPrograms(graph.release, new Map(found.map((artifact) => [artifact.name, artifact])), signal);
-    }
+  const graphs = releases.flatMap((release) =>
+    makerNames.flatMap((maker) =>
+      Object.values(releasesFrom(maker, release)).map((made) => makerGraph(maker, made, { root, architecture })),
+    ),
+  );
+  for (const graph of graphs) {
+    const found = (await listGraph(graph, ASKED_ARTIFACTS)).flatMap(({ artifact }) => artifact ?? []);
+    if (found.length === ASKED_ARTIFACTS.length)
+      return openPrograms(graph.release, new Map(found.map((artifact) => [artifact.name, artifact])), signal);
+  }
   throw new AppError(
     'program-missing',
     `the cache has no binaries of that version. To get them, run kubewright artifacts ensure --kubernetes ${version}`,

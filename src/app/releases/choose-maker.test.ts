@@ -6,6 +6,7 @@ import { artifactFileName, clusterArtifacts } from '../../artifacts/artifact.ts'
 import { makerGraph, releasesFrom, type MakerName } from '../../artifacts/maker.ts';
 import { release } from '../../catalogue/catalogue.ts';
 import { firstComponents } from '../../catalogue/components.ts';
+import { defaultGo } from '../../catalogue/go-toolchains.ts';
 import { chooseImages, chooseMaker } from './choose-maker.ts';
 
 const known = release('1.36.3');
@@ -20,9 +21,9 @@ afterEach(() => rm(root, { recursive: true }));
 async function fill(
   maker: MakerName,
   names = clusterArtifacts,
-  age: 'current' | 'previous' | 'first' = 'current',
+  age: 'current' | 'withFirstGo' | 'previous' | 'first' = 'current',
 ): Promise<void> {
-  const { dirOf } = makerGraph(maker, releasesFrom(maker, known)[age], { root });
+  const { dirOf } = makerGraph(maker, releasesFrom(maker, known)[age]!, { root });
   for (const name of names) {
     const file = artifactFileName(name);
     await mkdir(dirOf(name), { recursive: true });
@@ -106,3 +107,10 @@ it.each(['go', 'upstream'] as const)(
     expect(await chooseImages(maker, known, { root })).toEqual(current);
   },
 );
+
+it('uses a cache that an earlier Go filled, until the user asks for newer files', async () => {
+  await fill('go', clusterArtifacts, 'withFirstGo');
+  expect([await choose(true), asked]).toEqual([expect.objectContaining({ maker: 'go' }), 0]);
+  expect(await chooseImages('go', known, { root })).toMatchObject({ goToolchain: '1.26.8' });
+  expect(await chooseImages('go', known, { root, isUpdate: true })).toMatchObject({ goToolchain: defaultGo });
+});

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bareHost } from '../bare-host.ts';
 import type { HostFacts } from '../host-facts.ts';
@@ -23,12 +23,12 @@ describe('the connection table', () => {
     expect(decideConntrack(hosts).leaveAlone).toBe(leaveAlone);
   });
 
-  it('is one decision whatever the order of hosts, and says how many lack it, none by name', () => {
+  it('is one decision whatever the order of hosts, and says how many lack it, none by name', async () => {
     const anyHosts = fc.array(anyHost('marker-name', [{ probe: 'sysctl', name: CONNTRACK_SYSCTL }]), { maxLength: 6 });
     const shuffled = anyHosts.chain((hosts) =>
       fc.tuple(fc.constant(hosts), fc.shuffledSubarray([...hosts], { minLength: hosts.length })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ([hosts, others]) => {
         expect(decideConntrack(others)).toEqual(decideConntrack(hosts));
         expect(decideConntrack(hosts).why).not.toContain('marker-name');

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { watchedObjects } from '../../parts/lists-of.ts';
 import type { Fact } from '../../plan/fact.ts';
@@ -338,14 +338,14 @@ describe('an answer that cannot be believed is unknown, with why', () => {
     expect(seen.state === 'known' ? '' : seen.why).toMatch(why);
   });
 
-  it('whatever any section says: known or unknown, never an exception', () => {
+  it('whatever any section says: known or unknown, never an exception', async () => {
     const anySection = fc.oneof(
       fc.json(),
       fc.string(),
       fc.json().map((json) => `{"items":[${json}]}`),
       fc.constantFrom('1\n', '0\n', ''),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(fc.constantFrom(...Object.keys(answer)), anySection, { maxKeys: 4 }), (changed) => {
         expect(['known', 'unknown']).toContain(parse(changed).state);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { AppError } from '../../errors/app-error.ts';
 import type { HostFacts } from '../host-facts.ts';
@@ -223,13 +223,13 @@ describe('an answer that is not of the form', () => {
     expect(codeOf(() => parseHost(answer, probes))).toBe('remote-failed');
   });
 
-  it('any bytes in any section: facts, or that one error', () => {
+  it('any bytes in any section: facts, or that one error', async () => {
     const anySection = fc.oneof(
       fc.string({ unit: 'binary' }),
       fc.string({ unit: fc.constantFrom('|', '\n', '#', '/', ' ', 'a', '=', '0', '\0') }),
       fc.constant('#/x\n-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(fc.constantFrom(...Object.keys(worker)), anySection, { maxKeys: 4 }), (changed) => {
         expect([undefined, 'remote-failed']).toContain(
           codeOf(() => parseHost(encoded({ ...worker, ...changed }), probes)),

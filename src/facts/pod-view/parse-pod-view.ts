@@ -1,5 +1,4 @@
 import { known, unknown, type Fact } from '../../plan/fact.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { plainLine } from '../diagnosis/plain-line.ts';
 import { decodeBase64, fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
 import { countDnsAnswers } from './dns-query.ts';
@@ -71,7 +70,7 @@ type PodNames = ReadonlyMap<string, string>;
 function parseAnswers(text: string, pods: readonly PodFact[]): PodViewFacts['answers'] {
   const lines = linesOf(text).map((line) => fieldsOf(line, 4));
   const names: PodNames = new Map(pods.toReversed().map(({ node, name }) => [node, name]));
-  const byNode = groupBy(lines, ([node = '']) => node);
+  const byNode = Map.groupBy(lines, ([node = '']) => node);
   return Object.fromEntries([...byNode].map(([node, own]) => [node, answersOf(own, names)]));
 }
 

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { known, unknown } from '../../plan/fact.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -22,7 +22,7 @@ const anySystem = fc
     return { osId, osLike, osVersion, osName };
   });
 
-const anyMachine: Arbitrary<Partial<PlatformFacts>> = fc.record({
+const anyMachine: fc.Arbitrary<Partial<PlatformFacts>> = fc.record({
   container: fc.constantFrom('none', 'systemd-nspawn', 'lxc'),
   cgroup: fc.constantFrom('v1', 'v2'),
   hasCapSysResource: fc.boolean(),
@@ -37,13 +37,13 @@ const anyMachine: Arbitrary<Partial<PlatformFacts>> = fc.record({
  * Any platform that kubewright may meet: machines and containers, both cgroup hierarchies, and more or fewer rights.
  * The distribution is that of bare machines or another one.
  */
-export const anyPlatform: Arbitrary<Partial<PlatformFacts>> = fc
+export const anyPlatform: fc.Arbitrary<Partial<PlatformFacts>> = fc
   .tuple(anyMachine, fc.option(anySystem, { nil: {} }))
   .map(([machine, system]) => ({ ...machine, ...system }));
 
 const anyDigest = fc.constantFrom('a', 'b', 'c').map(sha256);
 
-const anyFile: Arbitrary<FileFact> = fc.oneof(
+const anyFile: fc.Arbitrary<FileFact> = fc.oneof(
   { weight: 2, arbitrary: fc.constant<FileFact>({ type: 'absent' }) },
   fc.record({
     type: fc.constant('file' as const),
@@ -60,7 +60,7 @@ const anyFile: Arbitrary<FileFact> = fc.oneof(
   ),
 );
 
-const anyUnit: Arbitrary<UnitFact> = fc.record(
+const anyUnit: fc.Arbitrary<UnitFact> = fc.record(
   {
     load: fc.constantFrom('loaded', 'not-found', 'masked'),
     active: fc.constantFrom('active', 'inactive', 'failed', 'activating'),
@@ -71,7 +71,7 @@ const anyUnit: Arbitrary<UnitFact> = fc.record(
   { requiredKeys: ['load', 'active', 'enabled', 'mainPid'] },
 );
 
-const anyCertificate: Arbitrary<CertificateFact> = fc.record({
+const anyCertificate: fc.Arbitrary<CertificateFact> = fc.record({
   subject: fc.constant('CN=kube-apiserver'),
   issuer: fc.constant('CN=kubernetes'),
   notAfter: fc.constant('2027-01-01T00:00:00Z'),
@@ -80,10 +80,10 @@ const anyCertificate: Arbitrary<CertificateFact> = fc.record({
   addresses: fc.subarray(['10.96.0.1', '10.0.0.9']),
 });
 
-const each = <T>(names: readonly string[], value: Arbitrary<T>): Arbitrary<Readonly<Record<string, T>>> =>
+const each = <T>(names: readonly string[], value: fc.Arbitrary<T>): fc.Arbitrary<Readonly<Record<string, T>>> =>
   fc.record(Object.fromEntries(names.map((name) => [name, value])));
 
-const anyLedger: Arbitrary<LedgerFacts> = fc.record({
+const anyLedger: fc.Arbitrary<LedgerFacts> = fc.record({
   items: fc.uniqueArray(
     fc.record({
       path: fc.constantFrom(
@@ -108,13 +108,13 @@ const anyLedger: Arbitrary<LedgerFacts> = fc.record({
   others: fc.subarray(['moby/a1', 'default/b2']),
 });
 
-const anyEncryption: Arbitrary<EncryptionFacts> = fc.record({
+const anyEncryption: fc.Arbitrary<EncryptionFacts> = fc.record({
   keys: fc.subarray(['key-0a1b2c3d', 'key-4e5f6071']),
   digest: anyDigest,
   loaded: fc.oneof(fc.constant(''), anyDigest),
 });
 
-const anyOwnEtcd: Arbitrary<OwnEtcdFacts> = fc.record(
+const anyOwnEtcd: fc.Arbitrary<OwnEtcdFacts> = fc.record(
   {
     log: fc.record({
       memberId: fc.constantFrom('a1', 'a2'),
@@ -140,7 +140,7 @@ const anyOwnEtcd: Arbitrary<OwnEtcdFacts> = fc.record(
 const LEFTOVERS = ['user|0\n', 'link|cni0|1450|\nlink|flannel.1|1450|\n', 'empty|/var/lib/etcd/lost+found\n'];
 
 /** Any host that answered these requests. Every answer exists, with any content. */
-export function anyHost(name: string, requests: readonly ProbeRequest[]): Arbitrary<HostFacts> {
+export function anyHost(name: string, requests: readonly ProbeRequest[]): fc.Arbitrary<HostFacts> {
   const probes = mergeProbes(requests);
   const bare = bareHost(name, requests);
   return fc
@@ -216,7 +216,7 @@ const anyTaint = fc.record({
   effect: fc.constantFrom('NoSchedule', 'NoExecute'),
 });
 
-function anyNode(name: string): Arbitrary<NodeFact> {
+function anyNode(name: string): fc.Arbitrary<NodeFact> {
   return fc
     .record({
       isReady: fc.boolean(),
@@ -232,7 +232,7 @@ function anyNode(name: string): Arbitrary<NodeFact> {
     .map(({ record, ...fields }) => nodeFact(name, { ...fields, ...(record !== undefined && { record }) }));
 }
 
-function anyMember(name: string): Arbitrary<EtcdMemberFact> {
+function anyMember(name: string): fc.Arbitrary<EtcdMemberFact> {
   // A member that has not started yet has no name.
   return fc
     .record(
@@ -251,7 +251,7 @@ function anyMember(name: string): Arbitrary<EtcdMemberFact> {
     .map((fields) => memberFact(name, fields));
 }
 
-const anyWorkload: Arbitrary<WorkloadFact> = fc.record(
+const anyWorkload: fc.Arbitrary<WorkloadFact> = fc.record(
   {
     annotations: fc.dictionary(fc.constant('kubewright.dev/applied'), fc.constantFrom('0123', '4567')),
     desired: fc.constant(2),
@@ -263,17 +263,17 @@ const anyWorkload: Arbitrary<WorkloadFact> = fc.record(
   { requiredKeys: ['annotations', 'desired', 'ready', 'isRolledOut', 'podNodes'] },
 );
 
-const anyToken: Arbitrary<BootstrapTokenFact> = fc.record({
+const anyToken: fc.Arbitrary<BootstrapTokenFact> = fc.record({
   id: fc.constantFrom('aaaaaa', 'bbbbbb'),
   description: fc.constantFrom('kubewright', 'somebody else'),
 });
 
 /** Any cluster with some of these nodes and workloads. */
-export function anyCluster(names: readonly string[], workloads: readonly string[]): Arbitrary<ClusterFacts> {
-  const some = <T>(keys: readonly string[], value: (key: string) => Arbitrary<T>) =>
+export function anyCluster(names: readonly string[], workloads: readonly string[]): fc.Arbitrary<ClusterFacts> {
+  const some = <T>(keys: readonly string[], value: (key: string) => fc.Arbitrary<T>) =>
     fc
       .subarray([...keys])
-      .chain((chosen) => fc.record(Object.fromEntries(chosen.map((key) => [key, value(key)])))) as Arbitrary<
+      .chain((chosen) => fc.record(Object.fromEntries(chosen.map((key) => [key, value(key)])))) as fc.Arbitrary<
       Readonly<Record<string, T>>
     >;
   return fc.record({

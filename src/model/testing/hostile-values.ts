@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 
 /**
  * Part of every hostile value. If a test finds it somewhere, a part of that value got there. Base64 cannot contain it.
@@ -25,7 +25,7 @@ const ADDITIONS = [
 ];
 
 /** A text that is valid for no kind, made from a valid one. */
-export function hostileText(valid: string): Arbitrary<string> {
+export function hostileText(valid: string): fc.Arbitrary<string> {
   const addition = fc.constantFrom(...ADDITIONS);
   return fc.oneof(
     addition.map((text) => `${valid}${text}`),
@@ -38,7 +38,7 @@ export function hostileText(valid: string): Arbitrary<string> {
 }
 
 /** Also returns values of types that the JSON should not have there. */
-export function hostileValue(valid: string): Arbitrary<unknown> {
+export function hostileValue(valid: string): fc.Arbitrary<unknown> {
   const wrong = fc.constantFrom<unknown>({ [MARK]: MARK }, [MARK], [valid, MARK], null, 7, true);
   return fc.oneof({ weight: 5, arbitrary: hostileText(valid) }, wrong);
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { parseCluster } from '../../facts/observe/parse-cluster.ts';
 import { hostScript } from '../../facts/observe/host-script.ts';
@@ -118,8 +118,8 @@ test('a plan from honest answers has work on other nodes, so that there is somet
 
 test.each(sectionsOf(answersOf('cp-2').host))(
   'what a control plane says of itself as %s is in no file, argument or script of other nodes',
-  (section) => {
-    fc.assert(
+  async (section) => {
+    await fc.assert(
       fc.property(hostileText(''), (text) => {
         expect(writtenForOthers('cp-2', seenWith('cp-2', { host: { section, text } }))).not.toContain(MARK);
       }),
@@ -130,8 +130,8 @@ test.each(sectionsOf(answersOf('cp-2').host))(
 
 test.each(sectionsOf(answersOf('cp-2').cluster))(
   'what a control plane says of the cluster as %s is in none either',
-  (section) => {
-    fc.assert(
+  async (section) => {
+    await fc.assert(
       fc.property(hostileText(''), (text) => {
         expect(writtenForOthers('cp-2', seenWith('cp-2', { cluster: { section, text } }))).not.toContain(MARK);
       }),

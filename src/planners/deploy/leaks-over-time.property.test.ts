@@ -1,9 +1,10 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
+import { runDetails } from '../../util/testing/run-details.ts';
 import { planDeploy } from './plan-deploy.ts';
 import type { DeployPlan } from '../board/step-types.ts';
 import { cases } from '../testing/cases.ts';
@@ -31,7 +32,7 @@ interface Life {
 }
 
 /** Each number selects a node. If it is in the cluster, it leaves. Otherwise, it joins. */
-const anyLife: Arbitrary<Life> = anyClusterEntry({ controlPlanes: 7, workers: 2 }).chain((entry) =>
+const anyLife: fc.Arbitrary<Life> = anyClusterEntry({ controlPlanes: 7, workers: 2 }).chain((entry) =>
   fc.array(fc.nat(), { minLength: 1, maxLength: 6 }).map((numbers) => {
     const first = entry.nodes.filter(({ role }) => role === 'control-plane').slice(0, 1);
     const stages = numbers.reduce<readonly (readonly NodeEntry[])[]>(
@@ -138,8 +139,8 @@ const rules = {
 };
 
 describe.each(Object.entries(rules))('%s', (_rule, property) => {
-  it('holds', () => {
-    const { failed, counterexample, seed } = fc.check(property(planner) as fc.IPropertyWithHooks<unknown>, RUNS);
+  it('holds', async () => {
+    const { failed, counterexample, seed } = await runDetails(property(planner) as fc.Property<unknown>, RUNS);
     const [life] = (counterexample ?? []) as readonly Life[];
     expect(
       failed
@@ -191,8 +192,8 @@ const mutants: readonly (readonly [leak: string, planner: Planner, rule: keyof t
 ];
 
 describe('a leak is noticed', () => {
-  it.each(mutants)('%s', (_leak, mutant, rule) => {
-    const { failed } = fc.check(rules[rule](mutant) as fc.IPropertyWithHooks<unknown>, {
+  it.each(mutants)('%s', async (_leak, mutant, rule) => {
+    const { failed } = await runDetails(rules[rule](mutant) as fc.Property<unknown>, {
       numRuns: 100,
       endOnFailure: true,
     });

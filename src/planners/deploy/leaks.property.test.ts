@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { HostFacts, PlatformFacts } from '../../facts/host-facts.ts';
 import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
@@ -8,6 +8,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
 import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
+import { runDetails } from '../../util/testing/run-details.ts';
 import { planDeploy } from './plan-deploy.ts';
 import type { DeployPlan } from '../board/step-types.ts';
 import { cases } from '../testing/cases.ts';
@@ -31,7 +32,7 @@ interface Situation {
   readonly snapshot: Snapshot;
 }
 
-const anySituation: Arbitrary<Situation> = anyClusterEntry().map((entry) => {
+const anySituation: fc.Arbitrary<Situation> = anyClusterEntry().map((entry) => {
   const cluster = clusterOf(entry);
   return { entry, cluster, snapshot: bareMachines(cluster) };
 });
@@ -65,7 +66,7 @@ const begunOn = (snapshot: Snapshot, name: string): Snapshot =>
   }));
 
 /** Facts of a host that affect its settings, without those from which all nodes decide together (facts/decisions). */
-const anyTraits: Arbitrary<Partial<PlatformFacts>> = fc.record({
+const anyTraits: fc.Arbitrary<Partial<PlatformFacts>> = fc.record({
   cgroup: fc.constantFrom('v1', 'v2'),
   hasCapSysResource: fc.boolean(),
   openFilesHardLimit: fc.constantFrom(20_000, 1_048_576),
@@ -153,8 +154,8 @@ const rules = {
 };
 
 describe.each(Object.entries(rules))('%s', (_rule, property) => {
-  it('holds', () => {
-    const { failed, counterexample, seed } = fc.check(property(planner) as fc.IPropertyWithHooks<unknown>, RUNS);
+  it('holds', async () => {
+    const { failed, counterexample, seed } = await runDetails(property(planner) as fc.Property<unknown>, RUNS);
     const [situation] = (counterexample ?? []) as readonly Situation[];
     expect(failed ? { seed, entry: situation?.entry } : undefined).toBeUndefined();
   });
@@ -279,8 +280,8 @@ const mutants: readonly (readonly [leak: string, planner: Planner, rule: keyof t
 ];
 
 describe('a leak is noticed', () => {
-  it.each(mutants)('%s', (_leak, mutant, rule) => {
-    const { failed } = fc.check(rules[rule](mutant) as fc.IPropertyWithHooks<unknown>, {
+  it.each(mutants)('%s', async (_leak, mutant, rule) => {
+    const { failed } = await runDetails(rules[rule](mutant) as fc.Property<unknown>, {
       numRuns: 100,
       endOnFailure: true,
     });

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
@@ -37,7 +37,7 @@ interface Beginning {
   readonly snapshot: Snapshot;
 }
 
-const anyBeginning: Arbitrary<Beginning> = anyClusterEntry({ controlPlanes: 5, workers: 6 }).chain((entry) => {
+const anyBeginning: fc.Arbitrary<Beginning> = anyClusterEntry({ controlPlanes: 5, workers: 6 }).chain((entry) => {
   const cluster = clusterOf(entry);
   const bare = bareMachines(cluster);
   return fc
@@ -53,8 +53,8 @@ const anyBeginning: Arbitrary<Beginning> = anyClusterEntry({ controlPlanes: 5, w
 });
 
 describe('a plan from machines on which nothing is installed', () => {
-  it('is well-formed, and refuses nothing', () => {
-    fc.assert(
+  it('is well-formed, and refuses nothing', async () => {
+    await fc.assert(
       fc.property(anyBeginning, ({ cluster, snapshot }) => {
         const { plan, refused, unsupported, unobserved } = planDeploy(inputFor(cluster, snapshot));
         expect(checkPlan(plan, references)).toEqual([]);
@@ -67,8 +67,8 @@ describe('a plan from machines on which nothing is installed', () => {
     );
   });
 
-  it('leaves nothing to do: planned again from what it predicts there is no step', () => {
-    fc.assert(
+  it('leaves nothing to do: planned again from what it predicts there is no step', async () => {
+    await fc.assert(
       fc.property(anyBeginning, ({ cluster, snapshot }) => {
         const { plan } = planDeploy(inputFor(cluster, snapshot));
         const after = foldPlan(plan, snapshot);
@@ -83,13 +83,13 @@ describe('a plan from machines on which nothing is installed', () => {
     );
   });
 
-  it('is the same bytes whatever the order of nodes in the file', () => {
+  it('is the same bytes whatever the order of nodes in the file', async () => {
     const shuffled = anyBeginning.chain((beginning) =>
       fc
         .shuffledSubarray([...beginning.entry.nodes], { minLength: beginning.entry.nodes.length })
         .map((nodes) => ({ ...beginning, other: clusterOf({ ...beginning.entry, nodes }) })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ({ cluster, other, snapshot }) => {
         const hosts = Object.fromEntries(Object.entries(snapshot.hosts).reverse());
         expect(JSON.stringify(planDeploy(inputFor(other, { ...snapshot, hosts })))).toBe(
@@ -111,8 +111,8 @@ describe('on any facts', () => {
     return hosts.map((all) => ({ cluster, snapshot: { hosts: all, cluster: unknown('no API server answered') } }));
   });
 
-  it('asks for no fact that the observation was not told to bring', () => {
-    fc.assert(
+  it('asks for no fact that the observation was not told to bring', async () => {
+    await fc.assert(
       fc.property(anySituation, ({ cluster, snapshot }) => {
         const missed: string[] = [];
         const watched = Object.fromEntries(
@@ -128,8 +128,8 @@ describe('on any facts', () => {
     );
   });
 
-  it('is well-formed or says why there is no plan', () => {
-    fc.assert(
+  it('is well-formed or says why there is no plan', async () => {
+    await fc.assert(
       fc.property(anySituation, ({ cluster, snapshot }) => {
         const { plan } = planDeploy(inputFor(cluster, snapshot));
         expect(checkPlan(plan, references)).toEqual([]);
@@ -159,8 +159,8 @@ function watch(facts: HostFacts, missed: string[]): HostFacts {
 }
 
 describe('secrets', () => {
-  it('stand in no plan: neither values nor their patterns, only slots', () => {
-    fc.assert(
+  it('stand in no plan: neither values nor their patterns, only slots', async () => {
+    await fc.assert(
       fc.property(anyBeginning, ({ cluster, snapshot }) => {
         const { plan } = planDeploy(inputFor(cluster, snapshot));
         const json = JSON.stringify(plan);
@@ -181,8 +181,8 @@ describe('secrets', () => {
 });
 
 describe('machines that were observed as something', () => {
-  it('keep their hosts: every step runs on a node of the file or on any control plane', () => {
-    fc.assert(
+  it('keep their hosts: every step runs on a node of the file or on any control plane', async () => {
+    await fc.assert(
       fc.property(anyBeginning, ({ cluster, snapshot }) => {
         const hostIds = new Set(cluster.nodes.map(({ name }) => toHostId(name)));
         for (const { on } of planDeploy(inputFor(cluster, snapshot)).plan.steps)

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -64,8 +64,8 @@ function prepareSteps(
 }
 
 describe('changed runtimes of a running cluster', () => {
-  it('are restarted on one control plane at a time, each while the others have the quorum', () => {
-    fc.assert(
+  it('are restarted on one control plane at a time, each while the others have the quorum', async () => {
+    await fc.assert(
       fc.property(anyDrift, ({ cluster, drifted }) => {
         const steps = prepareSteps(cluster, drifted);
         expect(steps.map(({ id }) => id).sort()).toEqual(drifted.map((name) => `${name}/prepare`).sort());

@@ -1,5 +1,5 @@
 import { chmodSync, chownSync, existsSync, lstatSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Action } from '../../actions/action.ts';
 import { OWNER, giveBack, put } from '../../actions/testing/ledger-steps.ts';
@@ -13,6 +13,7 @@ import { NodeScoped, type NodeName } from '../../model/scope.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
+import { runDetails } from '../../util/testing/run-details.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import { means } from '../board/step-types.ts';
 import type { Planning } from '../planning/planning.ts';
@@ -157,12 +158,12 @@ const comesBack = (lost: Node['lost']) =>
   );
 
 describe("the user's file", { timeout: 240_000 }, () => {
-  it('comes back as it was, after any entries, failures and edits', () => {
-    expect(() => fc.assert(comesBack([]), { numRuns: 25 })).not.toThrow();
+  it('comes back as it was, after any entries, failures and edits', async () => {
+    await expect(fc.assert(comesBack([]), { numRuns: 25 })).resolves.toBeUndefined();
   });
 
-  it('does not if a mutant keeps no copy', () => {
-    expect(fc.check(comesBack(['file-recorded']), { numRuns: 25, endOnFailure: true }).failed).toBe(true);
+  it('does not if a mutant keeps no copy', async () => {
+    expect((await runDetails(comesBack(['file-recorded']), { numRuns: 25, endOnFailure: true })).failed).toBe(true);
   });
 
   const plain = { text: 'ours', isSecret: false };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { kindOf } from '../../actions/kinds.ts';
 import { bareHost } from '../../facts/bare-host.ts';
@@ -330,7 +330,7 @@ function nothingToUndo({ what, existed, was, now, backup, digest }: LedgerItem):
   return now === was && (what === 'tree' || backup === '' || digest === backup);
 }
 
-it('whatever a ledger holds: what others changed or had is in no plan, and all else that is not as it was is', () => {
+it('whatever a ledger holds: what others changed or had is in no plan, and all else that is not as it was is', async () => {
   const anyItem = fc.record({
     path: fc.constantFrom('/etc/a', '/etc/b', '/usr/local/bin/c', '/var/lib/d', 'e.service', 'package-f'),
     what: fc.constantFrom(
@@ -366,7 +366,7 @@ it('whatever a ledger holds: what others changed or had is in no plan, and all e
     ),
     digest: fc.constantFrom('', 'd0', 'd1', 'd9'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(anyItem, { selector: ({ path }) => path }), (items) => {
       const answer = plan(everywhere({ ledger: ledgerOf([...DEPLOYED, ...items]) }));
       const given = new Set(pathsOf(answer));

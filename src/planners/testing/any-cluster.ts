@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { minors } from '../../catalogue/catalogue.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -59,7 +59,7 @@ export interface ClusterEntry {
   readonly files?: Readonly<Record<string, string>>;
 }
 
-const optional = <T>(value: T): Arbitrary<T | undefined> => fc.constantFrom(undefined, value);
+const optional = <T>(value: T): fc.Arbitrary<T | undefined> => fc.constantFrom(undefined, value);
 
 /** Settings of one control plane's components, each with its address. */
 function ownComponents(address: string): Partial<NodeEntry> {
@@ -73,7 +73,7 @@ function ownComponents(address: string): Partial<NodeEntry> {
 }
 
 /** A node whose name, address, labels, taints, flags and kubelet settings contain its number in unique forms. */
-function anyNode(number: number, role: NodeEntry['role']): Arbitrary<NodeEntry> {
+function anyNode(number: number, role: NodeEntry['role']): fc.Arbitrary<NodeEntry> {
   const mark = `${role === 'worker' ? 'w' : 'c'}q${number}z`;
   const address = `10.${role === 'worker' ? 78 : 77}.${100 + number}.${200 - number}`;
   return fc
@@ -92,7 +92,7 @@ function anyNode(number: number, role: NodeEntry['role']): Arbitrary<NodeEntry> 
 const FEW = 4;
 
 /** Usually a few, and sometimes up to the maximum, because large clusters take long. */
-const mostlyFew = (most: number): Arbitrary<number> =>
+const mostlyFew = (most: number): fc.Arbitrary<number> =>
   most <= FEW
     ? fc.nat({ max: most })
     : fc.oneof(
@@ -103,7 +103,7 @@ const mostlyFew = (most: number): Arbitrary<number> =>
 const anyNodes = (most: {
   readonly controlPlanes: number;
   readonly workers: number;
-}): Arbitrary<readonly NodeEntry[]> =>
+}): fc.Arbitrary<readonly NodeEntry[]> =>
   fc
     .tuple(fc.integer({ min: 1, max: most.controlPlanes }), mostlyFew(most.workers))
     .chain(([controlPlanes, workers]) => {
@@ -115,7 +115,7 @@ const anyNodes = (most: {
     });
 
 /** Any valid cluster file, with its nodes in any order. */
-export function anyClusterEntry(most = { controlPlanes: 7, workers: 50 }): Arbitrary<ClusterEntry> {
+export function anyClusterEntry(most = { controlPlanes: 7, workers: 50 }): fc.Arbitrary<ClusterEntry> {
   return fc.record({
     nodes: anyNodes(most),
     plugin: fc.constantFrom('flannel', 'flannel', 'none'),

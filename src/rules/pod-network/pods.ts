@@ -2,7 +2,6 @@ import type { Observed } from '../../facts/observed.ts';
 import type { PodAnswer, PodQuestion, PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
 import { PROBE_NAMESPACE } from '../../facts/pod-view/probe-manifest.ts';
 import { rejecterOf } from '../../facts/pod-view/rejection.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import { bareNodes } from '../machine/machines.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
@@ -105,7 +104,7 @@ function askedNode({ question }: PodAnswer): string | undefined {
 /** Nodes whose pods fail for most nodes that asked them. If only one node asked, the problem counts as that node's. */
 function brokenNodes(answers: readonly PodAnswer[]): ReadonlySet<string> {
   return new Set(
-    [...groupBy(answers, askedNode)].flatMap(([node, all]) => {
+    [...Map.groupBy(answers, askedNode)].flatMap(([node, all]) => {
       const about = all.filter((answer) => answer.node !== node);
       return node !== undefined && about.length > 1 && failsForMost(about) ? node : [];
     }),
@@ -129,7 +128,7 @@ export function judgePodView(input: VerifyInput, { asks, words, titleOfAsked = '
     const held = input.expected.nodes.flatMap(({ name, isHeld }) => (isHeld === true ? name : []));
     const broken = new Set([...brokenNodes(all.filter(({ node }) => !held.includes(node))), ...held]);
     const isWrong = ({ question, isRight }: PodAnswer): boolean => !isRight && asks.includes(question.ask);
-    const wrongAbout = groupBy(all.filter(isWrong), askedNode);
+    const wrongAbout = Map.groupBy(all.filter(isWrong), askedNode);
     return [
       ...[...broken].flatMap((node) =>
         complainOf(

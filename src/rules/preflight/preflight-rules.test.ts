@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anyCluster, anyHost, memberFact, nodeFact } from '../../facts/testing/fact-arbitraries.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
@@ -389,7 +389,7 @@ describe('rules', () => {
       expect([title, why, fix].every((text) => text.trim() !== '')).toBe(true);
   });
 
-  it('judge any machines without failing', () => {
+  it('judge any machines without failing', async () => {
     const anyPreflight = fc.subarray(preflightText.split('\n')).map((lines) => parsePreflight(lines.join('\n')));
     const anyInput = fc
       .record({
@@ -418,7 +418,7 @@ describe('rules', () => {
         };
         return { ...readyInput, snapshot, network: isTried ? readyInput.network : undefined };
       });
-    fc.assert(
+    await fc.assert(
       fc.property(anyInput, (input) => {
         const { findings } = preflightFindings(input);
         for (const { evidence, title, why, fix } of findings)

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 
 export const WORKERS = ['w-1', 'w-2', 'w-3', 'w-4'] as const;
 export type Worker = (typeof WORKERS)[number];
@@ -55,9 +55,9 @@ export interface History {
   readonly events: readonly HistoryEvent[];
 }
 
-const weighted = <T>(...choices: readonly (readonly [number, Arbitrary<T>])[]): Arbitrary<T> =>
+const weighted = <T>(...choices: readonly (readonly [number, fc.Arbitrary<T>])[]): fc.Arbitrary<T> =>
   fc.oneof(...choices.map(([weight, arbitrary]) => ({ weight, arbitrary })));
-const just = <const T>(value: T): Arbitrary<T> => fc.constant(value);
+const just = <const T>(value: T): fc.Arbitrary<T> => fc.constant(value);
 
 const worker = fc.constantFrom(...WORKERS);
 const target = fc.oneof(just('canary'), worker);
@@ -66,7 +66,7 @@ const run = weighted<Run>(
   [1, fc.record({ until: worker })],
   [1, fc.record({ killedAt: fc.integer({ min: 1, max: 8 }) })],
 );
-const withRun = <T extends object>(event: Arbitrary<T>, how = run): Arbitrary<T & Run> =>
+const withRun = <T extends object>(event: fc.Arbitrary<T>, how = run): fc.Arbitrary<T & Run> =>
   fc.tuple(event, how).map(([each, flags]) => ({ ...each, ...flags }));
 
 const edit = weighted<Extract<HistoryEvent, { is: 'change' | 'upgrade' }>>(
@@ -77,7 +77,7 @@ const edit = weighted<Extract<HistoryEvent, { is: 'change' | 'upgrade' }>>(
   [2, fc.record({ is: just('upgrade'), by: fc.constantFrom('patch', 'minor', 'minor') })],
 );
 
-const harming = (...harms: readonly Harm[]): Arbitrary<HistoryEvent> =>
+const harming = (...harms: readonly Harm[]): fc.Arbitrary<HistoryEvent> =>
   fc
     .tuple(edit, fc.constantFrom(...harms), fc.constantFrom({}, {}, {}, { isOfEdge: true }))
     .map(([event, harm, where]) => ({ ...event, harm: { ...harm, ...where } }));
@@ -107,7 +107,7 @@ const another = weighted<HistoryEvent>(
   [3, just({ is: 'allow' })],
   [2, fc.record({ is: just('older file'), age: fc.integer({ min: 1, max: 3 }) })],
 );
-const maybe = (event: Arbitrary<HistoryEvent>, freq = 2): Arbitrary<HistoryEvent | undefined> =>
+const maybe = (event: fc.Arbitrary<HistoryEvent>, freq = 2): fc.Arbitrary<HistoryEvent | undefined> =>
   fc.option(event, { nil: undefined, freq });
 
 /** Events in any order would seldom meet a rollout that has stopped halfway. */
@@ -123,7 +123,7 @@ const episode = fc.tuple(
 
 const FEWEST_EVENTS = 8;
 
-export const anyHistory: Arbitrary<History> = fc.record({
+export const anyHistory: fc.Arbitrary<History> = fc.record({
   controlPlanes: fc.constantFrom(1, 1, 1, 3),
   limit: fc.constantFrom(undefined, 1, 1, 2),
   edge: fc.constantFrom(undefined, {}, { maxUnavailable: 1 }),

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import type { VirtualClock } from '../../engine/virtual-clock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { ADMIN_CONF, CLUSTER_CA, manifestPath } from '../../facts/kubernetes-paths.ts';
@@ -49,7 +49,7 @@ const SECTIONS = [
 /**
  * Texts with a special meaning in places that they must not reach: HAProxy's configuration, YAML, shell, a terminal.
  */
-const anyText: Arbitrary<string> = fc.oneof(
+const anyText: fc.Arbitrary<string> = fc.oneof(
   fc.constantFrom(
     `${EVIL}\n  server ${EVIL} 6.6.6.6:6443 check\n`,
     `${EVIL}|${EVIL}|${EVIL}|${EVIL}\n`,
@@ -63,7 +63,7 @@ const anyText: Arbitrary<string> = fc.oneof(
   fc.string({ unit: 'binary' }).map((any) => `${any}${EVIL}`),
 );
 
-export const anyBehaviour: Arbitrary<Behaviour> = fc.record({
+export const anyBehaviour: fc.Arbitrary<Behaviour> = fc.record({
   poses: fc.boolean(),
   says: fc.dictionary(fc.constantFrom(...SECTIONS), anyText, { maxKeys: 4 }),
   ca: fc.constantFrom('its own', 'of the cluster'),

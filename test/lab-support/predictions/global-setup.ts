@@ -18,7 +18,7 @@ export async function setup(): Promise<() => void> {
     splitting: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20.19',
+    target: 'node26',
     plugins: [EMBED_PROGRAMS],
     banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
   });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Action } from '../../../src/actions/action.ts';
 import { bareHost } from '../../../src/facts/bare-host.ts';
@@ -23,7 +23,7 @@ const write: Action = {
   was: { absent: true },
 };
 const remove: Action = { kind: 'absent', path: '/etc/one', because: 'of the test', secret: false };
-const someCluster = fc.sample(anyCluster([], []), { numRuns: 1, seed: 1 })[0]!;
+const someCluster = (await fc.sample(anyCluster([], []), { numRuns: 1, seed: 1 }))[0]!;
 
 const hostWith = (file?: FileFact): View['host'] =>
   known({ ...bareHost('one'), files: file ? { '/etc/one': file } : {} });

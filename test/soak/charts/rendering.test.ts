@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { AddonBench } from '../../artifacts/addon-bench.ts';
 import { flags, manifests, objects } from '../../artifacts/addon-files.ts';
@@ -7,6 +7,7 @@ import { keepsSecrets } from '../../artifacts/secret-property.ts';
 import { computed, document, lookup, StagedChart, web, when } from '../../artifacts/staged-chart.ts';
 import { chartFiles, configMap, crd, resource } from '../../lab-support/own-charts.ts';
 import { mergeTrees } from '../../../src/util/merge-trees.ts';
+import { runDetails } from '../../../src/util/testing/run-details.ts';
 
 // It needs no lab: a real API server on loopback takes the objects.
 const bench = new AddonBench();
@@ -148,7 +149,7 @@ describe('secrets', () => {
   });
 
   it('would show if the run did not know them', async () => {
-    const { errorInstance } = await fc.check(await keepsSecrets(bench, { name: 'mutant', redacts: false }), runs);
+    const { errorInstance } = await runDetails(await keepsSecrets(bench, { name: 'mutant', redacts: false }), runs);
     expect(String(errorInstance)).toContain('a secret shows');
   });
 });

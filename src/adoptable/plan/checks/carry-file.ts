@@ -62,6 +62,6 @@ function whyOfNode(text: string, { nodes, facts }: FoundCluster): string | undef
     ...(facts.nodes[name]?.internalIPs ?? []),
   ]);
   const isInText = (word: string): boolean =>
-    new RegExp(`(?<![a-z\\d])${word.replaceAll(/\W/g, '\\$&')}(?![a-z\\d])`, 'i').test(text);
+    new RegExp(`(?<![a-z\\d])${RegExp.escape(word)}(?![a-z\\d])`, 'i').test(text);
   return words.some(isInText) ? 'it has the name or the address of a node' : undefined;
 }

@@ -30,8 +30,8 @@ const MAX_REDIRECTS = 10;
 const CONNECTING = { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 3000 } as const;
 
 /**
- * Sends a GET request, follows redirects, and returns the last answer with its bytes unchanged. Node's `fetch` ignores
- * proxies before Node 24, and does not say which server failed. Throws the errors of Node's sockets.
+ * Sends a GET request, follows redirects, and returns the last answer with its bytes unchanged. Node's `fetch` does
+ * not say which server failed. Throws the errors of Node's sockets.
  */
 export async function get(first: URL, request: Get): Promise<IncomingMessage> {
   // The storage servers to which registries redirect must not see the token, and reject it.

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { makeCompany } from '../../../../test/lab-support/company-ca.ts';
@@ -19,6 +19,7 @@ import { SimWorld } from '../../../sim/sim-world.ts';
 import { isWhole } from '../../../sim/testing/sweep-points.ts';
 import type { Fields } from '../../../util/fields.ts';
 import { mergeTrees } from '../../../util/merge-trees.ts';
+import { runDetails } from '../../../util/testing/run-details.ts';
 import { completedFile, edited, load } from '../testing/adopting.ts';
 import { anySpecWith, fileText } from '../testing/any-file.ts';
 import { makeByKubeadm } from '../testing/foreign-world.ts';
@@ -98,15 +99,15 @@ async function givesBack(spec: Fields, mutant: Mutant = async (same) => same): P
 }
 
 it('accepts the nodes that kubeadm makes from any cluster file, and gives back the settings that they store', async () => {
-  const property = fc.asyncProperty(anySpec, (spec) => givesBack(spec));
+  const property = fc.property(anySpec, (spec) => givesBack(spec));
   await expect(fc.assert(property, { numRuns: isWhole ? 200 : 12, endOnFailure: true })).resolves.toBeUndefined();
 });
 
 it('does not if a mutant forgets the variables of the scheduler', async () => {
   const path = ['spec', 'controlPlane', 'scheduler', 'env'];
   const mutant: Mutant = (file) => edited(file, (document) => document.hasIn(path) && document.deleteIn(path));
-  const property = fc.asyncProperty(anySpec, (spec) => givesBack(spec, mutant));
-  const { errorInstance } = await fc.check(property, { numRuns: 12, endOnFailure: true });
+  const property = fc.property(anySpec, (spec) => givesBack(spec, mutant));
+  const { errorInstance } = await runDetails(property, { numRuns: 12, endOnFailure: true });
   expect(errorInstance).toHaveProperty('expected', expect.anything());
   expect(JSON.stringify(errorInstance)).toContain('GOGC');
 });

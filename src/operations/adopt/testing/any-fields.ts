@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant } from '../../../model/scope.ts';
 import { content, health, node, path, text, word, type AnyFields } from '../../../actions/testing/any-values.ts';
 import type { adoptKinds } from '../kinds.ts';

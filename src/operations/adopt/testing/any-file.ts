@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { minors } from '../../../catalogue/catalogue.ts';
 import { kubernetes136 } from '../../../catalogue/kubernetes-1.36.ts';
@@ -125,7 +125,7 @@ const specOf = (choices: readonly Choice[]): Fields =>
   choices.reduce<Fields>((spec, choice) => choice.map((each) => mergeTrees(spec, each)).find(isValid) ?? spec, {});
 
 /** The keys of any valid file, for `fileText`. `ca` is a value for `controlPlane.ca`. */
-export function anySpecWith(ca: Fields): Arbitrary<Fields> {
+export function anySpecWith(ca: Fields): fc.Arbitrary<Fields> {
   const ofKeys = fc.shuffledSubarray([...OF_KEYS, at('controlPlane.ca', ca)]);
   const ofPrograms = fc.array(fc.constantFrom(...OF_PROGRAMS), { maxLength: 30, size: 'max' });
   return fc.tuple(ofKeys, ofPrograms).map((choices) => specOf(choices.flat()));

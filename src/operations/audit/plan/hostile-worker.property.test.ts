@@ -1,10 +1,11 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
 import type { AuditFacts } from '../facts/audit-facts.ts';
 import { MARK, hostileText } from '../../../model/testing/hostile-values.ts';
 import { known, unknown } from '../../../plan/fact.ts';
 import type { DeployPlan, DeployStep } from '../../../planners/board/step-types.ts';
+import { runDetails } from '../../../util/testing/run-details.ts';
 import { KUBEADM_CONFIG, changed, on, setConfigMap } from '../testing/audit-changes.ts';
 import { flawed, flaws, type FlawName } from '../testing/flaws.ts';
 import { repairOf } from '../testing/repaired-world.ts';
@@ -45,7 +46,7 @@ const anyText = fc.oneof(
     '',
   ),
 );
-const anyLies: Arbitrary<Lies> = fc.record({
+const anyLies: fc.Arbitrary<Lies> = fc.record({
   as: fc.constantFrom('w-1', 'w-2', 'cp-1', 'cp-2'),
   texts: fc.array(fc.record({ at: fc.nat(), text: anyText }), { maxLength: 12 }),
   claims: fc.subarray([BALANCER.address, '10.88.210.11', '10.88.210.12', '10.88.210.22']),
@@ -148,11 +149,11 @@ const property = (plan: Planner) =>
   });
 
 describe('one hostile worker', () => {
-  it('makes audit --fix change nothing else on other machines, nor in what all share', () => {
-    expect(() => fc.assert(property(planner), { numRuns: isWhole ? 3000 : 40 })).not.toThrow();
+  it('makes audit --fix change nothing else on other machines, nor in what all share', async () => {
+    await expect(fc.assert(property(planner), { numRuns: isWhole ? 3000 : 40 })).resolves.toBeUndefined();
   });
 
-  it('is found out if its values got through', () => {
+  it('is found out if its values got through', async () => {
     const credulous: Planner = (audited) => {
       const plan = planner(audited);
       const { facts } = audited.machines.find(({ name }) => name === LIAR) ?? { facts: unknown('') };
@@ -166,6 +167,6 @@ describe('one hostile worker', () => {
         ),
       };
     };
-    expect(fc.check(property(credulous), { numRuns: 300, endOnFailure: true }).failed).toBe(true);
+    expect((await runDetails(property(credulous), { numRuns: 300, endOnFailure: true })).failed).toBe(true);
   });
 });

@@ -1,8 +1,9 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
 import type { ClusterScoped } from '../../../model/scope.ts';
 import { canonicalJson } from '../../../util/canonical-json.ts';
+import { runDetails } from '../../../util/testing/run-details.ts';
 import type { DeployPlan, DeployStep } from '../../../planners/board/step-types.ts';
 import { LEAKING, flawed, flaws, type FlawName } from '../testing/flaws.ts';
 import { afterRepair, findingsOf, repairOf } from '../testing/repaired-world.ts';
@@ -23,7 +24,7 @@ interface Described {
   readonly workers: number;
 }
 
-const anyFlawed: Arbitrary<Described> = fc.record({
+const anyFlawed: fc.Arbitrary<Described> = fc.record({
   names: fc.subarray([...NAMES], { minLength: 1 }),
   controlPlanes: fc.integer({ min: 2, max: 4 }),
   workers: fc.integer({ min: 0, max: 2 }),
@@ -84,7 +85,7 @@ const rules = {
       expect(texts.filter((text) => text.includes(LEAKING.address))).toEqual([]);
     }),
   'the order of machines changes nothing': (plan: Planner) =>
-    fc.property(anyFlawed, fc.infiniteStream(fc.nat()), (described, numbers) => {
+    fc.property(anyFlawed, fc.iterator(fc.nat(), { minLength: Infinity }), (described, numbers) => {
       const audited = auditOf(described);
       const keyed = audited.machines.map((machine) => ({ machine, key: Number(numbers.next().value) }));
       const shuffled = { ...audited, machines: keyed.sort((a, b) => a.key - b.key).map(({ machine }) => machine) };
@@ -117,8 +118,8 @@ const rules = {
 };
 
 describe('a plan of repairs', () => {
-  it.each(Object.keys(rules) as readonly (keyof typeof rules)[])('%s', (rule) => {
-    expect(() => fc.assert(rules[rule](planner) as fc.IPropertyWithHooks<unknown>, RUNS)).not.toThrow();
+  it.each(Object.keys(rules) as readonly (keyof typeof rules)[])('%s', async (rule) => {
+    await expect(fc.assert(rules[rule](planner) as fc.Property<unknown>, RUNS)).resolves.toBeUndefined();
   });
 });
 
@@ -179,8 +180,8 @@ const mutants: readonly (readonly [defect: string, planner: Planner, rule: keyof
 ];
 
 describe('a planner with a defect is found:', () => {
-  it.each(mutants)('one %s', (_defect, mutant, rule) => {
-    const { failed } = fc.check(rules[rule](mutant) as fc.IPropertyWithHooks<unknown>, {
+  it.each(mutants)('one %s', async (_defect, mutant, rule) => {
+    const { failed } = await runDetails(rules[rule](mutant) as fc.Property<unknown>, {
       numRuns: 60,
       endOnFailure: true,
     });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { workload, type AnyFields } from '../../../actions/testing/any-values.ts';
 import type { auditKinds } from '../kinds.ts';
 

@@ -1,7 +1,7 @@
 import { etcdPrograms, type Artifact, type ArtifactName } from '../../../artifacts/artifact.ts';
 import { ensureGraph } from '../../../artifacts/ensure-artifacts.ts';
 import { listGraph } from '../../../artifacts/inspect-artifacts.ts';
-import { makerNames, workstationGraph, type MakerName } from '../../../artifacts/maker.ts';
+import { cachedWorkstationGraphs, workstationGraph, type MakerName } from '../../../artifacts/maker.ts';
 import { isFailure } from '../../../artifacts/upstream/ask-publisher.ts';
 import { defaultVersion, minorOf, presumedRelease, release as releaseOf } from '../../../catalogue/catalogue.ts';
 import type { Release } from '../../../catalogue/release.ts';
@@ -42,10 +42,8 @@ export async function findEtcd(kubernetes: string, search: EtcdSearch): Promise<
 }
 
 async function inCache(release: Release): Promise<EtcdPrograms | undefined> {
-  for (const maker of makerNames) {
-    const graph = workstationGraph(maker, release);
-    const cached =
-      graph && programsAmong((await listGraph(graph, etcdPrograms)).flatMap(({ artifact }) => artifact ?? []));
+  for (const graph of cachedWorkstationGraphs(release)) {
+    const cached = programsAmong((await listGraph(graph, etcdPrograms)).flatMap(({ artifact }) => artifact ?? []));
     if (cached !== undefined) return cached;
   }
   return undefined;

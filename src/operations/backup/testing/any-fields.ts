@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { node, path, type AnyFields } from '../../../actions/testing/any-values.ts';
 import type { backupKinds } from '../kinds.ts';
 

@@ -37,6 +37,7 @@ const heldKey: FactKey<View, HeldSaKeys> = {
 const NOTHING_HELD: HeldSaKeys = { accepted: [], next: undefined, isRestarting: false, hasOldControllers: false };
 
 /** The flags with which kubeadm names the keys. */
+/** Each list is sorted. */
 const FLAGS = {
   'kube-apiserver': [`--service-account-key-file=${SA_PUBLIC_KEYS}`, `--service-account-signing-key-file=${SA_KEY}`],
   'kube-controller-manager': [`--service-account-private-key-file=${SA_KEY}`],
@@ -85,7 +86,7 @@ const OTHER_HINT =
 function usesFiles(board: DraftBoard, context: NodeContext): boolean {
   return (['kube-apiserver', 'kube-controller-manager'] as const).every((program) => {
     const found = commandOf(board, context, program).filter((word) => OTHER_FILES.test(word));
-    return found.toSorted().join(' ') === FLAGS[program].toSorted().join(' ');
+    return found.toSorted().join(' ') === FLAGS[program].join(' ');
   });
 }
 

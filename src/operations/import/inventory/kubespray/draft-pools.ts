@@ -1,5 +1,4 @@
 import { formatPath, type DocumentPath } from '../../../../spec/document-path.ts';
-import { groupBy } from '../../../../util/group-by.ts';
 import type { Variable } from '../ansible/variable.ts';
 import { isControlPlane } from './draft-nodes.ts';
 import { plainOf, type Draft, type Setting } from './draft.ts';
@@ -33,13 +32,13 @@ interface Pool {
 
 /** Moves the settings that nodes have from their groups into pools, so that later nodes get them too. */
 export function draftPools(draft: Draft, nodes: readonly Machine[], newcomerOf: (node: Machine) => Newcomer): void {
-  const movable = groupBy(
+  const movable = Map.groupBy(
     draft.settings.filter((each) => each.found.value !== null && OF_POOL.test(formatPath(placeOf(each)))),
     nodeIndexOf,
   );
   const ownOf = (index: number): readonly Setting[] => movable.get(index) ?? [];
   const pools = new Map<string, Pool>();
-  for (const alike of groupBy([...nodes.entries()], ([, node]) => JSON.stringify([...node.groups])).values()) {
+  for (const alike of Map.groupBy([...nodes.entries()], ([, node]) => JSON.stringify([...node.groups])).values()) {
     const [[, first] = []] = alike;
     const present = new Set(alike.flatMap(([index]) => ownOf(index).map(keyOf)));
     if (first === undefined || present.size === 0) continue;
