@@ -13,15 +13,6 @@ export const REQUIRE =
 const ALWAYS_BUNDLED = new Set(['diff', 'smol-toml', 'yaml', 'zod']);
 
 /**
- * Half of zod is translations of its messages. It imports the English ones separately.
- * @type {import('esbuild').Plugin}
- */
-const WITHOUT_TRANSLATIONS = {
-  name: 'without-translations',
-  setup: (plugin) => plugin.onLoad({ filter: /\/zod\/v4\/locales\/index\.js$/ }, () => ({ contents: 'export {};' })),
-};
-
-/**
  * Bundles `src/main/cli.ts` into `outDir`. The result is a small entry chunk `cli.js`, and a chunk for each part that
  * is loaded when it is needed. With `packages: 'external'`, Node loads most npm packages at run time, as in the
  * published package, which also has the entry `library.js`.
@@ -43,7 +34,7 @@ export async function bundle({ root, outDir, packages }) {
     platform: 'node',
     target: 'node26',
     external: packages === 'external' ? dependenciesOf(root).filter((name) => !ALWAYS_BUNDLED.has(name)) : [],
-    plugins: [sharedChunks(root), WITHOUT_TRANSLATIONS, EMBED_PROGRAMS],
+    plugins: [sharedChunks(root), EMBED_PROGRAMS],
     chunkNames: 'chunks/[name]-[hash]',
     metafile: true,
     logLevel: 'warning',

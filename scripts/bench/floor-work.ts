@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ContentJson, PlanFileJson, PlanJson, PlanStepJson } from '../../src/contract/plan.ts';
 import { KUBELET_ADDRESSES } from '../../src/facts/kubelet-addresses.ts';
 import { ENCRYPTION_CONFIG } from '../../src/shell/remote-paths.ts';

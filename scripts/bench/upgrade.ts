@@ -1,7 +1,7 @@
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { labRequirements } from '../../src/lab/lab-requirements.ts';
 import { mustKubewright } from '../../test/lab-support/kubewright.ts';
 import { untilServing } from '../../test/lab-support/saved-cluster.ts';

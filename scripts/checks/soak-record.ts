@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { changedSince, commitOf, digestOf, isSince } from './checkout.ts';
 
 /** In version control: the commit with which each check last passed. */

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** One key of the cluster file, as the documentation shows it. */
 export interface ClusterFileKey {

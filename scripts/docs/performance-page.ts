@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { medianRatio, middle } from '../bench/median.ts';
 import { markdownTable } from './markdown-table.ts';
 import { sshLocksSection, sshScaleSection } from './ssh-scale-section.ts';

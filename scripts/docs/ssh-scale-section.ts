@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { z } from 'zod';
+import * as z from 'zod';
 import { middle } from '../bench/median.ts';
 import { markdownTable } from './markdown-table.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { z } from 'zod';
+import * as z from 'zod';
 import { HISTORY, historySchema } from '../checks/soak-record.ts';
 import { readPublisherPasses } from '../publishers/publisher-record.ts';
 import { markdownTable } from './markdown-table.ts';

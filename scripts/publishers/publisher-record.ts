@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { z } from 'zod';
+import type * as z from 'zod';
 import { passSchema } from '../checks/soak-record.ts';
 
 /** One file for each combination, so that the results of several hosts merge by copying. */

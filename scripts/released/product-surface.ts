@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { text_en } from '@stricli/core';
-import { z } from 'zod';
+import * as z from 'zod';
 import { buildCli } from '../../src/cli/application.ts';
 import { errorCodes } from '../../src/errors/codes.ts';
 import { verbs } from '../../src/app/verbs.ts';

@@ -1,4 +1,4 @@
-import type { z } from 'zod';
+import type * as z from 'zod';
 import type { Direction, Place, Surface } from './surface.ts';
 
 type Schema = z.core.JSONSchema.JSONSchema;

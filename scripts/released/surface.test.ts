@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { z } from 'zod';
+import * as z from 'zod';
 import { commandSurface } from './command-surface.ts';
 import { librarySurface } from './library-surface.ts';
 import { schemaSurface } from './schema-surface.ts';

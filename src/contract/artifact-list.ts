@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { API_VERSION, headerOf } from './header.ts';
 
 const artifact = z.strictObject({

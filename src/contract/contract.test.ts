@@ -1,5 +1,5 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { RunEvent } from '../engine/events.ts';
 import { runPlan } from '../engine/run-plan.ts';
 import { fakeStep, FakeWorld } from '../engine/testing/fake-world.ts';

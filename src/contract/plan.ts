@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256OfParts } from '../util/sha256.ts';
 import { addonChangeSchema } from './addon-change.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 
 const concern = z.strictObject({
   effect: z.enum(['cannot-move', 'nowhere-to-go', 'ended', 'loses-data', 'delays']),

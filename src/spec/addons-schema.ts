@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { isImageName } from '../model/image-name.ts';
 import { isIPv4Address } from '../model/ranges.ts';
 import type { ProblemCode } from './problem-codes.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ProblemCode } from './problem-codes.ts';
 import { secret } from './secret-schema.ts';
 import { isBucketFolder, isMirrorUrl, isRegion } from './url-forms.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { z } from 'zod';
+import * as z from 'zod';
 import { clusterFileJsonSchema } from './cluster-file-json-schema.ts';
 
 const EXAMPLES = new URL('../../examples/', import.meta.url);

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { clusterFileSchema } from './schema.ts';
 import { ANCHOR_KEY_PATTERN } from './yaml-aliases.ts';
 

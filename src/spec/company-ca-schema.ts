@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { fileSource } from './access-schema.ts';
 import { secret } from './secret-schema.ts';
 

@@ -1,5 +1,5 @@
 import ipaddr from 'ipaddr.js';
-import { z } from 'zod';
+import * as z from 'zod';
 import { parseCorefile } from '../model/corefile.ts';
 import { DEFAULT_DNS_DOMAIN } from '../model/dns.ts';
 import { isSubdomain, isLabelKey, isLabelValue } from '../model/object-names.ts';

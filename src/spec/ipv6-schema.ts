@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { canonicalIPv6, isIPv6Address, isIPv6Range, NODE_IPV6_PREFIX } from '../model/ipv6.ts';
 import type { ProblemCode } from './problem-codes.ts';
 

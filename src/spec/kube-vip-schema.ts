@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { KubeVipEnv } from '../model/kube-vip.ts';
 import { secret } from './secret-schema.ts';
 import { form } from './value-schemas.ts';

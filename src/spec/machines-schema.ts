@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { formatRange, parseRange } from '../model/ranges.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { canonicalIPv6, ipv6Network, isIPv6Range } from '../model/ipv6.ts';

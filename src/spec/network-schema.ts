@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { NODE_POD_RANGE_PREFIX, parseRange } from '../model/ranges.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { ipv6Schema } from './ipv6-schema.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { roles } from '../model/cluster.ts';
 import { isDnsLabel, isLabelKey, isLabelValue, isSubdomain } from '../model/object-names.ts';
 import { isIPv4Address } from '../model/ranges.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { controlPlaneComponents, type ControlPlaneComponent } from '../model/control-plane-components.ts';
 import { canonicalAmount, KUBEADM_REQUESTS, type PodSettings, type PodsOfNode } from '../model/pod-settings.ts';
 import { amountOf } from '../model/quantity.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { isMirrorUrl, isNoProxyEntry, isProxyUrl, isRegistryUser } from './url-forms.ts';
 import { PUBLIC_REGISTRIES } from '../model/image-name.ts';
 import { secret } from './secret-schema.ts';

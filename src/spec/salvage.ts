@@ -1,4 +1,4 @@
-import type { z } from 'zod';
+import type * as z from 'zod';
 import { valueAt, type DocumentPath } from './document-path.ts';
 import { clusterFileSchema, type ClusterFile } from './schema.ts';
 import { withDefaults } from './schema-walk.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { isFields } from '../util/fields.ts';
 import { formatPath, valueAt, type DocumentPath } from './document-path.ts';
 import { meaningOfKey, meaningOfValue } from './key-meanings.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { KEY_TYPES, LIFETIME_DAYS, RENEWAL_DAYS, USUAL_KEY_TYPE } from '../model/certificates.ts';
 import { featureNames } from '../model/features.ts';
 import { kubeProxyModes } from '../model/kube-proxy-mode.ts';

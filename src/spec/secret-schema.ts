@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ProblemCode } from './problem-codes.ts';
 import { isVariableName } from './url-forms.ts';
 import { isUsablePath } from './value-forms.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { isRuntimePatch, runtimeMinors } from '../catalogue/runtime-patches.ts';
 import { UNIT_NAME, USER_FILE_PATH } from '../model/node-system.ts';
 import { certificatesIn } from '../model/pem.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { podSettingsShape } from './pod-settings.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { dataDirSchema } from './system-schema.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { readYaml } from '../../facts/read-yaml.ts';
 
 const podSchema = z.object({

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { onNode } from '../facts/found-pod.ts';
 import { ENCRYPTION_FLAG, KEY_NAME, PLAIN_TEXT, type EncryptionKey } from '../../model/encryption-config.ts';
 import { readYaml } from '../../facts/read-yaml.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { ADOPTION_RECORD, ETCD_MOVE_MARK } from '../../shell/adoption-paths.ts';
 import type { HostFacts } from '../host-facts.ts';
 

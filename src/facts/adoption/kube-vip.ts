@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { addressOfKubeVip, whyKubeVipStays, type KubeVipEnv } from '../../model/kube-vip.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { MANIFESTS_DIR } from '../kubernetes-paths.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { USUAL_KEY_TYPE, USUAL_PERIOD } from '../../../model/certificates.ts';
 import { canonicalIPv6, fittingIpv6Prefix, isIPv6Address } from '../../../model/ipv6.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { SETTINGS_VARIABLE } from '../../../actions/kinds/kube-vip.ts';
 import { KUBE_VIP_MANIFESTS, kubeVipEnvIn } from '../../../facts/adoption/kube-vip.ts';
 import { ADMIN_CONF, SUPER_ADMIN_CONF } from '../../../facts/kubernetes-paths.ts';
