@@ -9,7 +9,7 @@ import { allArtifacts, isBinaryName } from './artifact.ts';
 import { buildGraph } from './build-graph.ts';
 import { buildUnits } from './build-unit.ts';
 import { runProgram } from '../process/run-program.ts';
-import { buildGo, goVariables, programName, wrapperModule } from './go-build.ts';
+import { buildGo, experimentFor, goVariables, programName, wrapperModule } from './go-build.ts';
 import { flannelModule, kubernetesModule } from './go-module.ts';
 
 const known = release('1.36.3');
@@ -185,4 +185,12 @@ describe('buildUnits', () => {
         expect.objectContaining({ package: expect.stringContaining('/'), toolchain: known.goToolchain }),
       ]);
   });
+});
+
+it.each([
+  ['v0.0.0-20260520065146-aa012df4f4af', '1.27.5', 'nojsonv2'],
+  ['v0.0.0-20260520065146-aa012df4f4af', '1.26.8', undefined],
+  ['v0.0.0-20260317180543-43fb72c5454a', '1.27.5', undefined],
+])('builds a module with kube-openapi %s and Go %s with the experiment %s', (Version, toolchain, experiment) => {
+  expect(experimentFor({ Require: [{ Path: 'k8s.io/kube-openapi', Version }] }, toolchain)).toBe(experiment);
 });

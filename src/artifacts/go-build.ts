@@ -1,6 +1,7 @@
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
+import { isBefore } from '../model/kubernetes-version.ts';
 import { runProgram } from '../process/run-program.ts';
 import type { BinaryName } from './artifact.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
@@ -52,13 +53,15 @@ type WayVariables = Readonly<Record<(typeof WAY_VARIABLES)[number], string>>;
 /** A build with the settings that it takes from the user's environment. */
 interface SettledBuild extends GoBuild {
   readonly way: WayVariables;
+  readonly experiment?: string | undefined;
 }
 
 /** Builds programs of one module with one `go build`. Go's own caches let an interrupted build continue. */
 export async function buildGo(request: GoBuild): Promise<void> {
   request.onProgress('building', `from source, with Go ${request.toolchain}`);
   const build: SettledBuild = { ...request, way: await checkedWay(request) };
-  await writeFile(join(build.scratch, 'go.mod'), wrapperModule(build.module, await ownGoMod(build)));
+  const own = await ownGoMod(build);
+  await writeFile(join(build.scratch, 'go.mod'), wrapperModule(build.module, own));
   if (build.module.ownProgram !== undefined) {
     await mkdir(join(build.scratch, 'program'));
     await writeFile(join(build.scratch, 'program', 'main.go'), build.module.ownProgram);
@@ -66,7 +69,7 @@ export async function buildGo(request: GoBuild): Promise<void> {
   const made = join(build.scratch, 'made');
   await mkdir(made);
   const packages = [...build.outputs.keys()].map((name) => packageOf(build.module, name));
-  await go(build, [
+  await go({ ...build, experiment: experimentFor(own, build.toolchain) }, [
     'build',
     '-trimpath',
     '-buildvcs=false',
@@ -98,6 +101,15 @@ export function wrapperModule(module: GoModule, own: GoModFile): string {
     ...Object.entries(module.replaces ?? {}).map(([path, by]) => replaceLine(path, by)),
     '',
   ].join('\n');
+}
+
+/**
+ * The value of GOEXPERIMENT. Go 1.27 turns on json/v2. kube-openapi of May and June 2026 then uses it, and writes wrong
+ * schemas (kube-openapi pull request 616). With those of metrics-server, `kubectl apply` fails in the whole cluster.
+ */
+export function experimentFor(own: GoModFile, toolchain: string): string | undefined {
+  const openApi = own.Require?.find(({ Path }) => Path === 'k8s.io/kube-openapi')?.Version ?? '';
+  return /^v0\.0\.0-20260[56]/.test(openApi) && !isBefore(toolchain, '1.27') ? 'nojsonv2' : undefined;
 }
 
 /** Go names a program after the last element of its package path, but skips a major version such as `v2`. */
@@ -168,7 +180,7 @@ async function environment(build: SettledBuild): Promise<Readonly<Record<string,
   // Inside the scratch directory, so that a killed build leaves nothing elsewhere.
   const temporary = join(build.scratch, 'go-tmp');
   await mkdir(temporary, { recursive: true });
-  return { ...build.way, ...goVariables(build), GOTMPDIR: temporary };
+  return { ...build.way, ...goVariables(build), GOEXPERIMENT: build.experiment, GOTMPDIR: temporary };
 }
 
 /** Go variables that change the output and that no build sets. Unset, each has Go's default. */
