@@ -1,7 +1,7 @@
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
-import { isBefore } from '../model/kubernetes-version.ts';
+import { firstGo } from '../catalogue/go-toolchains.ts';
 import { runProgram } from '../process/run-program.ts';
 import type { BinaryName } from './artifact.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
@@ -109,7 +109,7 @@ export function wrapperModule(module: GoModule, own: GoModFile): string {
  */
 export function experimentFor(own: GoModFile, toolchain: string): string | undefined {
   const openApi = own.Require?.find(({ Path }) => Path === 'k8s.io/kube-openapi')?.Version ?? '';
-  return /^v0\.0\.0-20260[56]/.test(openApi) && !isBefore(toolchain, '1.27') ? 'nojsonv2' : undefined;
+  return /^v0\.0\.0-20260[56]/.test(openApi) && toolchain !== firstGo ? 'nojsonv2' : undefined;
 }
 
 /** Go names a program after the last element of its package path, but skips a major version such as `v2`. */
