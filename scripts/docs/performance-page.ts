@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { medianRatio, middle } from '../bench/median.ts';
 import { markdownTable } from './markdown-table.ts';
+import { measured, originOf } from './measured.ts';
 import { sshLocksSection, sshScaleSection } from './ssh-scale-section.ts';
 
 const RESULTS = join(import.meta.dirname, '..', '..', 'bench', 'results');
@@ -112,7 +113,7 @@ export function performancePage(): string {
       'Clusters have the default settings. Binaries and images are in the cache. Changes run with `--no-verify`: ' +
       'add the time of `verify` for a plain `apply`. Hosts differ in speed, so compare only rows of the same method. ' +
       'For `looks` and `plan-size`, `KUBEWRIGHT_BENCH_AGAINST` names another checkout to measure in turn.',
-    found.map(({ name, day, method }) => `- **${name}**, ${day}. ${method}`).join('\n'),
+    found.map(({ name, origin, method }) => `- **${name}**, ${origin}. ${method}`).join('\n'),
     ...sshScaleSection(join(RESULTS, 'ssh-scale.json')),
     ...sshLocksSection(join(RESULTS, 'ssh-locks.json')),
   ].join('\n\n')}\n`;
@@ -143,14 +144,11 @@ function read<T>(
   name: string,
   schema: z.ZodType<T>,
   describe: (figures: T) => Measurement,
-): readonly (Measurement & { readonly name: string; readonly day: string })[] {
+): readonly (Measurement & { readonly name: string; readonly origin: string })[] {
   const path = join(RESULTS, `${name}.json`);
   if (!existsSync(path)) return [];
-  const figures = z
-    .object({ measuredAt: z.string() })
-    .and(schema)
-    .parse(JSON.parse(readFileSync(path, 'utf8')));
-  return [{ name, day: figures.measuredAt.slice(0, 10), ...describe(figures) }];
+  const figures = measured.and(schema).parse(JSON.parse(readFileSync(path, 'utf8')));
+  return [{ name, origin: originOf(figures), ...describe(figures) }];
 }
 
 function row(what: string, values: readonly number[], unit = 's'): Row {

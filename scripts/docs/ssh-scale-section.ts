@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { middle } from '../bench/median.ts';
 import { markdownTable } from './markdown-table.ts';
+import { measured, originOf } from './measured.ts';
 
 const run = z.object({
   machines: z.number(),
@@ -13,7 +14,7 @@ const run = z.object({
   loginsAtOnce: z.number(),
   logins: z.number(),
 });
-const figures = z.object({ measuredAt: z.string(), runs: z.array(run) });
+const figures = measured.extend({ runs: z.array(run) });
 type Run = z.infer<typeof run>;
 
 const COLUMNS = [
@@ -28,7 +29,7 @@ const COLUMNS = [
 /** The paragraphs of `docs/performance.md` about the results of `ssh-scale` in this file. */
 export function sshScaleSection(path: string): readonly string[] {
   if (!existsSync(path)) return [];
-  const { measuredAt, runs } = figures.parse(JSON.parse(readFileSync(path, 'utf8')));
+  const { runs, ...origin } = figures.parse(JSON.parse(readFileSync(path, 'utf8')));
   const caseOf = ({ machines, way }: Run): string => `${machines}, ${way}`;
   const rows = [...new Set(runs.map(caseOf))].map((name) => {
     const own = runs.filter((each) => caseOf(each) === name);
@@ -39,7 +40,7 @@ export function sshScaleSection(path: string): readonly string[] {
     'This is the cost of `apply --check` on the workstation, with all its ssh processes. ' +
       'kubewright [limits its connections](ssh.md#large-clusters).',
     markdownTable(['machines', ...COLUMNS.map(([title]) => title), 'runs'], rows),
-    `**ssh-scale**, ${measuredAt.slice(0, 10)}. Each machine and the bastion is a network namespace with Debian's ` +
+    `**ssh-scale**, ${originOf(origin)}. Each machine and the bastion is a network namespace with Debian's ` +
       'sshd and its default limits, without systemd. A run counts only if preflight judges all machines and their ' +
       'ports, and the bastion drops no login. Memory (PSS), processes, files and logins at a time are the peaks of ' +
       'up to two samples a second. `KUBEWRIGHT_BENCH_MACHINES=5,50` measures other sizes.',
@@ -54,15 +55,15 @@ const lockRun = z.object({
   cpuSeconds: z.number(),
   memoryMb: z.number(),
 });
-const lockFigures = z.object({ measuredAt: z.string(), runs: z.array(lockRun) });
+const lockFigures = measured.extend({ runs: z.array(lockRun) });
 
 /** The same for `ssh-locks`. */
 export function sshLocksSection(path: string): readonly string[] {
   if (!existsSync(path)) return [];
-  const { measuredAt, runs } = lockFigures.parse(JSON.parse(readFileSync(path, 'utf8')));
+  const { runs, ...origin } = lockFigures.parse(JSON.parse(readFileSync(path, 'utf8')));
   return runs.map(
     ({ machines, lost, heldSeconds, leastSecondsLeft, cpuSeconds, memoryMb }) =>
-      `**ssh-locks**, ${measuredAt.slice(0, 10)}. A run holds the locks of ${machines} such machines for ` +
+      `**ssh-locks**, ${originOf(origin)}. A run holds the locks of ${machines} such machines for ` +
       `${heldSeconds} s, and loses the links to ${lost} of them. It takes ${cpuSeconds} s of processor time and ` +
       `${memoryMb} MB. The other locks always have at least ${leastSecondsLeft} s left. Afterwards, each of those ` +
       'machines runs a script and is released. `KUBEWRIGHT_BENCH_SECONDS` sets another time.',
