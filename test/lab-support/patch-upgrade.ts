@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
-import { makerInCache } from '../../src/app/releases/choose-maker.ts';
+import { chooseImages, makerInCache } from '../../src/app/releases/choose-maker.ts';
 import { knownRelease } from '../../src/app/releases/settle-release.ts';
 import type { MakerName } from '../../src/artifacts/maker.ts';
 import { upstreamProblem } from '../../src/artifacts/upstream/reachability.ts';
@@ -16,10 +16,17 @@ export const FROM = '1.36.3';
 /** The catalogue lacks this release, so kubewright must ask its kubeadm. */
 const TO = '1.36.8';
 
+/** Files of an earlier Go do not count, because a new cluster would build the release again with today's. */
+async function cachedSource(): Promise<MakerName | undefined> {
+  const known = await knownRelease(TO, {});
+  const maker = known && (await makerInCache(known));
+  if (known === undefined || maker === undefined) return undefined;
+  return (await chooseImages(maker, known, {})).goToolchain === known.goToolchain ? maker : undefined;
+}
+
 /** A second build would not fit into CI, so the release must be in the cache, or come from its publishers. */
 async function sourceAtHand(): Promise<MakerName | undefined> {
-  const known = await knownRelease(TO, {});
-  const cached = known && (await makerInCache(known));
+  const cached = await cachedSource();
   if (cached !== undefined) return cached;
   return (await upstreamProblem(release(FROM), new AbortController().signal)) === undefined ? 'upstream' : undefined;
 }
@@ -28,7 +35,8 @@ const source = await sourceAtHand();
 /** Flags for the first `apply` too, so that both releases have one source. */
 export const FROM_SOURCE = ['--source', source ?? 'go'];
 const DOWNLOADED_WITHIN_MS = 20 * 60_000;
-if (source === undefined) console.log(`to test the upgrade, run: bin/kubewright artifacts ensure --kubernetes ${TO}`);
+if (source === undefined)
+  console.log(`to test the upgrade, run: bin/kubewright artifacts ensure --source go --kubernetes ${TO}`);
 
 interface Pods {
   readonly items: readonly {
