@@ -77,10 +77,10 @@ Systems:
 Installation:
   - what: The executable and its image, on Linux with amd64
     simulated: [test/soak/install/executable.test.ts]
-    note: With Node 20, buildah and a local base of Debian 12, without nodes. Signatures are from a test CA.
+    note: With Node 26, buildah and a local base of Debian 12, without nodes. Signatures are from a test CA.
   - what: A cluster that the executable builds
     long: [install/cluster]
-    note: One control plane and one worker, with Node 24 in the executable.
+    note: One control plane and one worker, with Node 26 in the executable.
   - what: The executable on macOS or arm64, and the image on its default base
   - what: npm, from the packed file or a git URL
     simulated: [test/artifacts/installed-package.test.ts, test/soak/install/git-url.test.ts]
