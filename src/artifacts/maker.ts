@@ -1,6 +1,7 @@
 import {
   firstComponents,
   firstUpstreamPolicy,
+  lastDefaults,
   recentComponents,
   upstreamImages,
   upstreamPolicy,
@@ -20,7 +21,7 @@ import { mirrorSites, publicSites, sitesHere, type UpstreamSites } from './upstr
 import { trustHere, type Trust } from './upstream/trust.ts';
 import { publishedEtcd, publishedHelm, publishedKubectl } from './upstream/published-file.ts';
 import { fileUnit, upstreamUnits, type UpstreamPlace } from './upstream/upstream-units.ts';
-import { etcdPatchIn, withEtcdPatch } from '../catalogue/etcd-patches.ts';
+import { etcdPatchIn, latestEtcd, withEtcdPatch } from '../catalogue/etcd-patches.ts';
 
 /**
  * Sources that fill the cache. `go` builds from Go modules, and `upstream` downloads published files.
@@ -138,6 +139,7 @@ export function releasesFrom(
 ): Readonly<{
   current: Release;
   mirrored?: Release;
+  last: Release;
   withFirstGo?: Release;
   recent: Release;
   previous: Release;
@@ -145,10 +147,13 @@ export function releasesFrom(
   first: Release;
 }> {
   const earlier = (made: Release): Release => withKept(made, firstComponents);
+  const last = (made: Release): Release =>
+    withEtcdPatch(withKept(made, lastDefaults.kept), latestEtcd(made, ...lastDefaults.etcd));
   const withFirstGo = withGo(release, firstGo);
   if (maker === 'go')
     return {
       current: release,
+      last: last(withGo(release, lastDefaults.go)),
       withFirstGo,
       recent: { ...withKept(withFirstGo, recentComponents), imageSet: 'assembled-3' },
       previous: { ...earlier(withFirstGo), imageSet: 'assembled-3' },
@@ -164,6 +169,7 @@ export function releasesFrom(
   return {
     current: published(upstreamPolicy),
     mirrored: forMirror(published(upstreamPolicy), mirrorSites('')),
+    last: last(published(upstreamPolicy)),
     recent: withKept(published(upstreamPolicy), recentComponents),
     previous: earlier(published(upstreamPolicy)),
     first: { ...earlier(published(firstUpstreamPolicy)), hasDynamicContainerd: true },

@@ -6,13 +6,13 @@ import { constant, text } from '../model/scope.ts';
  */
 export const components = {
   'etcd-bridge': '3.6.16',
-  containerd: '2.3.8',
+  containerd: '2.3.9',
   runc: '1.4.5',
   'cni-plugins': '1.9.1',
   crictl: '1.36.0',
   age: '1.3.1',
   helm: '4.2.4',
-  flannel: '0.28.10',
+  flannel: '0.28.11',
   'flannel-cni-plugin': '0.9.1',
   // For source `go`. Source `upstream` has a newer one (`upstreamPolicy`).
   'kube-router': '2.1.0',
@@ -37,6 +37,13 @@ export const firstComponents = {
 /** The defaults of kubewright 0.5.0. An offline workstation may have no others in its cache. */
 export const recentComponents = { ...firstComponents, containerd: '2.3.6' } as const;
 
+/** The defaults of kubewright 0.6.0, for the same reason. */
+export const lastDefaults = {
+  kept: { ...firstComponents, containerd: '2.3.8', runc: '1.4.5', flannel: '0.28.10' },
+  etcd: ['3.5.33', '3.6.16', '3.7.3'],
+  go: '1.27.5',
+} as const;
+
 /** Their tags are the versions with a leading `v`. */
 export const keptRepositories = {
   flannel: constant('ghcr.io/flannel-io/flannel'),
@@ -47,7 +54,7 @@ export const keptRepositories = {
  * The etcd of new clusters, for each of its minor versions, unless kubeadm names a later one.
  * Raise one only after registry.k8s.io has its image.
  */
-export const etcdPatches: readonly string[] = ['3.5.33', '3.6.16', '3.7.3'];
+export const etcdPatches: readonly string[] = ['3.5.33', '3.6.18', '3.7.5'];
 
 /** The newest minor version of etcd that kubewright can run, and upgrade to (`needs-etcd-bridge.ts`). */
 export const newestEtcd = '3.7';

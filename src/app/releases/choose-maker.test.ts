@@ -2,12 +2,12 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { artifactFileName, clusterArtifacts } from '../../artifacts/artifact.ts';
+import { artifactFileName, clusterArtifacts, etcdPatchArtifacts } from '../../artifacts/artifact.ts';
 import { makerGraph, releasesFrom, type MakerName } from '../../artifacts/maker.ts';
 import { release } from '../../catalogue/catalogue.ts';
 import { firstComponents } from '../../catalogue/components.ts';
 import { defaultGo } from '../../catalogue/go-toolchains.ts';
-import { chooseImages, chooseMaker } from './choose-maker.ts';
+import { chooseImages, chooseMaker, hasOnlyKubeadmsEtcd } from './choose-maker.ts';
 
 const known = release('1.36.3');
 let root = '';
@@ -21,7 +21,7 @@ afterEach(() => rm(root, { recursive: true }));
 async function fill(
   maker: MakerName,
   names = clusterArtifacts,
-  age: 'current' | 'withFirstGo' | 'previous' | 'first' = 'current',
+  age: 'current' | 'last' | 'withFirstGo' | 'previous' | 'first' = 'current',
 ): Promise<void> {
   const { dirOf } = makerGraph(maker, releasesFrom(maker, known)[age]!, { root });
   for (const name of names) {
@@ -113,4 +113,16 @@ it('uses a cache that an earlier Go filled, until the user asks for newer files'
   expect([await choose(true), asked]).toEqual([expect.objectContaining({ maker: 'go' }), 0]);
   expect(await chooseImages('go', known, { root })).toMatchObject({ goToolchain: '1.26.8' });
   expect(await chooseImages('go', known, { root, isUpdate: true })).toMatchObject({ goToolchain: defaultGo });
+});
+
+it.each(['go', 'upstream'] as const)('uses a cache that kubewright 0.6.0 filled from source %s', async (maker) => {
+  await fill(maker, clusterArtifacts, 'last');
+  expect(await hasOnlyKubeadmsEtcd(maker, known, root)).toBe(true);
+  await fill(maker, etcdPatchArtifacts, 'last');
+  expect(await hasOnlyKubeadmsEtcd(maker, known, root)).toBe(false);
+  expect((await chooseImages(maker, known, { root })).versions).toMatchObject({
+    containerd: '2.3.8',
+    flannel: '0.28.10',
+    'etcd-patch': '3.6.16',
+  });
 });

@@ -110,11 +110,10 @@ export function makerWords({ maker, why }: ChosenMaker, release: Release, sites?
 }
 
 /** Whether the cache has only the files of an earlier kubewright, with kubeadm's etcd. The workstation may be offline. */
-export async function hasOnlyKubeadmsEtcd(maker: MakerName, release: Release): Promise<boolean> {
-  const current = releaseFrom(maker, release);
-  if ((await releaseInCache(maker, release)) === undefined || (await isInCache(maker, current, undefined)))
-    return false;
-  return !(await isInCache(maker, current, undefined, etcdPatchArtifacts));
+export async function hasOnlyKubeadmsEtcd(maker: MakerName, release: Release, root?: string): Promise<boolean> {
+  const cached = await releaseInCache(maker, release, root);
+  if (cached === undefined || (await isInCache(maker, releaseFrom(maker, release), root))) return false;
+  return !(await isInCache(maker, cached, root, etcdPatchArtifacts));
 }
 
 /** The source whose artifacts for a cluster are all in the cache, for any architecture. */

@@ -12,8 +12,8 @@ import * as repairs from './operations/repairs.ts';
 import * as settings from './operations/settings.ts';
 
 const FIRST_NODES = ['cp-1', 'cp-2', 'cp-3', 'w-1'];
-const patchUpgrade = maintenance.upgrade('1.36.8', '3.6.16');
-const minorUpgrade = maintenance.upgrade('1.37.3', '3.7.3', [patchUpgrade]);
+const patchUpgrade = maintenance.upgrade('1.36.8', '3.6.18');
+const minorUpgrade = maintenance.upgrade('1.37.3', '3.7.5', [patchUpgrade]);
 
 export const NODES_AND_VERSIONS: Life = {
   name: 'nodes',

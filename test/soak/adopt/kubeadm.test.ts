@@ -38,7 +38,7 @@ it('upgrades to 1.34 by way of etcd 3.5.33, which replaces containerd', async ()
   expect(
     (await ofNodes('containerRuntimeVersion')).filter((version) => !/^containerd:\/\/v?2\./.test(version)),
   ).toEqual([]);
-  expect(await etcdImage()).toContain('etcd:3.6.16');
+  expect(await etcdImage()).toContain('etcd:3.6.18');
   expect(await oldSecret()).toBe(btoa('kept'));
   await mustKubewright(['audit', '-f', lab.file]);
 });

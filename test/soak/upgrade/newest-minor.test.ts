@@ -5,7 +5,7 @@ import { add, create } from '../../lab-support/lives/operations/nodes.ts';
 
 const [OLDER, NEWER] = ['1.37.3', '1.38.0-rc.0'];
 /** Both have this minor version of etcd, and a rollback keeps the patch release. */
-const ETCD = '3.7.3';
+const ETCD = '3.7.5';
 const forward = upgrade(NEWER, ETCD);
 
 const allowing = (code: string, name: string, operation: Operation): Operation => ({

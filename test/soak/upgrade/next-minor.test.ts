@@ -83,7 +83,7 @@ describe(`a kubewright that does not know ${TO} upgrades a cluster to it`, () =>
     expect(words).toContain(WORD);
     await succeeds('apply', '--yes', '--allow', words.join());
     expect(await cluster.kubelets()).toEqual([TO, TO]);
-    expect(await cluster.etcds()).toEqual(['3.7.3']);
+    expect(await cluster.etcds()).toEqual(['3.7.5']);
   });
 
   it('adds a node without it, and verifies the cluster', async () => {

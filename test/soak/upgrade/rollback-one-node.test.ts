@@ -9,7 +9,7 @@ describe('a default cluster of one node', () => {
 
   it('goes to 1.37', async () => {
     await cluster.apply('1.37.3');
-    expect(await cluster.etcds()).toEqual(['3.7.3']);
+    expect(await cluster.etcds()).toEqual(['3.7.5']);
   });
 
   it('goes back while its API server crashes, and keeps a write from after the upgrade', async () => {
@@ -24,6 +24,6 @@ describe('a default cluster of one node', () => {
     expect(await kubectl(cluster.operator, 'get', 'configmap', 'late', '-o', 'jsonpath={.data.written}')).toBe(
       'by-1.37',
     );
-    expect([await cluster.etcds(), await cluster.complaints('1.36.3')]).toEqual([['3.6.16'], []]);
+    expect([await cluster.etcds(), await cluster.complaints('1.36.3')]).toEqual([['3.6.18'], []]);
   });
 });

@@ -14,7 +14,7 @@ import { UpgradedCluster } from '../../lab-support/upgraded-cluster.ts';
 
 const NEWER = '1.37.3';
 const ALLOWED = ['--yes', '--allow', 'downgrade'];
-const first = upgrade(NEWER, '3.7.3');
+const first = upgrade(NEWER, '3.7.5');
 /** Each of these upgrades follows a rollback. */
 const forward: Operation = {
   ...first,
@@ -23,7 +23,7 @@ const forward: Operation = {
     words: ['--yes', '--allow', `upgrade-again=${NEWER}`],
   }),
 };
-const back = upgrade(defaultVersion, release(defaultVersion).versions['etcd-bridge']);
+const back = upgrade(defaultVersion, release(defaultVersion).versions['etcd-patch']);
 
 /** A life needs a healthy cluster before each operation, so this has its own lab. */
 describe('three control planes with crashing components', () => {

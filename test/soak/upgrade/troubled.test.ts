@@ -112,7 +112,7 @@ describe(`an upgrade from ${FROM} to ${TO} in which much goes wrong`, () => {
       members,
     ]);
     const bridge = release(FROM).versions['etcd-bridge'];
-    expect(await cluster.etcds()).toEqual(['3.7.3', bridge, bridge]);
+    expect(await cluster.etcds()).toEqual(['3.7.5', bridge, bridge]);
   });
 
   it('ends well after ten kills of kubewright and two power cuts, with the same members of etcd', async () => {
@@ -144,7 +144,7 @@ describe(`an upgrade from ${FROM} to ${TO} in which much goes wrong`, () => {
     const { exitCode, stdout, stderr } = await cluster.run('apply', '--yes', '--no-verify', '--source', 'go');
     expect(exitCode, `${stdout.slice(-5000)}\n${stderr}`).toBe(0);
     expect(await memberLists()).toEqual([members, members, members]);
-    expect(await cluster.etcds()).toEqual(['3.7.3', '3.7.3', '3.7.3']);
+    expect(await cluster.etcds()).toEqual(['3.7.5', '3.7.5', '3.7.5']);
     expect(await cluster.complaints(TO)).toEqual([]);
   });
 });

@@ -26,7 +26,7 @@ describe(`a cluster goes from ${FROM} to ${TO} while a client uses it`, () => {
   });
 
   it('and runs the new version everywhere', async () => {
-    expect(await cluster.etcds()).toEqual(['3.7.3', '3.7.3', '3.7.3']);
+    expect(await cluster.etcds()).toEqual(['3.7.5', '3.7.5', '3.7.5']);
     expect(await cluster.complaints(TO)).toEqual([]);
   });
 });
