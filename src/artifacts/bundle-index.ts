@@ -97,6 +97,9 @@ async function whyNone(directory: string, cause: unknown): Promise<string> {
   return hasFolder ? `the directory has no ${INDEX_FILE}` : `the directory ${resolve(directory)} does not exist`;
 }
 
+/** A bundle from `--kubernetes` ignores the lock file, so `apply` may reject its digests. */
+export const BUNDLE_FOR_FILE = 'make the bundle for this cluster file: kubewright artifacts bundle -f FILE -o DIR';
+
 export const MAKE_AGAIN =
   'copy the file again from the original bundle, or repair that one with kubewright artifacts bundle';
 

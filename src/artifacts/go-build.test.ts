@@ -15,10 +15,9 @@ import { flannelModule, kubernetesModule } from './go-module.ts';
 const known = release('1.36.3');
 
 describe('wrapperModule', () => {
-  it('takes over language, GODEBUG, requirements and staging modules of Kubernetes', () => {
+  it('takes over language, requirements and staging modules of Kubernetes', () => {
     const own = {
       Go: '1.26.0',
-      Godebug: [{ Key: 'default', Value: 'go1.26' }],
       Require: [
         { Path: 'k8s.io/api', Version: 'v0.0.0' },
         { Path: 'example.test/dep', Version: 'v1.2.3' },
@@ -31,7 +30,6 @@ describe('wrapperModule', () => {
     expect(wrapperModule(kubernetesModule(known), own)).toMatchInlineSnapshot(`
       "module kubewright.dev/artifact
       go 1.26.0
-      godebug default=go1.26
       require k8s.io/kubernetes v1.36.3
       require example.test/dep v1.2.3
       require k8s.io/api v0.36.3

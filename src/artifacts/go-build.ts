@@ -23,7 +23,6 @@ export interface GoBuild {
 /** The used parts of the output of `go mod edit -json`. */
 interface GoModFile {
   readonly Go?: string;
-  readonly Godebug?: readonly { readonly Key: string; readonly Value: string }[] | null;
   readonly Require?: readonly { readonly Path: string; readonly Version: string }[] | null;
   readonly Replace?:
     | readonly { readonly Old: { readonly Path: string }; readonly New: { readonly Path: string } }[]
@@ -81,7 +80,7 @@ export async function buildGo(request: GoBuild): Promise<void> {
   for (const [name, path] of build.outputs) await rename(join(made, programName(packageOf(build.module, name))), path);
 }
 
-/** The text of the wrapper's go.mod. */
+/** The text of the wrapper's go.mod. Its GODEBUG defaults are those of its language version, as in Kubernetes. */
 export function wrapperModule(module: GoModule, own: GoModFile): string {
   const staging =
     module.stagingVersion === undefined
@@ -93,7 +92,6 @@ export function wrapperModule(module: GoModule, own: GoModFile): string {
   return [
     'module kubewright.dev/artifact',
     `go ${own.Go ?? OLDEST_LANGUAGE}`,
-    ...(own.Godebug ?? []).map(({ Key, Value }) => `godebug ${Key}=${Value}`),
     ...module.requires.map(({ path, version }) => `require ${path} ${version}`),
     ...inherited.map(({ Path, Version }) => `require ${Path} ${Version}`),
     ...staging.map((path) => `require ${path} ${stagingVersion}`),

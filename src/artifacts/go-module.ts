@@ -15,7 +15,7 @@ export interface ModuleVersion {
  */
 export interface GoModule {
   /**
-   * The first module defines the wrapper's language version and GODEBUG defaults.
+   * The first module defines the wrapper's language version.
    * So the programs behave as if they were built in their own module.
    */
   readonly requires: readonly [ModuleVersion, ...ModuleVersion[]];

@@ -4,7 +4,7 @@ import { AppError } from '../errors/app-error.ts';
 import { count } from '../util/count.ts';
 import { systemWords } from '../util/system-words.ts';
 import type { Artifact, ArtifactName } from './artifact.ts';
-import { MAKE_AGAIN, storedFile, type BundleIndex, type FileDigest } from './bundle-index.ts';
+import { BUNDLE_FOR_FILE, MAKE_AGAIN, storedFile, type BundleIndex, type FileDigest } from './bundle-index.ts';
 import { fileSha256 } from './content-digest.ts';
 import { unpackBundled, type Unpacking } from './unpack-bundled.ts';
 
@@ -16,17 +16,16 @@ export interface BundleUse {
 
 /** Throws `bundle-unfit` if the bundle is for another release, or lacks artifacts. Does not read its files. */
 export function checkIndex(directory: string, { kubernetes, artifacts }: BundleIndex, use: BundleUse): void {
-  const make = `make one with: kubewright artifacts bundle --kubernetes ${use.kubernetes} -o DIR`;
   if (kubernetes !== use.kubernetes)
     throw new AppError(
       'bundle-unfit',
       `the bundle in ${directory} is for Kubernetes ${kubernetes}, but the cluster file has ${use.kubernetes}`,
-      { hint: make },
+      { hint: BUNDLE_FOR_FILE },
     );
   const missing = use.names.filter((name) => !artifacts.some((artifact) => artifact.name === name));
   if (missing.length > 0)
     throw new AppError('bundle-unfit', `the bundle in ${directory} lacks ${missing.join(', ')}`, {
-      hint: 'make a new one with this version of kubewright: kubewright artifacts bundle',
+      hint: BUNDLE_FOR_FILE,
     });
 }
 

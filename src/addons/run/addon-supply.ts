@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { Artifact } from '../../artifacts/artifact.ts';
+import { BUNDLE_FOR_FILE } from '../../artifacts/bundle-index.ts';
 import type { UpstreamOptions } from '../../artifacts/maker.ts';
 import type { Architecture, ByArchitecture } from '../../catalogue/architectures.ts';
 import type { BundledAddonJson } from '../../contract/artifact-bundle.ts';
@@ -24,8 +25,6 @@ export interface SupplyContext {
   readonly onProgress: OnProgress;
 }
 
-const NEW_BUNDLE = 'make the bundle for this cluster file: kubewright artifacts bundle -f FILE -o DIR';
-
 /** Provides the charts, files and images of add-ons, as the lock pins them. */
 export class AddonSupply {
   readonly #context: SupplyContext;
@@ -46,7 +45,7 @@ export class AddonSupply {
       const held = this.#bundled.find((addon) => addon.source === source)?.sha256;
       if (held === undefined)
         throw new AppError('bundle-unfit', `the bundle in ${bundle} lacks ${source}; no machine was changed`, {
-          hint: NEW_BUNDLE,
+          hint: BUNDLE_FOR_FILE,
         });
       refuseOther(source, pinned, held);
       return { sha256: held, bytes: async () => readFile(await bundledFile(bundle, held, localTools.signal)) };

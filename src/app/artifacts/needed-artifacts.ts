@@ -55,7 +55,7 @@ export function neededArtifacts(
         'bundle-unfit',
         `${words} is from an earlier version of kubewright. It lacks ${missing.join(', ')}, ${why}`,
         {
-          hint: `make a new bundle with this version (kubewright artifacts bundle)${otherwise}`,
+          hint: `make a new bundle with this version (kubewright artifacts bundle -f FILE -o DIR)${otherwise}`,
         },
       );
   }
@@ -142,10 +142,7 @@ export function cniProgramsFrom(
 }
 
 /** Announces that artifacts will be built or downloaded, for people. */
-export function gettingWords(missing: number, source: ArtifactSource, wanted: WantedArtifacts): string {
-  const { cost, release, upstream, named } = source;
-  // `ensure` reads no cluster file, so it does not know its mirrors and versions.
-  const needsFile = upstream?.sites?.isClosed === true || named !== undefined;
-  const command = needsFile ? 'lock' : `ensure --kubernetes ${release.kubernetes}`;
-  return `getting ${count(missing, 'artifact')} that the cache lacks, because a plan contains digests: ${cost}. To get them earlier, run kubewright artifacts ${command} --arch ${[...wanted.keys()].join(',')}`;
+export function gettingWords(missing: number, { cost }: ArtifactSource, wanted: WantedArtifacts): string {
+  // `ensure` reads neither the cluster file nor its lock, so it may get other files.
+  return `getting ${count(missing, 'artifact')} that the cache lacks, because a plan contains digests: ${cost}. To get them earlier, run kubewright artifacts lock --arch ${[...wanted.keys()].join(',')}`;
 }

@@ -21,6 +21,7 @@ import {
 } from '../../artifacts/maker.ts';
 import { packAhead } from '../../artifacts/packed-artifacts.ts';
 import type { ArtifactEvent } from '../../artifacts/artifact-event.ts';
+import { BUNDLE_FOR_FILE } from '../../artifacts/bundle-index.ts';
 import { partFor, readParts } from '../../artifacts/bundle-parts.ts';
 import { publishedPrograms, type PublishedProgram } from '../../artifacts/upstream/published-programs.ts';
 import { mirrorSites, publicSites } from '../../artifacts/upstream/sites.ts';
@@ -232,7 +233,7 @@ async function bundleSource(
     throw new AppError(
       'bundle-unfit',
       `the bundle in ${directory} lacks ${lacking} ${named?.[lacking]}, which the cluster file names`,
-      { hint: 'make the bundle for this cluster file: kubewright artifacts bundle -f FILE --out DIR' },
+      { hint: BUNDLE_FOR_FILE },
     );
   // Bundles of earlier versions have no images for network policies.
   const all = ([...deployArtifacts, ...chartArtifacts, ...moreCniArtifacts, DNS_CACHE_ARCHIVE] as const).filter(

@@ -1,3 +1,4 @@
+import { BUNDLE_FOR_FILE } from '../../artifacts/bundle-index.ts';
 import { isEtcdPatch } from '../../catalogue/etcd-patches.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -15,6 +16,6 @@ export function withNamedEtcd(
   const found = source.withEtcd?.(etcdVersion);
   if (found !== undefined) return found;
   throw new AppError('bundle-unfit', `${source.words} lacks etcd ${etcdVersion}, which the cluster file names`, {
-    hint: 'make the bundle for this cluster file: kubewright artifacts bundle -f FILE --out DIR',
+    hint: BUNDLE_FOR_FILE,
   });
 }

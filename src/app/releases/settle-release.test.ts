@@ -84,6 +84,12 @@ describe('a release that the catalogue does not have', () => {
     expect(asked).toEqual([]);
   });
 
+  it('is asked of the kubeadm that an upgrade with the Go of the lock needs anyway', async () => {
+    const lock = artifactLockJson({ kubernetes: '1.36.3', architecture: 'amd64', source: 'go', artifacts: [] });
+    await fakeKubeadm(root, NEW, IMAGES, lock);
+    expect((await settle(NEW, { lock })).release.tags).toEqual(TAGS);
+  });
+
   it('is rejected if its kubeadm names images that kubewright does not know', async () => {
     await fakeKubeadm(root, NEW, ['registry.example.com/etcd:3.6.20-1', ...IMAGES.slice(0, 3)]);
     await expect(settle(NEW)).rejects.toMatchObject({

@@ -88,10 +88,10 @@ export async function settleRelease(
 async function obtainKubeadm(
   presumed: Release,
   maker: MakerName,
-  { signal, onProgress, onArtifact, root, upstream }: ReleaseContext,
+  { signal, onProgress, onArtifact, root, upstream, lock }: ReleaseContext,
 ): Promise<string> {
   onProgress(`asking kubeadm ${presumed.kubernetes} for its versions of etcd, CoreDNS and pause. ${COST[maker]}`);
-  const graph = makerGraph(maker, releaseFrom(maker, presumed), {
+  const graph = makerGraph(maker, releaseFrom(maker, presumed, lock), {
     root,
     ...upstream,
     architecture: nativeArchitecture(),

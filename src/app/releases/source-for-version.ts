@@ -1,4 +1,4 @@
-import { readIndex } from '../../artifacts/bundle-index.ts';
+import { BUNDLE_FOR_FILE, readIndex } from '../../artifacts/bundle-index.ts';
 import { presumedRelease } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -52,6 +52,6 @@ async function releaseInBundle(version: string, directory: string): Promise<Rele
       ? 'does not name the images of etcd, CoreDNS and pause'
       : `is for Kubernetes ${kubernetes}, but the cluster file has ${version}`;
   throw new AppError('bundle-unfit', `the bundle in ${directory} ${what}`, {
-    hint: `make one with: kubewright artifacts bundle --kubernetes ${version} -o DIR`,
+    hint: BUNDLE_FOR_FILE,
   });
 }

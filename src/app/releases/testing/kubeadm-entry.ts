@@ -1,7 +1,7 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeRecord } from '../../../artifacts/artifact-record.ts';
-import { makerGraph } from '../../../artifacts/maker.ts';
+import { makerGraph, releaseFrom, type HeldArtifacts } from '../../../artifacts/maker.ts';
 import { presumedRelease } from '../../../catalogue/catalogue.ts';
 import type { KubeadmTags, Release } from '../../../catalogue/release.ts';
 
@@ -33,8 +33,13 @@ export function constantsText({ etcd, coredns, pause }: KubeadmTags): string {
 }
 
 /** Puts the program of `kubeadmScript` into the cache, as if it had been built. */
-export async function fakeKubeadm(root: string, version: string, images: readonly string[]): Promise<void> {
-  const dir = makerGraph('go', presumedRelease(version) as Release, { root }).dirOf('kubeadm');
+export async function fakeKubeadm(
+  root: string,
+  version: string,
+  images: readonly string[],
+  held?: HeldArtifacts,
+): Promise<void> {
+  const dir = makerGraph('go', releaseFrom('go', presumedRelease(version) as Release, held), { root }).dirOf('kubeadm');
   await mkdir(dir, { recursive: true });
   await writeFile(join(dir, 'kubeadm'), kubeadmScript(version, images));
   await chmod(join(dir, 'kubeadm'), 0o755);
