@@ -53,6 +53,7 @@ it.each([
   [DENIED, 'exempt the namespace kube-system from the webhook maps.example.com'],
   ["ValidatingAdmissionPolicy 'p' with binding 'b' denied request", 'edit validatingadmissionpolicybinding b'],
   ["policy 'p' with binding 'b' denied request: no", 'edit mutatingadmissionpolicy p'],
+  ['policy "p" denied request: failed to configure policy', 'edit mutatingadmissionpolicy p'],
   ["ValidatingAdmissionPolicy 'kubewright-restore' with binding 'b' denied request", 'finish the restore'],
   ['pods "c" is forbidden: maximum cpu usage per Container is 50m, but limit is 1', 'edit limitranges'],
   ['pods "c" is forbidden: exceeded quota: small, requested: cpu=100m', 'kube-system edit resourcequota small'],

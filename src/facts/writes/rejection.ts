@@ -39,7 +39,7 @@ const REJECTIONS: readonly (readonly [RegExp, RejectionCause, Remedy])[] = [
     (name) => `repair or delete the policy (kubectl edit validatingadmissionpolicy ${name})`,
   ],
   [
-    /\bpolicy '([a-z\d][a-z\d.-]*)' (?:with binding '[^']+' )?denied/,
+    /\bpolicy ['"]([a-z\d][a-z\d.-]*)['"] (?:with binding '[^']+' )?denied/,
     'policy',
     (name) => `repair or delete the policy (kubectl edit mutatingadmissionpolicy ${name})`,
   ],

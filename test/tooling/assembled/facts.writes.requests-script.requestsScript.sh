@@ -26,6 +26,7 @@ last_start=$(($(date +%s) + LAST_START_SECONDS * ${KW_FACTOR:-1}))
 who_rejects() {
   grep -oE -e 'admission webhook ."[a-z0-9.-]+." denied the request' -e 'failed calling webhook ."[a-z0-9.-]+."' \
     -e "(ValidatingAdmissionP|p)olicy '[a-z0-9.-]+'( with binding '[a-z0-9.-]+')? denied request" \
+    -e 'policy ."[a-z0-9.-]+." denied request' \
     -e '(exceeded|failed) quota: [a-z0-9.-]+' -e 'namespaces ."[a-z0-9-]+." not found' | head -n 1 | tr -d '\134\n'
 }
 send() {
