@@ -33,6 +33,25 @@ export const registrySilentCause: CauseRule = {
   },
 };
 
+const REDIRECT = /destination policy: \w+ \\*"(https?:\/\/[^/"\\]+)/;
+
+/** Since containerd 2.3.9 (its docs/destination-policy.md). */
+export const redirectDeniedCause: CauseRule = {
+  code: 'redirect-denied',
+  meaning: 'containerd does not follow a registry from HTTPS to HTTP, or into a private network',
+  remedy:
+    "correct the registry's redirect, or set enforce_destination_policy = false under [plugins.'io.containerd.transfer.v1.local'] in spec.containerd.config, then run the command again",
+  explain: (evidence) => {
+    const found = findWords(evidence, SOURCES, REDIRECT);
+    return (
+      found && {
+        what: `containerd on ${evidence.node} does not follow a registry to ${found.words[1]}`,
+        seen: evidence.output.includes(found.line) ? [] : [found.line],
+      }
+    );
+  },
+};
+
 const LIST_WEBHOOKS = 'kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations';
 
 /** Error texts of the API server for each kind of rejection. */

@@ -161,6 +161,15 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     ),
   ],
   [
+    'redirect-denied',
+    'containerd on n does not follow a registry to http://192.0.2.1',
+    [],
+    klog(
+      String.raw`"PullImage from image service failed" err="failed to do request: destination policy: ` +
+        String.raw`Head \"http://192.0.2.1/x\": callscreen: blocked http://192.0.2.1/x: scheme not permitted"`,
+    ),
+  ],
+  [
     'pods-rejected',
     'webhook pods.example does not answer, so the API server rejects the pods of DaemonSet/flannel: ' +
       'no endpoints available for service "policy"',

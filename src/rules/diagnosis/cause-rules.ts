@@ -11,6 +11,7 @@ import {
   containerEndsCause,
   podsRejectedCause,
   podsUnscheduledCause,
+  redirectDeniedCause,
   registrySilentCause,
 } from '../addons/pod-causes.ts';
 import { etcdRolledBackCause, kubeletCauses, newVersionFailsCause, surroundingCauses } from './text-causes.ts';
@@ -26,6 +27,7 @@ export const causeRules: readonly CauseRule[] = [
   portTakenCause,
   kubeletFlagsCause,
   ...kubeletCauses,
+  redirectDeniedCause,
   registrySilentCause,
   podsRejectedCause,
   runtimeStoppedCause,
