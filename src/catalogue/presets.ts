@@ -7,7 +7,7 @@ export interface PresetChart {
 }
 
 export const presetCharts = {
-  cilium: { repository: 'https://helm.cilium.io', chart: 'cilium', version: '1.20.0', namespace: 'kube-system' },
+  cilium: { repository: 'https://helm.cilium.io', chart: 'cilium', version: '1.20.6', namespace: 'kube-system' },
   calico: {
     repository: 'https://docs.tigera.io/calico/charts',
     chart: 'tigera-operator',

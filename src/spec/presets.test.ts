@@ -81,7 +81,7 @@ it.each([
   ['calico', '{ version: v3.31.7 }', '1.36.3', ['Calico 3.31.7 is not tested with Kubernetes after 1.35']],
   ['calico', '{ version: v3.99.0 }', '1.37.2', []],
   ['calico', '{ chart: ./own }', '1.37.2', []],
-  ['cilium', '{}', '1.37.2', ['Cilium 1.20.0, which new clusters get, is not tested with Kubernetes after 1.36']],
+  ['cilium', '{}', '1.37.2', ['Cilium 1.20.6, which new clusters get, is not tested with Kubernetes after 1.36']],
 ])('%s with the entry %s and Kubernetes %s has the notices %j', (plugin, entry, version, messages) => {
   const spec = `network: { plugin: ${plugin} }\naddons: { charts: { ${plugin}: ${entry} } }`;
   expect(loadCluster(clusterText({ version, spec }), 'cluster.yaml', loadOptions)).toMatchObject({
