@@ -59,7 +59,7 @@ function obtain(version: string, name: ArtifactName, way: Way = {}) {
   const { isMirrored = true, isClosed = false, digests = new Map(), ...more } = way;
   events.length = 0;
   const sites = isMirrored ? { ...mirror.sites, mirrorOf: publisher.sites, isClosed } : mirror.sites;
-  const trust = { digests, shippedRoot: async () => signer.root, currentRoot: async () => undefined };
+  const trust = { digests, shippedRoot: async () => signer.root, currentRoot: async () => signer.root };
   const release = version === NEWER ? NEWER_RELEASE : withKnownDigests(version);
   const graph = makerGraph('upstream', releaseFrom('upstream', release), {
     clock: { now: () => 0, delay: async () => undefined },

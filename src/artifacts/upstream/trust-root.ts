@@ -1,8 +1,12 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { TrustedRoot } from '@sigstore/protobuf-specs';
-import { TUFError, getTrustedRoot } from '@sigstore/tuf';
 import seeds from '@sigstore/tuf/seeds.json' with { type: 'json' };
+import { BaseFetcher, Updater } from 'tuf-js';
+import { DownloadHTTPError } from 'tuf-js/dist/error.js';
+import { get } from './http/get.ts';
 
 /** The keys of Sigstore's CA and logs. */
 export type TrustRoot = TrustedRoot;
@@ -22,26 +26,53 @@ export function shippedRoot(): TrustRoot {
   return TrustedRoot.fromJSON(JSON.parse(decoded(seed.targets[KEYS])));
 }
 
+/** The library's own fetcher ignores the proxy variables. */
+class ProxiedFetcher extends BaseFetcher {
+  readonly #env: NodeJS.ProcessEnv;
+
+  constructor(env: NodeJS.ProcessEnv) {
+    super();
+    this.#env = env;
+  }
+
+  override async fetch(url: string): Promise<ReadableStream<Uint8Array<ArrayBuffer>>> {
+    const ignore = (): void => undefined;
+    const signal = AbortSignal.timeout(PATIENCE_MS);
+    const answer = await get(new URL(url), {
+      headers: {},
+      signal,
+      env: this.#env,
+      onServer: ignore,
+      onConnected: ignore,
+    });
+    const { statusCode = 0 } = answer;
+    if (statusCode === 200) return Readable.toWeb(answer) as ReadableStream<Uint8Array<ArrayBuffer>>;
+    answer.destroy();
+    // The library finds the newest root by the first one that is missing.
+    throw new DownloadHTTPError(`${url} answered with status ${statusCode}`, statusCode);
+  }
+}
+
 /**
- * The current keys, for signatures that are newer than the shipped ones.
+ * The current keys, for signatures that are newer than the shipped ones. Throws if it cannot get or verify them.
  * `site` may be a mirror, because its answers are signed.
  */
 export async function currentRoot(
   directory: string,
+  env: NodeJS.ProcessEnv,
   site: string = PUBLISHED_AT,
-  root: string = decoded(seed['root.json']),
-): Promise<TrustRoot | undefined> {
+): Promise<TrustRoot> {
   await mkdir(directory, { recursive: true });
-  const rootPath = join(directory, 'first-root.json');
-  await writeFile(rootPath, root);
-  return getTrustedRoot({
-    mirrorURL: site,
-    rootPath,
-    cachePath: directory,
-    timeout: PATIENCE_MS,
-    retry: { retries: 0 },
-  }).catch((cause: unknown) => {
-    if (cause instanceof TUFError) return undefined;
-    throw cause;
+  const rootPath = join(directory, 'root.json');
+  if (!existsSync(rootPath)) await writeFile(rootPath, decoded(seed['root.json']));
+  const updater = new Updater({
+    metadataDir: directory,
+    metadataBaseUrl: site,
+    targetDir: directory,
+    targetBaseUrl: `${site}/targets`,
+    fetcher: new ProxiedFetcher(env),
   });
+  const target = await updater.getTargetInfo(KEYS);
+  if (target === undefined) throw new Error(`${site} lacks ${KEYS}`);
+  return TrustedRoot.fromJSON(JSON.parse(await readFile(await updater.downloadTarget(target), 'utf8')));
 }

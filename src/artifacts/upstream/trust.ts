@@ -12,8 +12,8 @@ export interface Trust {
   /** Digests from the user, by URL without `https://` or by image name. They take precedence over the catalogue's. */
   readonly digests: ReadonlyMap<string, string>;
   readonly shippedRoot: () => Promise<TrustRoot>;
-  /** The current keys, or undefined if they cannot be downloaded. */
-  readonly currentRoot: () => Promise<TrustRoot | undefined>;
+  /** The current keys. Throws if they cannot be downloaded. */
+  readonly currentRoot: () => Promise<TrustRoot>;
 }
 
 const DIGESTS = 'KUBEWRIGHT_UPSTREAM_DIGESTS';
@@ -25,12 +25,13 @@ export function trustHere(
   root: string = cacheRoot(),
   env: NodeJS.ProcessEnv = process.env,
 ): Trust {
-  let current: Promise<TrustRoot | undefined> | undefined;
+  let current: Promise<TrustRoot> | undefined;
   const keys = () => import('./trust-root.ts');
   return {
     digests: digestsHere(env),
     shippedRoot: async () => (await keys()).shippedRoot(),
-    currentRoot: () => (current ??= keys().then(({ currentRoot }) => currentRoot(join(root, 'sigstore'), sites.keys))),
+    currentRoot: () =>
+      (current ??= keys().then(({ currentRoot }) => currentRoot(join(root, 'sigstore'), env, sites.keys))),
   };
 }
 
@@ -67,6 +68,10 @@ function digestOf(line: string, place: string): readonly [address: string, sha25
 export async function judge(signed: Signature, signer: Signer, trust: Trust): Promise<string | undefined> {
   const { signatureProblem } = await import('./signature.ts');
   const problem = signatureProblem(signed, signer, await trust.shippedRoot());
-  const current = problem === undefined ? undefined : await trust.currentRoot();
-  return current === undefined ? problem : signatureProblem(signed, signer, current);
+  if (problem === undefined) return undefined;
+  return trust.currentRoot().then(
+    (current) => signatureProblem(signed, signer, current),
+    (cause: unknown) =>
+      `${problem}. The signature may be valid with newer keys of Sigstore, which kubewright could not get: ${systemWords(cause)}`,
+  );
 }
