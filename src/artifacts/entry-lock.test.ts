@@ -19,7 +19,6 @@ it('a holder with another host name keeps the lock only while it touches its fil
     return (await lockState(dir)).owner;
   };
   expect(await ownerAfterSilence({})).not.toBe('free');
-  expect(await ownerAfterSilence({ host: 'cafe.local', touches: undefined })).not.toBe('free');
   expect(await ownerAfterSilence({ host: 'cafe.local' })).toBe('free');
   vi.advanceTimersToNextTimer();
   await expect.poll(async () => (await lockState(dir)).owner, { timeout: 10_000 }).not.toBe('free');

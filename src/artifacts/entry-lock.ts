@@ -34,11 +34,6 @@ const RELEASED = 'released';
 /** A holder touches its file this often. The limit leaves room for caches of NFS, and for clocks that differ. */
 const [TOUCH_EVERY_MS, SILENT_LIMIT_MS] = [5000, 120_000];
 
-interface Holder extends ProcessIdentity {
-  /** Earlier versions do not touch their file. */
-  readonly touches?: true;
-}
-
 /**
  * Takes the inter-process lock in `dir`. Returns `undefined` if `isDone` returned true first.
  * The directory has one file per generation, made by `link`, which fails if the file exists. The highest one names the
@@ -72,7 +67,7 @@ export async function lockState(dir: string): Promise<LockState> {
   // A newer holder removed this file between listing and reading.
   if (text === undefined) return lockState(dir);
   if (text === RELEASED) return { generation, owner: 'free' };
-  const owner = JSON.parse(text) as Holder;
+  const owner = JSON.parse(text) as ProcessIdentity;
   if (await isSilent(owner, join(dir, String(generation)))) return { generation, owner: 'free' };
   return { generation, owner: (await isAlive(owner)) ? owner : 'free' };
 }
@@ -81,8 +76,8 @@ export async function lockState(dir: string): Promise<LockState> {
  * A process under another host name cannot be looked up.
  * A Mac changes its name with the network, and so does each container.
  */
-async function isSilent({ host, touches }: Holder, file: string): Promise<boolean> {
-  if (touches !== true || host === hostname()) return false;
+async function isSilent({ host }: ProcessIdentity, file: string): Promise<boolean> {
+  if (host === hostname()) return false;
   const found = await stat(file).catch(allowMissing);
   return found !== undefined && Date.now() - found.mtimeMs > SILENT_LIMIT_MS;
 }
@@ -101,7 +96,7 @@ function hold(dir: string, generation: number): HeldLock {
 }
 
 async function claim(dir: string, generation: number): Promise<boolean> {
-  const draft = await writeDraft(dir, JSON.stringify({ ...(await ownIdentity()), touches: true } satisfies Holder));
+  const draft = await writeDraft(dir, JSON.stringify(await ownIdentity()));
   try {
     await link(draft, join(dir, String(generation)));
   } catch (cause) {

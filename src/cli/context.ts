@@ -16,7 +16,7 @@ export interface Interruption {
 
 /** Everything that a command uses. It accesses the process only through this context. */
 export interface CliContext extends CommandContext {
-  /** The name of the command as the user typed it, such as `node add`. Some commands also have an old name. */
+  /** The name of the command as the user typed it, such as `node add`. */
   readonly command: string;
   readonly process: StricliProcess;
   readonly terminal: Terminal;

@@ -136,11 +136,10 @@ export const ruleSchema = z.strictObject({
   why: z.string().describe('what breaks, and when'),
   fix: z.string().describe('what to do, imperative'),
   isRepaired: z.boolean().describe('whether audit --fix does it'),
-  isMended: z.boolean().describe('the same as isRepaired, under its name of 0.1.0'),
 });
 
 export type RuleJson = z.infer<typeof ruleSchema>;
 
-export function ruleJson(rule: Omit<RuleJson, 'apiVersion' | 'kind' | 'isMended'>): RuleJson {
-  return { apiVersion: API_VERSION, kind: 'Rule', ...rule, isMended: rule.isRepaired };
+export function ruleJson(rule: Omit<RuleJson, 'apiVersion' | 'kind'>): RuleJson {
+  return { apiVersion: API_VERSION, kind: 'Rule', ...rule };
 }

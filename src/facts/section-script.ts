@@ -13,9 +13,6 @@ export interface ScriptSection {
 /** Largest part of a file that a script reads as text. */
 export const TEXT_LIMIT_BYTES = 65_536;
 
-/** Longer than any read takes. An earlier version made the directories whose names contain no process id. */
-const OLD_MINUTES = 60;
-
 /**
  * Shell that makes `$d`, a directory in memory that is removed when the script ends. Without it, the script stops,
  * because its sections would write elsewhere. The directory's name contains the script's process id.
@@ -27,7 +24,6 @@ export const OWN_DIRECTORY = [
   'for left in /run/kubewright/read.*; do',
   '  case ${left##*.} in',
   "    '*') ;;",
-  `    *[!0-9]*) find "$left" -maxdepth 0 -mmin +${OLD_MINUTES} -exec rm -rf {} + ;;`,
   // A dead process whose parent has not yet collected it has no `cwd`.
   '    *) [ "$left" != "$d" ] && [ -d "/proc/${left##*.}/cwd" ] || rm -rf "$left" ;;',
   '  esac',

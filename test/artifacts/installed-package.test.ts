@@ -56,7 +56,7 @@ describe('the packed file after npm install --global, without a checkout', () =>
 
   it('writes a cluster file, and then lacks only ssh for a plan', async () => {
     expect(
-      await kubewright('init', '--name', 'first', '--control-plane', '192.0.2.11', '--kubernetes-version', '1.36.3'),
+      await kubewright('init', '--name', 'first', '--control-plane', '192.0.2.11', '--kubernetes', '1.36.3'),
     ).toMatchObject({ exitCode: 0 });
     const { stdout, stderr } = await kubewright('plan', '--source', 'upstream');
     expect(`${stdout}${stderr}`).toMatch(/ssh.* not installed/);

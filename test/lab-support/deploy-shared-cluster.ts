@@ -80,7 +80,7 @@ const startFromReadme: Start = async (clusterFile, machines) => {
     '--worker': addresses(false),
   });
   // Only this release is built for the tests.
-  await mustKubewright([...own, '--kubernetes-version', defaultVersion], { cwd });
+  await mustKubewright([...own, '--kubernetes', defaultVersion], { cwd });
   const { ssh: _ssh, ...spec } = (
     parse(readFileSync(clusterFile, 'utf8')) as { readonly spec: Record<string, unknown> }
   ).spec;

@@ -32,20 +32,13 @@ export const initCommand = buildCommand<InitFlags, []>({
         brief: 'accept unknown SSH host keys when init logs in, and write them into the file',
       },
       ...sudoFlags,
-      kubernetesVersion: {
-        kind: 'parsed',
-        parse: plainVersion,
-        optional: true,
-        hidden: true,
-        brief: 'the old name of --kubernetes',
-      },
       kubernetes: {
         ...text,
         parse: plainVersion,
         proposeCompletions: proposeKubernetesVersions,
         optional: true,
         placeholder: 'VERSION',
-        brief: 'Kubernetes release; by default the newest',
+        brief: 'Kubernetes release; by default the newest that kubewright has tested',
       },
       podCidr: {
         ...text,

@@ -32,7 +32,7 @@ describe('init', () => {
     const { written, verbs } = bench();
     const flags = (
       '--name prod --worker 10.0.0.21 --identity-file ~/.ssh/key ' +
-      '--pod-cidr 10.64.0.0/16 --service-cidr 10.65.0.0/16 --kubernetes-version 1.36.3'
+      '--pod-cidr 10.64.0.0/16 --service-cidr 10.65.0.0/16 --kubernetes 1.36.3'
     ).split(' ');
     const { exitCode, stdout, stderr } = await runOnBench(['init', ...THREE, ...flags], { verbs });
     expect({ exitCode, stdout, stderr }).toEqual({

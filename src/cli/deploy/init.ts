@@ -14,8 +14,6 @@ export interface InitFlags extends HostKeysFlag, SudoFlags {
   readonly user: string;
   readonly identityFile?: string;
   readonly kubernetes?: string;
-  /** The old name of `--kubernetes`. */
-  readonly kubernetesVersion?: string;
   readonly jump?: string;
   readonly nodeCidr?: string;
   readonly podCidr?: string;
@@ -31,7 +29,7 @@ export async function init(
   { name, controlPlane = [], worker = [], podCidr, serviceCidr, out, force = false, ...rest }: InitFlags,
 ): Promise<void> {
   const { newClusterFile, writeClusterFile, newestRelease } = await this.verbs.init();
-  const named = rest.kubernetes ?? rest.kubernetesVersion;
+  const named = rest.kubernetes;
   const { version, why } =
     named === undefined ? await newestRelease({ signal: this.interruption.signal }) : { version: named };
   if (why !== undefined)

@@ -56,12 +56,7 @@ export const sourceFlagWords = (source: SourceWish | undefined): string =>
 
 export interface EndRunFlag {
   readonly endRun?: string;
-  /** The old name of `--end-run`. */
-  readonly takeOver?: string;
 }
-
-/** The ID of the run that the user wants to end. */
-export const runToEnd = ({ endRun, takeOver }: EndRunFlag): string | undefined => endRun ?? takeOver;
 
 /** For commands that change machines. */
 export const endRunFlag = {
@@ -72,7 +67,6 @@ export const endRunFlag = {
     placeholder: 'RUN',
     brief: 'abort this run, which may still be active, and take its locks; the error about the lock shows its ID',
   },
-  takeOver: { kind: 'parsed', parse: String, optional: true, hidden: true, brief: 'the old name of --end-run' },
 } as const;
 
 /** For commands that change machines. */

@@ -3,7 +3,7 @@ import { runOnBench, type BenchOptions } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
 
 /** Runs `apply`, and returns the run that the plan should end. Nothing is loaded before the user agrees. */
-async function apply(words: readonly string[], options: BenchOptions = {}, flag = '--end-run') {
+async function apply(words: readonly string[], options: BenchOptions = {}) {
   const { verbs, calls } = plannedWorld();
   const taken: (string | undefined)[] = [];
   const plan: NonNullable<typeof verbs.plan> = async () => {
@@ -15,15 +15,11 @@ async function apply(words: readonly string[], options: BenchOptions = {}, flag 
       },
     };
   };
-  const run = await runOnBench(['apply', flag, 'r9', ...words], { ...options, verbs: { ...verbs, plan } });
+  const run = await runOnBench(['apply', '--end-run', 'r9', ...words], { ...options, verbs: { ...verbs, plan } });
   return { ...run, calls, taken };
 }
 
 describe('--end-run', () => {
-  it('still works under its old name', async () => {
-    expect((await apply(['--yes'], {}, '--take-over')).taken).toEqual(['r9']);
-  });
-
   it('is refused where nobody can answer and --yes is not given, before anything is read or dialled', async () => {
     for (const { exitCode, stdout, stderr, calls } of [
       await apply([]),

@@ -4,7 +4,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { renderReport } from '../../render/findings.ts';
 import { exitWith, type CliContext } from '../context.ts';
-import { runToEnd, type EndRunFlag } from '../flags/flags.ts';
+import type { EndRunFlag } from '../flags/flags.ts';
 import { show } from '../terminal.ts';
 
 /** Flags of commands that run a plan. */
@@ -30,8 +30,7 @@ export interface Invocation {
  * If the user declines, reports that and returns undefined. Throws `usage` if no one can answer.
  */
 export async function invocationOf(context: CliContext, flags: RunFlags): Promise<Invocation | undefined> {
-  const { yes = false, dryRun = false, stats = false, allow = [] } = flags;
-  const endRun = runToEnd(flags);
+  const { yes = false, dryRun = false, stats = false, allow = [], endRun } = flags;
   if (dryRun) refuseEndRun(flags, '--dry-run');
   if (endRun !== undefined && !yes && !(await isEndAgreed(context, endRun))) return leaveAll(context);
   return {
@@ -46,7 +45,7 @@ export async function invocationOf(context: CliContext, flags: RunFlags): Promis
 
 /** Throws `usage` if `--end-run` is given together with this flag, which prevents all changes. */
 export function refuseEndRun(flags: EndRunFlag, flag: string): void {
-  if (runToEnd(flags) !== undefined)
+  if (flags.endRun !== undefined)
     throw new AppError('usage', `--end-run ends another run, but ${flag} changes nothing`, {
       hint: 'remove one of the two flags',
     });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { commandSurface } from '../../../scripts/released/command-surface.ts';
+import { commandNames } from '../../../scripts/docs/command-names.ts';
 import { commandGroups } from '../../../src/cli/command-list.ts';
 import { courseOf } from './course.ts';
 import { Draw } from './draw.ts';
@@ -10,9 +10,9 @@ const SEEDS = Array.from({ length: 50 }, (_, seed) => String(seed));
 
 it('has an operation for every command that changes a cluster', () => {
   const commands = Object.values(commandGroups).flatMap((group) => Object.entries(group));
-  const places = commands.flatMap(([name, route]) => commandSurface(name, route)).map(([place]) => place);
-  // Each of them asks first. `artifacts prune` changes only the workstation, and `certs rotate-` begins old names.
-  const asking = places.flatMap((place) => /^(?!artifacts |certs rotate-)(.*) --yes$/.exec(place)?.[1] ?? []);
+  const places = commands.flatMap(([name, route]) => commandNames(name, route));
+  // Each of them asks first. `artifacts prune` changes only the workstation.
+  const asking = places.flatMap((place) => /^(?!artifacts )(.*) --yes$/.exec(place)?.[1] ?? []);
   const covered = LIVES.flatMap(({ stages }) => stages.flat().map(({ command }) => command));
   expect(asking).toContain('node add');
   expect(asking.filter((command) => !covered.includes(command))).toEqual([]);

@@ -3,7 +3,6 @@ umask 077; [ -d /run/kubewright ] || mkdir -p /run/kubewright; d=/run/kubewright
 for left in /run/kubewright/read.*; do
   case ${left##*.} in
     '*') ;;
-    *[!0-9]*) find "$left" -maxdepth 0 -mmin +60 -exec rm -rf {} + ;;
     *) [ "$left" != "$d" ] && [ -d "/proc/${left##*.}/cwd" ] || rm -rf "$left" ;;
   esac
 done

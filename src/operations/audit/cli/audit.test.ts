@@ -198,7 +198,7 @@ describe('audit --explain', () => {
       "
     `);
     const asJson = await runOnBench(['audit', '--explain', rule.code, '-o', 'json'], { verbs });
-    expect(ruleSchema.parse(JSON.parse(asJson.stdout))).toEqual({ ...rule, isRepaired: true, isMended: true });
+    expect(ruleSchema.parse(JSON.parse(asJson.stdout))).toEqual({ ...rule, isRepaired: true });
   });
 
   it('knows no other code', async () => {

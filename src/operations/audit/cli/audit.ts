@@ -3,7 +3,7 @@ import { checkAccessFiles } from '../../../app/fleet/check-access.ts';
 import type { NamedHost, OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
 import { exitWith, type CliContext } from '../../../cli/context.ts';
 import { exitCodeOfFindings } from '../../../cli/failures/exit-code.ts';
-import { runToEnd, type CommonFlags } from '../../../cli/flags/flags.ts';
+import type { CommonFlags } from '../../../cli/flags/flags.ts';
 import { sudoWords, type SudoFlags } from '../../../cli/flags/login-flags.ts';
 import { sudoPasswordFor } from '../../../cli/run/sudo-password.ts';
 import { usersOf } from '../../../cli/run/with-fleet.ts';
@@ -79,7 +79,7 @@ function refuseMixedModes({ upgrade, output, fix, explain: code }: AuditFlags): 
 function refuseFixFlags(flags: AuditFlags): void {
   const { only, dryRun, yes, stats } = flags;
   if (stats === true) throw new AppError('usage', '--stats needs --fix', { hint: 'add --fix, or remove --stats' });
-  if (only !== undefined || dryRun === true || yes === true || runToEnd(flags) !== undefined)
+  if (only !== undefined || dryRun === true || yes === true || flags.endRun !== undefined)
     throw new AppError('usage', '--only, --dry-run, --yes and --end-run need --fix', {
       hint: 'add --fix, or remove them',
     });

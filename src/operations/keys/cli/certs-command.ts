@@ -116,17 +116,13 @@ const saKey = buildCommand<RotateSaKeyFlags, []>({
 });
 
 export const certsCommands = buildRouteMap<string, CliContext>({
-  routes: { list, renew, 'rotate-ca': ca, 'rotate-sa-key': saKey },
+  routes: { list, renew },
   defaultCommand: 'list',
-  docs: {
-    ...describeCommand({
-      brief: 'list and renew the certificates of every node',
-      text: 'Lists the certificates of every node, and renews them. kubewright certs is short for kubewright certs list.',
-      examples: ['kubewright certs', 'kubewright certs renew'],
-    }),
-    // The old names of `rotate ca` and `rotate sa-key`.
-    hideRoute: { 'rotate-ca': true, 'rotate-sa-key': true },
-  },
+  docs: describeCommand({
+    brief: 'list and renew the certificates of every node',
+    text: 'Lists the certificates of every node, and renews them. kubewright certs is short for kubewright certs list.',
+    examples: ['kubewright certs', 'kubewright certs renew'],
+  }),
 });
 
 const encryptionKey = buildCommand<CarryOutFlags, []>({

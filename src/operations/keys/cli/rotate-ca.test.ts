@@ -44,13 +44,6 @@ const run = ({ verbs }: ReturnType<typeof worldWith>, ...words: readonly string[
   runOnBench(['rotate', 'ca', ...words], { verbs });
 
 describe('rotate ca', () => {
-  it('still runs under its old name, which the help hides', async () => {
-    const { verbs, calls } = worldWith();
-    const { exitCode } = await runOnBench(['certs', 'rotate-ca', '--yes', '--allow', 'rotate-ca=demo'], { verbs });
-    expect([exitCode, calls.includes('apply')]).toEqual([0, true]);
-    expect((await runOnBench(['certs', '--help'])).stdout).not.toContain('rotate-ca');
-  });
-
   it('needs the name of the cluster if nobody is asked, and says how', async () => {
     const world = worldWith();
     for (const [words, message] of [
