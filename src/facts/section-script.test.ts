@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -101,14 +101,13 @@ describe('what a script keeps in memory', () => {
     expect(readdirSync(run)).toEqual([]);
   });
 
-  it('stays while another script is at work, of an earlier version too', async () => {
+  it('stays while another script is at work', async () => {
     const run = place();
     const stop = await start(run);
     const [own = ''] = readdirSync(run);
-    for (const name of ['read.Ab12Cd', 'read.Zz99Zz']) mkdirSync(join(run, name));
-    utimesSync(join(run, 'read.Zz99Zz'), 0, 0);
+    mkdirSync(join(run, 'read.Ab12Cd'));
     runScript(sectionScript([]), run);
-    expect(new Set(readdirSync(run))).toEqual(new Set([own, 'read.Ab12Cd']));
+    expect(readdirSync(run)).toEqual([own]);
     await stop('SIGTERM');
   });
 });

@@ -1,9 +1,13 @@
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import * as z from 'zod';
 import { readRepository } from './documents.ts';
 
-const CONTRACT = import.meta.glob<object>(['../../src/contract/*.ts', '!**/*.test.ts'], { eager: true });
-const schemas = Object.values(CONTRACT)
+const files = globSync(join(import.meta.dirname, '../../src/contract/*.ts')).filter(
+  (file) => !file.endsWith('.test.ts'),
+);
+const schemas = (await Promise.all(files.map((file) => import(file) as Promise<object>)))
   .flatMap((module): unknown[] => Object.values(module))
   .filter((value) => value instanceof z.ZodType)
   .map((schema) => JSON.stringify(z.toJSONSchema(schema, { unrepresentable: 'any' })))
