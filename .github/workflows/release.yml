@@ -29,6 +29,8 @@ jobs:
       - name: Compare the tag with the version
         run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
       - run: make release
+      - name: Refuse an executable that lacks the licence of Node
+        run: test ! -e release/NOT-FOR-DISTRIBUTION
       - name: Take the files that all platforms share from one runner
         if: matrix.runner != 'ubuntu-24.04'
         run: rm release/*.tgz release/LICENSES.txt release/SHA256SUMS

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { runProgram } from '../../src/process/run-program.ts';
 import { sha256 } from '../../src/util/sha256.ts';
 import { buildExecutable } from './build-executable.ts';
-import { nodeComponent, refuseSharedNode } from './embedded-node.ts';
+import { FOR_OWN_USE, nodeComponent, refuseSharedNode } from './embedded-node.ts';
 import { componentAt, licencesText, packageFolders } from './licences.ts';
 
 export const EXECUTABLE = `kubewright-${process.platform}-${process.arch === 'x64' ? 'amd64' : process.arch}`;
@@ -17,7 +17,9 @@ export async function buildRelease(root: string, outDir: string): Promise<readon
 
   const sources = await buildExecutable(root, join(outDir, EXECUTABLE));
   const packages = packageFolders(sources).map((folder) => componentAt(join(root, folder)));
-  await writeFile(join(outDir, 'LICENSES.txt'), licencesText([componentAt(root), node, ...packages]));
+  const licences = licencesText([componentAt(root), ...(node === undefined ? [] : [node]), ...packages]);
+  await writeFile(join(outDir, 'LICENSES.txt'), licences);
+  if (node === undefined) await writeFile(join(outDir, 'NOT-FOR-DISTRIBUTION'), `${FOR_OWN_USE}\n`);
   await runProgram('npm', ['pack', '--ignore-scripts=false', '--pack-destination', outDir], { cwd: root });
 
   const names = (await readdir(outDir)).sort();

@@ -1,5 +1,6 @@
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { endedNodeWarning, refuseSharedNode } from './embedded-node.ts';
+import { endedNodeWarning, nodeComponent, refuseSharedNode } from './embedded-node.ts';
 
 it('accepts a Node that contains its libraries', () => {
   expect(() => refuseSharedNode({ node_shared: false, node_use_openssl: true })).not.toThrow();
@@ -17,4 +18,9 @@ it.each([
   ['99.0.0', '2027-01-02', undefined],
 ])('warns about Node %s on %s only if its support has ended', (version, now, end) => {
   expect(endedNodeWarning(version, new Date(now))?.match(/ended on ([\d-]+)/)?.[1]).toBe(end);
+});
+
+it('takes the licence of Node from its prefix, which may lack one', () => {
+  expect(nodeComponent(join(import.meta.dirname, '../..'))?.text).toContain('Apache License');
+  expect(nodeComponent(import.meta.dirname)).toBeUndefined();
 });

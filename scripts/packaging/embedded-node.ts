@@ -30,10 +30,12 @@ export function endedNodeWarning(version: string, now: Date): string | undefined
   return `the executable contains Node ${version}, whose security fixes ended on ${end}. Run make release again with a maintained LTS release from nodejs.org`;
 }
 
-/** The running Node. Its licence file also covers the libraries in it, such as V8 and OpenSSL. */
-export function nodeComponent(): Component {
-  const prefix = join(process.execPath, '../..');
+export const FOR_OWN_USE =
+  'this Node has no licence file, so the executable is only for your own use. To pass it on, run make release with a Node from nodejs.org';
+
+/** Node's licence file also covers the libraries in it, such as V8 and OpenSSL. Undefined if it has none. */
+export function nodeComponent(prefix: string = join(process.execPath, '../..')): Component | undefined {
   const path = LICENCE_PATHS.map((each) => join(prefix, each)).find((each) => existsSync(each));
-  if (path === undefined) throw new AppError('usage', `the Node in ${prefix} has no licence file`, { hint: HINT });
+  if (path === undefined) return undefined;
   return { name: 'node', version: process.versions.node, licence: 'MIT and others', text: readFileSync(path, 'utf8') };
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import manifest from '../../../package.json' with { type: 'json' };
 import { EXECUTABLE } from '../../../scripts/packaging/build-release.ts';
+import { nodeComponent } from '../../../scripts/packaging/embedded-node.ts';
 import { releaseFrom } from '../../../src/artifacts/maker.ts';
 import { publish } from '../../../src/artifacts/testing/published-release.ts';
 import { startUpstream, type UpstreamServer } from '../../../src/artifacts/testing/upstream-server.ts';
@@ -30,14 +31,18 @@ beforeAll(async () => {
 describe('the files of a release', () => {
   it('match their checksums', async () => {
     const { stdout } = await runProgram('sha256sum', ['--check', 'SHA256SUMS'], { cwd: image.release });
-    expect(stdout).toBe(`LICENSES.txt: OK\nkubewright-${manifest.version}.tgz: OK\n${EXECUTABLE}: OK\n`);
+    const mark = nodeComponent() === undefined ? 'NOT-FOR-DISTRIBUTION: OK\n' : '';
+    expect(stdout).toBe(`LICENSES.txt: OK\n${mark}kubewright-${manifest.version}.tgz: OK\n${EXECUTABLE}: OK\n`);
   });
 
-  it('name the licences of Node, the page and every dependency', async () => {
+  it('name the licences of the page and every dependency', async () => {
     const text = await readFile(join(image.release, 'LICENSES.txt'), 'utf8');
-    const names = ['node', 'preact', ...Object.keys(manifest.dependencies)];
+    const names = ['preact', ...Object.keys(manifest.dependencies)];
     expect(names.filter((name) => !text.includes(`===== ${name} `))).toEqual([]);
-    expect(text).toContain('OpenSSL');
+  });
+
+  it.skipIf(nodeComponent() === undefined)('name the licences of Node', async () => {
+    expect(await readFile(join(image.release, 'LICENSES.txt'), 'utf8')).toMatch(/===== node [^]*OpenSSL/);
   });
 });
 
