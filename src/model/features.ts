@@ -27,6 +27,7 @@ const SINCE = {
   'no-empty-etcd': 9,
   'reserved-resources': 10,
   'proportional-rollouts': 11,
+  'synced-images': 12,
 } as const;
 
 export type Feature = keyof typeof SINCE;

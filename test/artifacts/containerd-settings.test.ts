@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
+import { parse } from 'smol-toml';
 import { expect, it, onTestFinished } from 'vitest';
 import { SERVING_LINE } from '../../src/actions/kinds/runtime-restarted.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
@@ -74,6 +75,8 @@ snapshotter = 'native'\n[plugins.'io.containerd.cri.v1.runtime'.cni]\nconf_dir =
     isServing: new RegExp(SERVING_LINE, 'm').test(
       await daemons.pollUntil(plugins, { what: 'containerd to answer', deadlineMs: 60_000 }),
     ),
+    dump: async () =>
+      (await runProgram(artifacts.get('containerd')!.path, ['-c', top + CONTAINERD_CONFIG, 'config', 'dump'])).stdout,
     crictl: (...words: readonly string[]) =>
       runProgram(
         artifacts.get('crictl')!.path,
@@ -112,6 +115,16 @@ max_container_log_line_size = 4096 }"`);
         },
       },
     },
+  });
+});
+
+it('containerd syncs unpacked layers, also with other settings of the same plugin', async () => {
+  const config = "plugins.'io.containerd.transfer.v1.local' = { enforce_destination_policy = false }";
+  const { isServing, dump } = await startWith('synced', clusterWith(`containerd: { config: "${config}" }`));
+  expect(isServing).toBe(true);
+  expect(parse(await dump())['plugins']).toMatchObject({
+    'io.containerd.service.v1.diff-service': { sync_fs: true, default: ['walking'] },
+    'io.containerd.transfer.v1.local': { sync_fs: true, enforce_destination_policy: false },
   });
 });
 

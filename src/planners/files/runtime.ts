@@ -43,6 +43,17 @@ interface RuntimeTraits {
 const OPEN_FILES = 1_048_576;
 
 /**
+ * By default, containerd records an unpacked layer before its files are on the disk. After a power cut, it keeps using
+ * the empty files. The first service unpacks for imports and new containers, and the second one for pulls.
+ * Releases before 2.3.9 ignore the second key.
+ */
+const SYNCED_IMAGES = ['io.containerd.service.v1.diff-service', 'io.containerd.transfer.v1.local'].flatMap((plugin) => [
+  `[plugins.'${plugin}']`,
+  '  sync_fs = true',
+  '',
+]);
+
+/**
  * containerd 2 (configuration version 3) with systemd cgroups. The pause image is that of the release, so that nothing
  * is pulled. `config_path` is always set, with and without registries. containerd's default has two directories, and
  * the service that pulls images reads them as one path that does not exist (docs/design/artifacts.md,
@@ -66,6 +77,7 @@ function config(pauseImage: string, { platform }: RuntimeTraits, defaults: Featu
     "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]",
     '  SystemdCgroup = true',
     '',
+    ...(defaults.has('synced-images') ? SYNCED_IMAGES : []),
   ].join('\n');
 }
 
