@@ -151,6 +151,8 @@ export type LockAnswer =
 export interface ReadOptions {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
+  /** What the script asks. A simulated host answers by it, and a real one ignores it. */
+  readonly topic?: { readonly id: string };
   /** Called when the script is on its way, after any wait for a connection. */
   readonly onSent?: () => void;
   /** For the whole output, instead of the usual 16 MiB. That limit stays for each line. */

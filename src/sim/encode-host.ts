@@ -1,5 +1,6 @@
 import { printEncryption } from '../facts/encryption/encryption-facts.ts';
 import { printOwnEtcd } from '../facts/own-etcd/own-etcd.ts';
+import type { MergedProbes } from '../facts/probe-request.ts';
 import { printTexts } from '../facts/probes/file-texts.ts';
 import { manifestsAnswer } from '../facts/probes/manifests.ts';
 import { COMPLETE_MARK } from '../facts/observe/host-script.ts';
@@ -19,38 +20,14 @@ const CAP_SYS_RESOURCE = 1n << 24n;
 const KIBIBYTE = 1024;
 const CLOCK_SECONDS = 1_000_000;
 
-/**
- * The items that a script requests. The answer has texts, certificates and kubeconfigs of only these files.
- * It has all of these units, even those that do not exist.
- */
-export interface Asked {
-  readonly texts: readonly string[];
-  readonly units: readonly string[];
-  readonly certificates: readonly string[];
-  readonly kubeconfigs: readonly string[];
-  readonly images: boolean;
-}
-
-/** Reads the request from the script. The simulation understands nothing else of the script. */
-export function askedBy(script: string): Asked {
-  const words = (pattern: RegExp): readonly string[] => pattern.exec(script)?.[1]?.split(' ') ?? [];
-  const eachOf = (section: string): readonly string[] => words(new RegExp(`# ${section}\nset --; for f in (.*?); do`));
-  return {
-    texts: words(/# texts\nfind -L (.*?) -maxdepth/),
-    units: words(/systemctl show --no-pager -p [\w,]+ (.*?); echo/),
-    certificates: eachOf('certificates'),
-    kubeconfigs: eachOf('kubeconfigs'),
-    images: !script.includes('# images\n:\n'),
-  };
-}
-
 const NOT_FOUND: UnitFact = { load: 'not-found', active: 'inactive', enabled: '', mainPid: 0 };
 
 /**
  * The answer to `hostScript` from a machine with these facts and this ledger answer.
- * `parseHost` reads it, and ignores files that were not requested.
+ * It has texts, certificates and kubeconfigs of only the requested files, and all requested units, even absent ones.
+ * `parseHost` reads it, and ignores other files.
  */
-export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string {
+export function encodeHost(facts: HostFacts, asked: MergedProbes, ledger = ''): string {
   const sections: Readonly<Record<string, string>> = {
     identity: identity(facts),
     platform: platform(facts.platform),
@@ -108,9 +85,10 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
   return JSON.stringify(Object.fromEntries(Object.entries(sections).map(([name, text]) => [name, base64(text)])));
 }
 
-function fileSections(facts: HostFacts, asked: Asked): Readonly<Record<string, string>> {
-  const texts = new Set(asked.texts);
-  const isAsked = (path: string): boolean => texts.has(path) || texts.has(path.replace(/[^/]*\.yaml$/, '*.yaml'));
+function fileSections(facts: HostFacts, asked: MergedProbes): Readonly<Record<string, string>> {
+  const [texts, folders] = [new Set(asked.texts), new Set(asked.folders)];
+  const isAsked = (path: string): boolean =>
+    texts.has(path) || folders.has(/^(.*)\/[^/]*\.yaml$/.exec(path)?.[1] ?? '');
   const files = Object.entries(facts.files).filter(([, file]) => file.type !== 'absent' && file.type !== 'later');
   return {
     stat: lines([...files.map(([path, file]) => `${path}|${stat(file)}`), COMPLETE_MARK]),
@@ -129,7 +107,7 @@ function fileSections(facts: HostFacts, asked: Asked): Readonly<Record<string, s
   };
 }
 
-function unitSections(facts: HostFacts, { units }: Asked): Readonly<Record<string, string>> {
+function unitSections(facts: HostFacts, { units }: MergedProbes): Readonly<Record<string, string>> {
   const unitFacts = Object.entries({ ...Object.fromEntries(units.map((unit) => [unit, NOT_FOUND])), ...facts.units });
   return {
     units: unitFacts

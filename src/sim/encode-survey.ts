@@ -1,7 +1,6 @@
-import { HASHES_SCRIPT } from '../facts/damage/member-hashes.ts';
 import { printTexts } from '../facts/probes/file-texts.ts';
 import { PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
-import { etcdScript } from '../facts/observe/cluster-script.ts';
+import type { Topic } from '../facts/question.ts';
 import { known } from '../plan/fact.ts';
 import { ETCD_UNIT } from '../shell/adoption-paths.ts';
 import { encodeCluster, encodeNoCluster } from './encode-cluster.ts';
@@ -21,12 +20,11 @@ const etcdVersionOn = (machine: SimMachine): string =>
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const RUNC = "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]\n";
 
-/** The answer to `HASHES_SCRIPT`, or to `etcdScript` for members on other machines. Undefined for other scripts. */
-export function encodeMembersAt(world: SimWorld, machine: SimMachine, script: string): string | undefined {
-  if (script === HASHES_SCRIPT)
-    return JSON.stringify(world.memberFacts().map(({ clientURLs: [url] }) => ({ Endpoint: url, HashKV: { hash: 1 } })));
-  const servers = /--endpoints=(https:\/\/(?!127\.)[^\s']+)/.exec(script)?.[1]?.split(',');
-  if (servers === undefined || script !== etcdScript(servers)) return undefined;
+export const encodeHashes = (world: SimWorld): string =>
+  JSON.stringify(world.memberFacts().map(({ clientURLs: [url] }) => ({ Endpoint: url, HashKV: { hash: 1 } })));
+
+/** The answer to `etcdScript` for the members at these URLs. */
+export function encodeMembersAt(world: SimWorld, machine: SimMachine, servers: readonly string[]): string {
   const seen = world.clusterVia(machine);
   const isAnswered =
     seen.state === 'known' && world.answersAt(servers) && machine.has(`${PKI_DIR}/etcd/healthcheck-client.crt`);
@@ -35,16 +33,19 @@ export function encodeMembersAt(world: SimWorld, machine: SimMachine, script: st
     : encodeNoCluster('context deadline exceeded');
 }
 
-/** The files that the `textsShell` of this script names, also by patterns. */
-function askedPaths(machine: SimMachine, script: string, find = /find -L (.*?) -maxdepth 0/): readonly string[] {
-  const words = find.exec(script)?.[1]?.split(' ') ?? [];
+/** The files with these paths or patterns. */
+function askedPaths(machine: SimMachine, words: readonly string[]): readonly string[] {
   const patterns = words.map((word) => word.replaceAll(/[^\w*]/g, '\\$&').replaceAll('*', '[^/]*'));
   const asked = new RegExp(`^(${patterns.join('|')})$`);
   return machine.paths('/').filter((path) => asked.test(path));
 }
 
 /** The answer to `surveyScript`. */
-export function encodeSurvey(world: SimWorld, machine: SimMachine, script: string): string {
+export function encodeSurvey(
+  world: SimWorld,
+  machine: SimMachine,
+  { texts, publicFiles }: Extract<Topic, { id: 'adoption-survey' }>,
+): string {
   const running = machine
     .observed(0)
     .processes.map(({ name, args }) => ({ args, unit: name === 'kubelet' ? 'kubelet.service' : '' }));
@@ -70,10 +71,8 @@ export function encodeSurvey(world: SimWorld, machine: SimMachine, script: strin
   const baseSpec = /^base_runtime_spec = .*\n/m.exec(config)?.[0];
   const ofRunc = baseSpec === undefined ? '' : `${RUNC.replace('.options', '')}${baseSpec}`;
   const sections = {
-    texts: printTexts(askedPaths(machine, script).map((path) => [path, machine.text(path)] as const)),
-    public: askedPaths(machine, script, /find (\/\S+ \/\S+) -maxdepth 0/)
-      .filter(isPublic)
-      .join('\n'),
+    texts: printTexts(askedPaths(machine, texts).map((path) => [path, machine.text(path)] as const)),
+    public: askedPaths(machine, publicFiles).filter(isPublic).join('\n'),
     processes: processes.map(({ args, unit }, pid) => `${pid}|1|${base64(`${args.join('\0')}\0`)}|${unit}|\n`).join(''),
     runtime: 'containerd github.com/containerd/containerd/v2 v2.3.4\n',
     defaults: `${RUNC}SystemdCgroup = false\n`,

@@ -1,15 +1,6 @@
-import { minors } from '../catalogue/catalogue.ts';
-import { upgradeScript } from '../facts/upgrade/upgrade-script.ts';
-import { MEMBER_LIST_SCRIPT } from '../facts/upgrade/member-list.ts';
 import type { SimMember } from './sim-cluster.ts';
 
 const text = (value: string): string => Buffer.from(value).toString('base64');
-
-/** Scripts that look at a node before or during an upgrade. */
-export const upgradeScripts: ReadonlySet<string> = new Set([
-  MEMBER_LIST_SCRIPT,
-  ...minors.flatMap(({ minor }) => [upgradeScript('control-plane', minor), upgradeScript('worker', minor)]),
-]);
 
 export interface BeforeUpgrade {
   readonly freeMebibytes: number;
@@ -20,7 +11,7 @@ export interface BeforeUpgrade {
 const memberJson = ({ id, name, peerURL, isLearner }: SimMember): string =>
   `{"ID":${BigInt(`0x${id}`)},${JSON.stringify({ name, peerURLs: [peerURL], isLearner }).slice(1)}`;
 
-/** The answer to such a script. `parseUpgrade` reads it. `members` is undefined if no etcd runs on the node. */
+/** The answer before and during an upgrade. `members` is undefined if no etcd runs on the node. */
 export function encodeUpgrade(
   { freeMebibytes, apis }: BeforeUpgrade,
   members: readonly SimMember[] | undefined,

@@ -1,7 +1,7 @@
 import { ListReader } from '../facts/api/api-lists.ts';
 import { listsScript } from '../facts/api/lists-script.ts';
 import { encodeLists } from '../facts/api/testing/encode-lists.ts';
-import { RESTART_LISTS, WORKLOAD_LISTS, workloadsOf } from '../facts/workloads/parse-workloads.ts';
+import { WORKLOAD_LISTS, workloadsOf } from '../facts/workloads/parse-workloads.ts';
 import type { WorkloadFacts } from '../facts/workloads/workload-facts.ts';
 
 /** Objects as the API lists them. */
@@ -14,9 +14,8 @@ export const encodePodSecurity = (output: string | undefined): string =>
   });
 
 export const WORKLOADS_SCRIPT = listsScript(WORKLOAD_LISTS);
-export const RESTART_SCRIPT = listsScript(RESTART_LISTS);
 
-/** The answer of both scripts for these objects. */
+/** The answer of that script for these objects. */
 export const encodeWorkloads = (lists: ListedWorkloads): string => encodeLists(WORKLOAD_LISTS, lists);
 
 export const parseWorkloads = (answer: string): WorkloadFacts =>

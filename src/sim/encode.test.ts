@@ -2,7 +2,6 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { HostFacts, LockFact } from '../facts/host-facts.ts';
 import type { CertificateFact } from '../facts/machine/machine-facts.ts';
-import { hostScript } from '../facts/observe/host-script.ts';
 import { parseCluster } from '../facts/observe/parse-cluster.ts';
 import { parseHost } from '../facts/observe/parse-host.ts';
 import { mergeProbes, type ProbeRequest } from '../facts/probe-request.ts';
@@ -11,7 +10,7 @@ import { watchedObjects } from '../parts/lists-of.ts';
 import { known, unknown } from '../plan/fact.ts';
 import { toHostId } from '../plan/plan.ts';
 import { encodeCluster, encodeNoCluster } from './encode-cluster.ts';
-import { askedBy, encodeHost } from './encode-host.ts';
+import { encodeHost } from './encode-host.ts';
 
 const requests: readonly ProbeRequest[] = [
   { probe: 'file', path: '/etc/hosts', text: true },
@@ -80,8 +79,7 @@ it('the answer of a simulated machine is read as the facts that it is made of', 
   }));
   await fc.assert(
     fc.property(anyFacts, (facts) => {
-      const script = hostScript(probes, ':');
-      const read = parseHost(encodeHost(facts, askedBy(script)), probes);
+      const read = parseHost(encodeHost(facts, probes), probes);
       expect(read).toEqual(seen(facts));
     }),
     { numRuns: 50 },
@@ -97,15 +95,10 @@ it('certificates and kubeconfigs are read as what they say', async () => {
   const { certificates, kubeconfigs } = parseHost(
     encodeHost(
       facts,
-      askedBy(
-        hostScript(
-          mergeProbes([
-            { probe: 'certificate', path: '/etc/kubernetes/pki/apiserver.crt' },
-            { probe: 'kubeconfig', path: '/etc/kubernetes/admin.conf' },
-          ]),
-          ':',
-        ),
-      ),
+      mergeProbes([
+        { probe: 'certificate', path: '/etc/kubernetes/pki/apiserver.crt' },
+        { probe: 'kubeconfig', path: '/etc/kubernetes/admin.conf' },
+      ]),
     ),
     probes,
   );

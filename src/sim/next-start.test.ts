@@ -40,11 +40,11 @@ beforeAll(async () => {
 /** w-1 reports this line if it is asked about the line's unit. */
 function withFault(line: string): { world: SimWorld; asked: string[] } {
   const [world, asked] = [copyWorld(deployed, plain.cluster), [] as string[]];
-  const check = line.includes('|machine|') ? '\ncheck_fstab\n' : `\ncheck_unit ${line.split('|')[1]}`;
+  const [, unit = ''] = line.split('|');
   for (const machine of world.machines.values())
-    machine.askNextStart = (script) => {
+    machine.askNextStart = ({ units, reboots }) => {
       asked.push(machine.name);
-      return machine.name === 'w-1' && script.includes(check) ? `${line}\n` : '';
+      return machine.name === 'w-1' && (unit === 'machine' ? reboots : units.includes(unit)) ? `${line}\n` : '';
     };
   return { world, asked };
 }

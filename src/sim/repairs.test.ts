@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseConsent } from '../app/consents/consent-words.ts';
 import { PREVIEW, type Purpose } from '../app/consents/consents.ts';
+import { topicIn } from '../facts/testing/topic-in.ts';
 import { planWithArtifacts } from './plan-with-artifacts.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { FileHealth } from '../facts/damage/flaws.ts';
 import { kubeadmFilesOf } from '../facts/damage/kubeadm-files.ts';
-import { isInspection, printFileHealth } from '../facts/testing/damage-answers.ts';
+import { printFileHealth } from '../facts/testing/damage-answers.ts';
 import { encoded } from '../facts/testing/recorded-answers.ts';
 import type { Host } from '../hosts/host.ts';
 import { objectName } from '../model/part-lists.ts';
@@ -73,7 +74,7 @@ async function planWith(
     ...host,
     read: async (script, options) => {
       const { inspection = { node: WORKS }, marks = [], ...health } = ill[name] ?? {};
-      if (isInspection(script)) return (examined.push(name), encoded(inspection));
+      if (topicIn(options).id === 'inspection') return (examined.push(name), encoded(inspection));
       const more = encoded({ filehealth: printFileHealth({ ...health, marks: ['installed', ...marks] }) });
       const answer = await host.read(script, options);
       return answer.startsWith('{') ? JSON.stringify({ ...JSON.parse(answer), ...JSON.parse(more) }) : answer;

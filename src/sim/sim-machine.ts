@@ -11,6 +11,7 @@ import {
 import type { EncryptionFacts } from '../facts/encryption/encryption-facts.ts';
 import type { CertificateFact, KubeconfigFact } from '../facts/machine/machine-facts.ts';
 import { imageIn, imageVersion } from '../facts/node-versions.ts';
+import type { Topic } from '../facts/question.ts';
 import { inputsRecord } from '../facts/unit-inputs.ts';
 import { encryptionKeysIn } from '../model/encryption-config.ts';
 import { known, unknown } from '../plan/fact.ts';
@@ -84,7 +85,7 @@ export class SimMachine {
   /** Programs that crash on this machine, each with a version: `kube-apiserver 1.37.2`. */
   readonly crashing = new Set<string>();
   /** The lines with which it answers `nextStartScript`. The simulation reads no settings of services. */
-  askNextStart: (script: string) => string = () => '';
+  askNextStart: (topic: Extract<Topic, { id: 'next-start' }>) => string = () => '';
 
   constructor(name: string, address: string) {
     this.name = name;

@@ -1,83 +1,23 @@
 import { compileActions } from '../actions/compile.ts';
-import { liveAddonsScript } from '../addons/facts/live-addons.ts';
-import { SURVEY_MARK } from '../adoptable/facts/survey.ts';
 import type { Fleet } from '../app/fleet/fleet.ts';
 import { AppError } from '../errors/app-error.ts';
-import { API_CLIENT_LISTS } from '../facts/api-clients.ts';
-import { listsScript } from '../facts/api/lists-script.ts';
-import { encodeLists } from '../facts/api/testing/encode-lists.ts';
-import { BOOT_AGE_SCRIPT } from '../facts/boot-age.ts';
-import { SEARCH_MARK } from '../facts/dependents/search-script.ts';
-import { ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
-import { LEDGER_STATE } from '../facts/ledger/ledger-script.ts';
-import { UPDATES_SCRIPTS } from '../facts/machine/os-updates.ts';
-import { NEXT_START_MARK } from '../facts/next-start/next-start.ts';
-import { clusterScript, etcdScript, overviewScript } from '../facts/observe/cluster-script.ts';
-import { NEVER_STARTED_SCRIPT } from '../facts/observe/readiness-script.ts';
-import { statusScript } from '../facts/observe/status-view.ts';
-import { conditionsScript } from '../facts/workloads/conditions.ts';
+import { topicIn } from '../facts/testing/topic-in.ts';
 import { hostPrograms } from '../hosts/host-programs.ts';
 import type { Host, HostRunEvent, LockAnswer, LockHolder, RunRequest } from '../hosts/host.ts';
 import type { FetchOutcome, FetchRequest } from '../hosts/shared-files.ts';
 import { TrafficMeter } from '../hosts/traffic-meter.ts';
-import { TOKEN_SECRETS_SCRIPT } from '../operations/keys/facts/token-secrets.ts';
-import { updatesAnswer } from '../operations/reboot/testing/reboot-effects.ts';
-import { watchedObjects } from '../parts/lists-of.ts';
 import type { HostId } from '../plan/plan.ts';
 import { hostLayout } from '../shell/remote-paths.ts';
-import { encodeCluster, encodeLiveAddons, encodeNoCluster } from './encode-cluster.ts';
-import { askedBy, encodeHost } from './encode-host.ts';
-import { encodeMembersAt, encodeSurvey } from './encode-survey.ts';
-import { encodeLosses, encodeUpgrade, upgradeScripts } from './encode-upgrade.ts';
-import { encodePodSecurity, encodeWorkloads, RESTART_SCRIPT, WORKLOADS_SCRIPT } from './encode-workloads.ts';
+import { answerTo } from './answers.ts';
 import { startScript } from './run-script.ts';
-import { useSecrets } from './secrets-in-use.ts';
-import type { SimMember } from './sim-cluster.ts';
 import type { SimJob } from './sim-job.ts';
-import { ledgerAnswer } from './sim-ledger.ts';
 import type { SimMachine } from './sim-machine.ts';
-import { ownEtcdOf } from './sim-own-etcd.ts';
 import type { SimWorld } from './sim-world.ts';
-import { VIOLATED } from '../facts/workloads/pod-security.ts';
-import { FIND_LOSSES } from '../facts/upgrade/rollback-losses.ts';
-import { REQUESTS_MARK } from '../facts/writes/requests-script.ts';
-import { SAMPLES_MARK } from '../facts/writes/samples-script.ts';
-import { encodeAnswers } from './encode-answers.ts';
 
 /** Higher than every process id of Linux, so its process counts as dead. */
 const DEAD_PID = 'pid 4194305';
 
-/** The answer about pods that may use the API. */
-const KUBE_PROXY = { namespace: 'kube-system', name: 'kube-proxy' };
-const API_CLIENTS = encodeLists(API_CLIENT_LISTS, {
-  clusterBindings: [
-    { metadata: { name: 'kubeadm:node-proxier' }, subjects: [{ kind: 'ServiceAccount', ...KUBE_PROXY }] },
-  ],
-  daemonSets: [{ metadata: KUBE_PROXY, spec: { template: { spec: { serviceAccountName: 'kube-proxy' } } } }],
-});
-
 const PROGRAMS = hostPrograms(hostLayout);
-
-const MACHINE_ANSWERS = new Map<string, (machine: SimMachine) => string>([
-  [UPDATES_SCRIPTS.apt, updatesAnswer],
-  [
-    NEVER_STARTED_SCRIPT,
-    (machine) => (machine.has(ADMIN_CONF) || machine.has(manifestPath('kube-apiserver')) ? '' : 'never'),
-  ],
-]);
-
-function answererOf(script: string): ((machine: SimMachine) => string) | undefined {
-  if (!script.startsWith(NEXT_START_MARK)) return MACHINE_ANSWERS.get(script);
-  return (machine) => `${machine.askNextStart(script)}${NEXT_START_MARK}\n`;
-}
-
-const FIXED_ANSWERS: ReadonlyMap<string, string> = new Map([
-  // The simulation has no workloads of users.
-  [listsScript(API_CLIENT_LISTS), API_CLIENTS],
-  [TOKEN_SECRETS_SCRIPT, 'secret|default/build|2026-12-01\n'],
-  // Simulated pods need no time to start after a boot.
-  [BOOT_AGE_SCRIPT, '86400\n'],
-]);
 
 /** One process of kubewright. It has its own connections to the machines until it is killed. */
 export class SimOperator {
@@ -128,10 +68,10 @@ export class SimOperator {
     return {
       target: { name: hostId, address: machine.address, user: 'root' },
       traffic: () => meter.traffic(),
-      read: async (script) => (
+      read: async (script, options) => (
         meter.sent(PROGRAMS.read.length + script.length),
         await this.#reach(machine),
-        this.#read(machine, script)
+        answerTo(topicIn(options), this.#world, machine)
       ),
       run: (request) => (meter.sent(sizeOf(request)), this.#run(machine, request)),
       follow: (run) => this.#follow(machine, run),
@@ -194,35 +134,6 @@ export class SimOperator {
       throw new AppError('host-unreachable', `${machine.name}: no route to host`);
   }
 
-  #read(machine: SimMachine, script: string): string {
-    const world = this.#world;
-    if ([clusterScript(watchedObjects()), overviewScript(), etcdScript(), statusScript()].includes(script)) {
-      useSecrets(world);
-      const seen = world.clusterVia(machine);
-      return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);
-    }
-    if (script.startsWith(SURVEY_MARK)) return encodeSurvey(world, machine, script);
-    const ofChange = answerBeforeChange(world, machine, script);
-    if (ofChange !== undefined) return ofChange;
-    if (script.includes('echo "size $bytes"')) return world.secretsSize;
-    const fixed = FIXED_ANSWERS.get(script);
-    if (fixed !== undefined) return fixed;
-    if (script === liveAddonsScript({})) return encodeLiveAddons();
-    const answerOf = answererOf(script);
-    if (answerOf !== undefined) return answerOf(machine);
-    const ofObjects = objectsAnswer(world, script);
-    if (ofObjects !== undefined) return ofObjects;
-    const members = encodeMembersAt(world, machine, script);
-    if (members !== undefined) return members;
-    if (script.includes('/readyz')) return world.isServing(machine) ? 'ok' : 'no';
-    useSecrets(world);
-    return encodeHost(
-      { ...machine.observed(world.clock.now()), ownEtcd: ownEtcdOf(world, machine) },
-      askedBy(script),
-      script.includes(LEDGER_STATE) ? ledgerAnswer(machine) : '',
-    );
-  }
-
   /** Like the host's lock program. Numbers only increase, and the expiry is a duration, not a time. */
   #lock(machine: SimMachine, holder: LockHolder, over?: string): LockAnswer {
     const nowMs = this.#world.clock.now();
@@ -277,22 +188,6 @@ export class SimOperator {
   }
 }
 
-/** Answers the scripts that ask about the user's objects. */
-function objectsAnswer(world: SimWorld, script: string): string | undefined {
-  if (script.startsWith(SEARCH_MARK)) return world.addressSearch;
-  if (script === WORKLOADS_SCRIPT || script === RESTART_SCRIPT) return encodeWorkloads(world.workloads);
-  if (script.startsWith(SAMPLES_MARK)) return '';
-  if (script.startsWith(REQUESTS_MARK)) return encodeAnswers(script, world.admission);
-  return script.startsWith(conditionsScript([])) ? world.conditions() : undefined;
-}
-
-function listedOn(world: SimWorld, machine: SimMachine): readonly SimMember[] | undefined {
-  const own = world.memberOf(machine);
-  return own !== undefined && world.isAlive(own)
-    ? world.listedBy(machine.name, world.cluster?.members ?? [])
-    : undefined;
-}
-
 /** Two digests, two sizes and two words. */
 const FETCH_LINE_BYTES = 160;
 
@@ -309,10 +204,4 @@ function sizeOf({ script, inputs }: RunRequest): number {
 interface Connection {
   readonly machine: SimMachine;
   fail: (error: Error) => void;
-}
-
-function answerBeforeChange(world: SimWorld, machine: SimMachine, script: string): string | undefined {
-  if (script.includes(VIOLATED)) return encodePodSecurity(world.podSecurity);
-  if (script.includes(FIND_LOSSES)) return encodeLosses(world.isServing(machine) ? world.losses : undefined);
-  return upgradeScripts.has(script) ? encodeUpgrade(world.beforeUpgrade, listedOn(world, machine)) : undefined;
 }

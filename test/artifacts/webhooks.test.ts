@@ -10,7 +10,6 @@ import { refuseRejectedWrites } from '../../src/app/refusals/refuse-rejected-wri
 import type { Consent } from '../../src/app/consents/consents.ts';
 import { readingHost } from '../../src/app/testing/reading-host.ts';
 import type { AppError } from '../../src/errors/app-error.ts';
-import { REQUESTS_MARK } from '../../src/facts/writes/requests-script.ts';
 import { toHostId } from '../../src/plan/plan.ts';
 import { goal, type DeployPlan, type DeployStep } from '../../src/planners/board/step-types.ts';
 import { judgeBackends, type Outage } from '../../src/app/workloads/judge-backends.ts';
@@ -132,9 +131,9 @@ async function ask(
 ) {
   const said: string[] = [];
   let answers = '';
-  const host = readingHost('cp-1', (script) => {
+  const host = readingHost('cp-1', (script, { id }) => {
     const answer = readOn(local, script);
-    answers += script.startsWith(REQUESTS_MARK) ? gunzipSync(Buffer.from(answer, 'base64')).toString() : answer;
+    answers += id === 'api-requests' ? gunzipSync(Buffer.from(answer, 'base64')).toString() : answer;
     return answer;
   });
   const error = await refuseRejectedWrites({

@@ -23,7 +23,7 @@ const TIMEOUT_MS = 300_000;
 /** By its name, an export is a whole script. The scripts of steps are in `src/actions/shellcheck.test.ts`. */
 const SCRIPT = /(?<=^export (?:const|function) )\w+(?:Script|_SCRIPTS?)\b/gm;
 const HOST_PROGRAM = /(?<=^export (?:const|function) )\w+Program\b/gm;
-const SENT_BY_NAME = /(?<=\.read\(\s*)([A-Z_]{4,}|\w+(Shell|Script))\b/g;
+const SENT_BY_NAME = /(?<=\bid: '[\w-]+',\s+script: )([A-Z_]{4,}|\w+(Shell|Script))\b/g;
 const NOT_SENT = /\.test\.ts$|(^|\/)(testing|sim|lab|web-ui|cli)\/|(section-script|packed-sections)\.ts$/;
 
 const [ADDRESS, SERVER, PATH] = ['10.0.0.11', 'https://10.0.0.11:6443', '/etc/kubernetes/file'];

@@ -1,4 +1,5 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import type { Question } from '../../facts/question.ts';
 import type { ApiKind } from '../../model/api-kinds.ts';
 import { below, identityOf, itemsOf, textOf } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
@@ -151,3 +152,10 @@ function kindsOf(group: unknown): readonly ApiKind[] {
       /^[a-z0-9][a-z0-9./-]* \w+ [a-z0-9-]+$/.test(`${apiVersion} ${kind} ${plural}`),
     );
 }
+
+export const liveAddonsQuestion = (records: AddonRecords, more: readonly ObjectRef[] = []): Question<LiveAddons> => ({
+  id: 'live-addons',
+  script: liveAddonsScript(records, more),
+  parse: parseLiveAddons,
+  timeoutMs: 90_000,
+});

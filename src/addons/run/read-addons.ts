@@ -1,12 +1,8 @@
+import { askNode } from '../../app/fleet/ask-node.ts';
+import type { Question } from '../../facts/question.ts';
 import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
-import { dryRunScript, parseDryRuns } from '../facts/dry-run.ts';
-import {
-  liveAddonsScript,
-  parseLiveAddons,
-  releaseKey,
-  type LiveAddons,
-  type ReleaseName,
-} from '../facts/live-addons.ts';
+import { dryRunScript, parseDryRuns, type DryRun, type DryRunRequest } from '../facts/dry-run.ts';
+import { releaseKey, type LiveAddons, type ReleaseName, liveAddonsQuestion } from '../facts/live-addons.ts';
 import { parseReleaseManifests, releaseManifestsScript } from '../facts/release-manifests.ts';
 import type { Host } from '../../hosts/host.ts';
 import { isClientSide, type AddonSpec } from '../../model/addon-spec.ts';
@@ -22,8 +18,19 @@ import { withHelmMarks } from './sort-objects.ts';
 import type { ApplyPreview } from './apply-preview.ts';
 import { tryObjects, type Candidate } from './try-objects.ts';
 
-const LIVE_TIMEOUT_MS = 90_000;
-const DRY_RUN_TIMEOUT_MS = 300_000;
+const manifestsQuestion = (releases: readonly ReleaseName[]): Question<readonly string[]> => ({
+  id: 'release-manifests',
+  script: releaseManifestsScript(releases),
+  parse: (answer) => parseReleaseManifests(answer, releases),
+  timeoutMs: 90_000,
+});
+
+const dryRunQuestion = (requests: readonly DryRunRequest[]): Question<readonly DryRun[]> => ({
+  id: 'addon-dry-runs',
+  script: dryRunScript(requests),
+  parse: (answer) => parseDryRuns(answer, requests),
+  timeoutMs: 300_000,
+});
 
 interface Addons {
   readonly entries: readonly AddonSpec[];
@@ -47,14 +54,13 @@ function managedReleases({ entries, records }: Addons): readonly ReleaseName[] {
  * its step did not finish. No record lists all its objects, but Helm would delete those that the next revision lacks.
  */
 export async function readLive(host: Pick<Host, 'read'>, addons: Addons, signal: AbortSignal): Promise<LiveAddons> {
-  const read = (script: string): Promise<string> => host.read(script, { signal, timeoutMs: LIVE_TIMEOUT_MS });
-  const live = parseLiveAddons(await read(liveAddonsScript(addons.records)));
+  const live = await askNode(host, liveAddonsQuestion(addons.records), signal);
   const unlisted = managedReleases(addons).filter((release) => {
     const last = live.releases.get(releaseKey(release));
     return last !== undefined && (!last.isOwn || recordIn(addons.records, release.name)?.digest === '');
   });
   if (unlisted.length === 0) return live;
-  const manifests = parseReleaseManifests(await read(releaseManifestsScript(unlisted)), unlisted);
+  const manifests = await askNode(host, manifestsQuestion(unlisted), signal);
   const inherited = new Map(
     unlisted.map((release, index) => {
       const objects = parseObjects(manifests[index] ?? '', { addon: release.name, file: 'its installed release' });
@@ -65,7 +71,7 @@ export async function readLive(host: Pick<Host, 'read'>, addons: Addons, signal:
     }),
   );
   return {
-    ...parseLiveAddons(await read(liveAddonsScript(addons.records, [...inherited.values()].flat()))),
+    ...(await askNode(host, liveAddonsQuestion(addons.records, [...inherited.values()].flat()), signal)),
     inherited,
   };
 }
@@ -100,7 +106,7 @@ export async function readDryRuns(
   });
   const previews = await tryObjects(candidates, async (requests) => {
     if (requests.length === 0) return [];
-    return parseDryRuns(await host.read(dryRunScript(requests), { signal, timeoutMs: DRY_RUN_TIMEOUT_MS }), requests);
+    return askNode(host, dryRunQuestion(requests), signal);
   });
   const identities = candidates.map(({ object }) => identityOf(refOf(object)));
   return new Map(previews.map((preview, index) => [identities[index] ?? '', preview]));

@@ -46,8 +46,6 @@ export interface SurveyRequest {
   readonly etcd?: { readonly login: EtcdLogin; readonly servers: readonly string[] } | undefined;
 }
 
-/** The first line of the script. */
-export const SURVEY_MARK = '# survey for an adoption';
 export const KUBELET_DROP_INS: readonly string[] = ['/etc', '/run', '/usr/lib'].map(
   (root) => `${root}/systemd/system/kubelet.service.d`,
 );
@@ -55,8 +53,9 @@ export const KUBELET_ENVIRONMENTS: readonly string[] = ['/etc/default/kubelet', 
 /** Kubespray's defaults for all containers, such as their limit of open files. */
 export const BASE_SPEC = '/etc/containerd/cri-base.json';
 /** Packages own the other folders of drop-ins, or a boot empties them. */
-const FOR_LATER_NODES = `${BASE_SPEC} /etc/systemd/system/kubelet.service.d/*.conf`;
-const PATTERNS = [
+export const FOR_LATER_NODES: readonly string[] = [BASE_SPEC, '/etc/systemd/system/kubelet.service.d/*.conf'];
+/** Files that are read on every node. */
+export const SURVEYED_FILES: readonly string[] = [
   BASE_SPEC,
   `${MANIFESTS_DIR}/*`,
   '/etc/containerd/certs.d/*/*.toml',
@@ -111,19 +110,18 @@ function controlPlaneSections({ login, servers }: NonNullable<SurveyRequest['etc
 /** Reads a node in one round trip, and changes nothing. */
 export function adoptionSurveyScript({ paths, etcd }: SurveyRequest): string {
   const sections: readonly ScriptSection[] = [
-    { name: 'texts', shell: textsShell([...PATTERNS, command(...paths)].join(' ')) },
-    { name: 'public', shell: `find ${FOR_LATER_NODES} -maxdepth 0 -type f -perm -004` },
+    { name: 'texts', shell: textsShell([...SURVEYED_FILES, command(...paths)].join(' ')) },
+    { name: 'public', shell: `find ${FOR_LATER_NODES.join(' ')} -maxdepth 0 -type f -perm -004` },
     { name: 'processes', shell: processesShell(['etcd', 'kubelet', 'containerd'], { hasEnvironment: true }) },
     { name: 'runtime', shell: '"$runtime" --version' },
     { name: 'defaults', shell: '"$runtime" config default' },
     { name: 'settings', shell: '"$runtime" config dump' },
     ...(etcd === undefined ? [] : controlPlaneSections(etcd)),
   ];
-  const script = sectionScript(
+  return sectionScript(
     sections,
     etcd === undefined ? BEFORE : `${BEFORE}\n${etcdGatewayShell(etcd.login, etcd.servers)}`,
   );
-  return `${SURVEY_MARK}\n${script}`;
 }
 
 /** Throws `remote-failed` if the answer does not have the script's format. */

@@ -1,6 +1,15 @@
+import { askNode } from '../../app/fleet/ask-node.ts';
 import { AppError } from '../../errors/app-error.ts';
+import type { Question } from '../../facts/question.ts';
 import { onNode, podIn } from '../facts/found-pod.ts';
-import { parseSurvey, adoptionSurveyScript, type SurveyRequest } from '../facts/survey.ts';
+import {
+  parseSurvey,
+  adoptionSurveyScript,
+  type SurveyRequest,
+  FOR_LATER_NODES,
+  SURVEYED_FILES,
+  type Survey,
+} from '../facts/survey.ts';
 import { recordOn } from '../../facts/adoption/adoption-record.ts';
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import { hostOfNode } from '../../facts/observed.ts';
@@ -40,7 +49,14 @@ import { refuseDisputed } from '../../app/refusals/refuse-disputed.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { admissionPaths } from '../plan/admission-files.ts';
 
-const TIMEOUT_MS = 60_000;
+const surveyQuestion = (request: SurveyRequest): Question<Survey> => ({
+  id: 'adoption-survey',
+  script: adoptionSurveyScript(request),
+  parse: parseSurvey,
+  timeoutMs: 60_000,
+  texts: [...SURVEYED_FILES, ...request.paths],
+  publicFiles: FOR_LATER_NODES,
+});
 
 /** A look at which every node and an API server have answered. */
 export interface WholeLook {
@@ -147,8 +163,8 @@ export async function surveyNodes(
       const [host, machine] = [hosts.get(toHostId(name)), fleet.get(toHostId(name))];
       if (host === undefined || machine === undefined) throw new AppError('internal', `${name} was not inspected`);
       const ask = async (request: SurveyRequest): Promise<FoundNode> => {
-        const answer = await machine.read(adoptionSurveyScript(request), { signal, timeoutMs: TIMEOUT_MS });
-        return { name, role, pool, address: address.openFor(name), host, survey: parseSurvey(answer) };
+        const survey = await askNode(machine, surveyQuestion(request), signal);
+        return { name, role, pool, address: address.openFor(name), host, survey };
       };
       const request = requestFor(host);
       const node = await ask(request);

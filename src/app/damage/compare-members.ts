@@ -1,15 +1,9 @@
-import {
-  HASHES_SCRIPT,
-  HASH_SECONDS,
-  comparableOf,
-  divergenceOf,
-  parseHashes,
-  type MemberHash,
-} from '../../facts/damage/member-hashes.ts';
+import { comparableOf, divergenceOf, type MemberHash, HASHES_QUESTION } from '../../facts/damage/member-hashes.ts';
 import { seenClusterOf, type DamageInput } from '../../rules/damage/damage.ts';
 import type { Unseen } from '../../rules/finding.ts';
 import { controlPlanesOf } from '../../rules/verify/expected-cluster.ts';
 import type { OnProgress } from '../../util/progress.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 
@@ -54,8 +48,7 @@ export async function hashesOf(
   const urls = members.flatMap(({ isLearner, clientURLs }) => (isLearner ? [] : clientURLs));
   const voters = controlPlanes.filter(({ address }) => urls.some((url) => url.startsWith(`https://${address}:`)));
   const ask = async (): Promise<Comparison> => {
-    const answer = host.read(HASHES_SCRIPT, { signal, timeoutMs: 2 * HASH_SECONDS * 1000 });
-    const hashes = await answer.then(parseHashes, (error: unknown) => {
+    const hashes = await askNode(host, HASHES_QUESTION, signal).catch((error: unknown) => {
       unseenFact(error, signal);
       return [];
     });

@@ -1,6 +1,7 @@
 import type { Release } from '../../catalogue/release.ts';
 import { INSPECTION_MS, inspectionScript, type InspectionRequest } from '../../facts/damage/inspection-script.ts';
 import { parseInspection, type Inspection } from '../../facts/damage/inspection.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -15,6 +16,7 @@ import { controlPlanesOf, expectedOf } from '../../rules/verify/expected-cluster
 import { AppError } from '../../errors/app-error.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { pollUntil } from '../../util/poll.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 import { startingPod } from '../../rules/damage/shared-damage.ts';
 import { askServed } from './ask-served.ts';
@@ -23,6 +25,16 @@ import { hashesOf, type ComparisonRequest } from './compare-members.ts';
 import { surveyMembers, type SurveyRequest } from './survey-members.ts';
 
 const LOOK_EVERY_MS = 3000;
+
+export const inspectionQuestion = (
+  wish: InspectionRequest,
+  timeoutMs = INSPECTION_MS,
+): Question<Inspection | undefined> => ({
+  id: 'inspection',
+  script: inspectionScript(wish),
+  parse: (answer) => parseInspection(answer, wish),
+  timeoutMs,
+});
 
 /** The causes of all that is broken, and the facts that show them. */
 export interface Diagnosis {
@@ -144,11 +156,11 @@ const hasCause = (damages: readonly Damage[]): boolean => damages.some(({ isStar
 async function examine(
   node: string,
   wish: InspectionRequest,
-  { fleet, signal, timeoutMs = INSPECTION_MS }: DiagnosisRequest,
+  { fleet, signal, timeoutMs }: DiagnosisRequest,
 ): Promise<readonly (readonly [string, Inspection])[]> {
   try {
-    const answer = await fleet.get(toHostId(node))?.read(inspectionScript(wish), { signal, timeoutMs });
-    const inspection = answer === undefined ? undefined : parseInspection(answer, wish);
+    const host = fleet.get(toHostId(node));
+    const inspection = host && (await askNode(host, inspectionQuestion(wish, timeoutMs), signal));
     return inspection === undefined ? [] : [[node, inspection]];
   } catch (error) {
     unseenFact(error, signal);

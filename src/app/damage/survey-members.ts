@@ -1,7 +1,8 @@
 import { minorOf } from '../../catalogue/catalogue.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { INVENTORY_SCRIPT, parseInventory } from '../../facts/surroundings/inventory.ts';
-import { parseSurvey, SURVEY_MS, surveyScript, type Survey } from '../../facts/surroundings/survey.ts';
+import { INVENTORY_SCRIPT, parseInventory, type Inventory } from '../../facts/surroundings/inventory.ts';
+import { parseSurvey, SURVEY_MS, surveyScript, type Survey, type Path } from '../../facts/surroundings/survey.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
 import {
@@ -24,6 +25,7 @@ import type { Symptom } from '../../rules/subjects.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import { machineBare } from '../../rules/machine/machines.ts';
 import type { OnProgress } from '../../util/progress.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { partListsOf } from '../look/part-lists-of.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
@@ -32,6 +34,20 @@ import { hostOfNode } from '../../facts/observed.ts';
 /** All of them try each other. */
 const MOST_SURVEYED = 24;
 const MOST_COMPARED = 3;
+
+const surveyQuestion = (tried: readonly Path[], isFull: boolean): Question<Survey> => ({
+  id: 'surroundings',
+  script: surveyScript(tried, isFull),
+  parse: (answer) => parseSurvey(answer, tried, isFull),
+  timeoutMs: SURVEY_MS,
+});
+
+const INVENTORY: Question<Inventory | undefined> = {
+  id: 'inventory',
+  script: INVENTORY_SCRIPT,
+  parse: parseInventory,
+  timeoutMs: SURVEY_MS,
+};
 
 export interface SurveyRequest {
   readonly cluster: Cluster;
@@ -54,12 +70,12 @@ function inputOf(cluster: Cluster, snapshot: Snapshot): MemberInput {
 async function askEach<T>(
   machines: readonly FreshMachine[],
   { fleet, signal }: SurveyRequest,
-  ask: (read: (script: string) => Promise<string>, machine: FreshMachine) => Promise<T | undefined>,
+  questionFor: (machine: FreshMachine) => Question<T | undefined>,
 ): Promise<ReadonlyMap<string, T>> {
   const answers = machines.map(async (machine) => {
     const host = fleet.get(toHostId(machine.node.name));
     try {
-      const answer = host && (await ask((script) => host.read(script, { signal, timeoutMs: SURVEY_MS }), machine));
+      const answer = host && (await askNode(host, questionFor(machine), signal));
       return answer === undefined ? [] : [[machine.node.name, answer] as const];
     } catch (error) {
       unseenFact(error, signal);
@@ -83,10 +99,7 @@ function survey(
     ].indexOf(true);
   const view = { ...all, fresh: all.fresh.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, MOST_SURVEYED) };
   const isFull = concerned.length > 0;
-  return askEach(view.fresh, request, async (read, machine) => {
-    const tried = pathsFrom(machine, view, isFull);
-    return parseSurvey(await read(surveyScript(tried, isFull)), tried, isFull);
-  });
+  return askEach(view.fresh, request, (machine) => surveyQuestion(pathsFrom(machine, view, isFull), isFull));
 }
 
 /** Adds the causes around the components. It asks the nodes only if something fails, or if a cheap condition may. */
@@ -129,8 +142,7 @@ export async function hintsAbout(
   const own = fresh.filter(({ node }) => failing.length === 0 || failing.includes(node.name));
   const healthy = fresh.filter((each) => !own.includes(each) && !ill.includes(each.node.name));
   const alike = healthy.filter(({ node }) => pools.get(node.name) === pools.get(failing[0] ?? ''));
-  const inventories = (machines: readonly FreshMachine[]) =>
-    askEach(machines, request, async (read) => parseInventory(await read(INVENTORY_SCRIPT)));
+  const inventories = (machines: readonly FreshMachine[]) => askEach(machines, request, () => INVENTORY);
   const compared = own.length === 0 ? [] : (alike.length > 0 ? alike : healthy).slice(0, MOST_COMPARED);
   return hintsOf(...(await Promise.all([inventories(own.slice(0, 2 * MOST_COMPARED)), inventories(compared)])));
 }

@@ -1,15 +1,29 @@
-import { ENFORCE_LABEL, parsePodSecurity, podSecurityScript } from '../../facts/workloads/pod-security.ts';
+import type { Question } from '../../facts/question.ts';
+import {
+  ENFORCE_LABEL,
+  parsePodSecurity,
+  podSecurityScript,
+  type NamespaceVerdict,
+} from '../../facts/workloads/pod-security.ts';
+import type { PodSecurityStandard } from '../../model/cluster.ts';
+import type { Fact } from '../../plan/fact.ts';
 import { CLUSTER_NAMESPACES } from '../../planners/files/api-server.ts';
 import type { ChangedKey } from '../../planners/settings/changed-keys.ts';
 import { allowFlags } from '../consents/consent-words.ts';
 import { allowedIn, type Consent } from '../consents/consents.ts';
 import { requireFlags } from '../consents/missing-consents.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 import type { Look } from './look-for-plan.ts';
 import type { PlanContext } from './plan-context.ts';
 
-/** The API server takes up to a second for each namespace. */
-const TIMEOUT_MS = 600_000;
+const violationsQuestion = (level: PodSecurityStandard): Question<Fact<readonly NamespaceVerdict[]>> => ({
+  id: 'pod-security',
+  script: podSecurityScript(level, CLUSTER_NAMESPACES),
+  parse: parsePodSecurity,
+  // The API server takes up to a second for each namespace.
+  timeoutMs: 600_000,
+});
 
 /**
  * Reports the workloads whose next pod a new Pod Security level would reject. Returns the consents that the plan
@@ -25,10 +39,9 @@ export async function checkPodSecurity(
   const isNew = keys.some(({ key }) => key === 'spec.podSecurity');
   if (level === undefined || !isNew || host === undefined || mode.kind === 'restore') return [];
 
-  const answer = await host
-    .read(podSecurityScript(level, CLUSTER_NAMESPACES), { signal, timeoutMs: TIMEOUT_MS })
-    .then(parsePodSecurity)
-    .catch((error: unknown) => unseenFact(error, signal));
+  const answer = await askNode(host, violationsQuestion(level), signal).catch((error: unknown) =>
+    unseenFact(error, signal),
+  );
   if (answer.state !== 'known') {
     onProgress(`not checked: which pods the level ${level} rejects (${answer.why})`);
     return [];

@@ -6,6 +6,7 @@ import type { ErrorCode } from '../../errors/codes.ts';
 import type { NetworkNode } from '../../facts/network/network-plan.ts';
 import { configuredVersion } from '../../facts/node-versions.ts';
 import { hostOfNode, type Observed } from '../../facts/observed.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { CHECKS_OF_NODE } from '../../facts/upgrade/kubeadm-checks.ts';
 import { parseUpgrade } from '../../facts/upgrade/parse-upgrade.ts';
@@ -34,6 +35,7 @@ import type { OnProgress } from '../../util/progress.ts';
 import { allowFlags, distinctConsents } from '../consents/consent-words.ts';
 import type { Consent, Purpose } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { heldByLiveRuns } from '../look/observe-settled.ts';
 import { partListsOf } from '../look/part-lists-of.ts';
@@ -270,7 +272,12 @@ function consentsFor(warnings: readonly FindingJson[]): readonly Consent[] {
 }
 
 /** An audit log may have to be read. */
-const TIMEOUT_MS = 60_000;
+const upgradeQuestion = (role: Role, minor: string): Question<UpgradeFacts> => ({
+  id: 'upgrade',
+  script: upgradeScript(role, minor),
+  parse: (answer) => parseUpgrade(answer, role),
+  timeoutMs: 60_000,
+});
 
 /**
  * Reads what decides about an upgrade or a rollback, from each node that was seen.
@@ -295,7 +302,7 @@ async function lookAtUpgrade(
   });
   const look = async (host: Host, role: Role): Promise<Observed<UpgradeFacts>> => {
     try {
-      return known(parseUpgrade(await host.read(upgradeScript(role, minor), { signal, timeoutMs: TIMEOUT_MS }), role));
+      return known(await askNode(host, upgradeQuestion(role, minor), signal));
     } catch (error) {
       return unseenFact(error, signal);
     }

@@ -9,6 +9,7 @@ import { bytesContent, tarContent } from '../../artifacts/tar.ts';
 import { diagnosisJson, type DiagnosisJson } from '../../contract/diagnosis.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { evidenceScript, parseEvidence } from '../../facts/diagnosis/evidence-script.ts';
+import type { Question } from '../../facts/question.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
 import { count } from '../../util/count.ts';
@@ -21,6 +22,7 @@ import { notWritten } from '../files/not-written.ts';
 import { readableSecrets } from '../files/operator-secrets.ts';
 import { readControlPlaneFile, secretsIn } from '../files/read-control-plane-file.ts';
 import { writeWhole } from '../files/write-whole.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { toAppError } from '../flow/to-app-error.ts';
 import { listCertificates } from '../inspect/list-certificates.ts';
@@ -30,10 +32,16 @@ import { journalDirectory, lastJournal } from '../journal/run-journal.ts';
 import { chooseNodes } from './choose-nodes.ts';
 import { Scrubber } from './scrubber.ts';
 
-const NODE_TIMEOUT_MS = 60_000;
 const PRIVATE = 0o600;
 /** The tar format limits the length of a path. */
 const LONGEST_FOLDER = 100;
+
+const evidenceQuestion = (isControlPlane: boolean): Question<readonly TextFile[]> => ({
+  id: 'evidence',
+  script: evidenceScript(isControlPlane),
+  parse: (answer) => parseEvidence(answer, isControlPlane),
+  timeoutMs: 60_000,
+});
 
 export interface DiagnoseRequest {
   readonly loaded: LoadedCluster;
@@ -138,14 +146,10 @@ async function filesOf(
 ): Promise<readonly TextFile[]> {
   const host = fleet.get(toHostId(name));
   if (host === undefined) throw new AppError('internal', `${name} is not in the fleet`);
-  const isControlPlane = role === 'control-plane';
-  const answer = await host.read(evidenceScript(isControlPlane), { signal, timeoutMs: NODE_TIMEOUT_MS });
+  const files = await askNode(host, evidenceQuestion(role === 'control-plane'), signal);
   const scrubbed = (file: string, text: string): string =>
     file.endsWith('.yaml') ? scrubber.yaml(text) : scrubber.log(text);
-  return parseEvidence(answer, isControlPlane).map(([file, text]) => [
-    `nodes/${name.slice(0, LONGEST_FOLDER - 10)}/${file}`,
-    scrubbed(file, text),
-  ]);
+  return files.map(([file, text]) => [`nodes/${name.slice(0, LONGEST_FOLDER - 10)}/${file}`, scrubbed(file, text)]);
 }
 
 /** People read these files on a terminal, so no text in them may control one. */

@@ -1,13 +1,20 @@
 import { AppError } from '../../errors/app-error.ts';
 import { OWN_ADDRESSES, nodeAddressesIn } from '../../facts/decisions/node-address.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Host, HostTarget } from '../../hosts/host.ts';
 import { openSshHosts, type OpenSshOptions } from '../../hosts/open-ssh-hosts.ts';
 import { parseRange } from '../../model/ranges.ts';
 import { fingerprintOf } from '../../util/host-key.ts';
 import type { OnProgress } from '../../util/progress.ts';
 import type { AskedMachines } from '../files/init-cluster-file.ts';
+import { askNode } from './ask-node.ts';
 
-const TIMEOUT_MS = 15_000;
+const ownAddressesQuestion = (network?: string): Question<readonly string[]> => ({
+  id: 'own-addresses',
+  script: OWN_ADDRESSES,
+  parse: (answer) => nodeAddressesIn(answer, network),
+  timeoutMs: 15_000,
+});
 
 export interface AddressQuestion extends OpenSshOptions {
   /** The range of the nodes' addresses. */
@@ -50,7 +57,7 @@ export async function askAddresses(targets: readonly HostTarget[], question: Add
 }
 
 async function addressOf(host: Host, { network, signal }: AddressQuestion): Promise<string> {
-  const addresses = nodeAddressesIn(await host.read(OWN_ADDRESSES, { signal, timeoutMs: TIMEOUT_MS }), network);
+  const addresses = await askNode(host, ownAddressesQuestion(network), signal);
   const [only, another] = addresses;
   if (only !== undefined && another === undefined) return only;
   const found = only === undefined ? 'no IPv4 address' : `the addresses ${addresses.join(', ')}`;

@@ -28,9 +28,9 @@ function planOf(steps: readonly object[], json: object = {}): Promise<RunnablePl
 /** What happens on a cluster with a webhook for Nodes that is down. */
 async function eventsOf(operation: Operation<RunnablePlan>): Promise<readonly string[]> {
   const events: string[] = [];
-  const host = readingHost('cp-1', (script) => {
+  const host = readingHost('cp-1', (_script, topic) => {
     events.push('asked');
-    return encodeAnswers(script, () => 'failed calling webhook "nodes.example.com"');
+    return encodeAnswers(topic, () => 'failed calling webhook "nodes.example.com"');
   });
   await runOperation(
     operation,
@@ -72,7 +72,7 @@ it.each([
   [undefined, []],
 ])('tells of a refusal when it only shows a plan: %s', async (rejection, expected) => {
   const lines: string[] = [];
-  const fleet = new Map([[via, readingHost('cp-1', (script) => encodeAnswers(script, () => rejection))]]);
+  const fleet = new Map([[via, readingHost('cp-1', (_script, topic) => encodeAnswers(topic, () => rejection))]]);
   const { signal } = new AbortController();
   await warnIfDoomed(
     await planOf([cordon]),

@@ -1,11 +1,11 @@
 import type { GateVerdict } from '../../engine/ports.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { conditionsScript, unmetConditions } from '../../facts/workloads/conditions.ts';
+import { conditionsQuestion } from '../../facts/workloads/conditions.ts';
 import type { RolloutCondition } from '../../model/rollout.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { ClusterReader } from '../look/cluster-reader.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 
-const TIMEOUT_MS = 120_000;
 /** Such conditions take minutes, and each look starts a kubectl for each. */
 const AGAIN_MS = 5000;
 
@@ -28,10 +28,8 @@ export async function judgeConditions(
   });
   try {
     const host = fleet.get(await reader.pick(signal, new Set()));
-    const unmet = unmetConditions(
-      conditions,
-      (await host?.read(conditionsScript(conditions), { signal, timeoutMs: TIMEOUT_MS })) ?? '',
-    );
+    const question = conditionsQuestion(conditions);
+    const unmet = host === undefined ? question.parse('') : await askNode(host, question, signal);
     return unmet.length === 0 ? { open: true } : closed(`this does not hold yet: ${unmet.join('; ')}`);
   } catch (error) {
     if (signal.aborted || !(error instanceof AppError)) throw error;

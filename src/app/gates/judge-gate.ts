@@ -5,6 +5,7 @@ import { whyAlive } from '../../facts/decisions/node-death.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { sectionsOf } from '../../facts/observe/sections.ts';
 import { parseEtcdMembers } from '../../facts/probes/etcd-members.ts';
+import type { Question } from '../../facts/question.ts';
 import { MEMBER_LIST_SCRIPT } from '../../facts/upgrade/member-list.ts';
 import { unknown, type Fact } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -13,6 +14,7 @@ import { controlPlanesOf, type ExpectedCluster } from '../../rules/verify/expect
 import { NOT_RUNNING } from '../../rules/control-plane/node-identity.ts';
 import { identityFindings, identityProbes } from '../../rules/verify/verify-rules.ts';
 import { count } from '../../util/count.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { readinessOf } from '../look/api-readiness.ts';
 import type { ClusterReader } from '../look/cluster-reader.ts';
@@ -189,7 +191,12 @@ async function judgeIdentity(
   return closed(`${node} has not passed its checks yet: ${first}${more}`, details);
 }
 
-const AGREEMENT_TIMEOUT_MS = 15_000;
+const MEMBER_LIST: Question<Fact<readonly EtcdMemberFact[]>> = {
+  id: 'member-list',
+  script: MEMBER_LIST_SCRIPT,
+  parse: (answer) => parseEtcdMembers(sectionsOf(answer)),
+  timeoutMs: 15_000,
+};
 
 /**
  * Compares the member lists of control planes. Ignores members that do not answer,
@@ -201,11 +208,9 @@ async function judgeAgreement(
   signal: AbortSignal,
 ): Promise<GateVerdict> {
   const ask = async (node: string): Promise<readonly MemberList[]> => {
-    const members = await fleet
-      .get(toHostId(node))
-      ?.read(MEMBER_LIST_SCRIPT, { signal, timeoutMs: AGREEMENT_TIMEOUT_MS })
-      .then((answer) => parseEtcdMembers(sectionsOf(answer)))
-      .catch((error: unknown) => unseenFact(error, signal));
+    const host = fleet.get(toHostId(node));
+    const members =
+      host && (await askNode(host, MEMBER_LIST, signal).catch((error: unknown) => unseenFact(error, signal)));
     return members?.state === 'known' ? [{ node, members: members.value }] : [];
   };
   const lists = (await Promise.all(nodes.map(ask))).flat();

@@ -4,7 +4,7 @@ import { PRESET_GATEWAY } from '../../catalogue/presets.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { addonHealth, type AddonHealth } from '../../addons/facts/addon-health.ts';
 import type { AddonRecords } from '../../addons/facts/addon-records.ts';
-import { liveAddonsScript, parseLiveAddons, POD_IMAGES, type LiveAddons } from '../../addons/facts/live-addons.ts';
+import { POD_IMAGES, type LiveAddons, liveAddonsQuestion } from '../../addons/facts/live-addons.ts';
 import {
   parsePresetProofs,
   presetProofScript,
@@ -18,6 +18,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import { fullImageName } from '../../model/image-name.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { VerifyInput } from '../../rules/verify/verify-input.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import { bystanderFence } from '../look/observe-pod-view.ts';
 import { readLists } from '../look/read-lists.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
@@ -31,13 +32,15 @@ interface AddonLook {
   readonly signal: AbortSignal;
 }
 
-const VERIFY_TIMEOUT_MS = 90_000;
 const PROOF_SECONDS = 90;
 const PRESETS: readonly PresetKey[] = ['loadBalancer', 'gateway', 'storage'];
 
-async function observeLive({ host, records, signal }: AddonLook, timeoutMs: number): Promise<Fact<LiveAddons>> {
+async function observeLive(
+  { host, records, signal }: AddonLook,
+  limit?: { readonly timeoutMs: number },
+): Promise<Fact<LiveAddons>> {
   try {
-    return known(parseLiveAddons(await host.read(liveAddonsScript(records), { signal, timeoutMs })));
+    return known(await askNode(host, { ...liveAddonsQuestion(records), ...limit }, signal));
   } catch (error) {
     return unseenFact(error, signal);
   }
@@ -53,7 +56,7 @@ async function observeImages({ host, signal }: AddonLook): Promise<Fact<readonly
 
 /** For `status`. It takes one round trip if the cluster has add-ons. */
 export async function observeAddonHealth(look: AddonLook, timeoutMs: number): Promise<readonly AddonHealth[]> {
-  const live = Object.keys(look.records).length === 0 ? undefined : await observeLive(look, timeoutMs);
+  const live = Object.keys(look.records).length === 0 ? undefined : await observeLive(look, { timeoutMs });
   const entries = withKeptPlugin(look.cluster, look.records);
   return addonHealth(entries, look.records, live?.state === 'known' ? live.value : undefined);
 }
@@ -68,7 +71,7 @@ export async function observeAddons(
   if (cluster.addonSpecs === undefined) return {};
   const abouts = Object.values(records).map(({ about }) => about);
   const [live, images] = await Promise.all([
-    observeLive(look, VERIFY_TIMEOUT_MS),
+    observeLive(look),
     abouts.some(({ isBundled }) => isBundled) ? observeImages(look) : known<readonly string[]>([]),
   ]);
   if (live.state !== 'known') return { addons: live };

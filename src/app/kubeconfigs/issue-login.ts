@@ -1,9 +1,11 @@
 import { createPrivateKey, generateKeyPairSync, randomUUID, sign, X509Certificate } from 'node:crypto';
 import { AppError } from '../../errors/app-error.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Host } from '../../hosts/host.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote, type Word } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
+import { askNode } from '../fleet/ask-node.ts';
 
 const SIGNED_SECONDS = 30;
 const TIMEOUT_MS = 90_000;
@@ -61,19 +63,30 @@ export async function issueLogin(
   signal: AbortSignal,
 ): Promise<IssuedLogin> {
   const { key, request } = signingRequest(user, groups);
-  const answer = await host.read(issueScript(request, seconds, server), { signal, timeoutMs: TIMEOUT_MS });
-  const certificate = certificateIn(answer);
+  const { certificate, lines } = await askNode(host, issueQuestion(request, seconds, server), signal);
   if (certificate?.checkPrivateKey(createPrivateKey(key)) === true)
     return { certificate: certificate.toString(), key, expires: new Date(certificate.validTo) };
   throw new AppError('remote-failed', `the cluster has not signed a client certificate for ${user}`, {
-    details: answer
-      .split('\n')
-      .filter((line) => line.trim() !== '')
-      .slice(0, 5),
+    details: lines.slice(0, 5),
     hint: 'the controller manager signs it. Check the cluster with kubewright verify',
     retry: 'safe',
   });
 }
+
+interface Issued {
+  readonly certificate: X509Certificate | undefined;
+  readonly lines: readonly string[];
+}
+
+const issueQuestion = (request: string, seconds: number, server: string): Question<Issued> => ({
+  id: 'client-certificate',
+  script: issueScript(request, seconds, server),
+  parse: (answer) => ({
+    certificate: certificateIn(answer),
+    lines: answer.split('\n').filter((line) => line.trim() !== ''),
+  }),
+  timeoutMs: TIMEOUT_MS,
+});
 
 function certificateIn(answer: string): X509Certificate | undefined {
   try {

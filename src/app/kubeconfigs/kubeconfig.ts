@@ -5,6 +5,7 @@ import { parse, stringify } from 'yaml';
 import { AppError } from '../../errors/app-error.ts';
 import { certificateDigests, compareVotes, type AuthorityVote } from '../../facts/decisions/authority-votes.ts';
 import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Host } from '../../hosts/host.ts';
 import { API_SERVER_PORT, type Cluster, type ClusterNode } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -14,6 +15,7 @@ import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { notWritten } from '../files/not-written.ts';
 import { writeWhole } from '../files/write-whole.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
 import { issueLogin, type LoginWish } from './issue-login.ts';
@@ -194,8 +196,8 @@ async function kubeconfigThrough(
   if (host === undefined) throw new AppError('cluster-unreachable', `${node.name} is unreachable`);
   const server = ownServerOf(node);
   const endpoint = cluster.wide.endpoint.host;
-  const answer = await host.read(adminConfScript(server, endpoint, shared?.host), { signal, timeoutMs: TIMEOUT_MS });
-  if (answer.trim() === '')
+  const found = await askNode(host, adminConfQuestion(server, endpoint, shared?.host), signal);
+  if (found === undefined)
     throw new AppError('cluster-unreachable', `the API server of ${node.name} is not ready at ${server}`, {
       retry: 'safe',
     });
@@ -205,16 +207,36 @@ async function kubeconfigThrough(
     place === undefined
       ? { server, 'tls-server-name': endpoint }
       : { server: `https://${place}`, extensions: [{ name: 'kubewright', extension: { endpoint } }] };
-  const entries = entriesOf(answer, cluster, node.name, reach);
+  const entries = entriesOf(found.text, cluster, node.name, reach);
   return {
     node: node.name,
     through: place ?? node.name,
     entries,
     text: kubeconfigOf(entries),
-    isCertified: answer.trimEnd().endsWith(CERTIFIED),
-    chain: Buffer.from(new RegExp(`^${CHAIN}(\\S*)`, 'm').exec(answer)?.[1] ?? '', 'base64').toString('utf8'),
+    isCertified: found.isCertified,
+    chain: found.chain,
   };
 }
+
+interface AdminConf {
+  readonly text: string;
+  readonly isCertified: boolean;
+  readonly chain: string;
+}
+
+/** Undefined if the API server is not ready. */
+function parseAdminConf(text: string): AdminConf | undefined {
+  if (text.trim() === '') return undefined;
+  const chain = Buffer.from(new RegExp(`^${CHAIN}(\\S*)`, 'm').exec(text)?.[1] ?? '', 'base64').toString('utf8');
+  return { text, isCertified: text.trimEnd().endsWith(CERTIFIED), chain };
+}
+
+const adminConfQuestion = (server: string, endpoint: string, shared?: string): Question<AdminConf | undefined> => ({
+  id: 'admin-conf',
+  script: adminConfScript(server, endpoint, shared),
+  parse: parseAdminConf,
+  timeoutMs: TIMEOUT_MS,
+});
 
 /**
  * Prints admin.conf if the API server answers at exactly this address.

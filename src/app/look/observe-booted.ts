@@ -1,5 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
 import { FIRST_BOOT, parseFirstBoot, type BootWork } from '../../facts/preflight/first-boot.ts';
+import type { Question } from '../../facts/question.ts';
 import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
 import { standingOf } from '../../facts/standing.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
@@ -8,6 +9,7 @@ import { lacksPrivateNetwork } from '../../model/public-address.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { pause, type PollClock } from '../../util/poll.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { SettleContext } from './observe-settled.ts';
 import { heldNodes } from '../../facts/decisions/held-nodes.ts';
 
@@ -16,8 +18,14 @@ const [SILENT_MS, WORKING_MS] = [180_000, 900_000];
 /** ufw's `limit` blocks six connections within 30 s. */
 const EVERY_MS = 7000;
 const REPEAT_LINE_MS = 30_000;
-const ANSWER_MS = 30_000;
 const ADDRESS = 'a private address';
+
+const BOOT_STATE: Question<{ readonly awaits: BootWork | undefined; readonly present: readonly string[] }> = {
+  id: 'first-boot',
+  script: `${FIRST_BOOT}\nip -4 -o address show || true`,
+  parse: (answer) => ({ awaits: parseFirstBoot(answer).bootWork, present: answer.match(/(?<= inet )[\d.]+/g) ?? [] }),
+  timeoutMs: 30_000,
+};
 
 export interface BootContext extends SettleContext {
   /** How long a run waits for new machines, in seconds. 0: not at all. */
@@ -117,11 +125,9 @@ async function askAgain(
   { fleet, signal }: BootContext,
 ): Promise<Booting | 'booted' | 'failed'> {
   try {
-    const script = `${FIRST_BOOT}\nip -4 -o address show || true`;
-    const answer = (await fleet.get(toHostId(machine.name))?.read(script, { signal, timeoutMs: ANSWER_MS })) ?? '';
-    const awaits = parseFirstBoot(answer).bootWork;
+    const host = fleet.get(toHostId(machine.name));
+    const { awaits, present } = host ? await askNode(host, BOOT_STATE, signal) : BOOT_STATE.parse('');
     if (awaits !== undefined) return { ...machine, awaits, heardMs };
-    const present = answer.match(/(?<= inet )[\d.]+/g) ?? [];
     return lacksPrivateNetwork(machine.address, present) ? { ...machine, awaits: ADDRESS } : 'booted';
   } catch (error) {
     if (signal.aborted || !(error instanceof AppError)) throw error;

@@ -9,12 +9,14 @@ import { CONTROL_PLANE_TRACES } from '../../facts/decisions/control-plane-author
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { mergeProbes, type ProbeRequest } from '../../facts/probe-request.ts';
 import { runsShell } from '../../facts/probes/runs.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Host } from '../../hosts/host.ts';
 import { watchedObjects } from '../../parts/lists-of.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { shareEqual } from '../../util/share-equal.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import { firstWholeAnswer } from './first-whole-answer.ts';
 import { lookAtFleet, type FleetLook } from './look-at-fleet.ts';
 import { unseenFact } from './unseen-fact.ts';
@@ -23,7 +25,30 @@ import type { Fleet } from '../fleet/fleet.ts';
 
 const HOST_TIMEOUT_MS = 30_000;
 const CLUSTER_TIMEOUT_MS = 30_000;
-const CLUSTER_LIMITS = { timeoutMs: CLUSTER_TIMEOUT_MS, limitBytes: LOOK_LIMIT_BYTES };
+
+const clusterQuestion = (via: HostId): Question<Fact<ClusterFacts>> => ({
+  id: 'cluster',
+  script: clusterScript(watchedObjects()),
+  parse: (answer) => parseCluster(answer, via, watchedObjects()),
+  timeoutMs: CLUSTER_TIMEOUT_MS,
+  limitBytes: LOOK_LIMIT_BYTES,
+});
+
+const overviewQuestion = (via: HostId): Question<Fact<ClusterOverview>> => ({
+  id: 'overview',
+  script: overviewScript(),
+  parse: (answer) => parseOverviewAnswer(answer, via),
+  timeoutMs: CLUSTER_TIMEOUT_MS,
+  limitBytes: LOOK_LIMIT_BYTES,
+});
+
+const membersQuestion = (via: HostId, servers?: readonly string[]): Question<Fact<readonly EtcdMemberFact[]>> => ({
+  id: 'etcd-members',
+  script: etcdScript(servers),
+  parse: (answer) => parseMembers(answer, via),
+  timeoutMs: CLUSTER_TIMEOUT_MS,
+  servers,
+});
 
 /**
  * Looks at every host in one round trip each. Reads the cluster in one more,
@@ -38,7 +63,7 @@ export async function observeFleet(
   }: Pick<FleetLook<ClusterFacts>, 'controlPlanes' | 'signal' | 'headStartMs' | 'onHost' | 'onProgress'>,
 ): Promise<Snapshot> {
   // Merged once for all hosts, because a plan for many machines repeats the same requests many times.
-  const look = lookFor([...requests, ...CONTROL_PLANE_TRACES]);
+  const look = hostQuestion([...requests, ...CONTROL_PLANE_TRACES]);
   return lookAtFleet({
     ...options,
     fleet,
@@ -54,15 +79,10 @@ export function observeHost(
   requests: readonly ProbeRequest[],
   signal: AbortSignal,
 ): Promise<Fact<HostFacts>> {
-  return readHost(host, lookFor(requests), signal);
+  return readHost(host, hostQuestion(requests), signal);
 }
 
-interface Look {
-  readonly script: string;
-  readonly parse: (answer: string) => HostFacts;
-}
-
-function lookFor(requests: readonly ProbeRequest[]): Look {
+function hostQuestion(requests: readonly ProbeRequest[]): Question<HostFacts> {
   const probes = mergeProbes(requests);
   // Most facts are the same on all nodes.
   let previous: HostFacts | undefined;
@@ -70,19 +90,17 @@ function lookFor(requests: readonly ProbeRequest[]): Look {
     previous = shareEqual(parseHost(answer, probes, Date.now()), previous);
     return previous;
   };
-  return { script: hostScript(probes, runsShell()), parse };
+  return { id: 'host', script: hostScript(probes, runsShell()), parse, timeoutMs: HOST_TIMEOUT_MS, probes };
 }
 
-async function readHost(host: Host, { script, parse }: Look, signal: AbortSignal): Promise<Fact<HostFacts>> {
+async function readHost(host: Host, question: Question<HostFacts>, signal: AbortSignal): Promise<Fact<HostFacts>> {
   try {
     let fromMs = Date.now();
     // The wait for a connection would hide a wrong clock of the machine.
     const onSent = (): void => void (fromMs = Date.now());
-    const answer = await host.read(script, { signal, timeoutMs: HOST_TIMEOUT_MS, onSent });
-    return known({
-      ...readable(host, () => parse(answer)),
-      lookedAt: { fromMs, untilMs: Date.now() },
-    });
+    const parse = (answer: string): HostFacts => readable(host, () => question.parse(answer));
+    const facts = await askNode(host, { ...question, parse }, signal, onSent);
+    return known({ ...facts, lookedAt: { fromMs, untilMs: Date.now() } });
   } catch (error) {
     return unseenFact(error, signal);
   }
@@ -106,8 +124,8 @@ export function askForOverview(
 ): Promise<Fact<ClusterOverview & Pick<ClusterFacts, 'via'>>> {
   return firstWholeAnswer(hostIds, async (via) => {
     try {
-      const answer = await fleet.get(via)?.read(overviewScript(), { signal, ...CLUSTER_LIMITS });
-      const seen = answer === undefined ? unknown(`${via} is not in the fleet`) : parseOverviewAnswer(answer, via);
+      const host = fleet.get(via);
+      const seen = host ? await askNode(host, overviewQuestion(via), signal) : unknown(`${via} is not in the fleet`);
       return seen.state === 'known' ? known({ ...seen.value, via }) : seen;
     } catch (error) {
       return unseenFact(error, signal);
@@ -122,13 +140,12 @@ export async function askForMembers(
   signal: AbortSignal,
   servers?: readonly string[],
 ): Promise<Fact<readonly EtcdMemberFact[]>> {
-  const script = etcdScript(servers);
   const seen = await firstWholeAnswer(hostIds, async (hostId) => {
     try {
-      const answer = await fleet.get(hostId)?.read(script, { signal, timeoutMs: CLUSTER_TIMEOUT_MS });
-      return answer === undefined
+      const host = fleet.get(hostId);
+      return host === undefined
         ? unknown(`${hostId} is not in the fleet`)
-        : known({ etcdMembers: parseMembers(answer, hostId) });
+        : known({ etcdMembers: await askNode(host, membersQuestion(hostId, servers), signal) });
     } catch (error) {
       return unseenFact(error, signal);
     }
@@ -139,11 +156,7 @@ export async function askForMembers(
 /** Reads the cluster from one control plane. Unknown, with the reason, if it does not answer. */
 export async function readCluster(hostId: HostId, host: Host, signal: AbortSignal): Promise<Fact<ClusterFacts>> {
   try {
-    return parseCluster(
-      await host.read(clusterScript(watchedObjects()), { signal, ...CLUSTER_LIMITS }),
-      hostId,
-      watchedObjects(),
-    );
+    return await askNode(host, clusterQuestion(hostId), signal);
   } catch (error) {
     return unseenFact(error, signal);
   }

@@ -12,9 +12,11 @@ import {
 import { otherVerification, parsePodView } from '../../facts/pod-view/parse-pod-view.ts';
 import { namespaceManifest, probeManifest, type ProbeRun } from '../../facts/pod-view/probe-manifest.ts';
 import { NAMESPACE_INPUT } from '../../facts/pod-view/take-namespace.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Fence, Host, RunRequest } from '../../hosts/host.ts';
 import { unknown, type Fact } from '../../plan/fact.ts';
 import type { OnProgress } from '../../util/progress.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import { unseenFact } from './unseen-fact.ts';
 import { pollUntil } from '../../util/poll.ts';
 
@@ -22,6 +24,13 @@ const STOP_MS = 15_000;
 
 /** Errors that end the command. All others make the answer unknown. */
 const ENDING: ReadonlySet<string> = new Set(['locked', 'interrupted']);
+
+const stopQuestion = (run: ProbeRun): Question<boolean> => ({
+  id: 'stop-pod-view',
+  script: stopPodViewScript(run),
+  parse: (answer) => answer.includes('stopped'),
+  timeoutMs: STOP_MS,
+});
 
 export interface PodViewAsk extends PodViewRequest {
   /** The agnhost image of the catalogue. */
@@ -81,8 +90,7 @@ export async function observePodView(
 
 /** The script may not have started yet. If it cannot be stopped, it ends by itself. */
 async function stopScript(host: Host, run: ProbeRun, signal: AbortSignal): Promise<void> {
-  const ask = async (): Promise<true | undefined> =>
-    (await host.read(stopPodViewScript(run), { signal, timeoutMs: STOP_MS })).includes('stopped') || undefined;
+  const ask = async (): Promise<true | undefined> => (await askNode(host, stopQuestion(run), signal)) || undefined;
   await pollUntil(ask, { what: 'the end of the checks', deadlineMs: STOP_MS, everyMs: 500, signal }).catch(() => false);
 }
 

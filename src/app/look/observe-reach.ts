@@ -1,12 +1,23 @@
 import { parseReach } from '../../facts/pod-view/parse-reach.ts';
 import type { ReachFacts } from '../../facts/pod-view/reach-facts.ts';
 import { reachScript, type ReachTargets } from '../../facts/pod-view/reach-script.ts';
+import type { Question } from '../../facts/question.ts';
 import { known, type Fact } from '../../plan/fact.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import type { Host } from '../../hosts/host.ts';
 import { unseenFact } from './unseen-fact.ts';
 
-const TIMEOUT_MS = 30_000;
+const reachQuestion = (targets: ReachTargets): Question<ReachFacts> => ({
+  id: 'reach',
+  script: reachScript(targets),
+  parse: (answer) =>
+    parseReach(
+      answer,
+      targets.controlPlanes.map(({ name }) => name),
+    ),
+  timeoutMs: 30_000,
+});
 
 /**
  * Tests which API addresses each host reaches. All hosts are asked at once, in one round trip each.
@@ -17,22 +28,16 @@ export async function observeReach(
   targets: ReachTargets,
   signal: AbortSignal,
 ): Promise<Readonly<Record<string, Fact<ReachFacts>>>> {
-  const script = reachScript(targets);
-  const names = targets.controlPlanes.map(({ name }) => name);
+  const question = reachQuestion(targets);
   const answers = [...fleet].map(
-    async ([hostId, host]) => [hostId as string, await readReach(host, script, names, signal)] as const,
+    async ([hostId, host]) => [hostId as string, await readReach(host, question, signal)] as const,
   );
   return Object.fromEntries(await Promise.all(answers));
 }
 
-async function readReach(
-  host: Host,
-  script: string,
-  names: readonly string[],
-  signal: AbortSignal,
-): Promise<Fact<ReachFacts>> {
+async function readReach(host: Host, question: Question<ReachFacts>, signal: AbortSignal): Promise<Fact<ReachFacts>> {
   try {
-    return known(parseReach(await host.read(script, { signal, timeoutMs: TIMEOUT_MS }), names));
+    return known(await askNode(host, question, signal));
   } catch (error) {
     return unseenFact(error, signal);
   }

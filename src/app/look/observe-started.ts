@@ -2,17 +2,25 @@ import { AppError } from '../../errors/app-error.ts';
 import { BOOT_AGE_SCRIPT, parseBootAge } from '../../facts/boot-age.ts';
 import { hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
+import type { Question } from '../../facts/question.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { INIT_MARK } from '../../shell/remote-paths.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { PollClock } from '../../util/poll.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import { ClusterReader } from './cluster-reader.ts';
 import { observeSettled, type SettleContext, type SettledLook } from './observe-settled.ts';
 
 /** For this long after a boot, etcd and the API server may still be starting. */
 const STARTING_SECONDS = 180;
-const TIMEOUT_MS = 15_000;
+
+const BOOT_AGE: Question<number | undefined> = {
+  id: 'boot-age',
+  script: BOOT_AGE_SCRIPT,
+  parse: parseBootAge,
+  timeoutMs: 15_000,
+};
 
 interface StartedLook extends SettledLook {
   readonly clock?: PollClock;
@@ -53,9 +61,8 @@ export async function observeStarted(probes: readonly ProbeRequest[], context: S
 
 async function hasJustBooted(hostId: HostId, { fleet, signal }: SettleContext): Promise<boolean> {
   try {
-    const seconds = parseBootAge(
-      (await fleet.get(hostId)?.read(BOOT_AGE_SCRIPT, { signal, timeoutMs: TIMEOUT_MS })) ?? '',
-    );
+    const host = fleet.get(hostId);
+    const seconds = host && (await askNode(host, BOOT_AGE, signal));
     return seconds !== undefined && seconds < STARTING_SECONDS;
   } catch (error) {
     if (signal.aborted || !(error instanceof AppError)) throw error;

@@ -2,9 +2,11 @@ import { LOOK_LIMIT_BYTES } from '../../facts/api/api-lists.ts';
 import { CONTROL_PLANE_TRACES } from '../../facts/decisions/control-plane-authorities.ts';
 import { parseStatusView, statusScript, type StatusView } from '../../facts/observe/status-view.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import { lookAtFleet, type Seen } from './look-at-fleet.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { observeHost } from './observe-fleet.ts';
@@ -21,6 +23,14 @@ export const STATUS_LOOK_MS = 8000;
  * The next control plane is also asked about the cluster if one is silent for this long.
  */
 const PATIENCE_MS = 2000;
+
+const statusQuestion = (via: HostId): Question<Fact<StatusView>> => ({
+  id: 'status',
+  script: statusScript(),
+  parse: (answer) => parseStatusView(answer, via),
+  timeoutMs: STATUS_LOOK_MS,
+  limitBytes: LOOK_LIMIT_BYTES,
+});
 
 export type StatusSnapshot = Seen<StatusView>;
 
@@ -57,8 +67,7 @@ export function observeStatus({
 
 async function readView(hostId: HostId, host: Host, signal: AbortSignal): Promise<Fact<StatusView>> {
   try {
-    const options = { signal, timeoutMs: STATUS_LOOK_MS, limitBytes: LOOK_LIMIT_BYTES };
-    return parseStatusView(await host.read(statusScript(), options), hostId);
+    return await askNode(host, statusQuestion(hostId), signal);
   } catch (error) {
     return unseenFact(error, signal);
   }

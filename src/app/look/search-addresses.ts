@@ -1,3 +1,5 @@
+import type { Question } from '../../facts/question.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import { unseenFact } from './unseen-fact.ts';
 import { type AddressSearch, parseSearch } from '../../facts/dependents/parse-search.ts';
 import { searchScript } from '../../facts/dependents/search-script.ts';
@@ -5,8 +7,13 @@ import type { Host } from '../../hosts/host.ts';
 import { parseReported } from '../../model/reported.ts';
 import type { Fact } from '../../plan/fact.ts';
 
-/** For the largest cluster. An API server that hangs fails sooner, at the limit of a page. */
-const TIMEOUT_MS = 900_000;
+const searchQuestion = (addresses: readonly string[], server?: string): Question<Fact<AddressSearch>> => ({
+  id: 'address-search',
+  script: searchScript(addresses, server),
+  parse: (answer) => parseSearch(answer, addresses),
+  // For the largest cluster. An API server that hangs fails sooner, at the limit of a page.
+  timeoutMs: 900_000,
+});
 
 interface SearchOptions {
   readonly signal: AbortSignal;
@@ -22,7 +29,7 @@ export async function searchAddresses(
 ): Promise<Fact<AddressSearch>> {
   const addresses = [...new Set(reported.flatMap((address) => parseReported('address', address) ?? []))];
   try {
-    return parseSearch(await host.read(searchScript(addresses, server), { signal, timeoutMs: TIMEOUT_MS }), addresses);
+    return await askNode(host, searchQuestion(addresses, server), signal);
   } catch (error) {
     return unseenFact(error, signal);
   }

@@ -17,11 +17,12 @@ import {
 } from '../../facts/network/network-script.ts';
 import { parseDialled, parseListening, type Listening } from '../../facts/network/parse-network.ts';
 import type { Observed } from '../../facts/observed.ts';
-import type { Host } from '../../hosts/host.ts';
+import type { Question } from '../../facts/question.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import type { PortSettings } from '../../model/node-ports.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 
 /** Short, because machines dial only after all have answered, and listeners end after a fixed time. */
@@ -31,6 +32,32 @@ const STOP_TIMEOUT_MS = 5000;
 const LISTEN_MS = LISTEN_SECONDS * 1000;
 /** A group and its targets fit into the open connections, and finish within the time of their listeners. */
 const GROUP_SIZE = 64;
+
+const listenQuestion = (nonce: string, node: NetworkNode, parts: PortSettings): Question<Listening> => ({
+  id: 'listen',
+  script: listenScript(nonce, node.address, listenPorts(node, parts)),
+  parse: parseListening,
+  timeoutMs: LISTEN_TIMEOUT_MS,
+});
+
+/** `alive` returns the listeners that still run when the answer arrives. */
+const dialQuestion = (
+  mtu: number,
+  targets: readonly DialTarget[],
+  alive: () => Listeners,
+): Question<Observed<NetworkFacts>> => ({
+  id: 'dial',
+  script: dialScript(mtu, targets),
+  parse: (answer) => parseDialled(answer, targets, alive()),
+  timeoutMs: DIAL_TIMEOUT_MS,
+});
+
+const stopQuestion = (nonce: string): Question<void> => ({
+  id: 'stop-listening',
+  script: stopListeningScript(nonce),
+  parse: () => undefined,
+  timeoutMs: STOP_TIMEOUT_MS,
+});
 
 export interface TryNetworkRequest {
   readonly fleet: Fleet;
@@ -99,11 +126,7 @@ async function startListeners(
 ): Promise<void> {
   const start = async (node: NetworkNode): Promise<void> => {
     const untilMs = now() + LISTEN_MS;
-    const script = listenScript(nonce, node.address, listenPorts(node, parts));
-    listeners.set(node.name, {
-      ...parseListening(await read(fleet, node.name, script, { signal, timeoutMs: LISTEN_TIMEOUT_MS })),
-      untilMs,
-    });
+    listeners.set(node.name, { ...(await ask(fleet, node.name, listenQuestion(nonce, node, parts), signal)), untilMs });
   };
   await Promise.all(newOnes(nodes).map((node) => orElse(() => start(node), ignore)));
 }
@@ -113,11 +136,10 @@ async function dialAll(
   group: Group,
   listeners: Listeners,
 ): Promise<Results> {
+  const alive = (): Listeners => new Map([...listeners].filter(([, { untilMs }]) => untilMs > now()));
   const dial = async ({ node, targets }: Group[number]): Promise<Observed<NetworkFacts>> => {
     const { dialled, left } = splitTargets(targets, nodes, listeners);
-    const answer = await read(fleet, node.name, dialScript(node.mtu, dialled), { signal, timeoutMs: DIAL_TIMEOUT_MS });
-    const alive = new Map([...listeners].filter(([, { untilMs }]) => untilMs > now()));
-    return withLeft(parseDialled(answer, dialled, alive), left);
+    return withLeft(await ask(fleet, node.name, dialQuestion(node.mtu, dialled, alive), signal), left);
   };
   return Promise.all(group.map(async (each) => [each.node.name, await orElse(() => dial(each), unknown)] as const));
 }
@@ -126,22 +148,21 @@ async function dialAll(
 async function stopListeners({ fleet, nodes }: TryNetworkRequest, nonce: string, listeners: Listeners): Promise<void> {
   const signal = AbortSignal.timeout(scaled(STOP_TIMEOUT_MS));
   const mayListen = newOnes(nodes).filter(({ name }) => !listeners.has(name) || listeners.get(name)?.pid !== undefined);
-  const stop = (name: string): Promise<string> =>
-    read(fleet, name, stopListeningScript(nonce), { signal, timeoutMs: STOP_TIMEOUT_MS });
-  await Promise.allSettled(mayListen.map(({ name }) => stop(name)));
+  await Promise.allSettled(mayListen.map(({ name }) => ask(fleet, name, stopQuestion(nonce), signal)));
 }
 
 const newOnes = (nodes: readonly NetworkNode[]): readonly NetworkNode[] => nodes.filter(({ isFresh }) => isFresh);
 const ignore = (): void => undefined;
 
-async function read(fleet: Fleet, name: string, script: string, options: Parameters<Host['read']>[1]): Promise<string> {
-  return (await fleet.get(toHostId(name))?.read(script, options)) ?? '';
+async function ask<T>(fleet: Fleet, name: string, question: Question<T>, signal: AbortSignal): Promise<T> {
+  const host = fleet.get(toHostId(name));
+  return host === undefined ? question.parse('') : askNode(host, question, signal);
 }
 
 /** Returns a replacement if the machine fails. Interruptions and defects are thrown again. */
-async function orElse<T>(ask: () => Promise<T>, otherwise: (why: string) => T): Promise<T> {
+async function orElse<T>(attempt: () => Promise<T>, otherwise: (why: string) => T): Promise<T> {
   try {
-    return await ask();
+    return await attempt();
   } catch (error) {
     if (!(error instanceof AppError) || error.code === 'interrupted') throw error;
     return otherwise(error.message);

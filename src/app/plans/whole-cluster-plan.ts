@@ -4,6 +4,7 @@ import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities
 import { plainLine } from '../../facts/diagnosis/plain-line.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { RotationObstacle } from '../../planners/encryption/rotation-obstacle.ts';
@@ -11,6 +12,7 @@ import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import { observeStarted } from '../look/observe-started.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { readLists } from '../look/read-lists.ts';
@@ -24,7 +26,6 @@ import { allowFlags, wordsOfConsent } from '../consents/consent-words.ts';
 import { allowedIn } from '../consents/consents.ts';
 import { refuseHeld } from '../refusals/refuse-held.ts';
 
-const TIMEOUT_MS = 120_000;
 const UNREACHABLE = 'unreachable';
 
 /** All nodes of a cluster whose API answers. */
@@ -35,8 +36,8 @@ export interface WholeCluster {
   readonly without: readonly string[];
   /** Other workers that are not Ready. */
   readonly unready: readonly string[];
-  /** Runs a read-only script on the control plane that answered about the cluster. */
-  readonly ask: (script: string) => Promise<string>;
+  /** Asks the control plane that answered about the cluster. */
+  readonly ask: <T>(question: Question<T>) => Promise<T>;
 }
 
 /** For messages. */
@@ -94,7 +95,7 @@ export async function lookAtWholeCluster(
   const { via } = snapshot.cluster.value;
   const asked = fleet.get(via);
   if (asked === undefined) throw new AppError('internal', `${via} is not in the fleet`);
-  const ask = (script: string): Promise<string> => asked.read(script, { signal, timeoutMs: TIMEOUT_MS });
+  const ask: WholeCluster['ask'] = (question) => askNode(asked, question, signal);
   const clients = apiClientsOf(await readLists(asked, API_CLIENT_LISTS, signal));
   warnOfUnusedWaivers(clients, context);
   return { snapshot, without, unready, clients, ask };

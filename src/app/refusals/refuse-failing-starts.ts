@@ -9,6 +9,7 @@ import type { FileFact } from '../../facts/host-facts.ts';
 import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import { faultWords, nextStartScript, parseNextStart, type StartFault } from '../../facts/next-start/next-start.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
+import type { Question } from '../../facts/question.ts';
 import { CONTAINERD_PROGRAM, programPath } from '../../facts/runtime-program.ts';
 import { hostOf, type Snapshot, type View } from '../../facts/snapshot.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -17,14 +18,26 @@ import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { OnProgress } from '../../util/progress.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 
-const TIMEOUT_MS = 120_000;
 const MOST_LINES = 20;
 const CHECKED: readonly string[] = [NODE_SERVICES.containerd, NODE_SERVICES.kubelet, MACHINE];
 /** With these, a node starts from nothing, as in a restore. */
 const JOINING: ReadonlySet<Action['kind']> = new Set(['kubeadm-init', 'kubeadm-join']);
+
+const nextStartQuestion = (
+  units: readonly string[],
+  reboots: boolean,
+): Question<readonly StartFault[] | undefined> => ({
+  id: 'next-start',
+  script: nextStartScript(units, reboots),
+  parse: parseNextStart,
+  timeoutMs: 120_000,
+  units,
+  reboots,
+});
 
 interface Planned {
   readonly plan: DeployPlan;
@@ -117,10 +130,9 @@ async function faultsOf(
   ];
   if (host === undefined) return unchecked('kubewright has no connection to it');
   const reboots = before.has(MACHINE);
-  const script = nextStartScript(reboots ? Object.values(NODE_SERVICES) : [...before.keys()], reboots);
+  const question = nextStartQuestion(reboots ? Object.values(NODE_SERVICES) : [...before.keys()], reboots);
   try {
-    const answer = await host.read(script, { signal, timeoutMs: TIMEOUT_MS });
-    return parseNextStart(answer) ?? unchecked('the answer is incomplete');
+    return (await askNode(host, question, signal)) ?? unchecked('the answer is incomplete');
   } catch (error) {
     const fact = unseenFact(error, signal);
     return fact.state === 'known' ? [] : unchecked(fact.why);

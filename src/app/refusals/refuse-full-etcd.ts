@@ -1,16 +1,25 @@
 import { AppError } from '../../errors/app-error.ts';
 import { plainLine } from '../../facts/diagnosis/plain-line.ts';
 import { parseSecretsSize, secretsSizeScript } from '../../facts/encryption/secrets-size.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { QUOTA_FLAG, quotaOf } from '../../planners/deploy/phases/clear-etcd.ts';
 import type { OnProgress } from '../../util/progress.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 
-const TIMEOUT_MS = 600_000;
 const ADVISED_GIBIBYTES = 8;
+
+const sizeQuestion = (key: string): Question<number | undefined> => ({
+  id: 'secrets-size',
+  script: secretsSizeScript(key),
+  parse: parseSecretsSize,
+  timeoutMs: 600_000,
+});
+
 const mebibytes = (bytes: number): string => `${Math.ceil(bytes / 1024 ** 2)} MiB`;
 
 interface Rewrite {
@@ -47,12 +56,12 @@ export async function refuseFullEtcd(rewrite: Rewrite, { fleet, signal, onProgre
 
   onProgress('measuring the Secrets in etcd');
   const host = fleet.get(snapshot.cluster.value.via);
-  const answer = await host
-    ?.read(secretsSizeScript(key), { signal, timeoutMs: TIMEOUT_MS })
-    .catch((error: unknown) => unseenFact(error, signal));
-  const secretsBytes = typeof answer === 'string' ? parseSecretsSize(answer) : undefined;
-  if (secretsBytes === undefined)
-    return unchecked(typeof answer === 'object' && answer.state !== 'known' ? answer.why : 'etcd gave no answer');
+  const secretsBytes =
+    host && (await askNode(host, sizeQuestion(key), signal).catch((error: unknown) => unseenFact(error, signal)));
+  if (typeof secretsBytes !== 'number')
+    return unchecked(
+      secretsBytes !== undefined && secretsBytes.state !== 'known' ? secretsBytes.why : 'etcd gave no answer',
+    );
   if (secretsBytes <= Math.max(0, roomBytes)) return;
 
   const gibibytes = Math.ceil((usedBytes + secretsBytes) / 1024 ** 3 + 0.5);

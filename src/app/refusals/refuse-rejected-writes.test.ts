@@ -4,7 +4,7 @@ import type { Action } from '../../actions/action.ts';
 import { predictedNode } from '../../actions/predict.ts';
 import { actionExamples } from '../../actions/testing/action-examples.ts';
 import type { AppError } from '../../errors/app-error.ts';
-import { REQUESTS_MARK } from '../../facts/writes/requests-script.ts';
+import type { Topic } from '../../facts/question.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { goal, type DeployStep } from '../../planners/board/step-types.ts';
 import { encodeAnswers, type Admission } from '../../sim/encode-answers.ts';
@@ -26,12 +26,12 @@ const nodes = {
 const manifestWith = (flag: string): string => `spec:\n  command:\n    - kube-apiserver\n    - ${flag}\n`;
 const texts = { logs: manifestWith('--v=3'), routing: manifestWith('--enable-aggregator-routing=true') };
 
-async function attempt(actions: readonly Action[], answer: (script: string) => string) {
+async function attempt(actions: readonly Action[], answer: (script: string, topic: Topic) => string) {
   const [scripts, said]: [string[], string[]] = [[], []];
   const error = await refuseRejectedWrites({
     plan: { steps: actions.map(stepOf), texts },
     nodes,
-    host: readingHost('cp-1', (script) => (scripts.push(script), answer(script))),
+    host: readingHost('cp-1', (script, topic) => (scripts.push(script), answer(script, topic))),
     signal: new AbortController().signal,
     onProgress: asLines((line) => said.push(line)),
   }).then(
@@ -41,8 +41,7 @@ async function attempt(actions: readonly Action[], answer: (script: string) => s
   return { error, scripts, said };
 }
 
-const judging = (admission: Admission) => (script: string) =>
-  script.startsWith(REQUESTS_MARK) ? encodeAnswers(script, admission) : '';
+const judging = (admission: Admission) => (_script: string, topic: Topic) => encodeAnswers(topic, admission);
 const record: Action = { kind: 'entry-recorded', entry: 'a', text: 'b' };
 const DOWN = 'Internal error occurred: failed calling webhook "maps.example.com": service "gone" not found';
 const DENIED = 'admission webhook "maps.example.com" denied the request: exceeded quota: own';

@@ -3,6 +3,7 @@ import type { WriteContext } from '../../actions/kind.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { plainLine } from '../../facts/diagnosis/plain-line.ts';
+import type { Question } from '../../facts/question.ts';
 import {
   MANY,
   POD_LOSS,
@@ -29,6 +30,7 @@ import { count } from '../../util/count.ts';
 import type { OnProgress } from '../../util/progress.ts';
 import { wordsOfConsent } from '../consents/consent-words.ts';
 import type { Consent } from '../consents/consents.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import { builtInWorkloads, writesIn } from '../workloads/planned-writes.ts';
 
 const TIMEOUT_MS = 90_000;
@@ -61,7 +63,22 @@ interface Failure extends Trial {
   readonly rejection?: Rejection | undefined;
 }
 
-type Ask = (script: string) => Promise<string>;
+type Ask = <T>(question: Question<T>) => Promise<T>;
+
+const samplesQuestion = (writes: readonly ApiWrite[]): Question<readonly (readonly ApiWrite[] | undefined)[]> => ({
+  id: 'write-samples',
+  script: samplesScript(writes),
+  parse: (answer) => parseSamples(answer, writes),
+  timeoutMs: TIMEOUT_MS,
+});
+
+const requestsQuestion = (requests: readonly ApiRequest[]): Question<ReadonlyMap<number, ApiAnswer>> => ({
+  id: 'api-requests',
+  script: requestsScript(requests),
+  parse: parseAnswers,
+  timeoutMs: TIMEOUT_MS,
+  requests,
+});
 
 /**
  * Tries the writes of a plan with server-side dry runs, which change nothing. Throws `refused` if admission rejects
@@ -72,7 +89,7 @@ export async function refuseRejectedWrites(question: WriteQuestion): Promise<voi
   const actions = plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
   const hasDeadNode = actions.some((action) => removesDeadNode(action, nodes));
   if (hasDeadNode && !actions.some((action) => action.kind === 'node-drained' && action.isCutOff !== true)) return;
-  const ask: Ask = (script) => host.read(script, { signal, timeoutMs: TIMEOUT_MS });
+  const ask: Ask = (asked) => askNode(host, asked, signal);
   const failures = await tryWrites(actions, { texts: plan.texts, nodes, workloads }, ask).catch((cause: unknown) => {
     if (signal.aborted || !(cause instanceof Error)) throw cause;
     onProgress(
@@ -176,7 +193,7 @@ function hasOldTemplate({ verb, object, body }: ApiWrite, rewritten: readonly st
 async function withSamples(trials: readonly Trial[], ask: Ask, failures: Failure[]): Promise<readonly Trial[]> {
   const many = trials.flatMap(({ write }) => (write.object.name === MANY ? [write] : []));
   if (many.length === 0) return trials;
-  const samples = parseSamples(await ask(samplesScript(many)), many);
+  const samples = await ask(samplesQuestion(many));
   return trials.flatMap((trial) => {
     const writes = many.includes(trial.write) ? samples[many.indexOf(trial.write)] : [trial.write];
     if (writes === undefined) failures.push({ ...trial, message: 'the API server did not list them' });
@@ -205,7 +222,7 @@ async function withPods(trials: readonly Trial[], ask: Ask, failures: Failure[])
 const isOfUser = ({ object }: ApiWrite): boolean => !builtInWorkloads().has(workloadName(object));
 
 async function send(requests: readonly ApiRequest[], ask: Ask): Promise<ReadonlyMap<number, ApiAnswer>> {
-  return requests.length === 0 ? new Map() : parseAnswers(await ask(requestsScript(requests)));
+  return requests.length === 0 ? new Map() : ask(requestsQuestion(requests));
 }
 
 /** An earlier step creates the object, its namespace or its account, or deletes it. */

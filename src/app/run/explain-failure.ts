@@ -4,6 +4,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { parseTrouble } from '../../facts/diagnosis/parse-trouble.ts';
 import type { TroubleFacts } from '../../facts/diagnosis/trouble-facts.ts';
 import { TROUBLE_SCRIPT } from '../../facts/diagnosis/trouble-script.ts';
+import type { Question } from '../../facts/question.ts';
 import type { Host } from '../../hosts/host.ts';
 import { RESTARTED } from '../../hosts/run-outcome.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
@@ -14,12 +15,11 @@ import type { ControlPlaneFileKey } from '../../model/control-plane-files.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { findCause } from '../../rules/diagnosis/cause-rules.ts';
 import { troubleLines, type Cause, type FailureEvidence } from '../../rules/diagnosis/cause.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import type { Subject } from '../../rules/subjects.ts';
 import { conditionBehind } from '../damage/condition-behind.ts';
 
-/** Timeout of the script on the machine. Each of its commands has a shorter one. */
-const SCRIPT_MS = 10_000;
 const DEADLINE_MS = 15_000;
 /** A wait for many nodes names all missing ones. A few of them are enough to show the cause. */
 const MOST_NODES = 3;
@@ -32,6 +32,14 @@ const HAS_WAITED = /\bwait|timed out|deadline exceeded|did not complete in/i;
 /** The last line of `addon-ready` or `webhooks-back` if it knows the cause. Warnings about other pods would mislead. */
 const KNOWN_CAUSE = /^((Job|Pod) \S+ has failed|webhook \S+ is not back)/;
 const NOTHING_SEEN = { warnings: [], conditions: [] } as const;
+
+const TROUBLE: Question<TroubleFacts> = {
+  id: 'trouble',
+  script: TROUBLE_SCRIPT,
+  parse: parseTrouble,
+  // Timeout of the script on the machine. Each of its commands has a shorter one.
+  timeoutMs: 10_000,
+};
 
 export interface FailureWorld {
   readonly fleet: Fleet;
@@ -168,8 +176,7 @@ async function evidenceOf(
 async function lookAt(host: Host | undefined, signal: AbortSignal): Promise<TroubleFacts | undefined> {
   if (host === undefined) return undefined;
   try {
-    const answer = host.read(TROUBLE_SCRIPT, { signal, timeoutMs: SCRIPT_MS });
-    return parseTrouble(await abortable(answer, signal, tooLate));
+    return await abortable(askNode(host, TROUBLE, signal), signal, tooLate);
   } catch {
     // The user must see the original error, not this one.
     return undefined;

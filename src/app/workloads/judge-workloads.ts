@@ -1,7 +1,7 @@
 import type { PlanJson } from '../../contract/plan.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { conditionsScript, unmetConditions } from '../../facts/workloads/conditions.ts';
+import { conditionsQuestion } from '../../facts/workloads/conditions.ts';
 import { judgeMaintenance, type NodeVerdict } from '../../facts/workloads/judge-maintenance.ts';
 import { RESTART_LISTS, WORKLOAD_LISTS, workloadsOf } from '../../facts/workloads/parse-workloads.ts';
 import { idOf, type Place, type WorkloadFacts } from '../../facts/workloads/workload-facts.ts';
@@ -15,6 +15,7 @@ import type { DeployPlan, DeployStep } from '../../planners/board/step-types.ts'
 import type { Removal } from '../../planners/changes/departures.ts';
 import type { Consent } from '../consents/consents.ts';
 import { checkWorkloadConsents, workloadConsents, SECOND_POD } from '../consents/workload-consents.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { readLists } from '../look/read-lists.ts';
 import { maintenanceOf } from './maintenance-of.ts';
@@ -25,8 +26,6 @@ import { judgeBackends, type Outage } from './judge-backends.ts';
 import { settingsTree } from '../../planners/documents/shared-text.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
 import type { Fields } from '../../util/fields.ts';
-
-const TIMEOUT_MS = 120_000;
 
 interface Planned {
   readonly cluster: Cluster;
@@ -142,8 +141,7 @@ async function readWorkloads(
 async function sayUnmetConditions({ steps }: DeployPlan, host: Host, { signal, onProgress }: Context): Promise<void> {
   const gate = steps.flatMap(({ gates }) => gates).find((each) => each.gate === 'conditions-hold');
   if (gate === undefined) return;
-  const answer = await host.read(conditionsScript(gate.conditions), { signal, timeoutMs: TIMEOUT_MS });
-  for (const line of unmetConditions(gate.conditions, answer))
+  for (const line of await askNode(host, conditionsQuestion(gate.conditions), signal))
     onProgress(`the run waits for a condition of spec.rollout that does not hold now: ${line}`);
 }
 

@@ -1,9 +1,10 @@
 import { majority } from '../../model/quorum.ts';
 import { etcdctl } from '../../shell/kubectl.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
+import type { Question } from '../question.ts';
 
 /** etcd reads its whole database for a hash. */
-export const HASH_SECONDS = 60;
+const HASH_SECONDS = 60;
 
 /**
  * The script that prints the hash of every member's data at one revision.
@@ -23,7 +24,7 @@ export interface MemberHash {
   readonly compactRevision: number;
 }
 
-export function parseHashes(answer: string): readonly MemberHash[] {
+function parseHashes(answer: string): readonly MemberHash[] {
   return answer.split('"Endpoint":').flatMap((entry) => {
     const address = /^"https:\/\/([\d.]+):\d+"/.exec(entry)?.[1];
     const hash = /"hash":(\d+)/.exec(entry)?.[1];
@@ -51,3 +52,10 @@ export function divergenceOf(hashes: readonly MemberHash[], voters: number): Div
   const differing = compared.filter((member) => votesFor(member) < majority(voters));
   return { hasMajority: differing.length < compared.length, differing };
 }
+
+export const HASHES_QUESTION: Question<readonly MemberHash[]> = {
+  id: 'member-hashes',
+  script: HASHES_SCRIPT,
+  parse: parseHashes,
+  timeoutMs: 2 * HASH_SECONDS * 1000,
+};

@@ -11,8 +11,6 @@ import { apiAccessAt, urlOf } from '../../shell/api-requests.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 
-export const SEARCH_MARK = '# search for addresses';
-
 const PAGE = 500;
 const PAGE_SECONDS = 30;
 /**
@@ -79,7 +77,6 @@ END { for (address in more) print "more\t" address "\t" more[address] }`;
  */
 export function searchScript(addresses: readonly string[], server?: string): string {
   return [
-    SEARCH_MARK,
     OWN_DIRECTORY,
     apiAccessAt(server),
     `wanted=${quote(wantedWords(addresses))}`,

@@ -1,8 +1,5 @@
 import type { FileHealth } from '../damage/flaws.ts';
 
-/** Whether a script asks a node why it fails. */
-export const isInspection = (script: string): boolean => script.includes('echo "now|');
-
 /** The section `filehealth` of a machine with these facts. */
 export function printFileHealth({ flaws = {}, ownFlaws = {}, written = [], marks = [] }: Partial<FileHealth>): string {
   return [

@@ -12,7 +12,7 @@ const UNSET = ['<nil>', 'false', 'HTTP1'].map((value) => `"${value}"`).join(' ')
 const OF_KUBERNETES = 'ClusterTrustBundle kubernetes.io:kube-apiserver-serving:';
 
 /** Prints a template for each object at a path, if it is served. `kubectl get` would hold all pods in memory. */
-export const FIND_LOSSES = `find_losses() {
+const FIND_LOSSES = `find_losses() {
   next=
   while :; do
     code=$(api -o "$d/page" -w '%{http_code}' "${urlOf('$1')}?limit=500&continue=$next") || exit 1

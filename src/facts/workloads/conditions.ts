@@ -1,6 +1,7 @@
 import type { RolloutCondition } from '../../model/rollout.ts';
 import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
+import type { Question } from '../question.ts';
 
 const REQUEST_SECONDS = 20;
 const SHOWN = 3;
@@ -106,3 +107,11 @@ function whyUnmet({ other }: Check, rows: readonly (readonly string[])[]): strin
     ? undefined
     : [...wrong.slice(0, SHOWN), ...(wrong.length > SHOWN ? [`and ${wrong.length - SHOWN} more`] : [])].join('; ');
 }
+
+/** Its answer has a line for each condition that does not hold. */
+export const conditionsQuestion = (conditions: readonly RolloutCondition[]): Question<readonly string[]> => ({
+  id: 'conditions',
+  script: conditionsScript(conditions),
+  parse: (answer) => unmetConditions(conditions, answer),
+  timeoutMs: 120_000,
+});

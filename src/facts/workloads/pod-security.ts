@@ -11,7 +11,7 @@ import { sectionScript, whyUnanswered } from '../section-script.ts';
 export const ENFORCE_LABEL = 'pod-security.kubernetes.io/enforce';
 
 /** Texts of the warnings: pod-security-admission, admission/admission.go. */
-export const VIOLATED = 'violate the new PodSecurity enforce level';
+const VIOLATED = 'violate the new PodSecurity enforce level';
 const CUT_SHORT = /only checked against the first|^failed to list pods/;
 const OF_PODS = /^([a-z\d.-]+)(?: \(and (\d+) other pods?\))?: (.+)$/;
 

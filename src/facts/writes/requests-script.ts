@@ -22,7 +22,6 @@ export interface ApiAnswer {
   readonly text: string;
 }
 
-export const REQUESTS_MARK = '# requests to the API';
 const MOST_BYTES = 64 * 1024 * 1024;
 
 /** For a control plane. */
@@ -35,7 +34,7 @@ export function requestsScript(requests: readonly ApiRequest[]): string {
     values: { BODIES: gzipSync(bodies).toString('base64') },
     shell: { REQUESTS: lines.join('\n') },
   });
-  return [REQUESTS_MARK, OWN_DIRECTORY, API_ACCESS, send].join('\n');
+  return [OWN_DIRECTORY, API_ACCESS, send].join('\n');
 }
 
 /** By the number of the request. Throws if the text is no answer of `requestsScript`. */

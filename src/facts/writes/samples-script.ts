@@ -6,8 +6,6 @@ import { linesOf } from '../observe/sections.ts';
 import { OWN_DIRECTORY } from '../section-script.ts';
 import { deletionOf, replacementOf, resourceOfKind, type ApiWrite } from './api-write.ts';
 
-export const SAMPLES_MARK = '# one object of each namespace';
-
 const CONTROLLER = ['apiVersion', 'kind', 'name'].map((field) => `.metadata.ownerReferences[controller=true].${field}`);
 
 function questionOf({ verb, object, among = {} }: ApiWrite, index: number): ApiQuestion {
@@ -42,7 +40,7 @@ export function samplesScript(writes: readonly ApiWrite[]): string {
     );
   });
   const asking = [ASK_FUNCTION, `kw_accept=${quote(METADATA_LIST)}`, askShell(writes.map(questionOf))];
-  return [SAMPLES_MARK, OWN_DIRECTORY, API_ACCESS, ...asking, ...firsts].join('\n');
+  return [OWN_DIRECTORY, API_ACCESS, ...asking, ...firsts].join('\n');
 }
 
 const NAME = '[a-z\\d][a-z\\d.-]*';

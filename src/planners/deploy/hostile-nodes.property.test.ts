@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { parseCluster } from '../../facts/observe/parse-cluster.ts';
-import { hostScript } from '../../facts/observe/host-script.ts';
 import { parseHost } from '../../facts/observe/parse-host.ts';
 import { mergeProbes } from '../../facts/probe-request.ts';
 import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
@@ -10,7 +9,7 @@ import { watchedObjects } from '../../parts/lists-of.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { encodeCluster } from '../../sim/encode-cluster.ts';
-import { askedBy, encodeHost } from '../../sim/encode-host.ts';
+import { encodeHost } from '../../sim/encode-host.ts';
 import { planDeploy } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor, requestsFor } from '../testing/deploy-input.ts';
@@ -28,7 +27,6 @@ const cluster = clusterOf({
 });
 const healthy = neverJoined(runningSnapshot(cluster), cluster, NEW);
 const probes = mergeProbes(requestsFor(cluster));
-const asked = askedBy(hostScript(probes, ':'));
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const PLACES = /\d+\.\d+\.\d+\.\d+|-----END CERTIFICATE-----\n/g;
@@ -82,7 +80,7 @@ function answersOf(name: string): { readonly host: string; readonly cluster: str
       ? known(etcdMembers.value.map((member, index) => ({ ...member, id: String(index + 1) })))
       : etcdMembers;
   return {
-    host: encodeHost(host.value, asked),
+    host: encodeHost(host.value, probes),
     cluster: encodeCluster({ ...value, via: hostId, etcdMembers: members }),
   };
 }

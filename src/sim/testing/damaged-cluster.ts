@@ -12,8 +12,8 @@ import { isJournalled } from '../../engine/journal.ts';
 import { VirtualClock } from '../../engine/virtual-clock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
-import { isInspection } from '../../facts/testing/damage-answers.ts';
 import { encoded } from '../../facts/testing/recorded-answers.ts';
+import { topicIn } from '../../facts/testing/topic-in.ts';
 import type { Host } from '../../hosts/host.ts';
 import { foreign } from '../../model/foreign.ts';
 import { objectName } from '../../model/part-lists.ts';
@@ -32,13 +32,11 @@ import { SimOperator } from '../sim-operator.ts';
 import { SimWorld } from '../sim-world.ts';
 import { inspectionOf, fileHealthOf, type Sections } from './sim-inspection.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
-import { SERVED_SCRIPT } from '../../facts/damage/served-cluster.ts';
 import type { DeployStep } from '../../planners/board/step-types.ts';
 import { verifyCluster } from '../../app/inspect/verify.ts';
 import type { ReportJson } from '../../contract/report.ts';
 import { explainFailures } from '../../app/run/explain-failure.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { TROUBLE_SCRIPT } from '../../facts/diagnosis/trouble-script.ts';
 import { troubleAnswer } from '../../facts/diagnosis/testing/trouble-answer.ts';
 
 const worker = (number: number): ClusterEntry['nodes'][number] => ({
@@ -211,9 +209,10 @@ export class DamagedCluster implements SimDamage {
   #answering(name: string, host: Host): Host {
     const { world } = this;
     const read: Host['read'] = async (script, options) => {
-      if (isInspection(script)) return encoded(this.answers(name, inspectionOf(world, world.machine(name))));
-      if (script === TROUBLE_SCRIPT) return troubleAnswer({});
-      if (script === SERVED_SCRIPT) return encoded(this.answers(name, { namespace: '' }));
+      const { id } = topicIn(options);
+      if (id === 'inspection') return encoded(this.answers(name, inspectionOf(world, world.machine(name))));
+      if (id === 'trouble') return troubleAnswer({});
+      if (id === 'served-cluster') return encoded(this.answers(name, { namespace: '' }));
       const answer = await host.read(script, options);
       if (!/"(etcddata|slices)":/.test(answer)) return answer;
       const sections = Object.entries(JSON.parse(answer) as Sections).map(

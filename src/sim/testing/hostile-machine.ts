@@ -2,11 +2,10 @@ import * as fc from 'fast-check';
 import type { VirtualClock } from '../../engine/virtual-clock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { ADMIN_CONF, CLUSTER_CA, manifestPath } from '../../facts/kubernetes-paths.ts';
-import { overviewScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
-import { statusScript } from '../../facts/observe/status-view.ts';
 import { printTexts } from '../../facts/probes/file-texts.ts';
+import type { Topic } from '../../facts/question.ts';
+import { topicIn } from '../../facts/testing/topic-in.ts';
 import type { Host } from '../../hosts/host.ts';
-import { watchedObjects } from '../../parts/lists-of.ts';
 
 /** Part of everything that the hostile machine invents. If it appears elsewhere, something got through. */
 export const EVIL = 'evil6666';
@@ -73,6 +72,8 @@ export const anyBehaviour: fc.Arbitrary<Behaviour> = fc.record({
   }),
 });
 
+export const ABOUT_CLUSTER: readonly Topic['id'][] = ['cluster', 'overview', 'etcd-members', 'status'];
+
 const MUCH = 1024 * 1024;
 
 /**
@@ -94,10 +95,11 @@ export function hostile(
     }
     if (manner === 'says no JSON') return `${EVIL}\n{{{`;
     if (manner === 'says too much') return JSON.stringify({ identity: base64(EVIL.repeat(MUCH / EVIL.length)) });
-    if (script.includes('/readyz')) return poses ? 'ok' : 'no';
-    if ([clusterScript(watchedObjects()), overviewScript(), etcdScript(), statusScript()].includes(script))
+    const { id } = topicIn(options);
+    if (id === 'api-readiness') return poses ? 'ok' : 'no';
+    if (ABOUT_CLUSTER.includes(id))
       return poses ? falseCluster(await honest().read(script, options)) : host.read(script, options);
-    const answer = JSON.parse(await host.read(script, options)) as Sections;
+    const answer = JSON.parse((await host.read(script, options)) || '{}') as Sections;
     const lines = {
       ...answer,
       ...(lock !== undefined && { lock: base64(lockFile(lock)) }),

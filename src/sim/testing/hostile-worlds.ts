@@ -1,12 +1,11 @@
 import { VirtualClock } from '../../engine/virtual-clock.ts';
-import { overviewScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
+import { topicIn } from '../../facts/testing/topic-in.ts';
 import type { Host } from '../../hosts/host.ts';
-import { watchedObjects } from '../../parts/lists-of.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf } from '../deployment.ts';
 import { encodeNoCluster } from '../encode-cluster.ts';
 import { SimWorld } from '../sim-world.ts';
-import { EVIL, hostile, type Behaviour } from './hostile-machine.ts';
+import { EVIL, hostile, type Behaviour, ABOUT_CLUSTER } from './hostile-machine.ts';
 
 const workers = [2, 3].map((number) => ({
   name: `w-${number}`,
@@ -41,9 +40,7 @@ export function breakInto(world: SimWorld, name: string, behaviour: Behaviour, {
       : {
           ...host,
           read: async (script, options) =>
-            [clusterScript(watchedObjects()), overviewScript(), etcdScript()].includes(script)
-              ? encodeNoCluster('down')
-              : host.read(script, options),
+            ABOUT_CLUSTER.includes(topicIn(options).id) ? encodeNoCluster('down') : host.read(script, options),
         };
   };
 }

@@ -1,3 +1,5 @@
+import { askNode } from '../../../app/fleet/ask-node.ts';
+import type { Question } from '../../../facts/question.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { apiPathIn, type ApiKind } from '../../../model/api-kinds.ts';
 import {
@@ -15,15 +17,18 @@ import { withPlainData } from '../object-fields.ts';
 import type { ClusterReader, RenderTarget } from '../rendering.ts';
 import { mergeTrees } from '../../../util/merge-trees.ts';
 
-const READ_TIMEOUT_MS = 90_000;
+const objectQuestion = (path: string): Question<unknown> => ({
+  id: 'api-object',
+  script: apiAnswerScript(path),
+  parse: parseApiAnswer,
+  timeoutMs: 90_000,
+});
 
 /** Each path takes one round trip, once. All renderings of a plan therefore see the same objects. */
 export function clusterReader(host: Pick<Host, 'read'>, signal: AbortSignal): ClusterReader {
   const answers = new Map<string, Promise<unknown>>();
-  const ask = async (path: string): Promise<unknown> =>
-    parseApiAnswer(await host.read(apiAnswerScript(path), { signal, timeoutMs: READ_TIMEOUT_MS }));
   return (path) => {
-    const answer = answers.get(path) ?? ask(path);
+    const answer = answers.get(path) ?? askNode(host, objectQuestion(path), signal);
     answers.set(path, answer);
     return answer;
   };

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { encoded } from '../../../facts/testing/recorded-answers.ts';
+import { topicIn } from '../../../facts/testing/topic-in.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { ALL, world } from '../testing/answering-machines.ts';
 import { auditCluster } from './audit-cluster.ts';
-import { isInspection } from '../../../facts/testing/damage-answers.ts';
 
 const WEBHOOK = {
   node: 'now|9',
@@ -20,7 +20,7 @@ async function audit(leaseAgeMs: number, inspection: Readonly<Record<string, str
   const host = (address: string): Host => {
     const plain = world(ALL).host(address);
     const read: Host['read'] = async (script, options) => {
-      if (isInspection(script)) return (asked.push(address), encoded(inspection));
+      if (topicIn(options).id === 'inspection') return (asked.push(address), encoded(inspection));
       const answer = await plain.read(script, options);
       return script.includes('/leases') ? `${answer.slice(0, -1)},${leases.slice(1)}` : answer;
     };

@@ -1,10 +1,11 @@
+import { inspectionQuestion } from '../../../app/damage/diagnose-damage.ts';
+import { askNode } from '../../../app/fleet/ask-node.ts';
 import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
 import { searchAddresses } from '../../../app/look/search-addresses.ts';
 import { unseenLines, withAdvice } from '../../../app/look/unseen-fact.ts';
 import { auditReportJson, ruleJson, type ReportJson, type RuleJson } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
-import { INSPECTION_MS, inspectionScript } from '../../../facts/damage/inspection-script.ts';
-import { parseInspection, type Inspection } from '../../../facts/damage/inspection.ts';
+import type { Inspection } from '../../../facts/damage/inspection.ts';
 import { ELECTED } from '../../../facts/damage/ties.ts';
 import { STATIC_PODS } from '../../../facts/kubernetes-paths.ts';
 import { valueOf } from '../../../facts/machine/components.ts';
@@ -198,10 +199,7 @@ function oldLeases(machine: Machine, { cluster, now }: AuditView): readonly stri
 
 async function examine(host: Host, machine: Machine, old: readonly string[], signal: AbortSignal): Promise<Inspection> {
   const wish = { isControlPlane: machine.isControlPlane, workloads: [], leases: old.length > 0 };
-  const inspection = parseInspection(
-    await host.read(inspectionScript(wish), { signal, timeoutMs: INSPECTION_MS }),
-    wish,
-  );
+  const inspection = await askNode(host, inspectionQuestion(wish), signal);
   if (inspection === undefined) throw new Error('it is incomplete');
   const stale = Object.entries(inspection.staleLeases).filter(([name]) => old.includes(name));
   return { ...inspection, staleLeases: Object.fromEntries(stale) };

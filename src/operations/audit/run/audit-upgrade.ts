@@ -1,7 +1,10 @@
+import { askNode } from '../../../app/fleet/ask-node.ts';
 import type { ReportJson } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { OWN_CONFIG_MAP } from '../../../facts/adoption/adoption-state.ts';
+import type { Question } from '../../../facts/question.ts';
 import { parseApiUse } from '../../../facts/upgrade/parse-upgrade.ts';
+import type { ApiUse } from '../../../facts/upgrade/upgrade-facts.ts';
 import { apiUseScript } from '../../../facts/upgrade/upgrade-script.ts';
 import { judgeMaintenance } from '../../../facts/workloads/judge-maintenance.ts';
 import { WORKLOAD_LISTS, workloadsOf } from '../../../facts/workloads/parse-workloads.ts';
@@ -28,7 +31,15 @@ import { isUnanswered } from '../../../app/releases/release-programs.ts';
 import { takesSystemPods } from '../../../model/system-pods.ts';
 import { keptPods } from '../../../planners/drains/drain-drafts.ts';
 
-const TIMEOUT_MS = 120_000;
+const apiUseQuestion = (
+  minors: readonly string[],
+  server: Pick<RunningServer, 'server' | 'pid'>,
+): Question<ApiUse> => ({
+  id: 'api-use',
+  script: apiUseScript(minors, server),
+  parse: parseApiUse,
+  timeoutMs: 120_000,
+});
 
 /**
  * Reports what stands in the way of an upgrade of any kubeadm cluster. Changes nothing and downloads nothing.
@@ -124,10 +135,8 @@ async function lookAtApiUse(
   if (minorsBetween(from, to) === 0) return {};
   const minors = minorsOnTheWay(from, `${nextMinor(to)}.0`);
   const answers = servers.map(async ({ name, host, ...server }) => {
-    const script = apiUseScript(minors, server);
-    const use = await factOf(host, signal, async () =>
-      parseApiUse(await host.read(script, { signal, timeoutMs: TIMEOUT_MS })),
-    );
+    const question = apiUseQuestion(minors, server);
+    const use = await factOf(host, signal, () => askNode(host, question, signal));
     return [name, use] as const;
   });
   return Object.fromEntries(await Promise.all(answers));

@@ -1,10 +1,12 @@
+import { askNode } from '../../../app/fleet/ask-node.ts';
 import { LOOK_LIMIT_BYTES } from '../../../facts/api/api-lists.ts';
 import { AppError } from '../../../errors/app-error.ts';
-import { clusterAccess } from '../facts/cluster-access.ts';
+import type { Question } from '../../../facts/question.ts';
+import { clusterAccess, type ClusterAccess } from '../facts/cluster-access.ts';
 import type { ClusterView } from '../facts/cluster-view.ts';
 import { clusterViewScript } from '../facts/cluster-view-script.ts';
 import { discoverScript } from '../facts/discover-script.ts';
-import { inspectRequest } from '../facts/inspect-request.ts';
+import { inspectRequest, type InspectRequest } from '../facts/inspect-request.ts';
 import { inspectScript } from '../facts/inspect-script.ts';
 import type { AuditFacts } from '../facts/audit-facts.ts';
 import { parseClusterView } from '../facts/parse-cluster-view.ts';
@@ -17,6 +19,28 @@ import { unseenFact } from '../../../app/look/unseen-fact.ts';
 const LOOK_TIMEOUT_MS = 20_000;
 const CLUSTER_TIMEOUT_MS = 20_000;
 
+const discoveryQuestion = (): Question<Discovered> => ({
+  id: 'audit-discovery',
+  script: discoverScript(),
+  parse: parseDiscovered,
+  timeoutMs: LOOK_TIMEOUT_MS,
+});
+
+const filesQuestion = (request: InspectRequest): Question<ReturnType<typeof parseInspected>> => ({
+  id: 'audit-files',
+  script: inspectScript(request),
+  parse: (answer) => parseInspected(answer, request),
+  timeoutMs: LOOK_TIMEOUT_MS,
+});
+
+const clusterQuestion = (access: ClusterAccess, via: string): Question<Fact<ClusterView>> => ({
+  id: 'audit-cluster',
+  script: clusterViewScript(access),
+  parse: (answer) => parseClusterView(answer, via),
+  timeoutMs: CLUSTER_TIMEOUT_MS,
+  limitBytes: LOOK_LIMIT_BYTES,
+});
+
 /** Everything that was seen of one machine. */
 export interface Looked {
   readonly host: Host;
@@ -26,9 +50,7 @@ export interface Looked {
 
 /** First round trip: the identity of the machine and its running processes. */
 export function discoverMachine(host: Host, signal: AbortSignal): Promise<Fact<Discovered>> {
-  return factOf(host, signal, async () =>
-    parseDiscovered(await host.read(discoverScript(), { signal, timeoutMs: LOOK_TIMEOUT_MS })),
-  );
+  return factOf(host, signal, () => askNode(host, discoveryQuestion(), signal));
 }
 
 /** Second round trip: the files that those processes use. */
@@ -41,7 +63,7 @@ export async function inspectMachine(
   const request = inspectRequest(found.value);
   return factOf(host, signal, async () => ({
     ...found.value,
-    ...parseInspected(await host.read(inspectScript(request), { signal, timeoutMs: LOOK_TIMEOUT_MS }), request),
+    ...(await askNode(host, filesQuestion(request), signal)),
   }));
 }
 
@@ -54,10 +76,7 @@ export async function readClusterThrough(
   const access = clusterAccess(found);
   if (access === undefined) return undefined;
   const { name } = host.target;
-  const options = { signal, timeoutMs: CLUSTER_TIMEOUT_MS, limitBytes: LOOK_LIMIT_BYTES };
-  const answer = await factOf(host, signal, async () =>
-    parseClusterView(await host.read(clusterViewScript(access), options), name),
-  );
+  const answer = await factOf(host, signal, () => askNode(host, clusterQuestion(access, name), signal));
   return answer.state === 'known' ? answer.value : answer;
 }
 

@@ -1,9 +1,11 @@
+import { askNode } from '../../../app/fleet/ask-node.ts';
 import type { Fleet } from '../../../app/fleet/fleet.ts';
 import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
 import { AwaitedMachines } from '../../../app/look/awaited-machines.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { compareVotes } from '../../../facts/decisions/authority-votes.ts';
 import { serverAt } from '../../../facts/machine/addresses.ts';
+import type { Question } from '../../../facts/question.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import { toHostId, type HostId } from '../../../plan/plan.ts';
@@ -15,6 +17,7 @@ import type { ClusterView } from '../facts/cluster-view.ts';
 import { confirmServersScript } from '../facts/confirm-servers.ts';
 import { isMachineAddress } from '../facts/machine-address.ts';
 import { addressesOfMachine, leadsOf, nameOfMachine, undialledAddresses } from '../facts/machines-of-cluster.ts';
+import type { Discovered } from '../facts/parse-discovered.ts';
 import { discoverMachine, inspectMachine, readClusterThrough, type Looked } from './look-at-machine.ts';
 
 /** Everything that an audit saw, and the connections to the machines. */
@@ -166,7 +169,12 @@ function nameOf(
   return listed.includes(name) ? target.name : name;
 }
 
-const TIMEOUT_MS = 30_000;
+const confirmQuestion = (machine: Discovered, servers: readonly string[]): Question<readonly string[]> => ({
+  id: 'confirmed-servers',
+  script: confirmServersScript(machine, servers),
+  parse: (answer) => answer.split('\n').map((line) => line.trim()),
+  timeoutMs: 30_000,
+});
 
 type Found = Omit<Looked, 'facts'>;
 
@@ -184,11 +192,8 @@ async function confirmedBy(
   for (const { host, found } of named) {
     if (found.state !== 'known') continue;
     try {
-      const answer = await host.read(confirmServersScript(found.value, [...servers.keys()]), {
-        signal,
-        timeoutMs: TIMEOUT_MS,
-      });
-      const confirmed = answer.split('\n').flatMap((line) => servers.get(line.trim()) ?? []);
+      const urls = await askNode(host, confirmQuestion(found.value, [...servers.keys()]), signal);
+      const confirmed = urls.flatMap((url) => servers.get(url) ?? []);
       if (confirmed.length > 0) return confirmed;
     } catch (error) {
       // Ask the next machine. Interruptions and defects are thrown again.

@@ -1,8 +1,8 @@
 import { AppError } from '../../../errors/app-error.ts';
+import type { Topic } from '../../../facts/question.ts';
 import { encoded, recorded } from '../../../facts/testing/recorded-answers.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { readingHost } from '../../../app/testing/reading-host.ts';
-import { SEARCH_MARK } from '../../../facts/dependents/search-script.ts';
 
 export interface Fake {
   readonly hostname: string;
@@ -125,14 +125,14 @@ export function world(answers: Answers): {
   };
   const host = (address: string): Host => {
     const fake = answers[address];
-    const read = (script: string): string => {
+    const read = (script: string, { id }: Topic): string => {
       trips[address] = (trips[address] ?? 0) + 1;
       if (fake === undefined) throw new AppError('host-unreachable', `${address} did not answer in time`);
       if (typeof fake === 'function') return fake();
-      if (script.startsWith(SEARCH_MARK)) return 'end\n';
-      if (script.includes('systemd-detect-virt')) return discovered(fake);
-      if (script.includes('--tls-server-name')) return clusterAnswer();
-      if (script.includes('--connect-to'))
+      if (id === 'address-search') return 'end\n';
+      if (id === 'audit-discovery') return discovered(fake);
+      if (id === 'audit-cluster') return clusterAnswer();
+      if (id === 'confirmed-servers')
         return [...script.matchAll(/echo (https:\S+)/g)]
           .flatMap(([, server = '']) => (isTrue(server) ? [`${server}\n`] : []))
           .join('');

@@ -5,6 +5,7 @@ import { lookForLock } from '../../../app/files/lock-file.ts';
 import { nodeListFiles } from '../../../app/files/node-list.ts';
 import { notWritten } from '../../../app/files/not-written.ts';
 import { readBoundedBytes } from '../../../app/files/read-bounded-file.ts';
+import { askNode } from '../../../app/fleet/ask-node.ts';
 import type { Fleet } from '../../../app/fleet/fleet.ts';
 import { unseenFact } from '../../../app/look/unseen-fact.ts';
 import { bytesContent, tarContent, type SizedContent, type TarEntry } from '../../../artifacts/tar.ts';
@@ -16,14 +17,7 @@ import {
   type BackupManifestJson,
 } from '../../../contract/backup.ts';
 import { AppError } from '../../../errors/app-error.ts';
-import {
-  comparableOf,
-  divergenceOf,
-  HASH_SECONDS,
-  HASHES_SCRIPT,
-  parseHashes,
-  type MemberHash,
-} from '../../../facts/damage/member-hashes.ts';
+import { comparableOf, divergenceOf, type MemberHash, HASHES_QUESTION } from '../../../facts/damage/member-hashes.ts';
 import { PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import type { Download, Host } from '../../../hosts/host.ts';
 import { toHostId } from '../../../plan/plan.ts';
@@ -295,7 +289,7 @@ async function agreeingMembers(members: readonly SeenMember[], comparison: Compa
 /** A difference counts only if a second question shows it too, because a compaction may end between two members. */
 async function readHashes({ controlPlanes, host, signal }: Comparison): Promise<readonly MemberHash[]> {
   const ask = (): Promise<readonly MemberHash[]> =>
-    host.read(HASHES_SCRIPT, { signal, timeoutMs: 2 * HASH_SECONDS * 1000 }).then(parseHashes, (error: unknown) => {
+    askNode(host, HASHES_QUESTION, signal).catch((error: unknown) => {
       unseenFact(error, signal);
       return [];
     });

@@ -4,8 +4,9 @@ import { pollClockOf } from '../../../app/run/poll-clock.ts';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import type { Flaws } from '../../../facts/damage/flaws.ts';
 import { printOwnEtcd, type OwnEtcdFacts } from '../../../facts/own-etcd/own-etcd.ts';
-import { isInspection, printFileHealth } from '../../../facts/testing/damage-answers.ts';
+import { printFileHealth } from '../../../facts/testing/damage-answers.ts';
 import { encoded } from '../../../facts/testing/recorded-answers.ts';
+import { topicIn } from '../../../facts/testing/topic-in.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { clusterOf, plainEntry } from '../../../planners/testing/any-cluster.ts';
 import { applyOn, carryOut, loadedOf, never } from '../../../sim/deployment.ts';
@@ -55,7 +56,7 @@ function damage(ill: Readonly<Record<string, Illness>>) {
     ...host,
     read: async (script, options) => {
       const { inspection = { node: WAITS }, etcd, flaws = {} } = ill[name] ?? {};
-      if (isInspection(script)) return encoded(inspection);
+      if (topicIn(options).id === 'inspection') return encoded(inspection);
       const more = encoded({
         filehealth: printFileHealth({ flaws, marks: ['installed'] }),
         ownetcd: printOwnEtcd({ ...ownEtcdOf(world, world.machine(name)), ...etcd }),

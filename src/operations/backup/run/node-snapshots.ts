@@ -1,6 +1,8 @@
+import { askNode } from '../../../app/fleet/ask-node.ts';
 import { SHARED_PKI_FILES } from '../../../facts/kubernetes-paths.ts';
 import { snapshotListJson, type SnapshotJson, type SnapshotListJson } from '../../../contract/backup.ts';
 import { controlPlaneIds } from '../../../facts/decisions/control-plane-authorities.ts';
+import type { Question } from '../../../facts/question.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { LIST_SNAPSHOTS, snapshotKeysShell } from '../../../shell/snapshot-shell.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
@@ -11,6 +13,20 @@ import { keyFilesIn, type KeyFile } from './read-key-files.ts';
 const TIMEOUT_MS = 30_000;
 const SECOND_MS = 1000;
 
+const snapshotsQuestion = (node: string): Question<readonly NodeSnapshot[]> => ({
+  id: 'snapshots',
+  script: LIST_SNAPSHOTS,
+  parse: (answer) => parseSnapshots(answer, node),
+  timeoutMs: TIMEOUT_MS,
+});
+
+const keysQuestion = (host: Host, path: string): Question<readonly KeyFile[]> => ({
+  id: 'snapshot-keys',
+  script: snapshotKeysShell(path, SHARED_PKI_FILES),
+  parse: (answer) => keyFilesIn(host, answer),
+  timeoutMs: TIMEOUT_MS,
+});
+
 /** A snapshot of etcd on the disk of a control plane. */
 export interface NodeSnapshot extends SnapshotJson {
   readonly path: string;
@@ -18,8 +34,10 @@ export interface NodeSnapshot extends SnapshotJson {
 
 /** Snapshots on one control plane, the oldest first. */
 export async function snapshotsOn(host: Host, signal: AbortSignal): Promise<readonly NodeSnapshot[]> {
-  const node = host.target.name;
-  const answer = await host.read(LIST_SNAPSHOTS, { signal, timeoutMs: TIMEOUT_MS });
+  return askNode(host, snapshotsQuestion(host.target.name), signal);
+}
+
+function parseSnapshots(answer: string, node: string): readonly NodeSnapshot[] {
   return answer
     .split('\n')
     .flatMap((line): readonly NodeSnapshot[] => {
@@ -66,8 +84,5 @@ export async function keysOfSnapshot(
   { path }: Pick<NodeSnapshot, 'path'>,
   signal: AbortSignal,
 ): Promise<readonly KeyFile[]> {
-  return keyFilesIn(
-    host,
-    await host.read(snapshotKeysShell(path, SHARED_PKI_FILES), { signal, timeoutMs: TIMEOUT_MS }),
-  );
+  return askNode(host, keysQuestion(host, path), signal);
 }

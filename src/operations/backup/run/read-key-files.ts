@@ -1,9 +1,16 @@
+import { askNode } from '../../../app/fleet/ask-node.ts';
 import { SHARED_PKI_FILES } from '../../../facts/kubernetes-paths.ts';
+import type { Question } from '../../../facts/question.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { keyFilesShell } from '../facts/backup-shell.ts';
 
-const TIMEOUT_MS = 20_000;
+const keyFilesQuestion = (host: Host): Question<readonly KeyFile[]> => ({
+  id: 'key-files',
+  script: keyFilesShell(SHARED_PKI_FILES),
+  parse: (answer) => keyFilesIn(host, answer),
+  timeoutMs: 20_000,
+});
 
 /** A file of a control plane, in the memory of this process only. */
 export interface KeyFile {
@@ -16,7 +23,7 @@ export interface KeyFile {
  * Reads the keys without which a snapshot is of no use: CAs, service account keys, and the keys that encrypt Secrets.
  */
 export async function readKeyFiles(host: Host, signal: AbortSignal): Promise<readonly KeyFile[]> {
-  return keyFilesIn(host, await host.read(keyFilesShell(SHARED_PKI_FILES), { signal, timeoutMs: TIMEOUT_MS }));
+  return askNode(host, keyFilesQuestion(host), signal);
 }
 
 /** Files with their contents in base64, one a line. Throws if one is missing or empty. */

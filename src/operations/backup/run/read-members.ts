@@ -1,12 +1,27 @@
+import { askNode } from '../../../app/fleet/ask-node.ts';
 import { AppError } from '../../../errors/app-error.ts';
+import type { Question } from '../../../facts/question.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { BACKUP_TIMEOUT_MS, MEMBER_SHELL, revisionShell } from '../facts/backup-shell.ts';
 import { unseenFact } from '../../../app/look/unseen-fact.ts';
 import type { SeenMember } from './choose-member.ts';
 
-const LOOK_TIMEOUT_MS = 20_000;
 /** JSON numbers lose digits of these. */
 const IDS = /"(cluster_id|member_id|leader)":(\d+)/g;
+
+const MEMBER: Question<ReadonlyMap<string, string>> = {
+  id: 'backup-member',
+  script: MEMBER_SHELL,
+  parse: answersIn,
+  timeoutMs: 20_000,
+};
+
+const revisionQuestion = (revision: number): Question<ReadonlyMap<string, string>> => ({
+  id: 'backup-revision',
+  script: revisionShell(revision),
+  parse: answersIn,
+  timeoutMs: 2 * BACKUP_TIMEOUT_MS,
+});
 
 interface StatusJson {
   readonly Status: {
@@ -37,12 +52,11 @@ export async function readMembers(hosts: readonly Host[], signal: AbortSignal): 
 
 async function readMember(host: Host, signal: AbortSignal): Promise<SeenMember | string> {
   const { name } = host.target;
-  const answer = await host.read(MEMBER_SHELL, { signal, timeoutMs: LOOK_TIMEOUT_MS }).catch((error: unknown) => {
+  const lines = await askNode(host, MEMBER, signal).catch((error: unknown) => {
     const fact = unseenFact(error, signal);
-    return { why: fact.state === 'known' ? '' : fact.why };
+    return fact.state === 'known' ? '' : fact.why;
   });
-  if (typeof answer !== 'string') return answer.why;
-  const lines = answersIn(answer);
+  if (typeof lines === 'string') return lines;
   const status = lines.get('status');
   if (status === undefined) return `${name}: etcd does not answer: ${lines.get('failed') ?? 'no reason given'}`;
   return memberIn(host, status, lines);
@@ -77,7 +91,7 @@ export interface RevisionSeen {
 
 /** Asks the member on a node for the hash and the number of keys at a revision. */
 export async function readRevision(host: Host, revision: number, signal: AbortSignal): Promise<RevisionSeen> {
-  const lines = answersIn(await host.read(revisionShell(revision), { signal, timeoutMs: 2 * BACKUP_TIMEOUT_MS }));
+  const lines = await askNode(host, revisionQuestion(revision), signal);
   const [hash, keys] = [lines.get('hash'), /^"Count" : (\d+)$/.exec(lines.get('keys') ?? '')?.[1]];
   if (hash === undefined || keys === undefined)
     throw new AppError(

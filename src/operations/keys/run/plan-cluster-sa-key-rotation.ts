@@ -1,4 +1,5 @@
 import type { ApiClients } from '../../../facts/api-clients.ts';
+import type { Question } from '../../../facts/question.ts';
 import { TOKEN_SECRETS_SCRIPT, parseTokenSecrets, type TokenSecret } from '../facts/token-secrets.ts';
 import { planSaKeyRotation, saKeyRotationLook, type SaKeyGoal } from '../plan/plan-sa-key-rotation.ts';
 import { allowedIn } from '../../../app/consents/consents.ts';
@@ -11,6 +12,13 @@ import {
   refuseObstacle,
   wholeClusterPlan,
 } from '../../../app/plans/whole-cluster-plan.ts';
+
+const TOKEN_SECRETS: Question<readonly TokenSecret[]> = {
+  id: 'token-secrets',
+  script: TOKEN_SECRETS_SCRIPT,
+  parse: parseTokenSecrets,
+  timeoutMs: 120_000,
+};
 
 export interface SaKeyRotationContext extends SettleContext {
   /** The round after which the run ends. */
@@ -58,6 +66,6 @@ export async function planClusterSaKeyRotation(
     ...(await wholeClusterPlan(loaded, seen, plan, context)),
     without,
     unmanaged: restartsClients ? clients.others : [],
-    secrets: parseTokenSecrets(await ask(TOKEN_SECRETS_SCRIPT)),
+    secrets: await ask(TOKEN_SECRETS),
   };
 }

@@ -1,8 +1,15 @@
 import pLimit from 'p-limit';
+import { askNode } from '../../../app/fleet/ask-node.ts';
 import { familyOf } from '../../../catalogue/distributions.ts';
 import { AppError } from '../../../errors/app-error.ts';
-import { UPDATES_SCRIPTS, parseOsUpdates, type OsUpdates } from '../../../facts/machine/os-updates.ts';
+import {
+  UPDATES_SCRIPTS,
+  parseOsUpdates,
+  type OsUpdates,
+  type PackageManager,
+} from '../../../facts/machine/os-updates.ts';
 import { hostOfNode } from '../../../facts/observed.ts';
+import type { Question } from '../../../facts/question.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import { toHostId } from '../../../plan/plan.ts';
 import { count } from '../../../util/count.ts';
@@ -13,9 +20,15 @@ import { unseenFact } from '../../../app/look/unseen-fact.ts';
 /** Permits an update although a source of packages does not answer. */
 const DEAD_PACKAGE_SOURCE = 'dead-package-source';
 
-const TIMEOUT_MS = 300_000;
 /** All of them ask the same mirror. */
 const AT_ONCE = 16;
+
+const updatesQuestion = (manager: PackageManager): Question<OsUpdates> => ({
+  id: 'os-updates',
+  script: UPDATES_SCRIPTS[manager],
+  parse: (answer) => parseOsUpdates(manager, answer),
+  timeoutMs: 300_000,
+});
 
 /**
  * The available updates by node. Nodes that cannot list theirs are reported and left out.
@@ -60,9 +73,7 @@ async function updatesOf(
   const manager = familyOf(facts.value.platform)?.packageManager;
   try {
     if (manager === undefined) throw new AppError('remote-failed', 'its distribution uses neither apt nor dnf');
-    return [
-      [name, parseOsUpdates(manager, await host.read(UPDATES_SCRIPTS[manager], { signal, timeoutMs: TIMEOUT_MS }))],
-    ];
+    return [[name, await askNode(host, updatesQuestion(manager), signal)]];
   } catch (error) {
     const fact = unseenFact(error, signal);
     if (fact.state !== 'known') onProgress(`${name}: ${fact.why}`);

@@ -3,6 +3,8 @@ import { releaseKey, type LiveAddons, type ReleaseName } from '../../../../addon
 import { parseRevisions, releaseManifestsScript } from '../../../../addons/facts/release-manifests.ts';
 import { managersOf } from '../../../../addons/run/field-sets.ts';
 import { readLive } from '../../../../addons/run/read-addons.ts';
+import { askNode } from '../../../../app/fleet/ask-node.ts';
+import type { Question } from '../../../../facts/question.ts';
 import type { Host } from '../../../../hosts/host.ts';
 import { apiPathIn } from '../../../../model/api-kinds.ts';
 import {
@@ -41,7 +43,7 @@ export interface Inventory {
   readonly staying: readonly string[];
 }
 
-type Read = (script: string) => Promise<string>;
+type Read = <T>(question: Question<T>) => Promise<T>;
 
 const TIMEOUT_MS = 120_000;
 const OF_GITOPS = /^(argocd|kustomize-controller$|helm-controller$)/;
@@ -49,15 +51,36 @@ const OF_GITOPS = /^(argocd|kustomize-controller$|helm-controller$)/;
 const SYSTEM_NAMESPACES =
   /^(kube-system|metallb-system|cert-manager|ingress-nginx|local-path-storage|node-feature-discovery|argocd)$/;
 
+const namesQuestion = (): Question<readonly ObjectRef[]> => ({
+  id: 'installed-names',
+  script: installedNamesScript(),
+  parse: parseInstalledNames,
+  timeoutMs: TIMEOUT_MS,
+});
+
+const objectsQuestion = (refs: readonly ObjectRef[], paths: readonly string[]): Question<readonly ApiObject[]> => ({
+  id: 'installed-objects',
+  script: installedObjectsScript(paths),
+  parse: (answer) => parseInstalledObjects(answer, refs),
+  timeoutMs: TIMEOUT_MS,
+});
+
+const revisionsQuestion = (releases: readonly ReleaseName[]): Question<readonly (readonly unknown[])[]> => ({
+  id: 'release-manifests',
+  script: releaseManifestsScript(releases),
+  parse: (answer) => parseRevisions(answer, releases),
+  timeoutMs: TIMEOUT_MS,
+});
+
 /** Finds the add-ons of the old tool, also those that are handed over already. Changes nothing. */
 export async function findInstalled(
   host: Pick<Host, 'read'>,
   records: AddonRecords,
   signal: AbortSignal,
 ): Promise<Inventory> {
-  const read: Read = (script) => host.read(script, { signal, timeoutMs: TIMEOUT_MS });
+  const read: Read = (question) => askNode(host, question, signal);
   const live = await readLive(host, { entries: [], records: {} }, signal);
-  const refs = parseInstalledNames(await read(installedNamesScript()));
+  const refs = await read(namesQuestion());
   const objects = (await readCandidates(refs, live, read)).filter((object) => !hasController(object));
   const owners = new Map(
     Object.entries(records).flatMap(([name, record]) => recordedRefs(record).map((ref) => [identityOf(ref), name])),
@@ -103,7 +126,7 @@ async function readObjects(
 ): Promise<readonly ApiObject[]> {
   if (refs.length === 0) return [];
   const paths = refs.flatMap((ref) => apiPathIn(kinds, ref) ?? []);
-  return parseInstalledObjects(await read(installedObjectsScript(paths)), refs);
+  return read(objectsQuestion(refs, paths));
 }
 
 /** An operator, Argo CD or Flux would undo the changes of kubewright. */
@@ -137,7 +160,7 @@ async function asRelease(
   const release = workload && releaseOf(workload);
   if (known.chart === undefined || workload === undefined || release === undefined) return undefined;
   if (!releases.has(releaseKey(release)) || ![release.name, release.namespace].every(isClusterName)) return undefined;
-  const [revisions = []] = parseRevisions(await read(releaseManifestsScript([release])), [release]);
+  const [revisions = []] = await read(revisionsQuestion([release]));
   const revision = revisions.find((each) => below(each, 'info', 'status') === 'deployed') ?? revisions.at(-1);
   if (below(revision, 'chart', 'metadata', 'name') !== known.chart.chart) return undefined;
   return { known, ...release, workload, objects: [], revision };

@@ -1,13 +1,21 @@
+import { askNode } from '../../../../app/fleet/ask-node.ts';
+import type { Question } from '../../../../facts/question.ts';
 import type { Host } from '../../../../hosts/host.ts';
 import { limit } from '../../../../shell/time-limit.ts';
 import type { Fleet } from '../../../../app/fleet/fleet.ts';
 import type { BackupObjects } from './backup-objects.ts';
 
-const TIMEOUT_MS = 30_000;
 const LABELS = ['io.kubernetes.pod.namespace', 'io.kubernetes.pod.name'] as const;
 
 /** Prints the pods that the runtime has running, as JSON, or nothing if it does not answer. Needs no API server. */
 export const PODS_SHELL = `timeout ${limit(20)} crictl pods --state ready -o json 2> /dev/null || :`;
+
+const RUNNING_PODS: Question<readonly string[]> = {
+  id: 'running-pods',
+  script: PODS_SHELL,
+  parse: podsIn,
+  timeoutMs: 30_000,
+};
 
 /**
  * Pods on these machines that nothing in the backup would start again, by node, as `namespace/name`.
@@ -30,9 +38,9 @@ export async function unknownPods(
 }
 
 async function runningPods(host: Host, signal: AbortSignal): Promise<readonly string[]> {
-  const answer = await host.read(PODS_SHELL, { signal, timeoutMs: TIMEOUT_MS }).catch(() => '');
+  const pods = await askNode(host, RUNNING_PODS, signal).catch(() => []);
   signal.throwIfAborted();
-  return podsIn(answer);
+  return pods;
 }
 
 /** Where the kubelet has the pod from. Static pods come from files, and are not objects of the cluster. */

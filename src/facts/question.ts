@@ -1,0 +1,76 @@
+import type { ApiLists } from './api/api-lists.ts';
+import type { MergedProbes } from './probe-request.ts';
+
+/** Ids of the questions whose answer in the simulation does not depend on their arguments. */
+type PlainId =
+  | 'addon-dry-runs'
+  | 'address-search'
+  | 'admin-conf'
+  | 'api-object'
+  | 'api-readiness'
+  | 'api-use'
+  | 'audit-cluster'
+  | 'audit-discovery'
+  | 'audit-files'
+  | 'backup-member'
+  | 'backup-revision'
+  | 'boot-age'
+  | 'client-certificate'
+  | 'cluster'
+  | 'conditions'
+  | 'confirmed-servers'
+  | 'dial'
+  | 'evidence'
+  | 'first-boot'
+  | 'inspection'
+  | 'installed-names'
+  | 'installed-objects'
+  | 'inventory'
+  | 'key-files'
+  | 'listen'
+  | 'live-addons'
+  | 'member-hashes'
+  | 'member-list'
+  | 'never-started'
+  | 'os-updates'
+  | 'overview'
+  | 'own-addresses'
+  | 'pod-security'
+  | 'reach'
+  | 'release-manifests'
+  | 'rollback-losses'
+  | 'running-pods'
+  | 'secrets-size'
+  | 'served-cluster'
+  | 'snapshot-keys'
+  | 'snapshots'
+  | 'status'
+  | 'stop-listening'
+  | 'stop-pod-view'
+  | 'surroundings'
+  | 'token-secrets'
+  | 'trouble'
+  | 'upgrade'
+  | 'write-samples';
+
+/** What a question asks, without its shell. `sim/answers.ts` must have an answer for each id. */
+export type Topic =
+  | { readonly id: PlainId }
+  | { readonly id: 'adoption-survey'; readonly texts: readonly string[]; readonly publicFiles: readonly string[] }
+  | { readonly id: 'api-requests'; readonly requests: readonly { readonly method: string; readonly path: string }[] }
+  | { readonly id: 'etcd-members'; readonly servers: readonly string[] | undefined }
+  | { readonly id: 'host'; readonly probes: MergedProbes }
+  | { readonly id: 'lists'; readonly lists: ApiLists }
+  | { readonly id: 'next-start'; readonly units: readonly string[]; readonly reboots: boolean };
+
+/** A script that a node runs without a lock, with the parser of its output and its limits. `askNode` sends it. */
+export type Question<T> = Topic & {
+  readonly script: string;
+  readonly parse: (answer: string) => T;
+  /** The host multiplies it by the user's factor. */
+  readonly timeoutMs: number;
+  /** For the whole output, if 16 MiB are too few. */
+  readonly limitBytes?: number;
+  /** Takes whole lines as they arrive. `parse` then gets only the rest. */
+  readonly onLines?: (lines: string) => void;
+};

@@ -1,0 +1,123 @@
+import { recordedRefs } from '../addons/facts/addon-records.ts';
+import { API_CLIENT_LISTS } from '../facts/api-clients.ts';
+import { encodeLists } from '../facts/api/testing/encode-lists.ts';
+import { ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
+import { NEXT_START_MARK } from '../facts/next-start/next-start.ts';
+import type { Topic } from '../facts/question.ts';
+import { updatesAnswer } from '../operations/reboot/testing/reboot-effects.ts';
+import { encodeAnswers } from './encode-answers.ts';
+import { encodeCluster, encodeLiveAddons, encodeNoCluster } from './encode-cluster.ts';
+import { encodeHost } from './encode-host.ts';
+import { encodeHashes, encodeMembersAt, encodeSurvey } from './encode-survey.ts';
+import { encodeLosses, encodeUpgrade } from './encode-upgrade.ts';
+import { encodePodSecurity } from './encode-workloads.ts';
+import { useSecrets } from './secrets-in-use.ts';
+import { ledgerAnswer } from './sim-ledger.ts';
+import type { SimMachine } from './sim-machine.ts';
+import { ownEtcdOf } from './sim-own-etcd.ts';
+import type { SimWorld } from './sim-world.ts';
+
+type Answer<Asked = Topic> = (world: SimWorld, machine: SimMachine, topic: Asked) => string;
+
+const KUBE_PROXY = { namespace: 'kube-system', name: 'kube-proxy' };
+/** Only kube-proxy may use the API. */
+const API_CLIENTS = {
+  clusterBindings: [
+    { metadata: { name: 'kubeadm:node-proxier' }, subjects: [{ kind: 'ServiceAccount', ...KUBE_PROXY }] },
+  ],
+  daemonSets: [{ metadata: KUBE_PROXY, spec: { template: { spec: { serviceAccountName: 'kube-proxy' } } } }],
+};
+
+const ofCluster: Answer = (world, machine) => {
+  useSecrets(world);
+  const seen = world.clusterVia(machine);
+  return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);
+};
+
+const beforeUpgrade: Answer = (world, machine) => {
+  const own = world.memberOf(machine);
+  const isAlive = own !== undefined && world.isAlive(own);
+  return encodeUpgrade(
+    world.beforeUpgrade,
+    isAlive ? world.listedBy(machine.name, world.cluster?.members ?? []) : undefined,
+  );
+};
+
+/** For things that the simulation does not have. The parser sees a script that has printed nothing. */
+const nothing: Answer = () => '';
+/** The same, for a script that has ended well and found nothing for any of its sections. */
+const noSections: Answer = () => '{}';
+
+const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id }> } = {
+  'addon-dry-runs': nothing,
+  'address-search': (world) => world.addressSearch,
+  'admin-conf': nothing,
+  'adoption-survey': encodeSurvey,
+  'api-object': nothing,
+  'api-readiness': (world, machine) => (world.isServing(machine) ? 'ok' : 'no'),
+  'api-requests': (world, _machine, topic) => encodeAnswers(topic, world.admission),
+  'api-use': noSections,
+  'audit-cluster': nothing,
+  'audit-discovery': nothing,
+  'audit-files': nothing,
+  'backup-member': nothing,
+  'backup-revision': nothing,
+  // Simulated pods need no time to start after a boot.
+  'boot-age': () => '86400\n',
+  'client-certificate': nothing,
+  cluster: ofCluster,
+  conditions: (world) => world.conditions(),
+  'confirmed-servers': nothing,
+  dial: nothing,
+  'etcd-members': (world, machine, topic) =>
+    topic.servers === undefined ? ofCluster(world, machine, topic) : encodeMembersAt(world, machine, topic.servers),
+  evidence: nothing,
+  'first-boot': nothing,
+  host: (world, machine, { probes }) => {
+    useSecrets(world);
+    const facts = { ...machine.observed(world.clock.now()), ownEtcd: ownEtcdOf(world, machine) };
+    return encodeHost(facts, probes, probes.ledger ? ledgerAnswer(machine) : '');
+  },
+  inspection: noSections,
+  'installed-names': nothing,
+  'installed-objects': nothing,
+  inventory: nothing,
+  'key-files': nothing,
+  listen: nothing,
+  lists: (world, _machine, { lists }) => encodeLists(lists, lists === API_CLIENT_LISTS ? API_CLIENTS : world.workloads),
+  // The simulation keeps the records of add-ons, but not their objects.
+  'live-addons': (world) =>
+    Object.values(world.cluster?.addonRecords ?? {}).flatMap(recordedRefs).length === 0 ? encodeLiveAddons() : '{}',
+  'member-hashes': encodeHashes,
+  'member-list': beforeUpgrade,
+  'never-started': (_world, machine) =>
+    machine.has(ADMIN_CONF) || machine.has(manifestPath('kube-apiserver')) ? '' : 'never',
+  'next-start': (_world, machine, topic) => `${machine.askNextStart(topic)}${NEXT_START_MARK}\n`,
+  'os-updates': (_world, machine) => updatesAnswer(machine),
+  overview: ofCluster,
+  'own-addresses': nothing,
+  'pod-security': (world) => encodePodSecurity(world.podSecurity),
+  reach: nothing,
+  'release-manifests': nothing,
+  'rollback-losses': (world, machine) => encodeLosses(world.isServing(machine) ? world.losses : undefined),
+  'running-pods': nothing,
+  'secrets-size': (world) => world.secretsSize,
+  'served-cluster': noSections,
+  'snapshot-keys': nothing,
+  snapshots: nothing,
+  status: ofCluster,
+  'stop-listening': nothing,
+  'stop-pod-view': nothing,
+  surroundings: noSections,
+  'token-secrets': () => 'secret|default/build|2026-12-01\n',
+  trouble: noSections,
+  upgrade: beforeUpgrade,
+  // The simulation has no objects of users.
+  'write-samples': nothing,
+};
+
+/** What the question's script would print on this machine. */
+export function answerTo(topic: Topic, world: SimWorld, machine: SimMachine): string {
+  if (!Object.hasOwn(ANSWERS, topic.id)) throw new Error(`the simulation has no answer to the question ${topic.id}`);
+  return (ANSWERS[topic.id] as Answer)(world, machine, topic);
+}
