@@ -17,6 +17,7 @@ const OPERATIONS: Readonly<Record<NodeWorkloadsJson['operation'], string>> = {
   drain: 'drain',
   removal: 'removal',
   'kubelet-restart': 'restart of the kubelet',
+  'static-pods': 'larger static pods',
   restore: 'restore',
 };
 

@@ -15,40 +15,74 @@ const ended = (pod: Pod, why: string): Concern => ({
   needs: 'pod-loss',
 });
 
+/** The pods that a kubelet runs, and what it has left for more. */
+interface Admitted {
+  readonly pods: readonly Pod[];
+  readonly free: Amounts | undefined;
+  /** The pods that it has ended so far. */
+  readonly concerns: readonly Concern[];
+}
+
+/** What happens on a node. `node` has the allocatable amounts after a restart. */
+export interface Admissions {
+  readonly node: Place;
+  /** The pods of the node that have not ended. */
+  readonly pods: readonly Pod[];
+  readonly restarts: boolean;
+  /** Static pods that start afterwards, in this order. Each replaces the pod of its name. */
+  readonly staticPods: readonly Pod[];
+}
+
 /**
- * The pods that a kubelet ends when it starts again. It admits its static pods, and then all others from the oldest to
- * the newest (`HandlePodAdditions`). That is no eviction, so budgets do not count. `node`: as it is after the restart.
- * `pods`: those of the node that have not ended.
+ * The pods that a kubelet ends by itself. That is no eviction, so budgets do not count. After a restart, it admits its
+ * static pods, and then all others from the oldest to the newest (`HandlePodAdditions`).
  */
-export function judgeKubeletRestart(node: Place, pods: readonly Pod[]): readonly Concern[] {
-  const concerns: Concern[] = [];
-  let admitted: readonly Pod[] = [];
-  let free = node.allocatable;
-  for (const pod of pods.filter(({ deleted }) => deleted === undefined).toSorted(byAdmission)) {
-    const short =
-      free === undefined ? [] : lacking(pod.requests, free).filter((resource) => RESOURCES.includes(resource));
-    const missing = Object.fromEntries(
-      short.map((resource) => [resource, (pod.requests[resource] ?? 0) - (free?.[resource] ?? 0)]),
-    );
-    const victims = short.length === 0 ? [] : isCritical(pod) ? victimsOf(pod, admitted, missing) : undefined;
-    const why =
-      whyUnfit(pod, node) ??
-      (victims === undefined
-        ? `the node has too little ${short.join(' and ')} left for it (OutOf${short[0] ?? ''})`
-        : undefined);
-    if (why !== undefined || victims === undefined) {
-      concerns.push(ended(pod, `the restarted kubelet does not admit it again: ${why ?? ''}`));
-      continue;
-    }
-    concerns.push(
-      ...victims.map((victim) =>
-        ended(victim, `the restarted kubelet ends it to make room for the critical pod ${idOf(pod)}`),
-      ),
-    );
-    admitted = [...admitted.filter((each) => !victims.includes(each)), pod];
-    free &&= victims.reduce((sum, { requests }) => plus(sum, requests), minus(free, pod.requests));
+export function judgeAdmissions({ node, pods, restarts, staticPods }: Admissions): readonly Concern[] {
+  const live = pods.filter(({ deleted }) => deleted === undefined).toSorted(byAdmission);
+  const empty: Admitted = { pods: [], free: node.allocatable, concerns: [] };
+  const running = restarts ? live.reduce((now, pod) => admitAgain(now, pod, node), empty) : live.reduce(adding, empty);
+  return staticPods.reduce(replace, running).concerns;
+}
+
+function admitAgain(now: Admitted, pod: Pod, node: Place): Admitted {
+  const why = whyUnfit(pod, node);
+  return why === undefined
+    ? admit(now, pod, 'the restarted kubelet')
+    : rejecting(now, pod, `the restarted kubelet does not admit it again: ${why}`);
+}
+
+function replace(now: Admitted, pod: Pod): Admitted {
+  const old = now.pods.filter((each) => idOf(each) === idOf(pod));
+  return admit(removing(now, old), pod, 'the kubelet');
+}
+
+function admit(now: Admitted, pod: Pod, kubelet: string): Admitted {
+  const { free } = now;
+  const short = free === undefined ? [] : lacking(pod.requests, free).filter((name) => RESOURCES.includes(name));
+  if (short.length === 0) return adding(now, pod);
+  const missing = Object.fromEntries(short.map((name) => [name, (pod.requests[name] ?? 0) - (free?.[name] ?? 0)]));
+  const victims = isCritical(pod) ? victimsOf(pod, now.pods, missing) : undefined;
+  if (victims === undefined) {
+    const why = `the node has too little ${short.join(' and ')} left for it (OutOf${short[0] ?? ''})`;
+    return rejecting(now, pod, `${kubelet} does not admit it again: ${why}`);
   }
-  return concerns;
+  const preempted = victims.map((victim) =>
+    ended(victim, `${kubelet} ends it to make room for the critical pod ${idOf(pod)}`),
+  );
+  return { ...adding(removing(now, victims), pod), concerns: [...now.concerns, ...preempted] };
+}
+
+function adding(now: Admitted, pod: Pod): Admitted {
+  return { ...now, pods: [...now.pods, pod], free: now.free && minus(now.free, pod.requests) };
+}
+
+function removing(now: Admitted, pods: readonly Pod[]): Admitted {
+  const free = now.free && pods.reduce((sum, { requests }) => plus(sum, requests), now.free);
+  return { ...now, pods: now.pods.filter((each) => !pods.includes(each)), free };
+}
+
+function rejecting(now: Admitted, pod: Pod, why: string): Admitted {
+  return { ...now, concerns: [...now.concerns, ended(pod, why)] };
 }
 
 function byAdmission(a: Pod, b: Pod): number {

@@ -1,11 +1,11 @@
 import type { DrainPolicy } from '../../model/rollout.ts';
-import { judgeKubeletRestart } from './admission.ts';
+import { judgeAdmissions } from './admission.ts';
 import { allocatableWith } from './allocatable.ts';
 import type { Concern } from './concern.ts';
 import { judgeDrain, type Drain, type DrainVerdict } from './judge-drain.ts';
 import { Placement, Places } from './placement.ts';
 import { selectsNode } from './selectors.ts';
-import type { Budget, Place, Volume, WorkloadFacts } from './workload-facts.ts';
+import type { Budget, Place, Pod, Volume, WorkloadFacts } from './workload-facts.ts';
 import { WorkloadIndex } from './workload-index.ts';
 
 type KubeletConfig = Readonly<Record<string, unknown>>;
@@ -26,6 +26,8 @@ export interface NodeMaintenance {
     readonly was?: KubeletConfig | undefined;
     readonly isDrained: boolean;
   };
+  /** The static pods that start again, in their order. Absent unless one of them requests more than before. */
+  readonly staticPods?: readonly Pod[];
 }
 
 export interface Maintenance {
@@ -39,14 +41,14 @@ export interface Maintenance {
 
 export interface NodeVerdict extends DrainVerdict {
   readonly node: string;
-  readonly operation: 'drain' | 'removal' | 'kubelet-restart';
+  readonly operation: 'drain' | 'removal' | 'kubelet-restart' | 'static-pods';
 }
 
 const NOTHING: DrainVerdict = { moves: [], concerns: [], unmanaged: [] };
 
 /**
- * Judges what drains, removals and restarts of kubelets do to the pods and volumes of each node.
- * Each drain is judged for the pods that its node has now. A restart that ends no pod is left out.
+ * Judges what drains, removals, restarts of kubelets and larger static pods do to the pods and volumes of each node.
+ * Each drain is judged for the pods that its node has now. A node that is not drained and loses no pod is left out.
  */
 export function judgeMaintenance(
   { nodes, arrivals, policy, finishes }: Maintenance,
@@ -70,7 +72,7 @@ export function judgeMaintenance(
   const lasting = facts.volumes.filter(({ claim }) => !ephemeral.has(claim));
   const spentForGood = new Map<Budget, number>();
   return nodes.flatMap((maintenance): readonly NodeVerdict[] => {
-    const { node, drain, leaves, restart } = maintenance;
+    const { node, drain, leaves } = maintenance;
     const place = present.byName.get(node);
     if (place === undefined) return [];
     const returns = leaves?.forGood !== true;
@@ -86,11 +88,17 @@ export function judgeMaintenance(
     const concerns = [
       ...(gone.has(node) ? judgeLocalVolumes(lasting, { node: place, staying, used }) : []),
       ...drained.concerns,
-      ...(restart === undefined || leaves !== undefined ? [] : ofRestart(place, restart, index)),
+      ...(leaves === undefined ? ofKubelet(place, maintenance, index) : []),
     ];
-    const operation = leaves === undefined ? (drain === undefined ? 'kubelet-restart' : 'drain') : 'removal';
-    return operation === 'kubelet-restart' && concerns.length === 0 ? [] : [{ ...drained, node, operation, concerns }];
+    const isUntouched = (leaves ?? drain) === undefined && concerns.length === 0;
+    return isUntouched ? [] : [{ ...drained, node, operation: operationOf(maintenance), concerns }];
   });
+}
+
+function operationOf({ drain, leaves, restart }: NodeMaintenance): NodeVerdict['operation'] {
+  if (leaves !== undefined) return 'removal';
+  if (drain !== undefined) return 'drain';
+  return restart === undefined ? 'static-pods' : 'kubelet-restart';
 }
 
 /** The pods of all nodes that leave for good share the room that is left. Other drains give it back. */
@@ -113,19 +121,26 @@ function placements(
   };
 }
 
-function ofRestart(
+function ofKubelet(
   node: Place,
-  { config, was, isDrained }: NonNullable<NodeMaintenance['restart']>,
+  { restart, staticPods = [] }: NodeMaintenance,
   index: WorkloadIndex,
 ): readonly Concern[] {
-  const pods = index.activeOn(node.name).filter(({ sort }) => !isDrained || sort !== 'plain');
-  if (config === undefined || node.allocatable === undefined) return judgeKubeletRestart(node, pods);
+  if (restart === undefined && staticPods.length === 0) return [];
+  // Static pods change after the node is back, when the evicted pods may have returned.
+  const isEmptied = restart?.isDrained === true && staticPods.length === 0;
+  const pods = index.activeOn(node.name).filter(({ sort }) => !isEmptied || sort !== 'plain');
+  return judgeAdmissions({ node: afterRestart(node, restart), pods, restarts: restart !== undefined, staticPods });
+}
+
+function afterRestart(node: Place, restart: NodeMaintenance['restart']): Place {
+  if (restart?.config === undefined || node.allocatable === undefined) return node;
   // Flags of the kubelet have precedence over its file. So the node's own figures stay, unless the file changes them.
-  const before = was === undefined ? {} : allocatableWith(was, node.capacity);
-  const changed = Object.entries(allocatableWith(config, node.capacity)).filter(
+  const before = restart.was === undefined ? {} : allocatableWith(restart.was, node.capacity);
+  const changed = Object.entries(allocatableWith(restart.config, node.capacity)).filter(
     ([resource, amount]) => amount !== before[resource],
   );
-  return judgeKubeletRestart({ ...node, allocatable: { ...node.allocatable, ...Object.fromEntries(changed) } }, pods);
+  return { ...node, allocatable: { ...node.allocatable, ...Object.fromEntries(changed) } };
 }
 
 type Named = Pick<Place, 'name' | 'labels'>;
