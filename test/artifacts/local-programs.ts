@@ -12,7 +12,8 @@ import { Daemons, type Daemon, type DaemonOptions } from '../lab-support/daemons
 const NAMES = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl'] as const;
 const STARTED_WITHIN_MS = 400_000;
 
-type Flags = Readonly<Record<string, string | number>>;
+/** A list repeats its flag. */
+type Flags = Readonly<Record<string, string | number | readonly string[]>>;
 
 interface Started extends Pick<DaemonOptions, 'mayEnd'> {
   /** Starts again after its end, as a kubelet does it. `pids` has its process. */
@@ -76,7 +77,8 @@ export class LocalPrograms {
   }
 
   start(name: (typeof NAMES)[number], flags: Flags, { pids, ...options }: Started = {}): Daemon {
-    const command = [this.#programs[name] ?? '', ...Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)];
+    const given = Object.entries(flags).flatMap(([flag, value]) => [value].flat().map((each) => `--${flag}=${each}`));
+    const command = [this.#programs[name] ?? '', ...given];
     const [program = '', ...words] = pids === undefined ? command : ['sh', '-c', RESTARTING, 'sh', pids, ...command];
     return this.daemons.start(program, words, options);
   }

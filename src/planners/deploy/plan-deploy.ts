@@ -36,6 +36,7 @@ import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
 import { decideStart, type Start } from './decide-start.ts';
 import { planKeepSettings } from '../nodes/plan-kept-settings.ts';
 import { unfitRequests } from '../settings/check-requests.ts';
+import { unknownAudiences, withFormerIssuers } from '../settings/token-issuers.ts';
 import { checkManifestCopies } from '../settings/manifest-copies.ts';
 import { foundNetworkOf } from '../../facts/found-network.ts';
 import { changedKeys, type ChangedKey } from '../settings/changed-keys.ts';
@@ -179,7 +180,7 @@ interface Drafted extends Omit<DeployAnswer, 'plan' | 'account' | 'commands' | '
 }
 
 function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> = new Map()): Drafted {
-  const input = { ...given, cluster: withRemainingCa(given) };
+  const input = { ...given, cluster: withFormerIssuers({ ...given, cluster: withRemainingCa(given) }) };
   const { cluster, dead = new Set(), reinstalled, until } = input;
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board, snapshot } = beginBoard(input, contexts);
@@ -202,7 +203,10 @@ function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> =
   const planning = planningOf(input, board, start, isRunning ? readAuthority(board, contexts, snapshot) : undefined);
   const standingOf = ({ node }: NodeContext): Standing['is'] => account.standingOf(node.name).is;
   const notes: QuorumNotes = {
-    refused: [...(isRunning ? refusedCa(given) : []), ...blockedByHolds(cluster, board, held)],
+    refused: [
+      ...(isRunning ? [...refusedCa(given), ...unknownAudiences(input)] : []),
+      ...blockedByHolds(cluster, board, held),
+    ],
     risks: [...departureWarnings(board, removals, cluster.nodes)],
   };
   const members = isRunning ? expectedMembers(planning, contexts) : [];

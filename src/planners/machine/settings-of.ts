@@ -37,10 +37,10 @@ export function settingsOf(planning: Planning, context: NodeContext, actions: Ac
   );
 }
 
-/** The flags that differ between two command lines. */
+/** The flags that differ between two command lines. A repeated flag is one setting. */
 export function flagSettings(found: readonly string[], wanted: readonly string[]): readonly Setting[] {
   const byName = (words: readonly string[]): ReadonlyMap<string, string> =>
-    new Map(words.map((word) => [word.replace(/=.*/s, ''), word]));
+    new Map([...Map.groupBy(words, (word) => word.replace(/=.*/s, ''))].map(([name, all]) => [name, all.join(' ')]));
   const [before, after] = [byName(found), byName(wanted)];
   return [...new Set([...before.keys(), ...after.keys()])]
     .map((subject) => ({ subject, to: after.get(subject) ?? ABSENT, from: before.get(subject) ?? ABSENT }))

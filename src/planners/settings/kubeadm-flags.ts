@@ -2,6 +2,7 @@ import { CLUSTER_CA, KUBERNETES_DIR, PKI_DIR } from '../../facts/kubernetes-path
 import { API_SERVER_PORT, type ComponentArg } from '../../model/cluster.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import { isEtcd35, KUBEADM_FLAGS_OF_35 } from '../../model/etcd.ts';
+import { usualIssuer } from '../../model/token-issuers.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 
 /** Values from which kubeadm makes the flags of a control plane. */
@@ -41,7 +42,7 @@ function apiServer({ address, serviceCIDR, dnsDomain }: FlagSource): Readonly<Re
     'requestheader-group-headers': 'X-Remote-Group',
     'requestheader-username-headers': 'X-Remote-User',
     'secure-port': String(API_SERVER_PORT),
-    'service-account-issuer': `https://kubernetes.default.svc.${dnsDomain}`,
+    'service-account-issuer': usualIssuer(dnsDomain),
     'service-account-key-file': pki('sa.pub'),
     'service-account-signing-key-file': pki('sa.key'),
     'service-cluster-ip-range': serviceCIDR,

@@ -12,6 +12,7 @@ import {
 } from '../../model/control-plane-components.ts';
 import type { Features } from '../../model/features.ts';
 import type { PodSettings } from '../../model/pod-settings.ts';
+import { ISSUER_FLAG, valuesOfFlag } from '../../model/token-issuers.ts';
 import { networkWorkloads } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { byNode, isPlanned, isRefused, type StepsByNode, type SomeStep } from '../board/step-handle.ts';
@@ -30,11 +31,12 @@ import {
   apiServerOf,
   type Planning,
 } from '../planning/planning.ts';
-import { goal, means, type Setting } from '../board/step-types.ts';
+import { goal, means, type Draft, type Setting } from '../board/step-types.ts';
 import { planServingCertificate } from './plan-serving-certificate.ts';
 import { podKeys, podSettingsIn, withPodSettings } from '../documents/pod-settings.ts';
 import { wantedCommand, withExistingCluster } from './static-pod-command.ts';
 import { changedManifest, commandIn } from './static-pod-manifest.ts';
+import { issuersOn, withAcceptedSigner } from './token-issuers.ts';
 import { fileActions } from '../machine/control-plane-files.ts';
 import { hasCommand } from '../../actions/kinds/component-running.ts';
 import { hostOfNode } from '../../facts/observed.ts';
@@ -55,6 +57,7 @@ export function planComponents(planning: Planning, contexts: readonly NodeContex
     ),
   );
   const ofBroken = planBrokenServers(planning, joinedControlPlanes(planning, contexts), turns);
+  planNewIssuer(planning, contexts, turns);
   // A run that failed may have restarted the API servers of these.
   const earlier: NodeContext[] = [];
   return byNode(contexts.filter(isControlPlane), (context) => {
@@ -72,6 +75,19 @@ export function planComponents(planning: Planning, contexts: readonly NodeContex
       turns.add(copyDraft(planning, context, versionsOn(planning, context)));
     return proof;
   });
+}
+
+/**
+ * All API servers must accept a new issuer of tokens before one signs with it. So all but the first restart once more,
+ * before the usual turns.
+ */
+function planNewIssuer(planning: Planning, contexts: readonly NodeContext[], turns: Turns): void {
+  const { board, wide } = planning;
+  const [issuer, former] = valuesOfFlag(wide.args.apiServer, ISSUER_FLAG);
+  if (issuer === undefined || former === undefined) return;
+  for (const context of joinedControlPlanes(planning, contexts).slice(1))
+    if (issuersOn(board, context.node.name)?.includes(issuer) === false)
+      planComponent(planning, context, turns, { component: 'apiServer', earlier: [], acceptsIssuer: true });
 }
 
 /**
@@ -111,21 +127,41 @@ interface ComponentTurn {
   /** etcd accepts no changes, so an API server may not get ready before a later step. */
   readonly isEtcdFull?: true;
   readonly isDown?: true;
+  /** The API server has another step in this plan, in which it starts to sign with its new issuer. */
+  readonly acceptsIssuer?: true;
+}
+
+/** The manifest after the steps so far. */
+function manifestOn(
+  board: DraftBoard,
+  context: NodeContext,
+  path: string,
+): { readonly sha256: string; readonly text: string } | undefined {
+  const file = board.read(hostIdOfNode(context), fileKey(path));
+  const text = file?.type === 'file' ? (file.text ?? board.texts.all()[file.sha256]) : undefined;
+  return file?.type === 'file' && text !== undefined ? { sha256: file.sha256, text } : undefined;
+}
+
+function namesOf(
+  { node }: NodeContext,
+  program: string,
+  { acceptsIssuer }: ComponentTurn,
+): Pick<Draft, 'id' | 'title'> {
+  return acceptsIssuer
+    ? { id: `${node.name}/accept-issuer`, title: `let ${program} accept the new issuer of tokens` }
+    : { id: `${node.name}/${program}`, title: `change the settings of ${program}` };
 }
 
 export function planComponent(planning: Planning, context: NodeContext, turns: Turns, turn: ComponentTurn): SomeStep {
   const { component, earlier, from } = turn;
   const { board, defaults } = planning;
   const program = CONTROL_PLANE_PROGRAMS[component];
-  const [path, hostId, id] = [manifestPath(program), hostIdOfNode(context), `${context.node.name}/${program}`];
-  const file = board.read(hostId, fileKey(path));
-  const found = file?.type === 'file' && file.text !== undefined ? commandIn(file.text, program) : undefined;
-  if (file?.type !== 'file' || file.text === undefined || found === undefined) return undefined;
-  const command = wantedCommand(component, context, {
-    found,
-    defaults,
-    etcdVersion: etcdVersionIn(program, file.text),
-  });
+  const [path, hostId, { id, title }] = [manifestPath(program), hostIdOfNode(context), namesOf(context, program, turn)];
+  const file = manifestOn(board, context, path);
+  const found = file && commandIn(file.text, program);
+  if (file === undefined || found === undefined) return undefined;
+  const wanted = wantedCommand(component, context, { found, defaults, etcdVersion: etcdVersionIn(program, file.text) });
+  const command = withAcceptedSigner(board, context.node.name, { found, wanted });
   const pod = podSettingsOf(context.node, component);
   const edit = (now: string): string => withPodSettings(from?.(now) ?? now, component, pod);
   const text = changedText(file.text, edit, defaults, {
@@ -154,7 +190,7 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
     component: program,
     path,
     content: board.texts.add(text),
-    was: { sha256: file.sha256, text: file.text },
+    was: file,
     command: commandIn(text, program) ?? command,
     health: healthOf(component, context, command),
     ...(turn.isDown && { isDown: true }),
@@ -168,7 +204,7 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
     ...settingsOf(planning, context, files),
   ];
   const changes = [{ node: context.node.name, topic: program, settings: recordedOf(values, turn) }];
-  const step = { id, title: `change the settings of ${program}`, on: { hostId }, changes };
+  const step = { id, title, on: { hostId }, changes };
   if (component !== 'apiServer')
     return turns.add({ ...step, actions: [...change, ...reconnected, ...unusedChain(found, command)] });
   const proofsOfEarlier = earlier.flatMap((other) => podsProof(board, other));

@@ -86,5 +86,12 @@ export function inFoundOrder(found: readonly string[], wanted: readonly string[]
       ),
     ),
   );
-  return [...placed, ...left];
+  // The order of flags with the same name has a meaning.
+  const unplaced = [...wanted];
+  const nextOf = (word: string): readonly string[] =>
+    unplaced.splice(
+      unplaced.findIndex((other) => nameOf(other) === nameOf(word)),
+      1,
+    );
+  return [...placed, ...left].flatMap(nextOf);
 }
