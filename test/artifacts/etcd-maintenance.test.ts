@@ -255,6 +255,33 @@ it('a full etcd is seen as full and healthy, and accepts changes again afterward
   expect(seen().flatMap(({ alarms = [] }) => alarms)).toEqual([]);
 });
 
+it('a full etcd that has lost a member accepts changes again, but only after a defragmentation', async () => {
+  const lost = members[2]!;
+  fill(() => 'counter');
+  run(lost.name, { kind: 'etcd-handed-over', node: lost.name });
+  await running.get(lost.name)!.stop();
+  const left = seen().filter(({ isHealthy }) => isHealthy);
+  expect(left.map(({ name }) => name).sort()).toEqual(['cp-1', 'cp-2']);
+  expect(run('cp-1', { kind: 'etcd-compacted' })).toMatchObject({ exitCode: 0 });
+  // The quota counts the file, so the first write brings the alarm back.
+  expect(ctl('alarm', 'disarm').exitCode).toBe(0);
+  expect(ctl('put', 'counter', 'x'.repeat(VALUE_BYTES)).output).toContain('database space exceeded');
+  for (const { name } of left.toSorted((a, b) => Number(a.isLeader) - Number(b.isLeader))) {
+    expect(run(name, { kind: 'etcd-handed-over', node: name })).toMatchObject({ exitCode: 0 });
+    expect(run(name, { kind: 'etcd-defragmented', node: name })).toMatchObject({ exitCode: 0 });
+  }
+  expect(run('cp-1', { kind: 'etcd-alarm-absent' })).toMatchObject({ exitCode: 0 });
+  expect(ctl('put', 'counter', 'x'.repeat(VALUE_BYTES)).exitCode).toBe(0);
+  expect(seen().flatMap(({ alarms = [] }) => alarms)).toEqual([]);
+
+  // The member returns with its large file.
+  start(lost, QUOTA_BYTES);
+  await allHealthy();
+  run(lost.name, { kind: 'etcd-compacted' });
+  expect(run(lost.name, { kind: 'etcd-defragmented', node: lost.name })).toMatchObject({ exitCode: 0 });
+  expect(run('cp-1', { kind: 'etcd-alarm-absent' })).toMatchObject({ exitCode: 0 });
+});
+
 it('an etcd that is full of objects keeps its alarm', async () => {
   const [first, second] = members as [Member, Member];
   fill((index) => `object-${index}`);

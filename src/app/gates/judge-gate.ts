@@ -142,7 +142,7 @@ async function judgeSilent(node: string, { reader }: GateWorld, signal: AbortSig
   const seen = await reader.read(signal);
   if (seen.state !== 'known') return closed(seen.why);
   const alive = whyAlive(seen.value, node);
-  return alive === undefined ? { open: true } : closed(`${node} is not dead: ${alive}`);
+  return alive === undefined ? { open: true } : closed(`${node} is not known to be dead: ${alive}`);
 }
 
 async function judgeEtcd(

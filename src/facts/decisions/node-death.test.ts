@@ -25,6 +25,9 @@ it.each<readonly [what: string, node: Partial<NodeFact>, members: readonly EtcdM
   ['a silent control plane whose member is healthy', SILENT, member({ isHealthy: true }), /etcd member still answers/],
   ['a silent control plane whose member leads', SILENT, member({ isLeader: true }), /etcd member still answers/],
   ['a silent control plane whose member is down', SILENT, member({}), /^dead$/],
+  ['a node that reported before etcd was full', {}, member({ alarms: ['NOSPACE'] }), /NOSPACE.*etcd defrag/],
+  ['a worker that was silent by then', SILENT, member({ name: 'cp-1', alarms: ['NOSPACE'] }), /NOSPACE.*etcd defrag/],
+  ['a control plane that was silent by then, whose member is down', SILENT, member({ alarms: ['NOSPACE'] }), /^dead$/],
 ])('%s', (_what, rest, members, why) => {
   const found = whyAlive({ nodes: { 'cp-2': nodeFact('cp-2', rest) }, etcdMembers: known(members) }, 'cp-2');
   expect(found ?? 'dead').toMatch(why);

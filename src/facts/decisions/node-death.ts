@@ -1,5 +1,8 @@
 import type { ClusterFacts } from '../cluster-facts.ts';
 
+const FROZEN =
+  'etcd has the alarm NOSPACE, so the cluster cannot record whether its kubelet reports. First run kubewright etcd defrag';
+
 /**
  * The reason why the cluster does not consider a node dead. Undefined if its kubelet has not reported in time and its
  * etcd member does not answer the others. A machine that the workstation cannot reach may still serve.
@@ -9,13 +12,17 @@ export function whyAlive(
   name: string,
 ): string | undefined {
   const node = nodes[name];
+  const members = etcdMembers.state === 'known' ? etcdMembers.value : [];
+  const member = members.find((each) => each.name === name);
+  // The state of a Node dates from before the alarm. Only an etcd member that is down can confirm its silence.
+  const isFrozen = members.some(({ alarms = [] }) => alarms.includes('NOSPACE'));
+  if (node !== undefined && isFrozen && (node.isSilent !== true || member === undefined)) return FROZEN;
   if (node !== undefined && node.isSilent !== true)
     return 'the cluster still hears from its kubelet. If the machine has just been switched off, wait a minute';
   if (etcdMembers.state !== 'known')
     return node?.isControlPlane === true
       ? `kubewright does not know whether its etcd member answers: ${etcdMembers.why}`
       : undefined;
-  const member = etcdMembers.value.find((each) => each.name === name);
   return member !== undefined && (member.isHealthy || member.isLeader)
     ? 'its etcd member still answers the other members'
     : undefined;

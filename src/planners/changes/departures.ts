@@ -127,7 +127,7 @@ export function judgeLeaving(
         `--dead ${node}`,
       );
     const alive = board.read(undefined, aliveKey(node));
-    if (alive !== '') return refuse(`it is not dead: ${alive ?? 'the cluster did not answer'}`);
+    if (alive !== '') return refuse(`it is not known to be dead: ${alive ?? 'the cluster did not answer'}`);
     return {
       node,
       role,

@@ -74,6 +74,37 @@ describe('etcd defrag', () => {
     }
   });
 
+  it('makes a full etcd writable while a member is lost, and the removal can then judge that node', async () => {
+    const world = worldWith(2 * GB, 1.99 * GB, ['NOSPACE']);
+    const without = loadedOf({ ...cluster, nodes: cluster.nodes.filter(({ name }) => name !== 'cp-3') });
+    const node = world.cluster!.nodes['cp-3']!;
+    world.machine('cp-3').cut();
+    world.dead = ['cp-3'];
+    const { clusterVia } = SimWorld.prototype;
+    // Nobody can write that the kubelet is silent.
+    world.clusterVia = (machine) => {
+      const seen = clusterVia.call(world, machine);
+      if (seen.state !== 'known' || !world.cluster!.members.some(({ alarms }) => alarms)) return seen;
+      return { ...seen, value: { ...seen.value, nodes: { ...seen.value.nodes, 'cp-3': { ...node, isReady: true } } } };
+    };
+    await expect(planOn(world, without)).rejects.toMatchObject({
+      details: [expect.stringMatching(/alarm NOSPACE.*First run kubewright etcd defrag/)],
+    });
+    const cure = await defragOn(world, loaded);
+    expect([cure.outcome?.failed, stepsOf(cure)]).toEqual([
+      [],
+      ['cluster/compact-etcd', 'cp-2/defragment-etcd', 'cp-1/defragment-etcd', 'cluster/disarm-etcd'],
+    ]);
+    expect((await applyOn(world, without)).outcome?.failed).toEqual([]);
+    expect([world.cluster?.members.map(({ name }) => name), world.violations]).toEqual([['cp-1', 'cp-2'], []]);
+  });
+
+  it('pauses no member while another is lost, if their files have room', async () => {
+    const world = worldWith(GB, GB, ['NOSPACE']);
+    world.machine('cp-3').cut();
+    expect(stepsOf(await defragOn(world, loaded))).toEqual(['cluster/compact-etcd', 'cluster/disarm-etcd']);
+  });
+
   it('keeps the alarm if etcd is full of objects', async () => {
     const world = worldWith(4 * GB, 3.9 * GB, ['NOSPACE']);
     const { outcome } = await defragOn(world, loaded);

@@ -31,13 +31,20 @@ export const etcdEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]>
     const member = world.memberOf(machine);
     if (member?.name !== node || member.database === undefined)
       throw new ScriptFailed(`${machine.name} has no etcd member`);
-    expectOthersServing(work);
-    await whileDown(work, 'etcd', work.pause);
+    const { members } = clusterIn(work);
+    const isFull = members.some(({ alarms = [] }) => alarms.includes('NOSPACE'));
+    // The member keeps its vote, and a full etcd has no write that could wait for it (test/artifacts).
+    if (isFull && members.some((other) => !world.isAlive(other))) await work.pause();
+    else {
+      expectOthersServing(work);
+      await whileDown(work, 'etcd', work.pause);
+    }
     clusterIn(work).change(member, { database: { ...member.database, sizeBytes: member.database.usedBytes } });
   },
   'etcd-alarm-absent': (_action, work) => {
     const cluster = clusterIn(work);
-    const full = cluster.members.find(
+    const answering = cluster.members.filter((member) => work.world.isAlive(member));
+    const full = answering.find(
       ({ database }) => database?.quotaBytes !== undefined && database.sizeBytes > MOST_FULL * database.quotaBytes,
     );
     if (full !== undefined) throw new ScriptFailed('the database of etcd still has too much after the defragmentation');
