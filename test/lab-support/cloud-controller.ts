@@ -50,7 +50,7 @@ export function cloudManifests(machines: Readonly<Record<string, string>>): stri
       { name: 'KUBERNETES_SERVICE_PORT', value: '6443' },
     ],
     resources: { requests: { cpu: '100m' } },
-    volumeMounts: [{ name: 'program', mountPath: FOLDER }],
+    volumeMounts: [{ name: 'program', mountPath: FOLDER, readOnly: true }],
   };
   const spec = {
     hostNetwork: true,

@@ -148,7 +148,7 @@ function objects(node: string, version: string, host: keyof typeof SERVES_ON_SEC
         name: 'client',
         image,
         command: [`${FOLDER}/client`, SERVICE, `http://${SERVICE}./`, ...(host === 'crowded' ? ['api'] : [])],
-        volumeMounts: [{ name: 'client', mountPath: FOLDER }],
+        volumeMounts: [{ name: 'client', mountPath: FOLDER, readOnly: true }],
         resources: PROBE_RESOURCES,
       },
     ],

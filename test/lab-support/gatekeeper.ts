@@ -52,7 +52,7 @@ function upstreamObjects({ image, failurePolicy, sparesLeases = false }: Setting
     spec.replicas = Math.min(spec.replicas, 2);
     pod.tolerations = [{ key: 'node-role.kubernetes.io/control-plane', operator: 'Exists' }];
     pod.volumes.push({ name: 'program', hostPath: { path: `/${FOLDER}` } });
-    container.volumeMounts.push({ name: 'program', mountPath: `/${FOLDER}` });
+    container.volumeMounts.push({ name: 'program', mountPath: `/${FOLDER}`, readOnly: true });
     const command = [`/${FOLDER}/manager`];
     Object.assign(container, { image, command, imagePullPolicy: 'IfNotPresent', resources: PROBE_RESOURCES });
     // On a busy host, the probe would kill it while it starts.

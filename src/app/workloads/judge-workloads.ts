@@ -87,8 +87,15 @@ export async function judgeWorkloads(
   refuseFatalOutages(outages, context);
   const split = withKeptPods(halved, outages);
   const judged = split === plan ? nodes : maintenanceOf(split, background);
+  const kubeletFolders = cluster.nodes.flatMap(({ name, system }) => system?.openFor(name).kubeletDataDir ?? []);
   const verdicts = judgeMaintenance(
-    { nodes: judged, arrivals, finishes, policy: cluster.wide.drain ?? DEFAULT_DRAIN },
+    {
+      nodes: judged,
+      arrivals,
+      finishes,
+      kubeletFolders: [...new Set(kubeletFolders)],
+      policy: cluster.wide.drain ?? DEFAULT_DRAIN,
+    },
     facts,
   );
   const workloads = verdicts.map((verdict) => {

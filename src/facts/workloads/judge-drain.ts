@@ -1,6 +1,7 @@
 import type { DrainPolicy } from '../../model/rollout.ts';
 import { NO_REPLACEMENT, type Concern, type NoPlace } from './concern.ts';
 import { allowedBy, countingBudget, judgeEviction, judgeWait } from './evictions.ts';
+import { mayHoldData, SAFE_TO_EVICT } from './host-data.ts';
 import type { Placement } from './placement.ts';
 import { ignoresCordon } from './selectors.ts';
 import { hasEnded, idOf, type Budget, type Pod } from './workload-facts.ts';
@@ -15,6 +16,10 @@ export interface Drain {
   readonly how: 'evicts' | 'releases';
   /** Whether the node takes pods again afterwards. */
   readonly returns: boolean;
+  /** The node leaves without its disks. */
+  readonly losesDisks: boolean;
+  /** See `Maintenance`. */
+  readonly kubeletFolders?: readonly string[] | undefined;
   /** See `Eviction`. */
   readonly canWait: boolean;
   readonly keepsSystemPods?: boolean;
@@ -74,7 +79,8 @@ export function judgeDrain(drain: Drain, index: WorkloadIndex, placement: Placem
     ...unmanaged.filter(({ deleted }) => deleted === undefined).map((pod) => lost(pod, drain)),
     ...[...blocked].map(([pod, concern]) => withPolicy(pod, concern, drain.policy)),
     ...[...homeless].map(([pod, noPlace]) => pending(pod, noPlace, drain)),
-    ...live.flatMap((pod) => ofData(pod, drain, index)),
+    ...live.flatMap((pod) => ofScratch(pod, drain)),
+    ...replaced.flatMap((pod) => ofHostData(pod, drain, index, placement)),
     ...live.flatMap((pod) => (drain.how === 'evicts' && !blocked.has(pod) ? (judgeWait(pod, index) ?? []) : [])),
     ...pods.flatMap((pod) => ofDelays(pod, drain)),
   ];
@@ -161,7 +167,7 @@ function withPolicy(pod: Pod, concern: Concern, { podsThatStay, timeoutSeconds }
 /**
  * Most emptyDir and ephemeral volumes hold caches and sockets. In a StatefulSet without claims, they hold its state.
  */
-function ofData(pod: Pod, { how, returns, node }: Drain, index: WorkloadIndex): readonly Concern[] {
+function ofScratch(pod: Pod, { how }: Drain): readonly Concern[] {
   const isState = how === 'evicts' && pod.controller?.kind === 'StatefulSet' && pod.claims.length === 0;
   const scratch = Object.entries({ emptyDir: pod.emptyDirs, 'ephemeral volume': pod.ephemerals }).flatMap(
     ([type, names]) => (names.length === 0 ? [] : [`its ${type} ${names.join(', ')} is deleted`]),
@@ -171,20 +177,34 @@ function ofData(pod: Pod, { how, returns, node }: Drain, index: WorkloadIndex): 
     'loses-data',
     `${scratch.join(', and ')}${isState ? ', and its StatefulSet has no other volume' : ''}`,
   );
-  // A removal names these among the volumes of the node.
-  const unpinned = returns
-    ? index.volumesOf(pod).filter(({ path, nodeTerms }) => path !== undefined && nodeTerms === undefined)
-    : [];
-  return [
-    ...(scratch.length === 0 ? [] : [{ ...deleted, ...(isState && { needs: 'data-loss' as const }) }]),
-    ...unpinned.map(({ name, path }) =>
-      about(
-        pod,
-        'loses-data',
-        `its volume ${name} is ${path} on whichever node it runs. Unless all nodes share that directory, the data stays on ${node}`,
-      ),
+  return scratch.length === 0 ? [] : [{ ...deleted, ...(isState && { needs: 'data-loss' as const }) }];
+}
+
+/** A Job ends anyway, and the DaemonSet of another project has a pod on every node. */
+const WITHOUT_STATE: ReadonlySet<string> = new Set(['Job', 'DaemonSet']);
+
+/** Nothing ties such a pod to its data, so its replacement starts elsewhere with an empty folder. */
+function ofHostData(pod: Pod, drain: Drain, index: WorkloadIndex, placement: Placement): readonly Concern[] {
+  const { node, losesDisks, kubeletFolders } = drain;
+  // A node that loses its disks names these among its volumes.
+  const volumes = losesDisks ? [] : index.volumesOf(pod).filter(({ nodeTerms }) => nodeTerms === undefined);
+  const places = [
+    ...pod.hostPaths.map((path) => ({ path, what: `it writes to the hostPath ${path}` })),
+    ...volumes.flatMap(({ name, path }) => (path === undefined ? [] : { path, what: `its volume ${name} is ${path}` })),
+  ].filter(({ path }) => mayHoldData(path, kubeletFolders));
+  if (places.length === 0 || pod.isSafeToEvict || WITHOUT_STATE.has(pod.controller?.kind ?? '')) return [];
+  if (!losesDisks && placement.place(pod)?.isCertain === true) return [];
+  const [fate, remedy] = losesDisks
+    ? [`leaves with ${node}`, 'Copy it first']
+    : [`stays on ${node}`, 'Pin the pod to that node'];
+  return places.map(({ what }) => ({
+    ...about(
+      pod,
+      'loses-data',
+      `${what} on whichever node it runs. Unless all nodes share that directory, the data ${fate}. ${remedy}, or annotate the pod with ${SAFE_TO_EVICT}: "true"`,
     ),
-  ];
+    needs: 'data-loss',
+  }));
 }
 
 /** The controller of Jobs removes its own finalizer at once. */

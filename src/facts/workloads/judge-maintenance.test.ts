@@ -203,6 +203,60 @@ describe('data', () => {
     );
   });
 
+  const writing = (path: string, { type = '', mount = {}, spec = {}, metadata = {} } = {}): ListedWorkloads => {
+    const containers = [{ volumeMounts: [{ name: 'data', mountPath: '/data', ...mount }] }];
+    const volumes = [{ name: 'data', hostPath: { path, type } }];
+    return { pods: [podJson('db-0', 'w-1', { metadata, spec: { containers, volumes, ...spec } })] };
+  };
+  const pinned = { nodeSelector: { [HOSTNAME]: 'w-1' } };
+  const safe = { annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' } };
+  const ofClaim = (parts: { metadata?: object; spec?: object } = {}): ListedWorkloads => ({
+    pods: [podJson('db-0', 'w-1', { ...parts, spec: { ...claiming('db'), ...parts.spec } })],
+    volumes: [volumeJson('db', { hostPath: { path: '/srv/db' } })],
+  });
+
+  it.each<readonly [string, ListedWorkloads, NodeMaintenance]>([
+    ['of a Deployment that moves', writing('/srv/db'), drain],
+    ['of a StatefulSet that moves', writing('/srv/db', { metadata: ownedBy('StatefulSet', 'db') }), drain],
+    ['of a pod for which room may appear', writing('/srv/db', { spec: { overhead: { cpu: '3' } } }), drain],
+    ['of a pinned pod whose node leaves', writing('/srv/db', { spec: pinned }), removal],
+    ['that only starts like a folder of the system', writing('/etcd'), drain],
+    ['that a subPath names', writing('/', { mount: { subPath: 'srv/db' } }), drain],
+    ['that leads out of a folder of the system', writing('/run/../srv'), drain],
+    ['behind a claim', ofClaim(), drain],
+  ])('in a hostPath %s needs --allow', (_what, lists, node) =>
+    expect(losses(lists, node)).toEqual(like(/^loses-data pod shop\/db-0 \[data-loss\] .* the data (stays|leaves)/)),
+  );
+
+  it.each<readonly [string, ListedWorkloads]>([
+    ...['/', '/etc/ssl', '/run', '/var/run/x', '/var/log/', '/var/lib/kubelet/plugins', '/dev/sda', '/opt/a.sock'].map(
+      (path) => [path, writing(path)] as const,
+    ),
+    ...['Socket', 'CharDevice', 'BlockDevice'].map((type) => [type, writing('/srv/db', { type })] as const),
+    ['read-only', writing('/srv/db', { mount: { readOnly: true } })],
+    ['safe to evict', writing('/srv/db', { metadata: safe })],
+    ['of a Job', writing('/srv/db', { metadata: ownedBy('Job', 'db', 'batch/v1') })],
+  ])('is not expected in a hostPath: %s', (_what, lists) =>
+    expect([...losses(lists, drain), ...losses(lists, removal)]).toEqual([]),
+  );
+
+  it.each<readonly [string, ListedWorkloads]>([
+    ['is pinned to its node', writing('/srv/db', { spec: pinned })],
+    [
+      'is pinned and tolerates the cordon',
+      writing('/srv/db', { spec: { ...pinned, tolerations: [{ operator: 'Exists' }] } }),
+    ],
+    ['is pinned and has a claim', ofClaim({ spec: pinned })],
+    ['is safe to evict and has a claim', ofClaim({ metadata: safe })],
+  ])('in a hostPath needs no --allow for a drain if the pod %s', (_what, lists) =>
+    expect(losses(lists, drain)).toEqual([]),
+  );
+
+  it('is not expected in the folder that the file gives a kubelet', () =>
+    expect(judge(writing('/mnt/kubelet/plugins'), drain, { kubeletFolders: ['/mnt/kubelet'] })).toEqual([
+      'moves db-0',
+    ]));
+
   it('in /tmp is not worth a word', () => {
     const spec = {
       volumes: [{ name: 'tmp', emptyDir: {} }],

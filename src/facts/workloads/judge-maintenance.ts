@@ -37,6 +37,8 @@ export interface Maintenance {
   readonly policy: DrainPolicy;
   /** Nodes that the plan uncordons or removes. That ends a drain of an interrupted run. */
   readonly finishes?: ReadonlySet<string>;
+  /** The folders that kubelets use in place of /var/lib/kubelet. */
+  readonly kubeletFolders?: readonly string[];
 }
 
 export interface NodeVerdict extends DrainVerdict {
@@ -51,7 +53,7 @@ const NOTHING: DrainVerdict = { moves: [], concerns: [], unmanaged: [] };
  * Each drain is judged for the pods that its node has now. A node that is not drained and loses no pod is left out.
  */
 export function judgeMaintenance(
-  { nodes, arrivals, policy, finishes }: Maintenance,
+  { nodes, arrivals, policy, finishes, kubeletFolders }: Maintenance,
   facts: WorkloadFacts,
 ): readonly NodeVerdict[] {
   const index = new WorkloadIndex(facts, finishes);
@@ -76,11 +78,12 @@ export function judgeMaintenance(
     const place = present.byName.get(node);
     if (place === undefined) return [];
     const returns = leaves?.forGood !== true;
+    const spent = returns ? new Map<Budget, number>() : spentForGood;
     const drained =
       drain === undefined
         ? NOTHING
         : judgeDrain(
-            { node, ...drain, returns, policy, spent: returns ? new Map<Budget, number>() : spentForGood },
+            { node, ...drain, returns, losesDisks: gone.has(node), kubeletFolders, policy, spent },
             index,
             placementOf(maintenance),
           );

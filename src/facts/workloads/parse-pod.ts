@@ -9,6 +9,7 @@ import type {
 import type { ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
 import type { Named } from '../api/api-lists.ts';
 import { amountsOf, larger, plus } from './amounts.ts';
+import { SAFE_TO_EVICT, writableHostPaths } from './host-data.ts';
 import type { Amounts, Labels, LabelSelector, Pod, PodTerm, Spread } from './workload-facts.ts';
 
 /** The published types are older than the requests of a whole pod. */
@@ -47,6 +48,8 @@ export function parsePod({ metadata, spec: given, status = {} }: Named<PodJson>)
     claims: volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []),
     emptyDirs: emptyDirsOf(spec),
     ephemerals: volumes.flatMap((volume) => (volume.ephemeral === undefined ? [] : [volume.name])),
+    hostPaths: writableHostPaths(spec),
+    isSafeToEvict: metadata.annotations?.[SAFE_TO_EVICT] === 'true',
   };
 }
 

@@ -94,6 +94,10 @@ export interface Pod {
   readonly emptyDirs: readonly string[];
   /** Names of its generic ephemeral volumes. Each has the claim `POD-VOLUME`, which is deleted with the pod. */
   readonly ephemerals: readonly string[];
+  /** The paths on its node that it may write, except sockets and devices. */
+  readonly hostPaths: readonly string[];
+  /** Its owner has declared that it keeps nothing of value on its node. */
+  readonly isSafeToEvict: boolean;
 }
 
 /** A PodDisruptionBudget. */
