@@ -9,6 +9,7 @@ import { HIGHEST_VERSION } from '../facts/node-versions.ts';
 import { WRITER_ENTRY } from '../facts/record-writer.ts';
 import { ROLLED_BACK_ENTRY } from '../facts/rolled-back.ts';
 import { TRIED_ENTRY } from '../facts/recorded-features.ts';
+import { RETIRED_CAS_ENTRY } from '../operations/keys/facts/retired-cas.ts';
 import { agentOf } from '../facts/probes/agent-of.ts';
 
 interface ApiObject {
@@ -46,7 +47,7 @@ export function appliedObjects(cluster: SimCluster, text: string): void {
   // A server-side apply keeps the entries that were patched, because they have another manager.
   const kept = Object.entries(cluster.configMaps[OWN_CONFIG_MAP] ?? {}).filter(
     ([key]) =>
-      [STATE_ENTRY, HIGHEST_VERSION, ROLLED_BACK_ENTRY, TRIED_ENTRY, WRITER_ENTRY].includes(key) ||
+      [STATE_ENTRY, HIGHEST_VERSION, ROLLED_BACK_ENTRY, TRIED_ENTRY, WRITER_ENTRY, RETIRED_CAS_ENTRY].includes(key) ||
       key.startsWith(AUTHOR_PREFIX) ||
       CONVERTED_ENTRIES.some((entry) => keptKey(entry) === key),
   );

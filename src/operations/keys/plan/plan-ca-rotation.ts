@@ -9,7 +9,7 @@ import { API_SERVER_PORT, type Cluster, type NodeContext } from '../../../model/
 import { slotId, type Planned, type Slot } from '../../../plan/plan.ts';
 import { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
-import { CONTROL_PLANES, means, type DeployPlan, type Draft } from '../../../planners/board/step-types.ts';
+import { CONTROL_PLANES, goal, means, type DeployPlan, type Draft } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import type { RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../../../planners/files/api-proxy.ts';
@@ -17,12 +17,13 @@ import { keepingPods, oneWorkerFirst } from '../../../planners/machine/keeping-p
 import { hostIdOfNode, servingNodes } from '../../../planners/planning/planning.ts';
 import { componentsToRestart, renewalProofs } from '../../../planners/settings/plan-certificate-renewal.ts';
 import { servingProof } from '../../../planners/settings/plan-components.ts';
+import { RETIRED_CAS_ENTRY } from '../facts/retired-cas.ts';
 import { caStandings, type CaStanding } from './ca-standing.ts';
 import { planKubeletCertificates, servesWithCa } from './kubelet-cas.ts';
 import { restartOf, type Exceptions } from './whole-cluster.ts';
 import { CA_CHAIN } from '../../../model/ca-chain.ts';
 import { COMPANY_CA_SLOTS } from '../../../planners/nodes/company-ca.ts';
-import { nextCa, type IssuersIn } from './next-ca.ts';
+import { nextCa, type IssuersIn, type NextCa } from './next-ca.ts';
 
 export interface CaRotationInput extends Exceptions {
   readonly cluster: Cluster;
@@ -82,9 +83,9 @@ export function planCaRotation({
   const { standings } = found;
   const next = nextCa({ cluster, snapshot, ...exceptions }, standings);
   if ('obstacle' in next) return next;
-  const { issuersIn, needsApply } = next;
+  const { issuersIn, needsApply, retired } = next;
   const isGiven = cluster.wide.companyCa !== undefined;
-  const planning: RotationPlanning = { board, standings, apiClients, exceptions, issuersIn, isGiven };
+  const planning: RotationPlanning = { board, standings, apiClients, exceptions, issuersIn, isGiven, retired };
   const trusting = planTrust(planning);
   const issued = onlyPrepares ? [] : planIssue(planning, trusting);
   if (!onlyPrepares)
@@ -106,6 +107,7 @@ interface RotationPlanning {
   readonly issuersIn: IssuersIn;
   /** The new CA of the cluster is the user's intermediate. */
   readonly isGiven: boolean;
+  readonly retired: NextCa['retired'];
 }
 
 /** The field of actions that compare what pods get with a file. */
@@ -298,7 +300,11 @@ function planIssue(planning: RotationPlanning, before: readonly StepHandle[]): r
 function planEnd(planning: RotationPlanning, before: readonly StepHandle[]): void {
   const { board, standings } = planning;
   const late = standings.filter(needs(['old', 'both', 'issued'], LAST_STATE));
-  const forgotten = planRound(planning, { round: LAST_STATE, nodes: late, before });
+  const forgotten = planRound(planning, {
+    round: LAST_STATE,
+    nodes: late,
+    before: [...before, ...planRetired(planning, before)],
+  });
   const published = planPublished(planning, 'cluster/old-ca-gone', { isLast: true, before: forgotten });
   const proven = casProof(board, standings, { state: LAST_STATE, before: [published] });
   for (const { context } of standings) {
@@ -311,6 +317,19 @@ function planEnd(planning: RotationPlanning, before: readonly StepHandle[]): voi
       actions: [means({ kind: 'ca-rotation-ended', node: name })],
     });
   }
+}
+
+/** Comes before the third round, after which no node has the old CA. */
+function planRetired({ board, retired }: RotationPlanning, before: readonly StepHandle[]): readonly StepHandle[] {
+  if (retired === undefined) return [];
+  const step = board.add({
+    id: 'cluster/old-ca-retired',
+    title: 'record that the old CA must not be trusted again',
+    on: { anyOf: CONTROL_PLANES },
+    needs: after(...before),
+    actions: [goal({ kind: 'entry-recorded', entry: RETIRED_CAS_ENTRY, text: retired.join(' ') })],
+  });
+  return [step];
 }
 
 function planPublished(

@@ -25,6 +25,10 @@ const folder = mkdtempSync(join(tmpdir(), 'kw-company-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const [root, otherRoot] = [issue(folder, 'root'), issue(folder, 'other-root')];
+const older = issue(folder, 'older', { issuer: root });
+// Certificates have their dates in whole seconds.
+const issuedAt = Math.floor(Date.now() / 1000);
+await vi.waitUntil(() => Math.floor(Date.now() / 1000) > issuedAt, 5000);
 // The simulation takes a name of this form for the issuer of its first certificates.
 const first = issue(folder, 'first', { issuer: root, subject: '/CN=first of company' });
 const next = issue(folder, 'next', { issuer: root });
@@ -179,6 +183,18 @@ describe('rotate ca', async () => {
     ['the file names no next one', () => undefined],
   ])('refuses: %s', async (words, ca) => {
     await expect(rotateCaOn(running(), await fileWith(ca()))).rejects.toThrow(words);
+  });
+
+  it('never trusts a retired key again, but goes on to a new one', async () => {
+    const world = copyWorld(swept.world, loaded.cluster);
+    const reissued = issue(folder, 'reissued', { issuer: root, type: ['-key', first.key, '-nodes'] });
+    for (const ca of [first, { ...reissued, key: first.key }])
+      await expect(rotateCaOn(world, await fileWith(ca))).rejects.toThrow('has retired the key of');
+    expect(failures(await rotateCaUntil(true)(world, await fileWith(next)))).toEqual([]);
+  });
+
+  it('takes an older intermediate for a retired one if the cluster has no record', async () => {
+    await expect(rotateCaOn(running(), await fileWith(older))).rejects.toThrow("is older than the cluster's CA");
   });
 
   it('goes back to a self-signed CA if asked, and from there to an intermediate', async () => {
