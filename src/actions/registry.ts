@@ -96,6 +96,7 @@ import {
 } from './kinds/tokens.ts';
 import { unitAbsentKind, unitKind } from './kinds/unit.ts';
 import { upgradeProvenKind } from './kinds/upgrade-proven.ts';
+import { uploadTriedKind } from './kinds/upload-tried.ts';
 import { commandsDueKind, userCommandKind } from './kinds/user-command.ts';
 import { fileRecordedKind, fileRestoredKind, unitsRestartedKind } from './kinds/user-files.ts';
 import {
@@ -243,6 +244,7 @@ export const registry = {
   'entry-recorded': entryRecordedKind,
   'kubeadm-upgraded': kubeadmUpgradedKind,
   'upgrade-proven': upgradeProvenKind,
+  'upload-tried': uploadTriedKind,
   'kubelet-prepared': kubeletPreparedKind,
   'kubelet-version': kubeletVersionKind,
   unit: unitKind,

@@ -189,6 +189,19 @@ it.for(CASES)('the plan says %j, with an effect and without secrets', async ([li
   expect(JSON.stringify(json)).not.toMatch(new RegExp(`hunter|${sha256('hunter1').slice(0, 12)}`));
 });
 
+it.for([
+  ['another key', upload('one', 'NEW'), upload('one', 'OLD'), true],
+  ['another place', upload('two', 'OLD'), upload('one', 'OLD'), true],
+  ['another recipient', upload('one', 'OLD').replace(RECIPIENT, OTHER_RECIPIENT), upload('one', 'OLD'), false],
+  ['the first key', upload('one', 'OLD'), '', false],
+] as const)('tries an upload only before a working setting goes: %s', async ([_what, after, before, isTried]) => {
+  const world = copyWorld(deployed, plain.cluster);
+  if (before !== '') await applyOn(world, fileOf(before));
+  const { plan } = await planOn(world, fileOf(after));
+  const kinds = plan.steps.find(({ id }) => id === 'cp-1/prepare')?.actions.map(({ action }) => action.kind);
+  expect(kinds?.indexOf('upload-tried')).toBe(isTried ? 0 : -1);
+});
+
 /** The keys that need no case above, by the reason. Each also stands for the keys below it. */
 const WITHOUT_CASE = {
   'it cannot change in a cluster, or on a node that has joined': `apiVersion kind metadata.name endpoint.mode

@@ -35,6 +35,8 @@ export interface LoadOptions {
   readonly home: string;
   /** Returns why a secret is not available. Absent if the values of secrets are not needed. */
   readonly whyMissing?: (source: SecretSource, form?: 'any text') => string | undefined;
+  /** Whether the ID of an access key belongs to a session. Absent if the values of secrets are not needed. */
+  readonly isTemporaryKey?: (source: SecretSource) => boolean;
   /**
    * Reads the files for control planes. Problems in them are errors only together with `whyMissing`, so that they block
    * no command that works without them.
@@ -95,6 +97,7 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
   const missing = [
     ...ofFiles,
     ...missingSecrets(cluster, options),
+    ...temporaryKey(cluster, options),
     ...unreadableFiles(parsed.data, located.file, options),
   ].map((finding) => withPlace(finding, located));
   if (missing.length > 0) return { ok: false, problems: sortProblems([...problems, ...missing]) };
@@ -176,6 +179,21 @@ function missingSecrets(
           ...findings(uploadLogin.accessKeyId, 'the ID of the access key for uploads', [...upload, 'accessKeyId']),
           ...findings(uploadLogin.secretAccessKey, 'the access key for uploads', [...upload, 'secretAccessKey']),
         ]),
+  ];
+}
+
+/** The variables of a job with an assumed role have the same names as the default of the file. */
+function temporaryKey({ uploadLogin }: Cluster, { isTemporaryKey }: LoadOptions): readonly SpecFinding[] {
+  if (uploadLogin === undefined || isTemporaryKey?.(uploadLogin.accessKeyId) !== true) return [];
+  const source = uploadLogin.accessKeyId;
+  return [
+    {
+      code: 'secret-missing',
+      path: ['spec', 'backup', 'upload', 'credentials', 'accessKeyId'],
+      message: `a permanent access key for uploads is missing: ${source.from === 'file' ? source.path : source.variable} has a temporary one`,
+      why: 'the control planes store the key. A temporary one works only with its session token, and expires',
+      fix: 'name a permanent key in spec.backup.upload.credentials, such as accessKeyId: { fromEnv: UPLOAD_KEY_ID } and secretAccessKey: { fromEnv: UPLOAD_KEY }',
+    },
   ];
 }
 

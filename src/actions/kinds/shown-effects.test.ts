@@ -160,6 +160,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     entry-recorded
     pod-tried
     login-checked
+    upload-tried
     change-kept
     way-back-armed
     pod-starts

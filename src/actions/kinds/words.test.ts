@@ -127,6 +127,7 @@ it('says each action in words', () => {
     set highest-version to 1.37.2 in ConfigMap kube-system/kubewright
     start a pod on w-1 before the change
     check that a new SSH login works
+    try the access key with an upload to https://s3.example.com/b/t
     keep the change
     prepare w-1 to undo the change by itself
     check that w-1 still starts a pod

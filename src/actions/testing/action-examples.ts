@@ -222,6 +222,7 @@ export const actionExamples: readonly Action[] = [
   { kind: 'entry-recorded', entry: 'highest-version', text: '1.37.2' },
   { kind: 'pod-tried', node: 'w-1', image: 'registry.k8s.io/pause:3.10' },
   { kind: 'login-checked' },
+  { kind: 'upload-tried', url: 'https://s3.example.com/b/t', region: 'eu', login: config, environment: ['no_proxy=a'] },
   { kind: 'change-kept' },
   {
     kind: 'way-back-armed',

@@ -42,5 +42,6 @@ export const anyChangeFields = {
     }),
   }),
   'login-checked': fc.constant({}),
+  'upload-tried': fc.constant({ url: 'https://s3.example.com/b/t', region: 'eu', login: [], environment: [] }),
   'change-kept': fc.constant({}),
 };

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { DEMO_FILE } from '../testing/demo-cluster.ts';
 import { readClusterFile } from './cluster-file.ts';
 
@@ -30,4 +30,39 @@ it('names the node that has the address of a machine to reset', async () => {
   await expect(readClusterFile(path, signal, { edits: [{ ...edits[0], mayReplace: true }] })).rejects.toThrow(
     '10.0.0.11 is the address of node cp-1, not of w-2',
   );
+});
+
+describe('the access key for uploads', () => {
+  const RECIPIENT = 'age14up96v5x6a8u7yr8un4m54ycdzafveydj704x8j45nvc9qw4naes7e57du';
+  const [TEMPORARY, PERMANENT] = ['ASIAIOSFODNN7EXAMPLE', 'AKIAIOSFODNN7EXAMPLE'];
+  const OWN = 'accessKeyId: { fromEnv: UPLOAD_KEY_ID }';
+  afterEach(() => void vi.unstubAllEnvs());
+
+  function readWith(credentials: string, variables: Readonly<Record<string, string>>): Promise<unknown> {
+    const all = { AWS_SECRET_ACCESS_KEY: 'secret', AWS_SESSION_TOKEN: '', ...variables };
+    for (const [name, value] of Object.entries(all)) vi.stubEnv(name, value);
+    const upload = `{ to: s3://backups, recipients: [${RECIPIENT}], credentials: { ${credentials} } }`;
+    writeFileSync(path, DEMO_FILE.replace('spec:\n', `spec:\n  backup: { upload: ${upload} }\n`));
+    return readClusterFile(path, signal, { secrets: true });
+  }
+
+  it.each([
+    ['of an assumed role', '', { AWS_ACCESS_KEY_ID: TEMPORARY, AWS_SESSION_TOKEN: 'token' }],
+    ['of a session in another store', '', { AWS_ACCESS_KEY_ID: 'Y4RJU1RNFGK48LGO9I2S', AWS_SESSION_TOKEN: 'token' }],
+    ['that was copied without its token', OWN, { UPLOAD_KEY_ID: TEMPORARY }],
+  ])('cannot be one %s', async (_what, credentials, variables) => {
+    const error: unknown = await readWith(credentials, variables).catch((cause: unknown) => cause);
+    expect(error).toMatchObject({
+      details: expect.arrayContaining([expect.stringContaining('has a temporary one')]) as unknown,
+    });
+    expect(JSON.stringify(error)).not.toContain(TEMPORARY);
+  });
+
+  it.each([
+    ['a permanent one', '', { AWS_ACCESS_KEY_ID: PERMANENT }],
+    ['a user of another store', '', { AWS_ACCESS_KEY_ID: 'ASIA-backups' }],
+    ['a permanent one next to a role', OWN, { UPLOAD_KEY_ID: PERMANENT, AWS_SESSION_TOKEN: 'token' }],
+  ])('can be %s', async (_what, credentials, variables) => {
+    await expect(readWith(credentials, variables)).resolves.toBeDefined();
+  });
 });

@@ -19,7 +19,7 @@ import { systemWords } from '../../util/system-words.ts';
 import { withConfiguredUsers } from './configured-users.ts';
 import { withPinnedKeys } from './lock-file.ts';
 import { listNotEdited, nodeListReader, withInlinedNodes } from './node-list.ts';
-import { whyMissing } from './operator-secrets.ts';
+import { isTemporaryKey, whyMissing } from './operator-secrets.ts';
 import { readBoundedFile, readStandardInput } from './read-bounded-file.ts';
 import { readControlPlaneFile } from './read-control-plane-file.ts';
 import { whyUnreadable } from './readable-files.ts';
@@ -100,7 +100,8 @@ export async function readClusterFile(
     needsAddresses: isDialled,
     recorded,
     readFile,
-    ...(secrets !== false && { whyMissing: secrets === 'presumed' ? () => undefined : whyMissing }),
+    ...(secrets !== false &&
+      (secrets === 'presumed' ? { whyMissing: () => undefined } : { whyMissing, isTemporaryKey })),
     ...(isDialled && { whyUnreadable }),
   });
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);

@@ -57,6 +57,21 @@ export function whyMissing(source: SecretSource, form?: 'any text'): string | un
   return 'why' in read ? read.why : undefined;
 }
 
+/** AWS marks the ID of a key from its token service. */
+const TEMPORARY_KEY_ID = /^ASIA[A-Z0-9]{16}$/;
+
+/**
+ * Whether the ID of an access key belongs to a session. Other stores mark no ID,
+ * but their tools put the token next to the usual variable.
+ */
+export function isTemporaryKey(source: SecretSource): boolean {
+  const read = readSecret(source);
+  if ('why' in read) return false;
+  const hasToken =
+    source.from !== 'file' && source.variable === 'AWS_ACCESS_KEY_ID' && Boolean(process.env['AWS_SESSION_TOKEN']);
+  return hasToken || TEMPORARY_KEY_ID.test(read.value);
+}
+
 /** The values of those secrets that can be read. */
 export function readableSecrets(sources: readonly SecretSource[]): readonly string[] {
   return sources

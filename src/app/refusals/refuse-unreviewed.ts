@@ -47,6 +47,7 @@ const IMPLIED: ReadonlySet<string> = new Set([
   'entry-recorded',
   'way-back-armed',
   'login-checked',
+  'upload-tried',
   'change-kept',
   'file-recorded',
   'attempt-noted',

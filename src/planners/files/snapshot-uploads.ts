@@ -20,10 +20,10 @@ import { quietService } from './quiet-service.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 
 export const SNAPSHOT_UPLOADS_UNIT = 'kubewright-snapshot-uploads.service';
-const UNIT_PATH = `/etc/systemd/system/${SNAPSHOT_UPLOADS_UNIT}`;
+export const SNAPSHOT_UPLOADS_UNIT_PATH = `/etc/systemd/system/${SNAPSHOT_UPLOADS_UNIT}`;
 
 /** The files that the service is started with. It reads the login and age at each upload. */
-export const SNAPSHOT_UPLOADS_INPUTS: readonly string[] = [UPLOAD_SNAPSHOTS, UNIT_PATH];
+export const SNAPSHOT_UPLOADS_INPUTS: readonly string[] = [UPLOAD_SNAPSHOTS, SNAPSHOT_UPLOADS_UNIT_PATH];
 
 export const ACCESS_KEY_ID_SLOT: Slot<'text'> = {
   slot: slotId('upload-login/id'),
@@ -69,29 +69,30 @@ const SCRIPT = shellFile('planners/files/upload-snapshots.sh', {
   shell: { SNAPSHOT_ORDER_SHELL, S3_SHELL },
 });
 
-function unitText(context: NodeContext, { url, region, recipients }: SnapshotUpload): string {
+/** curl reads the variable `http_proxy` only in lower case. */
+export const uploadEnvironment = (context: NodeContext): readonly string[] =>
+  proxyVariables(context).map(([name, value]) => `${name.toLowerCase()}=${value}`);
+
+/** The start of the service's command, which says where it uploads. */
+export const uploadsToPlace = ({ url, region }: SnapshotUpload): string => `${command(UPLOAD_SNAPSHOTS, url, region)} `;
+
+function unitText(context: NodeContext, upload: SnapshotUpload): string {
   const { node, wide } = context;
-  // curl reads the variable `http_proxy` only in lower case.
-  const proxy = proxyVariables(context).map(([name, value]) => `Environment="${name.toLowerCase()}=${value}"\n`);
+  const recipients = upload.recipients.flatMap((recipient) => ['-r', recipient]);
   return quietService({
     unit: SNAPSHOT_UPLOADS_UNIT,
     inputs: SNAPSHOT_UPLOADS_INPUTS,
     description: 'Uploads encrypted snapshots of etcd from this control plane',
-    environment: proxy.join(''),
-    start: command(
-      UPLOAD_SNAPSHOTS,
-      url,
-      region,
-      wide.name,
-      node.name,
-      ...recipients.flatMap((recipient) => ['-r', recipient]),
-    ),
+    environment: uploadEnvironment(context)
+      .map((variable) => `Environment="${variable}"\n`)
+      .join(''),
+    start: uploadsToPlace(upload) + command(wide.name, node.name, ...recipients),
   });
 }
 
 export function snapshotUploadFiles(context: NodeContext, upload: SnapshotUpload): readonly NodeFile[] {
   return [
     { path: UPLOAD_SNAPSHOTS, mode: '755', text: SCRIPT },
-    { path: UNIT_PATH, mode: '644', text: unitText(context, upload) },
+    { path: SNAPSHOT_UPLOADS_UNIT_PATH, mode: '644', text: unitText(context, upload) },
   ];
 }

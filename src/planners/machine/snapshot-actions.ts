@@ -1,5 +1,7 @@
 import type { Action } from '../../actions/action.ts';
-import type { NodeContext } from '../../model/cluster.ts';
+import type { FileAction } from '../../actions/kinds/file.ts';
+import { fileKey } from '../../facts/keys.ts';
+import type { NodeContext, SnapshotUpload } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { AGE, UPLOAD_LOGIN } from '../../shell/remote-paths.ts';
 import { artifactRef, blobOf } from '../planning/artifact-refs.ts';
@@ -9,12 +11,16 @@ import { ETCD_SNAPSHOTS_INPUTS, ETCD_SNAPSHOTS_UNIT, etcdSnapshotFiles } from '.
 import {
   SNAPSHOT_UPLOADS_INPUTS,
   SNAPSHOT_UPLOADS_UNIT,
+  SNAPSHOT_UPLOADS_UNIT_PATH,
   snapshotUploadFiles,
+  uploadEnvironment,
   uploadLogin,
+  uploadsToPlace,
 } from '../files/snapshot-uploads.ts';
 import { artifactsOf, hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { secretFile } from './secret-file.ts';
-import { goal } from '../board/step-types.ts';
+import { isOpenOn } from './step-rollback.ts';
+import { goal, means } from '../board/step-types.ts';
 
 /** Lets control planes take snapshots of etcd and upload them, or ends that. The snapshots stay. */
 export function snapshotActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
@@ -47,7 +53,9 @@ function uploadActions(planning: Planning, context: NodeContext): readonly Plann
     ];
   const age = artifactRef(artifactsOf(planning, context), 'age');
   const fetch = context.wide.pull && fetchOf(age, [age], context);
+  const login = secretFile(planning, hostIdOfNode(context), UPLOAD_LOGIN, uploadLogin);
   return [
+    ...triedUpload(planning, context, upload, login),
     goal({
       kind: 'program',
       path: AGE,
@@ -55,7 +63,7 @@ function uploadActions(planning: Planning, context: NodeContext): readonly Plann
       blob: blobOf(age),
       ...(fetch !== undefined && { fetch }),
     }),
-    goal(secretFile(planning, hostIdOfNode(context), UPLOAD_LOGIN, uploadLogin)),
+    goal(login),
     ...snapshotUploadFiles(context, upload).map((wanted) => goal(fileOfNode(planning, context, wanted))),
     goal({
       kind: 'unit',
@@ -63,6 +71,31 @@ function uploadActions(planning: Planning, context: NodeContext): readonly Plann
       want: 'running',
       inputs: SNAPSHOT_UPLOADS_INPUTS,
       onChange: 'restart',
+    }),
+  ];
+}
+
+/**
+ * A node that uploads tries another key or place before it loses the old one. A node without uploads loses nothing, so
+ * a store that is down stops no join and no restore.
+ */
+function triedUpload(
+  planning: Planning,
+  context: NodeContext,
+  upload: SnapshotUpload,
+  login: FileAction,
+): readonly Planned<Action>[] {
+  const unit = planning.board.read(hostIdOfNode(context), fileKey(SNAPSHOT_UPLOADS_UNIT_PATH));
+  if (unit?.type !== 'file' || planning.restoration !== undefined) return [];
+  const isSamePlace = unit.text?.includes(uploadsToPlace(upload)) === true;
+  if (isSamePlace && !isOpenOn(planning, context, login)) return [];
+  return [
+    means({
+      kind: 'upload-tried',
+      url: `${upload.url}/${context.wide.name}-${context.node.name}-key-test.txt`,
+      region: upload.region,
+      login: login.content,
+      environment: uploadEnvironment(context),
     }),
   ];
 }

@@ -81,9 +81,16 @@ describe('scheduled snapshots', () => {
     );
   });
 
-  it('say why they do not, and do as soon as the access key is right again', async () => {
+  it('keep their access key if the new one does not work', async () => {
+    const stored = await read(machine, `sha256sum ${UPLOAD_LOGIN}`);
     secretIs('revoked-access-key');
-    await apply();
+    await expect(apply()).rejects.toThrow('the object store answered 403 SignatureDoesNotMatch');
+    expect(await read(machine, `sha256sum ${UPLOAD_LOGIN}`)).toBe(stored);
+  });
+
+  it('say why they do not, and do as soon as the access key is right again', async () => {
+    // For the node, this is the same as a key that the store has revoked.
+    await read(machine, `sed -i '2s/^/x/' ${UPLOAD_LOGIN}`);
     await read(machine, `${SNAPSHOT_ETCD} once 2 ${machine.name}`);
     expect(await untilStatus('the failure', ({ failedUpload }) => failedUpload)).toMatchObject({
       why: 'the object store answered 403 SignatureDoesNotMatch',

@@ -2,12 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { createHmac } from 'node:crypto';
 import { createReadStream, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { FakeRoot } from '../../../actions/testing/run-compiled.ts';
+import { FakeRoot, type CompiledRun } from '../../../actions/testing/run-compiled.ts';
 import { writePki } from '../../../actions/testing/write-pki.ts';
 import { readTar } from '../../../artifacts/read-tar.ts';
 import { backupManifestSchema } from '../../../contract/backup.ts';
 import { contextOf } from '../../../model/cluster.ts';
-import { snapshotUploadFiles } from '../../../planners/files/snapshot-uploads.ts';
+import { goal, means } from '../../../planners/board/step-types.ts';
+import { SECRET_ACCESS_KEY_SLOT, snapshotUploadFiles } from '../../../planners/files/snapshot-uploads.ts';
 import { clusterOf, plainEntry } from '../../../planners/testing/any-cluster.ts';
 import { runOnRoot, type ScriptEnd } from '../../../planners/testing/snapshot-scripts.ts';
 import { S3_SHELL } from '../../../shell/s3-shell.ts';
@@ -218,6 +219,36 @@ describe('a control plane', () => {
     writeKeys();
     expect(await upload()).toEqual({ exitCode: 0, said: '' });
     expect(left()).toEqual(['uploaded.json']);
+  });
+});
+
+describe('a new access key', () => {
+  /** Tries the key and then stores it, as a step of `apply` does. */
+  function replace(secret: string): Promise<CompiledRun> {
+    const content = [{ text: 'id' }, SECRET_ACCESS_KEY_SLOT, { text: 'end' }];
+    const url = `${store.env['AWS_ENDPOINT_URL']}/backups/locked/key-test.txt`;
+    const file = { path: root.at('upload-login'), mode: '600', owner: 'root:root', content };
+    return root.runBeside(
+      [
+        means({ kind: 'upload-tried', url, region: 'us-east-1', login: content, environment: ['no_proxy=a,b'] }),
+        goal({ kind: 'file', ...file, was: { hidden: true, isAsWanted: false } }),
+      ],
+      { id: 'WRITER\n', [SECRET_ACCESS_KEY_SLOT.slot]: secret, end: '\n' },
+    );
+  }
+
+  it('that the store rejects does not replace the old one', async () => {
+    const before = root.read('upload-login');
+    expect(await replace('other-secret')).toMatchObject({
+      exitCode: 1,
+      output: ['the object store answered 403 SignatureDoesNotMatch'],
+    });
+    expect(root.read('upload-login')).toBe(before);
+  });
+
+  it('that may only write to a bucket with object lock does', async () => {
+    expect(await replace(store.env['AWS_SECRET_ACCESS_KEY'] ?? '')).toMatchObject({ exitCode: 0, output: [] });
+    expect(root.read('upload-login')).toMatch(/^WRITER\n/);
   });
 });
 
