@@ -320,7 +320,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     'resource: pods, name: ¦a/b',
     'resource: pods, selector: ¦"a;b"',
   ].map((objects) => clusterText({ spec: `rollout: { conditions: [{ ${objects}, for: condition=Ready }] }` })),
-  'region-invalid': [upload('region: ¦"eu central"')],
+  'region-invalid': [upload('region: ¦"eu central"'), upload('region: ¦cn-north-1')],
   'snapshots-invalid': [clusterText({ spec: 'backup: { keep: ¦0 }' }), clusterText({ spec: 'backup: { keep: ¦169 }' })],
   'port-invalid': [
     clusterText({ spec: 'ssh: { port: ¦65536 }' }),

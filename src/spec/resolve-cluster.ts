@@ -32,6 +32,7 @@ import { DEFAULT_DRAIN, type MaxUnavailable, type RolloutCondition, type Rollout
 import { RUNTIME_KEYS, runtimeVersionsBy } from '../model/runtime-versions.ts';
 import { constant, NodeScoped, text, type NodeName } from '../model/scope.ts';
 import { compareStrings } from '../util/canonical-json.ts';
+import { bucketUrl } from './bucket-url.ts';
 import { withDerivedSettings } from './derived-settings.ts';
 import { envTexts } from './kube-vip-schema.ts';
 import { resolvePods } from './pod-settings.ts';
@@ -227,14 +228,13 @@ function resolveBackup({ everyHours, keep, upload }: BackupEntry): SnapshotSched
   if (upload === undefined) return { everyHours, keep };
   const { to, endpoint, region, recipients } = upload;
   const address = to.replace(/\/+$/, '');
-  // Without the default port, because signatures contain the host as it is in the request.
-  const store = new URL(endpoint ?? `https://s3.${region}.amazonaws.com`).href.replace(/\/+$/, '');
+  const [bucket = '', ...folders] = address.slice('s3://'.length).split('/');
   return {
     everyHours,
     keep,
     upload: {
       address: clusterScoped(address),
-      url: clusterScoped(`${store}/${address.slice('s3://'.length)}`),
+      url: clusterScoped([bucketUrl(bucket, region, endpoint), ...folders].join('/')),
       region: clusterScoped(region),
       recipients: [...new Set(recipients)].sort(compareStrings).map((recipient) => clusterScoped(recipient)),
     },

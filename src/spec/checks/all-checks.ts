@@ -1,5 +1,6 @@
 import { checkAddons } from './addons.ts';
 import { checkNodeAddresses } from './addresses-in-settings.ts';
+import { checkUploadRegion } from './backup.ts';
 import type { Check } from './check.ts';
 import { checkCloudController, checkExtraAddresses } from './cloud.ts';
 import { checkConfigurationFields } from './configuration-fields.ts';
@@ -83,6 +84,7 @@ export const allChecks: readonly Check[] = [
   checkMirrors,
   checkDistribution,
   checkSecrets,
+  checkUploadRegion,
   checkAddons,
   checkPluginVersion,
   checkCloudController,

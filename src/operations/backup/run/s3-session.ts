@@ -1,5 +1,6 @@
 import type { S3ServiceError, S3mini } from 's3mini';
 import { AppError } from '../../../errors/app-error.ts';
+import { bucketUrl } from '../../../spec/bucket-url.ts';
 import { isRegion } from '../../../spec/url-forms.ts';
 import { pollUntil } from '../../../util/poll.ts';
 
@@ -68,7 +69,7 @@ export class S3Session {
 
   get #endpoint(): string {
     const { bucket, region, server } = this.#access;
-    return this.#redirected ?? `${server ?? `https://s3.${region}.amazonaws.com`}/${bucket}`;
+    return this.#redirected ?? bucketUrl(bucket, region, server);
   }
 
   async #store(): Promise<S3mini> {

@@ -1,5 +1,6 @@
 import { AppError } from '../../../errors/app-error.ts';
 import type { ErrorCode } from '../../../errors/codes.ts';
+import { needsEndpoint } from '../../../spec/bucket-url.ts';
 import { isBucketName } from '../../../spec/url-forms.ts';
 import { S3Session, answerIn } from './s3-session.ts';
 
@@ -43,6 +44,10 @@ export function s3PlaceOf(address: string, env: Environment = process.env): S3Pl
   const region =
     [env['AWS_REGION'], env['AWS_DEFAULT_REGION']].find((set) => set !== undefined && set !== '') ?? 'us-east-1';
   const access = { accessKeyId, secretAccessKey, bucket, region, server: serverIn(env) };
+  if (access.server === undefined && needsEndpoint(region))
+    throw new AppError('usage', 'a region in China needs the address of its object store', {
+      hint: 'set AWS_ENDPOINT_URL. For AWS, it is https://s3.REGION.amazonaws.com.cn',
+    });
   return {
     bucket,
     key: parts.filter((part) => part !== '').join('/'),

@@ -168,6 +168,7 @@ describe('a backup in an object store', () => {
     ['s3://', {}, 'no valid name of a bucket'],
     ['s3://key:p4ssword@backups', {}, 'no valid name of a bucket'],
     ['s3://backups', { AWS_ACCESS_KEY_ID: undefined }, 'the S3 credentials are missing'],
+    ['s3://backups', { AWS_ENDPOINT_URL: '', AWS_REGION: 'cn-north-1' }, 'a region in China'],
     ['s3://backups', { AWS_SESSION_TOKEN: 'x' }, 'temporary S3 credentials'],
     [
       's3://backups',
