@@ -114,6 +114,17 @@ describe('mergedKubeconfig', () => {
     );
   });
 
+  it('follows a rotation of the CA, but takes no other cluster of the same company for this one', () => {
+    const pem = (name: string): string => `-----BEGIN CERTIFICATE-----\n${btoa(name)}\n-----END CERTIFICATE-----\n`;
+    const trusting = (...cas: string[]): KubeconfigEntries => ({
+      ...entries,
+      cluster: { ...entries.cluster, 'certificate-authority-data': btoa([...cas, 'root'].map(pem).join('')) },
+    });
+    const prepared = merge(merge('', trusting('old')), trusting('old', 'new'));
+    expect(merge(prepared, trusting('new'))).toBe(merge('', trusting('new')));
+    expect(() => merge(prepared, trusting('other'))).toThrow('with another CA');
+  });
+
   it('leaves the current context to the file that names one', () => {
     const { text, currentContext } = mergedKubeconfig('', entries, {
       path: 'config',

@@ -1,5 +1,6 @@
 import { Document, isMap, isSeq, parseDocument, stringify, visit, type Node, type YAMLMap, type YAMLSeq } from 'yaml';
 import { AppError } from '../../errors/app-error.ts';
+import { certificateBlocks } from '../../model/pem.ts';
 import { userNameOf, type KubeconfigEntries } from './kubeconfig.ts';
 
 export interface MergeOptions {
@@ -87,7 +88,7 @@ function currentContextOf(document: Document): string | undefined {
 function refuseNamesake(clusters: YAMLSeq, entries: KubeconfigEntries, { path, context }: MergeOptions): void {
   const key = 'certificate-authority-data';
   const there = entryOf(clusters, context);
-  if (there === undefined || there.getIn(['cluster', key]) === entries.cluster[key]) return;
+  if (there === undefined || isSameCluster(String(there.getIn(['cluster', key])), entries.cluster[key])) return;
   const gone =
     `kubectl config delete-context ${context}, ` +
     `delete-cluster ${context} and delete-user ${userNameOf(context, entries)}`;
@@ -98,6 +99,17 @@ function refuseNamesake(clusters: YAMLSeq, entries: KubeconfigEntries, { path, c
       hint: `choose another name with --context NAME. If the other cluster no longer exists, delete its entries: ${gone}`,
     },
   );
+}
+
+/**
+ * A rotation adds a CA, and later removes the old one. Only the first certificate counts,
+ * because the others may be issuers that several clusters of a company share.
+ */
+function isSameCluster(oldData: string, newData: string): boolean {
+  const [before = [], now = []] = [oldData, newData].map((data) =>
+    certificateBlocks(Buffer.from(data, 'base64').toString('utf8')),
+  );
+  return oldData === newData || now.includes(before[0] ?? '') || before.includes(now[0] ?? '');
 }
 
 function readKubeconfig(text: string, path: string): Document {
