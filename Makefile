@@ -4,7 +4,6 @@
 .DELETE_ON_ERROR:
 SHELL := /bin/sh
 BIN := node_modules/.bin
-TSX := $(BIN)/tsx
 # A commit, as in `make soak SINCE=main`.
 SINCE :=
 # Topics of long tests or single ones, as in `make soak TOPIC=lives,upgrade/etcd`.
@@ -42,19 +41,19 @@ setup: ## install the npm packages, which is all that bin/kubewright needs
 	$(RUN)scripts/setup.sh npm
 
 demo: ## create and verify a cluster of three control planes and a worker on this machine (Linux, root)
-	$(RUN)scripts/setup.sh demo && $(TSX) scripts/demo.ts
+	$(RUN)scripts/setup.sh demo && node scripts/demo.ts
 
 test-changed: ## check what differs from main, or from SINCE=COMMIT: types, lint, format and the nearest tests
-	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/test-changed.ts $(SINCE_FLAG)
+	$(RUN)scripts/setup.sh willing lab build tests && node scripts/test-changed.ts $(SINCE_FLAG)
 
 test-fast: ## run lint, types, layers, dead code, and the quick unit tests (no root, no Go)
-	$(RUN)scripts/setup.sh npm && $(TSX) scripts/run-checks.ts fast
+	$(RUN)scripts/setup.sh npm && node scripts/run-checks.ts fast
 
 test-no-lab: ## run test-fast with all unit tests, the tests of SSH and of the browser, and the build
-	$(RUN)scripts/setup.sh willing tests && $(TSX) scripts/run-checks.ts no-lab
+	$(RUN)scripts/setup.sh willing tests && node scripts/run-checks.ts no-lab
 
 test: ## run test-no-lab, then the tests of artifacts and of lab machines (Linux, root)
-	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/run-checks.ts test
+	$(RUN)scripts/setup.sh willing lab build tests && node scripts/run-checks.ts test
 
 test-publishers: ## test the publishers' downloads, also on the image OS=NAME with PLUGIN=NAME (Linux, root, internet)
 ifeq (,$(OS)$(PLUGIN)$(NAMED_SUITE))
@@ -62,37 +61,37 @@ ifeq (,$(OS)$(PLUGIN)$(NAMED_SUITE))
 	  KUBEWRIGHT_TEST_PUBLISHERS=1 $(BIN)/vitest run --project e2e 01-deploy 03-network-policies
 else
 	$(RUN)scripts/setup.sh lab vm publishers && \
-	  $(TSX) scripts/test-publishers.ts --os='$(OS)' --plugin='$(PLUGIN)' --suite='$(NAMED_SUITE)'
+	  node scripts/test-publishers.ts --os='$(OS)' --plugin='$(PLUGIN)' --suite='$(NAMED_SUITE)'
 endif
 
 soak: ## run the long tests of TOPIC=NAME, or all for hours; continues where the last run stopped
-	$(RUN)scripts/setup.sh $(if $(TOPIC),lab build tests) && $(TSX) scripts/soak.ts $(TOPIC_FLAG) $(SINCE_FLAG)
+	$(RUN)scripts/setup.sh $(if $(TOPIC),lab build tests) && node scripts/soak.ts $(TOPIC_FLAG) $(SINCE_FLAG)
 
 soak-list: ## list the long tests that are left, or that have not passed since SINCE=COMMIT
-	$(RUN)scripts/setup.sh npm && $(TSX) scripts/soak.ts --list $(TOPIC_FLAG) $(SINCE_FLAG)
+	$(RUN)scripts/setup.sh npm && node scripts/soak.ts --list $(TOPIC_FLAG) $(SINCE_FLAG)
 
 conformance: ## run upstream's network tests, or SUITE=all, on a lab (Linux, root) or on CLUSTER=FILE
 ifeq (all,$(SUITE)$(CLUSTER))
-	$(RUN)scripts/setup.sh lab build tests && $(TSX) scripts/soak.ts --topic=conformance
+	$(RUN)scripts/setup.sh lab build tests && node scripts/soak.ts --topic=conformance
 else
 	$(RUN)scripts/setup.sh $(if $(CLUSTER),npm,lab build) && \
-	  $(TSX) scripts/conformance.ts --suite='$(SUITE)' $(if $(CLUSTER),--cluster='$(CLUSTER)')
+	  node scripts/conformance.ts --suite='$(SUITE)' $(if $(CLUSTER),--cluster='$(CLUSTER)')
 endif
 
 bench: ## measure plans, changes, the audit and the demo (Linux, root); the figures go to bench/results/
-	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/bench.ts
+	$(RUN)scripts/setup.sh willing lab build tests && node scripts/bench.ts
 
 build: ## build the package in dist/
-	$(RUN)scripts/setup.sh npm && $(TSX) scripts/build.ts
+	$(RUN)scripts/setup.sh npm && node scripts/build.ts
 
 release: ## build the executable for this platform, the npm package, licences and checksums in release/
-	$(RUN)scripts/setup.sh npm && $(TSX) scripts/release.ts
+	$(RUN)scripts/setup.sh npm && node scripts/release.ts
 
 defaults: ## list the default versions that are behind upstream, or raise them with RAISE=all (Go, internet)
-	$(RUN)scripts/setup.sh $(if $(RAISE),build,npm) && $(TSX) scripts/defaults.ts $(if $(RAISE),--raise='$(RAISE)')
+	$(RUN)scripts/setup.sh $(if $(RAISE),build,npm) && node scripts/defaults.ts $(if $(RAISE),--raise='$(RAISE)')
 
 generate: ## write the documents that are generated from the source
-	$(RUN)scripts/setup.sh npm && $(TSX) scripts/generate-docs.ts
+	$(RUN)scripts/setup.sh npm && node scripts/generate-docs.ts
 
 format: ## format every file
 	$(RUN)scripts/setup.sh npm && $(BIN)/oxfmt

@@ -35,7 +35,7 @@ const NEWEST = 'newest';
 /**
  * Runs kubewright from a checkout. Bundles the sources into a directory of `node_modules/.cache/kubewright/`, unless
  * the newest bundle there has exactly these sources. Then loads the bundle in this process.
- * With a bundle, a start takes little longer than Node alone. tsx would compile the sources at each start.
+ * With a bundle, a start takes little longer than Node alone. Node would strip the types of all sources at each start.
  * @param {string} root the checkout
  */
 export async function launch(root) {

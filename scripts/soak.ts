@@ -47,7 +47,7 @@ async function main(): Promise<void> {
       await runProgram('bin/kubewright', ['lab', 'down', '--name', SAVED_LAB_NAME], { expect: 'any' });
   } else console.log('To continue, run the same command again. It skips what has passed with this code.');
   // docs/support.md shows the records.
-  await runProgram('node_modules/.bin/tsx', ['scripts/generate-docs.ts'], {
+  await runProgram(process.execPath, ['scripts/generate-docs.ts'], {
     expect: 'any',
     onLine: (line) => console.log(line),
   });

@@ -15,7 +15,7 @@ export const measureSshLocks = (): Promise<object> => measure('locks');
 
 async function measure(task: 'check' | 'locks'): Promise<object> {
   const rootfs = await ensureRootfs({ system: DEFAULT_SYSTEM, isVm: false }, { signal: new AbortController().signal });
-  const rounds = [process.execPath, '--import', 'tsx', 'scripts/bench/ssh-scale-rounds.ts', task, rootfs, ...SIZES];
+  const rounds = [process.execPath, 'scripts/bench/ssh-scale-rounds.ts', task, rootfs, ...SIZES];
   const { stdout } = await runProgram('setpriv', [...CONFINED, ...rounds], {
     onLine: (line, stream) => {
       if (stream === 'stderr') console.error(line);

@@ -8,7 +8,7 @@ const RUNS = 15;
  * A checkout first compares its sources with those of its bundle.
  */
 export async function measureStartUp(): Promise<object> {
-  await runProgram('node_modules/.bin/tsx', ['scripts/build.ts']);
+  await runProgram(process.execPath, ['scripts/build.ts']);
   const medians = {
     'node alone': await medianMs('node', ['--eval', '0']),
     'kubewright --help': await medianMs('node', ['dist/cli.js', '--help']),

@@ -22,7 +22,7 @@ function lockEnd({ name }: BareMachine): number | undefined {
  */
 export async function watchLocks(machines: readonly BareMachine[], file: string, seconds: number): Promise<object> {
   const [kept, lost] = [machines.slice(0, -LOST), machines.slice(-LOST)];
-  const holder = [process.execPath, '--import', 'tsx', 'scripts/bench/hold-locks.ts', file, RUN, String(seconds)];
+  const holder = [process.execPath, 'scripts/bench/hold-locks.ts', file, RUN, String(seconds)];
   let [hasEnded, isCut, cutAt, leastSecondsLeft] = [false, false, Infinity, Infinity];
   const look = async (): Promise<true | undefined> => {
     const now = Date.now() / 1000;

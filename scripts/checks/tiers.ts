@@ -16,7 +16,7 @@ const bin = (name: string): string => `node_modules/.bin/${name}`;
 /** Path of a check's cache. Caches depend on the contents of files, and a clean checkout has none. */
 const cached = (name: string): string => `node_modules/.cache/${name}`;
 const script = (name: string, ...args: string[]): readonly [string, ...string[]] => [
-  bin('tsx'),
+  process.execPath,
   `scripts/${name}.ts`,
   ...args,
 ];
@@ -93,7 +93,9 @@ const e2e: Tier = { name: 'e2e', atOnce: 1, onTheLab: true, checks: [{ name: 'e2
 export const allKindsTested: Tier = {
   name: 'kinds',
   atOnce: 1,
-  checks: [{ name: 'kinds of actions', command: [bin('tsx'), 'test/lab-support/predictions/judge-predictions.ts'] }],
+  checks: [
+    { name: 'kinds of actions', command: [process.execPath, 'test/lab-support/predictions/judge-predictions.ts'] },
+  ],
 };
 
 /** The tiers that `make test-fast`, `make test-no-lab` and `make test` run. */

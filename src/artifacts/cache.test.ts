@@ -23,7 +23,7 @@ function fill(text: string): (dir: string) => Promise<void> {
 }
 
 function startMaker(id: string, mode: 'hang' | 'orphan') {
-  return spawn(process.execPath, ['--import', 'tsx', script, root, id, mode, join(root, 'log')], {
+  return spawn(process.execPath, [script, root, id, mode, join(root, 'log')], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
 }
@@ -92,7 +92,7 @@ describe('ensureEntry', () => {
 
 describe('several processes', () => {
   it('make an entry once', async () => {
-    const args = ['--import', 'tsx', script, root, 'shared', 'finish', join(root, 'log')];
+    const args = [script, root, 'shared', 'finish', join(root, 'log')];
     const answers = await Promise.all(Array.from({ length: 4 }, () => runProgram(process.execPath, args)));
     for (const { stdout } of answers) expect(stdout).toContain('whole');
     expect((await readFile(join(root, 'log'), 'utf8')).trim().split('\n')).toHaveLength(1);

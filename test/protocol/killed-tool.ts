@@ -5,7 +5,7 @@ const TOOL = fileURLToPath(new URL('run-until-killed.ts', import.meta.url));
 
 /** Runs a step in a process of its own, and kills that process when the script has printed `line`. */
 export async function startKilledTool(requestFile: string, line: string): Promise<void> {
-  const child = spawn(process.execPath, ['--import', 'tsx', TOOL, requestFile], {
+  const child = spawn(process.execPath, [TOOL, requestFile], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const killed = new Promise<void>((resolve) => child.once('close', () => resolve()));

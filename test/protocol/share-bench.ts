@@ -30,7 +30,7 @@ ran=$(dirname "$0")/../units; mkdir -p "$ran"
 what=$1; shift
 case $what in
   start)
-    setsid --fork ${join(import.meta.dirname, '../../node_modules/.bin/tsx')} \
+    setsid --fork ${process.execPath} \
 ${join(import.meta.dirname, 'accept-connections.ts')} \
 "$(dirname "$0")/../systemd/system" "$1" "$ran/$1" < /dev/null > /dev/null 2>&1
     until [ -s "$ran/$1" ]; do sleep 0.02; done

@@ -20,7 +20,7 @@ const interruption = listenForInterruption(process);
 const code = await runWithKubeconfig([process.execPath, '-e', process.env.COMMAND], { text: '' }, interruption);
 console.log('ended', code, interruption.signal.aborted ? 'without the tunnel' : 'with the tunnel');`;
 
-const NODE = [process.execPath, '--import', 'tsx', '--input-type=module', '-e', TUNNEL];
+const NODE = [process.execPath, '--input-type=module', '-e', TUNNEL];
 
 test.each([
   ['SIGINT', 'terminal'],

@@ -23,7 +23,7 @@ describe('the Makefile', () => {
       writeFileSync(join(checkout, path), `#!/bin/sh\necho "$0 $*" >> '${trace}'\n${text}\n`, { mode: 0o755 });
     };
     program('scripts/setup.sh', 'exit 0');
-    for (const name of ['tsx', 'oxlint', 'oxfmt']) program(`node_modules/.bin/${name}`, `echo '${COUNT}'; exit 1`);
+    for (const name of ['node', 'oxlint', 'oxfmt']) program(`node_modules/.bin/${name}`, `echo '${COUNT}'; exit 1`);
   });
 
   afterEach(() => rmSync(checkout, { recursive: true }));
@@ -32,7 +32,7 @@ describe('the Makefile', () => {
   const make = (...args: readonly string[]): Promise<ProgramResult> =>
     runProgram('sh', ['-c', 'exec make "$@" 2>&1', 'sh', ...args], {
       cwd: checkout,
-      env: { MAKEFLAGS: undefined, MAKELEVEL: undefined },
+      env: { PATH: `${checkout}/node_modules/.bin:${process.env['PATH']}`, MAKEFLAGS: undefined, MAKELEVEL: undefined },
       expect: 'any',
     });
 

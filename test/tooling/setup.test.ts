@@ -11,7 +11,7 @@ const LAB = ['systemd-container', 'mmdebstrap', 'uidmap'];
 const COMPILERS = ['gcc', 'libc6-dev', 'pkg-config', 'libseccomp-dev'];
 const diskWith = (freePercent: number): string => `echo Filesystem; echo /dev/sda 100000000 0 ${freePercent}000000`;
 /** Programs by their shell. A test removes one with an empty text. */
-const FIT_HOST = { node: 'exit 0', id: 'echo 0', uname: 'echo Linux', getconf: 'echo 2', df: diskWith(16) };
+const FIT_HOST = { id: 'echo 0', uname: 'echo Linux', getconf: 'echo 2', df: diskWith(16) };
 
 describe('make on a new machine', () => {
   const scratch = scratchDirectory();
@@ -28,10 +28,10 @@ describe('make on a new machine', () => {
     mkdirSync(join(checkout, 'scripts'));
     for (const path of ['Makefile', 'scripts/setup.sh', 'scripts/host-packages.txt'])
       copyFileSync(join(root, path), join(checkout, path));
-    program(join(checkout, 'node_modules/.bin/tsx'), traced('tsx'));
+    mkdirSync(join(checkout, 'node_modules'));
     program(join(bin, 'npm'), traced('npm'));
     writeFileSync(trace, '');
-    for (const [name, text] of Object.entries({ ...FIT_HOST, ...programs }))
+    for (const [name, text] of Object.entries({ ...FIT_HOST, node: `[ "$1" = -e ] || ${traced('node')}`, ...programs }))
       if (text !== '') program(join(bin, name), text);
     if (system === 'Debian') {
       program(join(bin, 'dpkg-query'), 'exit 1');
@@ -61,7 +61,7 @@ describe('make on a new machine', () => {
 
   it('demo continues on another Linux, and names the packages', async () => {
     const { exitCode, ran, stdout } = await make('demo', 'without dpkg');
-    expect({ exitCode, ran }).toEqual({ exitCode: 0, ran: ['npm', 'tsx'] });
+    expect({ exitCode, ran }).toEqual({ exitCode: 0, ran: ['npm', 'node'] });
     expect(stdout).toContain('systemd-container');
   });
 
@@ -85,7 +85,7 @@ describe('make on a new machine', () => {
   });
 
   it('test-fast installs only the npm packages, so it needs no root', async () => {
-    expect(await make('test-fast', 'Debian')).toMatchObject({ exitCode: 0, ran: ['npm', 'tsx'] });
+    expect(await make('test-fast', 'Debian')).toMatchObject({ exitCode: 0, ran: ['npm', 'node'] });
   });
 
   it('test-no-lab installs neither the lab nor compilers', async () => {

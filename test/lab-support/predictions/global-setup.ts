@@ -29,9 +29,7 @@ export async function setup(): Promise<() => void> {
   return () => {
     process.env['NODE_OPTIONS'] = options;
     if (concludeFrom(new EvidenceFolder(path).all())) return rmSync(directory, { recursive: true });
-    console.error(
-      `To judge the evidence again: node_modules/.bin/tsx test/lab-support/predictions/judge-predictions.ts ${path}`,
-    );
+    console.error(`To judge the evidence again: node test/lab-support/predictions/judge-predictions.ts ${path}`);
     process.exitCode = 1;
   };
 }

@@ -86,7 +86,7 @@ describe('a cluster with a past', () => {
       `--lab=${LAB.name}`,
     ];
     rmSync(REPORT, { force: true });
-    const { child, ended } = start('node_modules/.bin/tsx', words, {
+    const { child, ended } = start(process.execPath, words, {
       cwd: ROOT,
       onLine: (line) => cluster.log(line),
     });

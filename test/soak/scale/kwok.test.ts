@@ -43,12 +43,7 @@ let secondsOfTenth: number;
 async function judgeDrain(): Promise<JudgedDrain> {
   const question: DrainQuestion = { target: bench.target, layout: bench.layout, root: local.root.path, nodes: BATCH };
   const program = join(import.meta.dirname, '../../lab-support/scale/judge-drain.ts');
-  const { stdout } = await promisify(execFile)(process.execPath, [
-    '--import',
-    'tsx',
-    program,
-    JSON.stringify(question),
-  ]);
+  const { stdout } = await promisify(execFile)(process.execPath, [program, JSON.stringify(question)]);
   return JSON.parse(stdout) as JudgedDrain;
 }
 
