@@ -64,3 +64,13 @@ it('leaves out the URLs below a mirror that it leaves out', async () => {
   expect(report).toMatch(/left out: .*github_url/);
   expect(report).not.toContain('downloads binaries from spec.distribution.fileMirror');
 });
+
+it.each([
+  ['host: https://192.0.2.80/v2/hub', ['path']],
+  ['host: https://192.0.2.80/v2/hub, override_path: true', []],
+  ['host: https://192.0.2.80, override_path: true', ['override_path']],
+])('blames only what the mirror { %s } says', async (mirror, parts) => {
+  const { report } = await importOf(`containerd_registries_mirrors: [{ prefix: docker.io, mirrors: [{ ${mirror} }] }]`);
+  expect([...report.matchAll(/left out: .*\((\w+) of item 1\)/g)].map(([, part]) => part)).toEqual(parts);
+  expect(/Add\s+override_path:\s+true/.test(report)).toBe(parts[0] === 'path');
+});

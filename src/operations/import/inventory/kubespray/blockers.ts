@@ -87,7 +87,7 @@ export const BLOCKERS = {
   containerd_debug_address: { what: 'further addresses of containerd', on: hasContainerd },
   containerd_use_systemd_cgroup: { what: 'the driver cgroupfs', on: hasContainerd },
   containerd_registries_mirrors: {
-    what: 'a mirror with other options than skip_verify',
+    what: 'a mirror with a path but without override_path, or with other options than skip_verify',
     on: hasContainerd,
     when: (registries) => itemsIn(registries).some(hasOwnOptions),
   },
