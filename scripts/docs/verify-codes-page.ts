@@ -4,10 +4,11 @@ import { sentence } from './rule-pages.ts';
 import { damageCodes } from '../../src/rules/damage/damage-findings.ts';
 import { nodeHeld, nodeLeftOut } from '../../src/rules/verify/after-holds.ts';
 import { preflightRules } from '../../src/rules/preflight/preflight-rules.ts';
+import { notChecked } from '../../src/rules/not-checked.ts';
 
 /** `docs/verify-codes.md`: a section for each rule of `verify`. */
 export function verifyCodesPage(): string {
-  const rules = [...verifyRules, ...damageCodes, nodeHeld, nodeLeftOut].toSorted((a, b) =>
+  const rules = [...verifyRules, ...damageCodes, nodeHeld, nodeLeftOut, notChecked].toSorted((a, b) =>
     compareStrings(a.code, b.code),
   );
   const sections = rules.flatMap(({ code, severity, grades, title, why, fix }) => {

@@ -12,7 +12,7 @@ import { errorJson, errorSchema } from './error.ts';
 import { eventJson, eventSchema, type EventFields } from './event.ts';
 import { labListJson, labListSchema } from './lab-list.ts';
 import { planDigest, planJson, planSchema, type ContentJson, type PlanJson } from './plan.ts';
-import { auditReportJson, reportJson, reportSchema, ruleSchema } from './report.ts';
+import { reportJson, reportSchema, ruleSchema, verdictOf } from './report.ts';
 
 const text = 'net.ipv4.ip_forward = 1\n';
 const plan: Omit<PlanJson, 'apiVersion' | 'kind' | 'digest'> = {
@@ -91,18 +91,18 @@ describe('events', () => {
 });
 
 describe('an audit', () => {
-  it('keeps the order of its findings and the data of their repairs, and stays ok despite unknowns', () => {
+  it('keeps the order of its findings and the data of their repairs, and is not ok with unknowns', () => {
     const finding = { severity: 'warning' as const, title: 't', evidence: ['e'], why: 'w', fix: 'f' };
-    const report = auditReportJson(
-      [
+    const { report } = verdictOf({
+      findings: [
         { ...finding, code: 'z', repair: { kind: 'remove-files', files: [] } },
         { ...finding, code: 'a' },
       ],
-      [{ what: 'w-1', why: 'no answer' }],
-    );
+      unknown: [{ what: 'w-1', why: 'no answer' }],
+    });
     expect(reportSchema.parse(JSON.parse(JSON.stringify(report)))).toEqual(report);
     expect(report.findings.map(({ code }) => code)).toEqual(['z', 'a']);
-    expect(report.ok).toBe(true);
+    expect(report.ok).toBe(false);
   });
 });
 

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { exitCodes } from '../errors/codes.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import { API_VERSION, headerOf } from './header.ts';
 
@@ -44,8 +45,8 @@ const nextSchema = z
 /** The answer of `verify`, `audit` and a failed preflight. */
 export const reportSchema = z.strictObject({
   ...headerOf('Report'),
-  ok: z.boolean(),
-  complete: z.boolean().optional().describe('whether every check had an answer; an audit can be `ok` without that'),
+  ok: z.boolean().describe('whether the command exits with 0. Never true if a check had no answer'),
+  complete: z.boolean().optional().describe('whether every check had an answer'),
   upgrade: z.strictObject({ from: z.string(), to: z.string() }).optional().describe('only of `audit --upgrade`'),
   findings: z.array(findingSchema).readonly(),
   unknown: z.array(unseenSchema).readonly().describe('facts that a check needs and could not get'),
@@ -63,51 +64,61 @@ export type NextJson = NonNullable<ReportJson['next']>;
 export type UnknownJson = ReportJson['unknown'][number];
 export type ReportSeverity = FindingJson['severity'];
 
+/** What a command demands of the findings. */
+export interface Standard {
+  /** Default: errors fail. */
+  readonly fails?: (finding: FindingJson) => boolean;
+  /** For the checks before a change: the exit code with which a failing finding stops that change. */
+  readonly refusal?: number;
+}
+
+export interface ReportVerdict {
+  readonly report: ReportJson;
+  /** 0 exactly if the report is `ok`. */
+  readonly exitCode: number;
+}
+
+const GRAVEST_FIRST = ['error', 'warning', 'notice'] as const satisfies readonly ReportSeverity[];
+
+/** The standard of `--fail-on`. */
+export const failingAt = (least: ReportSeverity): Required<Pick<Standard, 'fails'>> => ({
+  fails: ({ severity }) => GRAVEST_FIRST.indexOf(severity) <= GRAVEST_FIRST.indexOf(least),
+});
+
 /**
- * A report is ok if it has no error, and if the checks could see everything that they needed.
- * Findings are sorted by rank, code and node.
+ * The only place that decides `ok` and the exit code of a report. The text for people follows `ok`.
+ * A check without an answer never passes, and has precedence over findings. A check that kubewright skips by design is
+ * a notice, and is not in `unknown`.
  */
+export function verdictOf(
+  given: Pick<ReportJson, 'findings' | 'unknown'> & Partial<ReportJson>,
+  { fails = failingAt('error').fails, refusal }: Standard = {},
+): ReportVerdict {
+  const [hasFailed, complete] = [given.findings.some(fails), given.unknown.length === 0];
+  const ofChecks = complete ? (hasFailed ? exitCodes.findings : exitCodes.ok) : exitCodes.unreachable;
+  const exitCode = (hasFailed ? refusal : undefined) ?? ofChecks;
+  const { ok: _ok, complete: _complete, ...rest } = given;
+  return {
+    report: { apiVersion: API_VERSION, kind: 'Report', ok: exitCode === exitCodes.ok, complete, ...rest },
+    exitCode,
+  };
+}
+
+/** A report whose findings are sorted by rank, code and node. */
 export function reportJson(
   findings: readonly FindingJson[],
   unknown: readonly UnknownJson[],
   rankOf: (finding: FindingJson) => number = () => 0,
 ): ReportJson {
-  const ok = unknown.length === 0 && findings.every(({ severity }) => severity !== 'error');
-  const sorted = [...findings].sort(
+  const sorted = findings.toSorted(
     (a, b) => rankOf(a) - rankOf(b) || compareStrings(a.code, b.code) || compareStrings(a.node ?? '', b.node ?? ''),
   );
-  return { apiVersion: API_VERSION, kind: 'Report', ok, complete: unknown.length === 0, findings: sorted, unknown };
+  return verdictOf({ findings: sorted, unknown }).report;
 }
 
-/**
- * The report of preflight, with the most severe findings first. `ok` says whether a deployment may start, which also
- * depends on `--allow`. Facts that could not be seen are listed, but do not count.
- */
-export function judgedReportJson(
-  findings: readonly FindingJson[],
-  unknown: readonly UnknownJson[],
-  ok: boolean,
-): ReportJson {
-  const sorted = (['error', 'warning', 'notice'] as const).flatMap((severity) =>
-    findings.filter((finding) => finding.severity === severity),
-  );
-  return { apiVersion: API_VERSION, kind: 'Report', ok, complete: unknown.length === 0, findings: sorted, unknown };
-}
-
-/**
- * The report of an audit. Findings keep their order, with the most severe first.
- * Facts that could not be seen are listed, but do not count.
- */
-export function auditReportJson(findings: readonly FindingJson[], unknown: readonly UnknownJson[]): ReportJson {
-  return {
-    apiVersion: API_VERSION,
-    kind: 'Report',
-    ok: findings.every(({ severity }) => severity !== 'error'),
-    complete: unknown.length === 0,
-    findings,
-    unknown,
-  };
-}
+/** Findings of the same severity keep their order. */
+export const gravestFirst = (findings: readonly FindingJson[]): readonly FindingJson[] =>
+  GRAVEST_FIRST.flatMap((severity) => findings.filter((finding) => finding.severity === severity));
 
 export const nextOf = ({ fix, command }: FindingJson): NextJson => ({
   text: fix,

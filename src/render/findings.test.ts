@@ -67,7 +67,7 @@ it('shows the gravest first, then what is not known, then the sum', () => {
           no route to host
           next: look at its network
 
-      not ok: 1 error, 1 warning on 2 nodes, 1 could not be checked
+      not ok: 1 error, 1 warning, 1 check without a result
       "
     `);
 });
@@ -107,7 +107,7 @@ it('tells once what was found on several nodes, and of each what is its own', ()
     could not be checked
       cp-1, cp-2: product_uuid: it is the host's
 
-    not ok: 2 notices on 4 nodes, 1 could not be checked on 2 nodes
+    not ok: 2 notices, 1 check without a result
     "
   `);
 });
@@ -116,14 +116,26 @@ it('is one line when all is well', () => {
   expect(renderReport(reportJson([], []), paint)).toBe('ok: nothing found\n');
 });
 
-it('counts a finding of several nodes once, and counts its nodes', () => {
+it('counts a finding of several nodes once', () => {
   const shared = { ...finding, code: 'token-endless', severity: 'warning' as const, title: 'a token never expires' };
   const findings = ['cp-1', 'cp-2'].map((node) => ({ ...shared, node }));
   const text = renderReport(reportJson(findings, []), paint);
-  expect(text.match(/^(warning|ok).*/gm)).toEqual(['warning  token-endless  cp-1, cp-2', 'ok: 1 warning on 2 nodes']);
+  expect(text.match(/^(warning|ok).*/gm)).toEqual(['warning  token-endless  cp-1, cp-2', 'ok: 1 warning']);
   const { code, severity, title, evidence, why, fix } = shared;
   const ofCluster = { code, severity, title, evidence, why, fix };
-  expect(renderReport(reportJson([...findings, ofCluster], []), paint)).toContain(
-    'ok: 1 warning on 2 nodes, 1 other warning\n',
+  expect(renderReport(reportJson([...findings, ofCluster], []), paint)).toContain('ok: 2 warnings\n');
+});
+
+it('sums up with one number for each severity, and one for the checks without a result', () => {
+  const { node: _node, ...ofCluster } = { ...finding, node: '', code: 'x', severity: 'error' as const, title: 't' };
+  const findings = [ofCluster, ...['cp-1', 'cp-2'].map((node) => ({ ...ofCluster, node }))];
+  const unknown = [
+    ...['w-1', 'w-2'].map((node) => ({ node, what: 'disks', why: 'late' })),
+    { node: 'w-3', what: 'certificates', why: 'off' },
+    { what: 'DNS', why: 'late' },
+    { what: 'metrics', why: 'late' },
+  ];
+  expect(renderReport(reportJson(findings, unknown), paint)).toMatch(
+    /\nnot ok: 2 errors, 4 checks without a result\n$/,
   );
 });

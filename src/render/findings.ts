@@ -144,28 +144,14 @@ export function unknownBlock(unknown: readonly UnknownJson[], paint: Paint): rea
   return [[paint.yellow('could not be checked'), ...lines]];
 }
 
-/** Counts findings as the report shows them: one that several nodes share counts once. */
+/** Counts as the report shows: a finding that several nodes share counts once. */
 export function sumUp({ ok, findings, unknown }: ReportJson, paint: Paint): string {
+  const groups = groupsOf(findings, headOf);
   const counts = severities.flatMap((severity) => {
-    const found = findings.filter((finding) => finding.severity === severity);
-    return countsOf(found, headOf, (number, other) => count(number, `${other}${severity}`));
+    const { length } = groups.filter(([first]) => first.severity === severity);
+    return length === 0 ? [] : count(length, severity);
   });
-  const unseen = countsOf(unknown, reasonOf, (number, other) => `${number} ${other}could not be checked`);
-  const words = [...counts, ...unseen].join(', ');
+  const unseen = groupsOf(unknown, reasonOf).length;
+  const words = [...counts, ...(unseen === 0 ? [] : [`${count(unseen, 'check')} without a result`])].join(', ');
   return `${ok ? paint.green('ok') : paint.red('not ok')}: ${words === '' ? 'nothing found' : words}`;
-}
-
-/** `2 warnings`. If entries are grouped: `1 warning on 2 nodes`, and `1 other warning` for those without a node. */
-function countsOf<T extends { readonly node?: string | undefined }>(
-  entries: readonly T[],
-  keyOf: (entry: T) => readonly unknown[] | undefined,
-  words: (number: number, other: '' | 'other ') => string,
-): readonly string[] {
-  if (entries.length === 0) return [];
-  const ofNodes = entries.filter(({ node }) => node !== undefined);
-  const groups = groupsOf(ofNodes, keyOf).length;
-  if (groups === ofNodes.length) return [words(entries.length, '')];
-  const nodes = new Set(ofNodes.map(({ node }) => node)).size;
-  const others = entries.length - ofNodes.length;
-  return [`${words(groups, '')} on ${count(nodes, 'node')}`, ...(others === 0 ? [] : [words(others, 'other ')])];
 }

@@ -59,7 +59,7 @@ describe('the audit of a cluster of which one machine refuses SSH', () => {
     await read(closed, `mv ${KEYS} ${KEYS}.away`);
     try {
       const { exitCode, report } = await auditedFrom(machines.find(isControlPlane)!);
-      expect({ exitCode, ok: report.ok, findings: report.findings }).toEqual({ exitCode: 0, ok: true, findings: [] });
+      expect({ exitCode, ok: report.ok, findings: report.findings }).toEqual({ exitCode: 4, ok: false, findings: [] });
       expect(report.unknown.map(({ node }) => node)).toContain(closed.name);
       expect(report.unknown.map(({ why }) => why).join('\n')).toContain('rejected the login');
     } finally {

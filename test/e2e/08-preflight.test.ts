@@ -59,7 +59,9 @@ describe('two machines, one of them not fit', () => {
     const { exitCode, stdout } = await kubewright(['apply', '--check', '-f', clusterFile, '-o', 'json']);
     const { findings } = reportSchema.parse(JSON.parse(stdout));
     expect(
-      findings.filter(({ code }) => code !== 'cgroup-unfit').map(({ code, node, severity }) => [node, severity, code]),
+      findings
+        .filter(({ code }) => code !== 'cgroup-unfit' && code !== 'not-checked')
+        .map(({ code, node, severity }) => [node, severity, code]),
     ).toEqual([
       ['w-1', 'error', 'cni-config-first'],
       ['w-1', 'error', 'unit-overridden'],

@@ -6,7 +6,7 @@ import { readableSecrets } from '../../app/files/operator-secrets.ts';
 import type { SettleContext } from '../../app/look/observe-settled.ts';
 import { creatorProbes, isMadeByKubewright } from '../../app/refusals/refuse-foreign-cluster.ts';
 import { presumedRelease } from '../../catalogue/catalogue.ts';
-import { judgedReportJson, type FindingJson, type ReportJson } from '../../contract/report.ts';
+import { gravestFirst, verdictOf, type FindingJson, type ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { recordOn } from '../../facts/adoption/adoption-record.ts';
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
@@ -96,10 +96,9 @@ export async function checkAdoption(
       severity === 'warning' &&
       !allowed.some((consent) => consent.code === code && [undefined, node].includes(consent.node)),
   );
-  const report = judgedReportJson(
-    all,
-    preflight?.unknown ?? [],
-    open.length === 0 && all.every(({ severity }) => severity !== 'error'),
+  const { report } = verdictOf(
+    { findings: gravestFirst(all), unknown: preflight?.unknown ?? [] },
+    { fails: (finding) => finding.severity === 'error' || open.includes(finding) },
   );
   return { loaded, report, found, isConverted, consents: distinctConsents(open.map(({ code }) => ({ code }))) };
 }

@@ -4,7 +4,7 @@ import { HASHES_SCRIPT } from '../../facts/damage/member-hashes.ts';
 import { printFileHealth } from '../../facts/testing/damage-answers.ts';
 import { encoded } from '../../facts/testing/recorded-answers.ts';
 import type { Host } from '../../hosts/host.ts';
-import { known } from '../../plan/fact.ts';
+import { known, unknown as unknownFact } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { damageProbes } from '../../rules/damage/suspects.ts';
@@ -14,6 +14,9 @@ import { SimWorld } from '../../sim/sim-world.ts';
 import { verifyCluster } from '../inspect/verify.ts';
 import { observeFleet } from '../look/observe-fleet.ts';
 import { diagnoseDamage } from './diagnose-damage.ts';
+import { expectedOf } from '../../rules/verify/expected-cluster.ts';
+import { NO_PODS, reportOf } from '../inspect/verify-report.ts';
+import { partListsOf } from '../look/part-lists-of.ts';
 
 const cluster = clusterOf(plainEntry);
 const world = new SimWorld(cluster, new VirtualClock());
@@ -70,9 +73,13 @@ it.each([
     if (seen.state !== 'known' || seen.value.etcdMembers.state !== 'known') throw new Error('there is no cluster');
     const members = seen.value.etcdMembers.value.map((each) => ({ ...each, database: { usedBytes, sizeBytes: 2e9 } }));
     const snapshot = { hosts, cluster: known({ ...seen.value, etcdMembers: known(members) }) };
-    const said: string[] = [];
-    const request = { ...requestWith([ALL]), comparesData, onProgress: (line: string) => void said.push(line) };
-    expect((await world.clock.drive(diagnoseDamage({ snapshot }, request))).seen.hashes).toHaveLength(size);
-    expect(said.some((line) => line.includes('is not compared'))).toBe(size === 0);
+    const diagnosis = await world.clock.drive(diagnoseDamage({ snapshot }, { ...requestWith([ALL]), comparesData }));
+    expect(diagnosis.seen.hashes).toHaveLength(size);
+    const [parts, podView] = [partListsOf(cluster), unknownFact(NO_PODS)];
+    const input = { expected: expectedOf(cluster), snapshot, parts, reach: {}, podView, now: new Date() };
+    const notices = reportOf(input, diagnosis, new Map()).findings.filter(({ code }) => code === 'not-checked');
+    expect(notices).toMatchObject(
+      size === 0 ? [{ severity: 'notice', evidence: [expect.stringContaining('100 MB')] }] : [],
+    );
   },
 );

@@ -1,6 +1,7 @@
 import { comparableOf, divergenceOf, type MemberHash, HASHES_QUESTION } from '../../facts/damage/member-hashes.ts';
 import { seenClusterOf, type DamageInput } from '../../rules/damage/damage.ts';
-import type { Unseen } from '../../rules/finding.ts';
+import type { Finding, Unseen } from '../../rules/finding.ts';
+import { skippedCheck } from '../../rules/not-checked.ts';
 import { controlPlanesOf } from '../../rules/verify/expected-cluster.ts';
 import type { OnProgress } from '../../util/progress.ts';
 import { askNode } from '../fleet/ask-node.ts';
@@ -22,13 +23,15 @@ interface Comparison {
   readonly hashes: readonly MemberHash[];
   /** Members that were asked in vain. */
   readonly uncompared: readonly Unseen[];
+  /** Says that nobody was asked, because there is too much data. */
+  readonly skipped?: Finding;
 }
 
 const NOT_ASKED: Comparison = { hashes: [], uncompared: [] };
 
 export async function hashesOf(
   seen: DamageInput,
-  { fleet, signal, onProgress, comparesData = false }: ComparisonRequest,
+  { fleet, signal, comparesData = false }: ComparisonRequest,
 ): Promise<Comparison> {
   const controlPlanes = controlPlanesOf(seen.expected);
   const cluster = seenClusterOf(seen);
@@ -40,10 +43,9 @@ export async function hashesOf(
     comparesData === 'if-small' &&
     members.some(({ database }) => (database?.usedBytes ?? 0) > SMALL_MEGABYTES * 1e6)
   ) {
-    onProgress?.(
-      `the data of the etcd members is not compared, because hashing more than ${SMALL_MEGABYTES} MB would delay writes. kubewright backup compares it`,
-    );
-    return NOT_ASKED;
+    const why = `hashing more than ${SMALL_MEGABYTES} MB would delay writes`;
+    const fix = 'kubewright backup compares data of any size';
+    return { ...NOT_ASKED, skipped: skippedCheck({ what: 'whether the etcd members have the same data', why }, fix) };
   }
   const urls = members.flatMap(({ isLearner, clientURLs }) => (isLearner ? [] : clientURLs));
   const voters = controlPlanes.filter(({ address }) => urls.some((url) => url.startsWith(`https://${address}:`)));

@@ -44,6 +44,8 @@ export interface Diagnosis {
   readonly notices?: readonly Finding[];
   /** Members of etcd that were asked for a hash in vain. */
   readonly uncompared?: readonly Unseen[];
+  /** The notice that the members were not asked. */
+  readonly skipped?: Finding | undefined;
 }
 
 export interface DiagnosisRequest extends ComparisonRequest, Pick<SurveyRequest, 'triesPaths'> {
@@ -85,7 +87,7 @@ export async function diagnoseComponents(look: FirstLook, request: DiagnosisRequ
   if (memberNodesOf(first).length === 0) return { damages: [], seen: first };
   const doubtsControlPlane = (): boolean =>
     request.timeoutMs === undefined && [...suspectsOf(first).values()].some(({ isControlPlane }) => isControlPlane);
-  const [{ hashes, uncompared }, served] = await Promise.all([
+  const [{ hashes, uncompared, skipped }, served] = await Promise.all([
     hashesOf(first, request),
     Boolean(request.comparesData) || doubtsControlPlane() ? askServed(first, request) : undefined,
   ]);
@@ -103,7 +105,7 @@ export async function diagnoseComponents(look: FirstLook, request: DiagnosisRequ
     asked,
     hosts.filter(([node]) => suspects.every(([other]) => other !== node)),
   );
-  return { damages: findDamage(seen), seen, uncompared };
+  return { damages: findDamage(seen), seen, uncompared, skipped };
 }
 
 /**

@@ -80,8 +80,9 @@ async function check(
     exitCode,
     next,
     ok: report.ok,
-    codes: report.findings.map(({ code }) => code),
+    codes: report.findings.map(({ code }) => code).filter((code) => code !== 'not-checked'),
     unknown: report.unknown.map(({ what }) => what),
+    skipped: report.findings.flatMap(({ code, title }) => (code === 'not-checked' ? title : [])),
     tries: scripts.length,
   };
 }
@@ -92,7 +93,8 @@ it('lets machines pass that are ready, with what could not be checked', async ()
     next: undefined,
     ok: true,
     codes: [],
-    unknown: Array.from({ length: 4 }, () => 'which ports of the others it reaches'),
+    unknown: [],
+    skipped: Array.from({ length: 4 }, () => 'not checked: which ports of the others it reaches'),
     tries: 8,
   }));
 

@@ -1,8 +1,7 @@
 import { everyHostPackage } from '../../catalogue/distributions.ts';
-import type { ReportJson } from '../../contract/report.ts';
+import type { ReportVerdict } from '../../contract/report.ts';
 import { showsFatalSets } from '../../rules/services/proxy-nft.ts';
 import { proxyHasFragileNft } from '../../catalogue/release.ts';
-import { errorCodes, exitCodes } from '../../errors/codes.ts';
 import { kubeVipProbes } from '../../facts/adoption/kube-vip.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
@@ -21,14 +20,11 @@ import { fromMirror, publishedFor, type ArtifactSource, type SourceWish } from '
 import { clusterSites } from '../releases/cluster-sites.ts';
 import { sourceToCheck } from '../releases/source-for-version.ts';
 import { HostKeyPins } from './host-key-pins.ts';
-import { codeOfRefusal, howToGoOn, judgePreflight, type PreflightContext } from './preflight.ts';
-import { heldNodes } from '../../facts/decisions/held-nodes.ts';
+import { howToGoOn, judgePreflight, type PreflightContext } from './preflight.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 
-export interface Checked {
-  readonly report: ReportJson;
-  /** Exit code that `apply` would end with because of errors, warnings or unreachable nodes. Otherwise 0. */
-  readonly exitCode: number;
+/** The exit code is the one with which `apply` would end because of errors, warnings or unreachable nodes. */
+export interface Checked extends ReportVerdict {
   /** The next thing to do. Undefined if nothing prevents the deployment. */
   readonly next: string | undefined;
 }
@@ -70,13 +66,8 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
     { ...context, purpose: PREVIEW, packages, architectures: source?.architectures, hasFragileNft },
     context.consents.allowed,
   );
-  const { report, errors, warnings } = judged;
-  if (errors.length + warnings.length > 0)
-    return { report, exitCode: errorCodes[codeOfRefusal(judged)].exitCode, next: howToGoOn(judged) };
-  const held = heldNodes(loaded.cluster.nodes, snapshot);
-  // If members are unreachable, apply runs the steps of the other nodes and ends with this exit code.
-  const isWhole = Object.entries(snapshot.hosts).every(([name, { state }]) => state === 'known' || held.has(name));
-  return { report, exitCode: isWhole ? exitCodes.ok : exitCodes.unreachable, next: undefined };
+  const { report, exitCode, errors, warnings } = judged;
+  return { report, exitCode, next: errors.length + warnings.length > 0 ? howToGoOn(judged) : undefined };
 }
 
 /** Chooses a source only if its images matter. */

@@ -1,8 +1,8 @@
 import { architectures, type Architecture } from '../../catalogue/architectures.ts';
 import { presumedRelease } from '../../catalogue/catalogue.ts';
-import { judgedReportJson, type FindingJson, type ReportJson } from '../../contract/report.ts';
+import { gravestFirst, verdictOf, type FindingJson, type ReportVerdict } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { ErrorCode } from '../../errors/codes.ts';
+import { errorCodes, type ErrorCode } from '../../errors/codes.ts';
 import type { NetworkNode } from '../../facts/network/network-plan.ts';
 import { configuredVersion } from '../../facts/node-versions.ts';
 import { hostOfNode, type Observed } from '../../facts/observed.ts';
@@ -45,6 +45,8 @@ import { fromMirror } from '../releases/artifact-source.ts';
 import { kubeletSettingsOf } from './kubelet-settings-of.ts';
 import { requireFlags } from '../consents/missing-consents.ts';
 import { heldNodes } from '../../facts/decisions/held-nodes.ts';
+import type { Unseen } from '../../rules/finding.ts';
+import { skippedCheck } from '../../rules/not-checked.ts';
 
 export interface PreflightContext {
   readonly fleet: Fleet;
@@ -66,11 +68,12 @@ export interface PreflightContext {
 }
 
 /** The result of preflight. */
-export interface Judged {
-  readonly report: ReportJson;
+export interface Judged extends ReportVerdict {
   readonly errors: readonly FindingJson[];
   /** Warnings that `--allow` does not permit. */
   readonly warnings: readonly FindingJson[];
+  /** Checks without an answer, for which `apply` does not wait. The report has them as notices. */
+  readonly skipped: readonly Unseen[];
   /** Before another version, people see everything that could not be checked. */
   readonly isUpgrade: boolean;
   /** Checks that kubeadm must ignore if the run goes on. */
@@ -124,10 +127,19 @@ export async function judgePreflight(
   const findings = result.findings.filter(isDue);
   // Nobody has asked the others.
   const unknown = result.unknown.filter(isDue).filter(({ node }) => node === undefined || fleet.has(toHostId(node)));
+  const isUnreached = ({ node }: Unseen): boolean =>
+    nodes.some(({ name, isHeld }) => name === node && isHeld !== true && hostOfNode(snapshot, name).state !== 'known');
+  const skipped = unknown.filter((each) => !isUnreached(each));
+  const notices = skipped.map((each) => skippedCheck(each, 'check this yourself, because apply continues without it'));
   const errors = findings.filter(({ severity }) => severity === 'error');
   const warnings = findings.filter((finding) => finding.severity === 'warning' && !isAllowed(finding, allowed));
+  const stopping = new Set<FindingJson>([...errors, ...warnings]);
   return {
-    report: judgedReportJson(findings, unknown, errors.length + warnings.length === 0),
+    ...verdictOf(
+      { findings: [...gravestFirst(findings), ...notices], unknown: unknown.filter(isUnreached) },
+      { fails: (finding) => stopping.has(finding), refusal: errorCodes[codeOfRefusal({ errors, warnings })].exitCode },
+    ),
+    skipped,
     errors,
     warnings,
     isUpgrade: upgrade !== undefined,
@@ -197,16 +209,15 @@ function withMissingFlags(judged: Judged, purpose: Purpose): Passed {
 }
 
 /** Lines about a preflight that lets the plan continue. */
-function passedWords({ report, warnings, isUpgrade }: Judged): readonly string[] {
+function passedWords({ report, warnings, skipped, isUpgrade }: Judged): readonly string[] {
   const told = report.findings.filter(({ severity }) => severity === 'warning');
   const said = warningLines(told);
-  const notices = report.findings.length - told.length;
+  const notices = report.findings.length - told.length - skipped.length;
+  const unanswered = [...report.unknown, ...skipped];
   const unseen = isUpgrade
-    ? report.unknown.map(
-        ({ node, what, why }) => `not checked${node === undefined ? '' : ` on ${node}`}: ${what} (${why})`,
-      )
+    ? unanswered.map(({ node, what, why }) => `not checked${node === undefined ? '' : ` on ${node}`}: ${what} (${why})`)
     : [];
-  const missing = report.unknown.length - unseen.length;
+  const missing = unanswered.length - unseen.length;
   const rest = [
     ...(notices === 0 ? [] : [count(notices, 'notice')]),
     ...(missing === 0 ? [] : [`${count(missing, 'check')} without a result`]),
@@ -248,7 +259,7 @@ function refusal(judged: Judged): AppError {
 }
 
 /** `refused` has precedence over unreachable machines and over logins that lack sudo rights. */
-export function codeOfRefusal({ errors, warnings }: Judged): ErrorCode {
+function codeOfRefusal({ errors, warnings }: Pick<Judged, 'errors' | 'warnings'>): ErrorCode {
   const isOther = ({ code }: FindingJson): boolean => code !== machineNotReached.code && code !== sudoRefused.code;
   return warnings.length > 0 || errors.some(isOther) ? 'refused' : 'host-unreachable';
 }

@@ -1,4 +1,4 @@
-import { reportJson, type ReportJson } from '../../contract/report.ts';
+import { reportJson, verdictOf } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
@@ -65,17 +65,10 @@ async function verifySettled(
 
 async function verifyOnce(request: VerifyRequest, verify: typeof verifyCluster): Promise<Verification> {
   try {
-    const report = await verify(request);
-    return { report, exitCode: exitCodeOf(report) };
+    return verdictOf(await verify(request));
   } catch (error) {
     return notVerified(error);
   }
-}
-
-/** Facts that a check could not see have precedence over findings, as in `verify`. */
-function exitCodeOf({ unknown, findings }: ReportJson): number {
-  if (unknown.length > 0) return exitCodes.unreachable;
-  return findings.some(({ severity }) => severity === 'error') ? exitCodes.findings : exitCodes.ok;
 }
 
 const isExpected = (error: unknown): error is AppError => error instanceof AppError && error.code !== 'internal';

@@ -1,6 +1,6 @@
 import type { OnProgress } from '../../util/progress.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
-import type { ReportJson } from '../../contract/report.ts';
+import type { ReportVerdict } from '../../contract/report.ts';
 import type { RunResult } from '../../engine/run-result.ts';
 
 /** Checks the cluster. `onProgress` receives one line per activity. */
@@ -27,10 +27,7 @@ export interface Operation<P extends RunnablePlan> {
 }
 
 /** The result of the checks of `verify` after a run. */
-export interface Verification {
-  readonly report: ReportJson;
-  /** Same as the exit code of `verify`. */
-  readonly exitCode: number;
+export interface Verification extends ReportVerdict {
   /** The checks have left out workers that were down, and the report lists them. */
   readonly isPartial?: true;
 }

@@ -28,7 +28,7 @@ export type Advise = (
 
 export function reportOf(
   input: VerifyInput,
-  { damages, uncompared = [], notices = [] }: Diagnosis,
+  { damages, uncompared = [], notices = [], skipped }: Diagnosis,
   fleet: Fleet,
 ): ReportJson {
   const { expected, snapshot } = input;
@@ -41,7 +41,8 @@ export function reportOf(
   );
   const isHidden = damages.length > 0 && snapshot.cluster.state !== 'known' && inFleet.every(({ node }) => node);
   const hidden = isHidden ? [{ what: 'the objects of the cluster', why: 'the API does not answer the checks' }] : [];
-  return withNext(reportJson([...findings, ...notices], withAdvice([...inFleet, ...hidden], snapshot.hosts), rank));
+  const all = [...findings, ...notices, ...(skipped === undefined ? [] : [skipped])];
+  return withNext(reportJson(all, withAdvice([...inFleet, ...hidden], snapshot.hosts), rank));
 }
 
 /** The report with the planner's advice, and with hints if its first error has no known cause. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { PlanContext } from '../../app/deploy/plan-context.ts';
 import type { CheckContext } from '../../app/deploy/check-cluster.ts';
-import { reportSchema, judgedReportJson, type FindingJson } from '../../contract/report.ts';
+import { reportSchema, verdictOf, type FindingJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
@@ -17,7 +17,10 @@ const swap: FindingJson = {
   why: 'slow',
   fix: 'swapoff -a',
 };
-const report = judgedReportJson([swap], [{ node: 'w-1', what: 'product_uuid', why: 'in a container' }], false);
+const { report } = verdictOf({
+  findings: [swap],
+  unknown: [{ node: 'w-1', what: 'product_uuid', why: 'in a container' }],
+});
 const next = 'fix the warnings. To continue despite the warnings, add --allow swap-on=w-1';
 
 /** A plan with one warning of preflight, and its arguments. */
@@ -53,7 +56,7 @@ describe('a refusal', () => {
       could not be checked
         w-1: product_uuid: in a container
 
-      not ok: 1 warning, 1 could not be checked
+      not ok: 1 warning, 1 check without a result
 
       error: preflight found 1 warning; nothing was changed [refused]
       next: fix the warnings. To continue despite the warnings, add --allow swap-on=w-1

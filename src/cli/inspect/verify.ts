@@ -1,8 +1,6 @@
-import type { ReportJson, ReportSeverity } from '../../contract/report.ts';
-import { exitCodes } from '../../errors/codes.ts';
+import { failingAt, verdictOf, type ReportSeverity } from '../../contract/report.ts';
 import { briefFindings, renderReport } from '../../render/findings.ts';
 import { exitWith, type CliContext } from '../context.ts';
-import { exitCodeOfFindings } from '../failures/exit-code.ts';
 import { fileWords, type CommonFlags, type FileFlag } from '../flags/flags.ts';
 import { sudoWords, type SudoFlags } from '../flags/login-flags.ts';
 import { withCompleteCommands } from '../run/complete-commands.ts';
@@ -17,7 +15,7 @@ export async function verify(this: CliContext, { file, failOn, ...sudo }: Verify
   await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
     const { verifyCluster } = await this.verbs.verify();
     const onProgress = progressOn(this.terminal);
-    const report = await verifyCluster({
+    const checked = await verifyCluster({
       cluster: loaded.cluster,
       fleet,
       signal: this.interruption.signal,
@@ -27,12 +25,8 @@ export async function verify(this: CliContext, { file, failOn, ...sudo }: Verify
         for (const line of briefFindings(findings)) onProgress(`found so far: ${line}`);
       },
     });
+    const { report, exitCode } = verdictOf(checked, failingAt(failOn));
     answer(this.terminal, withCompleteCommands(report, `${fileWords(file)}${sudoWords(sudo)}`), renderReport);
-    exitWith(this, exitCodeOf(report, failOn));
+    exitWith(this, exitCode);
   });
-}
-
-/** Facts that a check could not see have precedence over findings. */
-function exitCodeOf(report: ReportJson, failOn: ReportSeverity): number {
-  return report.unknown.length > 0 ? exitCodes.unreachable : exitCodeOfFindings(report, failOn);
 }

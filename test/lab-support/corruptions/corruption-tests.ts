@@ -24,7 +24,8 @@ export function corruptionTests(chosen: readonly Corruption[]): void {
     async (...[, , corruption]) => {
       const { codes, report, exitCode } = await auditSpoilt(corruption);
       expect(codes, JSON.stringify(report.findings, undefined, 1)).toEqual([corruption.code]);
-      expect(exitCode).toBe(report.findings.some(({ severity }) => severity === 'error') ? 7 : 0);
+      const ofFindings = report.findings.some(({ severity }) => severity === 'error') ? 7 : 0;
+      expect(exitCode).toBe(report.unknown.length > 0 ? 4 : ofFindings);
     },
   );
 

@@ -27,6 +27,7 @@ import { renderPlan } from '../../../render/plan.ts';
 import { renderSummary } from '../../../render/summary.ts';
 import type { PlannedAdoption } from '../run/plan-cluster-adoption.ts';
 import { handOver } from './hand-over.ts';
+import { verdictOf } from '../../../contract/report.ts';
 
 export interface AdoptFlags extends CarryOutFlags, SourceFlag {
   readonly host?: NamedHost;
@@ -115,13 +116,14 @@ async function check(context: CliContext, flags: AdoptFlags): Promise<void> {
     const { report, isConverted, consents } = await (
       await context.verbs.adopt()
     ).checkAdoption(loaded, settleContextOf(context, fleet, PREVIEW), flags.allow ?? []);
-    const hasErrors = report.findings.some(({ severity }) => severity === 'error');
-    answer(context.terminal, { ...report, ok: !hasErrors }, renderReport);
+    // Warnings only need `--allow`, which the last line shows.
+    const verdict = verdictOf(report, { refusal: exitCodes.refused });
+    answer(context.terminal, verdict.report, renderReport);
     const next = isConverted
       ? `kubewright adopt --finish${fileWords(flags.file)}${sudoWords(flags)}, or --undo`
       : `run the command without --check${consents.length === 0 ? '' : `, and with ${allowFlags(...consents)}`}`;
-    say(context.terminal, `next: ${hasErrors ? 'fix the errors, and check again' : next}`);
-    exitWith(context, hasErrors ? exitCodes.refused : exitCodes.ok);
+    say(context.terminal, `next: ${verdict.report.ok ? next : 'fix the errors, and check again'}`);
+    exitWith(context, verdict.exitCode);
   });
 }
 

@@ -106,7 +106,7 @@ export const auditCommand = buildCommand<AuditFlags, []>({
     brief: 'find faults that will break a cluster later, in any kubeadm cluster',
     text: [
       'Finds settings that let a cluster fail when one node is lost. It works on clusters of kubeadm, Kubespray and kubewright, and needs no cluster file.',
-      'It changes nothing. It also reports what it could not see, which does not change the exit code.',
+      'It changes nothing. It exits with 4 if something could not be checked.',
       '--upgrade reports what would stop an upgrade or be lost in it, and whether adopt would accept the cluster. It downloads nothing. -o markdown prints a report to pass on.',
       '--fix repairs what it can while the cluster serves, one control plane after another, and keeps what it replaces. For the rest, it prints the manual steps.',
     ].join('\n'),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { PlannedRepair, RepairRequest } from '../run/repair-cluster.ts';
 import { planJson } from '../../../contract/plan.ts';
-import { auditReportJson, type ReportJson } from '../../../contract/report.ts';
+import { reportJson, type ReportJson } from '../../../contract/report.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../../../cli/testing/planned-cluster.ts';
 import type { FakeVerb, FakeVerbs } from '../../../app/testing/fake-verbs.ts';
@@ -22,14 +22,14 @@ interface World {
   readonly left?: ReportJson;
 }
 
-function repairing({ steps = twoSteps, refused = [], left = auditReportJson([], []) }: World = {}): {
+function repairing({ steps = twoSteps, refused = [], left = reportJson([], []) }: World = {}): {
   readonly verbs: FakeVerbs;
   readonly log: unknown[];
 } {
   const log: unknown[] = [];
   const world = plannedWorld({ steps });
   const planned = {
-    report: auditReportJson([finding], []),
+    report: reportJson([finding], []),
     byHand: [
       { code: 'etcd-even-members', steps: ['add a member'] },
       ...['cp-2', 'cp-3'].map((node) => ({ code: 'manifest-not-running', node, steps: ['read the log'] })),
@@ -91,7 +91,7 @@ describe('audit --fix', () => {
 
   it('without steps says everything once, and adds the notices', async () => {
     const notice = { ...finding, code: 'join-file-left', severity: 'notice' as const };
-    const { stdout, exitCode } = await run(repairing({ steps: [], left: auditReportJson([finding, notice], []) }));
+    const { stdout, exitCode } = await run(repairing({ steps: [], left: reportJson([finding, notice], []) }));
     expect(stdout.match(/^(nothing to do|findings after|(error|notice) {2}\S+)/gm)).toEqual([
       'error  shared-advertise-address',
       'nothing to do',
@@ -106,7 +106,7 @@ describe('audit --fix', () => {
   });
 
   it('with --yes carries it out, then looks again: what is left decides the exit code', async () => {
-    const world = repairing({ left: auditReportJson([finding], []) });
+    const world = repairing({ left: reportJson([finding], []) });
     const { stdout, exitCode } = await run(world, '--yes', '--only', finding.code);
     expect(exitCode).toBe(7);
     expect(world.log).toEqual([['plan', [finding.code], true], 'apply', ['audit', [finding.code]], 'closed']);

@@ -1,10 +1,16 @@
 import type { OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
 import type { PlannedRepair } from '../run/repair-cluster.ts';
 import type { PlanJson } from '../../../contract/plan.ts';
-import type { FindingJson, ReportJson, ReportSeverity } from '../../../contract/report.ts';
+import {
+  failingAt,
+  verdictOf,
+  type FindingJson,
+  type ReportJson,
+  type ReportSeverity,
+} from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { exitCodes } from '../../../errors/codes.ts';
-import { findingLines, groupsOf, headOf, sumUp } from '../../../render/findings.ts';
+import { findingLines, groupsOf, headOf, renderReport, sumUp } from '../../../render/findings.ts';
 import { nameRanges } from '../../../util/name-ranges.ts';
 import { harmlessValue } from '../../../render/harmless.ts';
 import { renderPlan } from '../../../render/plan.ts';
@@ -12,11 +18,9 @@ import { renderOutline } from '../../../render/summary.ts';
 import { visibleJson } from '../../../util/hidden-characters.ts';
 import { carryOut, previewFirst } from '../../../cli/run/carry-out.ts';
 import { exitWith, type CliContext } from '../../../cli/context.ts';
-import { exitCodeOfFindings } from '../../../cli/failures/exit-code.ts';
 import { progressOn, show, type Words } from '../../../cli/terminal.ts';
 import { invocationOf, type RunFlags } from '../../../cli/run/invocation.ts';
 import type { Paint } from '../../../render/paint.ts';
-import { forPeople, renderAudit } from './render-audit.ts';
 
 export interface FixFlags extends Omit<RunFlags, 'allow'> {
   readonly failOn: ReportSeverity;
@@ -67,16 +71,16 @@ export async function auditFix(
     },
   });
   if (outcome?.exitCode !== exitCodes.ok) return;
-  const left = await auditCluster(request);
-  tellLeft(context, left, outcome.stepsRun === 0 ? shown : undefined);
-  exitWith(context, exitCodeOfFindings(left, flags.failOn));
+  const left = verdictOf(await auditCluster(request), failingAt(flags.failOn));
+  tellLeft(context, left.report, outcome.stepsRun === 0 ? shown : undefined);
+  exitWith(context, left.exitCode);
 }
 
 /** The findings, the manual steps and the plan. */
 function wordsOf({ report, byHand }: PlannedRepair, planWords: Words<PlanJson>): Words<PlanJson> {
   const found = harmlessValue({ report, byHand });
   return (plan, paint) =>
-    [renderAudit(found.report, paint), renderByHand(found.byHand, paint), planWords(plan, paint)]
+    [renderReport(found.report, paint), renderByHand(found.byHand, paint), planWords(plan, paint)]
       .filter((block) => block !== '')
       .join('\n');
 }
@@ -88,7 +92,7 @@ function wordsOf({ report, byHand }: PlannedRepair, planWords: Words<PlanJson>):
 function tellLeft({ terminal }: CliContext, report: ReportJson, shown: ReportJson | undefined): void {
   if (terminal.format === 'json') terminal.stdout.write(`${visibleJson(report)}\n`);
   else if (shown !== undefined) show(terminal, { report, shown }, renderFurther);
-  else show(terminal, report, (value, paint) => `\nfindings after the repair:\n\n${renderAudit(value, paint)}`);
+  else show(terminal, report, (value, paint) => `\nfindings after the repair:\n\n${renderReport(value, paint)}`);
 }
 
 /** Findings that the first report did not have, usually notices. They can decide the exit code. */
@@ -98,7 +102,7 @@ function renderFurther({ report, shown }: Record<'report' | 'shown', ReportJson>
   const further = report.findings.filter((finding) => !known.has(keyOf(finding)));
   if (further.length === 0) return '';
   const blocks = groupsOf(further, headOf).map((group) => findingLines(group, paint).join('\n'));
-  return `\n${['other findings:', ...blocks, sumUp(forPeople(report), paint)].join('\n\n')}\n`;
+  return `\n${['other findings:', ...blocks, sumUp(report, paint)].join('\n\n')}\n`;
 }
 
 /** The manual steps that a plan of repairs leaves to the user. Empty if there are none, else ends with a newline. */

@@ -5,7 +5,7 @@ import type { FakeVerb, FakeVerbs } from '../../../app/testing/fake-verbs.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld } from '../../../cli/testing/planned-cluster.ts';
 import {
-  auditReportJson,
+  reportJson,
   ruleJson,
   ruleSchema,
   withNext,
@@ -64,18 +64,19 @@ function auditing(report: ReportJson): { readonly verbs: FakeVerbs; readonly ope
 
 describe('audit', () => {
   it('advises --fix for a finding that it can repair', async () => {
-    const { verbs } = auditing(auditReportJson([{ ...finding('error'), repair: { kind: 'any' } }], []));
+    const { verbs } = auditing(reportJson([{ ...finding('error'), repair: { kind: 'any' } }], []));
     const { stdout } = await runOnBench(['audit', '--host', 'root@10.0.0.1'], { verbs });
     expect(stdout).toContain('next: kubewright audit --fix --host root@10.0.0.1\n');
   });
 
   it.each([
-    ['audit', auditReportJson([], []), 0],
-    ['audit', auditReportJson([], [{ what: 'w-1', why: 'no answer' }]), 0],
-    ['audit', auditReportJson([finding('warning')], []), 0],
-    ['audit', auditReportJson([finding('error')], [{ what: 'w-1', why: 'no answer' }]), 7],
-    ['audit --fail-on warning', auditReportJson([finding('warning')], []), 7],
-    ['audit --fail-on notice', auditReportJson([finding('notice')], []), 7],
+    ['audit', reportJson([], []), 0],
+    ['audit', reportJson([], [{ what: 'w-1', why: 'no answer' }]), 4],
+    ['audit', reportJson([finding('warning')], []), 0],
+    ['audit', reportJson([finding('error')], [{ what: 'w-1', why: 'no answer' }]), 4],
+    ['audit', reportJson([finding('error')], []), 7],
+    ['audit --fail-on warning', reportJson([finding('warning')], []), 7],
+    ['audit --fail-on notice', reportJson([finding('notice')], []), 7],
   ])('%s of %j exits with %d', async (line, report, exitCode) => {
     const { verbs } = auditing(report);
     const run = await runOnBench([...line.split(' '), '-o', 'json'], { verbs });
@@ -85,7 +86,7 @@ describe('audit', () => {
   });
 
   it('goes out from the hosts that are named, without a cluster file', async () => {
-    const { verbs, opened } = auditing(auditReportJson([], []));
+    const { verbs, opened } = auditing(reportJson([], []));
     await runOnBench(
       [
         'audit',
@@ -113,7 +114,7 @@ describe('audit', () => {
     ['--known-hosts', FOLDER, 'it is a directory'],
     ['--identity-file', '/nowhere/key', 'no such file or directory'],
   ])('names %s %s that cannot be read, and dials nobody', async (flag, path, why) => {
-    const { verbs, opened } = auditing(auditReportJson([], []));
+    const { verbs, opened } = auditing(reportJson([], []));
     const { exitCode, stderr, asked } = await runOnBench(
       ['audit', '--host', 'ops@10.88.2.11', '--ask-sudo-password', flag, path],
       { verbs, isTerminal: true },
@@ -125,13 +126,13 @@ describe('audit', () => {
   });
 
   it('goes out from the cluster file otherwise', async () => {
-    const { verbs, opened } = auditing(auditReportJson([], []));
+    const { verbs, opened } = auditing(reportJson([], []));
     await runOnBench(['audit', '-f', 'demo.yaml'], { verbs });
     expect(opened).toEqual(['cp-1', 'closed']);
   });
 
   it('says that it can do without one where there is none', async () => {
-    const { verbs } = auditing(auditReportJson([], []));
+    const { verbs } = auditing(reportJson([], []));
     const readClusterFile = (): never => {
       throw new AppError('cluster-file-missing', 'cluster file cluster.yaml does not exist');
     };
@@ -145,7 +146,7 @@ describe('audit', () => {
   });
 
   it('takes either of them', async () => {
-    const { verbs } = auditing(auditReportJson([], []));
+    const { verbs } = auditing(reportJson([], []));
     expect(await runOnBench(['audit', '-f', 'x', '--host', 'a@b'], { verbs })).toMatchObject({
       exitCode: 2,
       stdout: '',
@@ -154,7 +155,7 @@ describe('audit', () => {
 
   it('shows what hurts first as it came', async () => {
     const { verbs } = auditing(
-      auditReportJson(
+      reportJson(
         [
           { ...finding('error'), code: 'z' },
           { ...finding('error'), code: 'a' },
@@ -169,12 +170,12 @@ describe('audit', () => {
 
 describe('audit --upgrade', () => {
   it.each(['--upgrade latest', '--upgrade 1.37 --fix', '--fix -o markdown'])('rejects %s', async (words) => {
-    const { verbs, opened } = auditing(auditReportJson([], []));
+    const { verbs, opened } = auditing(reportJson([], []));
     expect([(await runOnBench(['audit', ...words.split(' ')], { verbs })).exitCode, opened]).toEqual([2, []]);
   });
 
   it('prints Markdown in which the text of a cluster stays text', async () => {
-    const report = auditReportJson([{ ...finding('error'), title: '```', evidence: ['a\n```\n<b>'] }], []);
+    const report = reportJson([{ ...finding('error'), title: '```', evidence: ['a\n```\n<b>'] }], []);
     const auditUpgrade = async (to: string) => ({ ...report, upgrade: { from: '1.36.3', to } });
     const verbs = { ...auditing(report).verbs, auditUpgrade: async () => ({ auditUpgrade }) };
     const { stdout, exitCode } = await runOnBench(['audit', '--upgrade', 'v1.37', '-o', 'markdown'], { verbs });
@@ -185,7 +186,7 @@ describe('audit --upgrade', () => {
 
 describe('audit --explain', () => {
   it('says what a finding means, and looks at nothing', async () => {
-    const { verbs, opened } = auditing(auditReportJson([], []));
+    const { verbs, opened } = auditing(reportJson([], []));
     const { stdout, exitCode } = await runOnBench(['audit', '--explain', rule.code], { verbs });
     expect({ exitCode, opened }).toEqual({ exitCode: 0, opened: [] });
     expect(stdout).toMatchInlineSnapshot(`
@@ -202,7 +203,7 @@ describe('audit --explain', () => {
   });
 
   it('knows no other code', async () => {
-    const { verbs } = auditing(auditReportJson([], []));
+    const { verbs } = auditing(reportJson([], []));
     const { exitCode, stderr } = await runOnBench(['audit', '--explain', 'nope'], { verbs });
     expect(exitCode).toBe(2);
     expect(stderr).toContain(rule.code);
@@ -226,10 +227,22 @@ describe('parseNamedHost', () => {
   );
 });
 
-it('is not ok for people if its time ran out, and keeps the meaning of ok for programs', async () => {
+it('is not ok if its time ran out, for people and for programs', async () => {
   const unknown = [{ what: 'the cluster', why: 'a script on cp-1 did not end within 20 s' }];
   const report = reportOf({ findings: [], unknown }, { machines: [] });
   const { stdout } = await runOnBench(['audit'], auditing(report));
-  expect(stdout).toMatch(/KUBEWRIGHT_TIMEOUT_FACTOR=3\n\nnot ok: 1 could not be checked\nnext: .*\n$/);
-  expect(report).toMatchObject({ ok: true, complete: false });
+  expect(stdout).toMatch(/KUBEWRIGHT_TIMEOUT_FACTOR=3\n\nnot ok: 1 check without a result\nnext: .*\n$/);
+  expect(report).toMatchObject({ ok: false, complete: false });
+});
+
+it.each([
+  ['error', 0, true],
+  ['warning', 7, false],
+])('with a warning and --fail-on %s, the exit code %d, the text and ok agree', async (least, exitCode, ok) => {
+  const { verbs } = auditing(reportJson([finding('warning')], []));
+  const text = await runOnBench(['audit', '--fail-on', least], { verbs });
+  const json = await runOnBench(['audit', '--fail-on', least, '-o', 'json'], { verbs });
+  expect([text.exitCode, json.exitCode]).toEqual([exitCode, exitCode]);
+  expect(text.stdout).toContain(`\n${ok ? 'ok' : 'not ok'}: 1 warning\n`);
+  expect(JSON.parse(json.stdout)).toMatchObject({ ok });
 });

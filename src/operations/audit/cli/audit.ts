@@ -2,21 +2,19 @@ import { resolve } from 'node:path';
 import { checkAccessFiles } from '../../../app/fleet/check-access.ts';
 import type { NamedHost, OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
 import { exitWith, type CliContext } from '../../../cli/context.ts';
-import { exitCodeOfFindings } from '../../../cli/failures/exit-code.ts';
 import type { CommonFlags } from '../../../cli/flags/flags.ts';
 import { sudoWords, type SudoFlags } from '../../../cli/flags/login-flags.ts';
 import { sudoPasswordFor } from '../../../cli/run/sudo-password.ts';
 import { usersOf } from '../../../cli/run/with-fleet.ts';
 import { answer, progressOn } from '../../../cli/terminal.ts';
-import { withNext, type ReportJson, type RuleJson } from '../../../contract/report.ts';
+import { failingAt, verdictOf, withNext, type ReportJson, type RuleJson } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { codeBlock } from '../../../render/code-block.ts';
-import { findingLines, groupsOf, headOf, sumUp, unknownBlock } from '../../../render/findings.ts';
+import { findingLines, groupsOf, headOf, renderReport, sumUp, unknownBlock } from '../../../render/findings.ts';
 import { harmlessValue } from '../../../render/harmless.ts';
 import { paintFor, type Paint } from '../../../render/paint.ts';
 import { command } from '../../../shell/quote.ts';
 import { auditFix, type FixFlags } from './audit-fix.ts';
-import { forPeople, renderAudit } from './render-audit.ts';
 
 export interface AuditFlags extends Omit<CommonFlags, 'output'>, FixFlags, SudoFlags {
   readonly output: CommonFlags['output'] | 'markdown';
@@ -38,13 +36,14 @@ export async function audit(this: CliContext, flags: AuditFlags): Promise<void> 
   if (flags.fix === true) return await auditFix(this, open, { ...flags, again: againOf(flags) });
   const onProgress = progressOn(this.terminal);
   const request = { reach: open.reach, signal: this.interruption.signal, onProgress };
-  const report =
+  const audited =
     flags.upgrade === undefined
       ? await (await this.verbs.audit()).auditCluster(request)
       : await (await this.verbs.auditUpgrade()).auditUpgrade(flags.upgrade, request);
+  const { report, exitCode } = verdictOf(audited, failingAt(flags.failOn));
   if (flags.output === 'markdown') this.terminal.stdout.write(renderReportMarkdown(report));
-  else answer(this.terminal, withRepairAsNext(report, flags), renderAudit);
-  exitWith(this, exitCodeOfFindings(report, flags.failOn));
+  else answer(this.terminal, withRepairAsNext(report, flags), renderReport);
+  exitWith(this, exitCode);
 }
 
 /** If `--fix` repairs the finding that comes next, its command replaces the manual steps. */
@@ -150,7 +149,7 @@ function renderRule({ code, severity, grades, title, why, fix, isRepaired }: Rul
 
 /** A report to pass on. All text from the cluster is inside code blocks, where Markdown and HTML mean nothing. */
 function renderReportMarkdown(given: ReportJson): string {
-  const report = harmlessValue(forPeople(given));
+  const report = harmlessValue(given);
   const paint = paintFor(false);
   const { upgrade, findings, unknown } = report;
   const subject = upgrade === undefined ? '' : `: upgrade of Kubernetes from ${upgrade.from} to ${upgrade.to}`;

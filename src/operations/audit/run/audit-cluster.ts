@@ -3,7 +3,7 @@ import { askNode } from '../../../app/fleet/ask-node.ts';
 import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
 import { searchAddresses } from '../../../app/look/search-addresses.ts';
 import { unseenLines, withAdvice } from '../../../app/look/unseen-fact.ts';
-import { auditReportJson, ruleJson, type ReportJson, type RuleJson } from '../../../contract/report.ts';
+import { ruleJson, verdictOf, type ReportJson, type RuleJson } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import type { Inspection } from '../../../facts/damage/inspection.ts';
 import { ELECTED } from '../../../facts/damage/ties.ts';
@@ -127,7 +127,7 @@ function noClusterOn(machines: AuditSnapshot['machines']): AppError {
 /** Findings in the form that commands print. */
 export function reportOf({ findings, unknown }: RuleResult, { machines }: Pick<AuditSnapshot, 'machines'>): ReportJson {
   const factsOf = Object.fromEntries(machines.map(({ name, facts }) => [name, facts]));
-  return auditReportJson(findings, withAdvice(unknown, factsOf));
+  return verdictOf({ findings, unknown: withAdvice(unknown, factsOf) }).report;
 }
 
 const ALL_RULES = [...auditRules, ...upgradeRules];
