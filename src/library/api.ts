@@ -68,8 +68,7 @@ export interface Kubeconfig {
   readonly text: string;
   /** The URL of the API in it. */
   readonly server: string;
-  /** Undefined for the administrator's login. */
-  readonly expires: Date | undefined;
+  readonly expires: Date;
   /** Why this workstation does not reach `server`. Absent if it does. */
   readonly unreachable?: string;
 }

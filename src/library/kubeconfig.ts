@@ -11,20 +11,14 @@ export function kubeconfig(verbs: Verbs, cluster: Cluster, options: KubeconfigOp
     async (running) => {
       const { user, groups, ttl, direct } = options;
       const login = loginOf({ user, group: groups, ttl });
-      const { adminKubeconfig, withLogin } = await verbs.kubeconfig();
+      const { findApi, withLogin } = await verbs.kubeconfig();
       await using open = await openCluster(verbs, cluster, running, 'look');
       const request = { cluster: open.loaded.cluster, fleet: open.fleet, signal: running.signal, isDirect: direct };
       const { fromWorkstation } = await import('../app/kubeconfigs/from-workstation.ts');
-      const admin = await fromWorkstation(await adminKubeconfig(request), { ...request, tryTls: open.tryTls });
-      const { unreachable } = admin;
-      const issued = login && (await withLogin(admin, login, request));
-      const { text, entries } = issued ?? admin;
-      return {
-        text,
-        server: entries.cluster.server,
-        expires: issued?.expires,
-        ...(unreachable !== undefined && { unreachable }),
-      };
+      const way = await fromWorkstation(await findApi(request), { ...request, tryTls: open.tryTls });
+      const { unreachable } = way;
+      const { text, entries, expires } = await withLogin(way, login, request);
+      return { text, server: entries.cluster.server, expires, ...(unreachable !== undefined && { unreachable }) };
     },
     KUBECONFIG_FORMS,
   );

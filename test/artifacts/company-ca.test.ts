@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
 import { termsOf } from '../../src/actions/kinds/issue-shell.ts';
 import { readClusterFile } from '../../src/app/files/cluster-file.ts';
+import { issueLogin } from '../../src/app/kubeconfigs/issue-login.ts';
 import { adminConfScript } from '../../src/app/kubeconfigs/kubeconfig.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
@@ -168,6 +169,7 @@ async function expectOnly(ca: Issued): Promise<void> {
   for (const held of [onNode(CLUSTER_CA), embedded(ADMIN_CONF), embedded(KUBELET_CONF)])
     expect(held).toBe(read(ca.certificate));
   const answer = readOn(local, adminConfScript(`https://${place()}`, 'kubernetes', undefined));
+  expect(answer).not.toContain('client-key-data');
   expect(answer).toContain(`\n# chain ${btoa(read(ca.chain))}\n`);
 }
 
@@ -186,7 +188,20 @@ it('without the root, OpenSSL and the proxy reject the API server, but the scrip
   );
 });
 
-it('rotates to an intermediate of another root', async () => {
+async function signLogin(name: string): Promise<void> {
+  const host = { read: async (script: string) => readOn(local, script) };
+  const wish = { user: name, groups: ['kubeadm:cluster-admins'], seconds: 3600 };
+  const { certificate, key } = await issueLogin(host, embedded(ADMIN_CONF), wish, new AbortController().signal);
+  writeFileSync(root.at(`${name}.pem`), certificate + key);
+}
+
+function isAdministrator(name: string): boolean {
+  const trust = ['--noproxy', '*', '--cacert', root.at(CA_CHAIN)];
+  const words = ['-fs', ...trust, '--cert', root.at(`${name}.pem`), `https://${place()}/api/v1/secrets`];
+  return spawnSync('curl', words).status === 0;
+}
+
+it('rotates to an intermediate of another root, and a login from after the preparation lasts', async () => {
   const { key, certificate } = COMPANY_CA_SLOTS;
   await run(
     { kind: 'new-cas', given: COMPANY_CA_SLOTS },
@@ -209,7 +224,14 @@ it('rotates to an intermediate of another root', async () => {
     await restart();
     await run({ kind: 'published-cas', isLast: state === 'new', chain: CA_CHAIN });
     await run({ kind: 'cas-proven', state, apiServers: [{ url: `https://${place()}` }], kubelets: [] });
-    if (state === 'both') await run({ kind: 'admin-login', node: 'cp-1', terms });
+    if (state === 'both') {
+      await signLogin('before');
+      await run({ kind: 'admin-login', node: 'cp-1', terms });
+      await signLogin('prepared');
+    }
+    await signLogin(state);
+    const logins = ['before', 'prepared', state].map(isAdministrator);
+    expect(logins).toEqual([state !== 'new', true, true]);
     expect([onNode(CLUSTER_CA), onNode(API_PROXY_CA)]).toEqual([cas[state], ofPods()]);
     expect(whyUnverified(company, place(), ofPods())).toBeUndefined();
     expect(whySiblingNotRejected(company, place(), state === 'both' ? first : next)).toBeUndefined();

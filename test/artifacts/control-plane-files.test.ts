@@ -6,10 +6,10 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { readControlPlaneFile } from '../../src/app/files/read-control-plane-file.ts';
 import { issueLogin } from '../../src/app/kubeconfigs/issue-login.ts';
-import { ADMIN_CONF } from '../../src/facts/kubernetes-paths.ts';
 import { FILE_FLAGS } from '../../src/model/control-plane-files.ts';
 import { readFiles } from '../../src/spec/files/read-files.ts';
 import { authenticationFor, startOidcServer, type OidcServer } from '../lab-support/oidc-server.ts';
+import { readOn } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { RSA_KEY, selfSigned } from '../lab-support/openssl.ts';
 
@@ -143,34 +143,16 @@ it('finds the file that the admission configuration refers to', () => {
   expect(() => local.kubectl('run', 'plain', '--image=plain')).toThrow(/violates PodSecurity "restricted/);
 });
 
-it('lets a real controller manager sign a short-lived login', async () => {
-  const signer = {
-    'cluster-signing-cert-file': at('ca.crt'),
-    'cluster-signing-key-file': at('ca.key'),
-    controllers: 'certificatesigningrequest-signing-controller',
-  };
-  local.start('kube-controller-manager', {
-    kubeconfig: root.at(ADMIN_CONF),
-    'secure-port': 0,
-    'leader-elect': 'false',
-    ...signer,
-  });
-  const here = (script: string): string =>
-    script
-      .replace(/^PATH=/, `PATH=${root.at('bin')}:`)
-      .replaceAll(/\/etc\/kubernetes|\/run\/kubewright/g, (path) => root.at(path));
-  const read = async (script: string): Promise<string> =>
-    (await promisify(execFile)('sh', ['-c', here(script)])).stdout;
+it('takes a short-lived login with any name, without a controller manager', async () => {
   const { certificate, key, expires } = await issueLogin(
-    { read },
-    url(),
+    { read: async (script) => readOn(local, script) },
+    readFileSync(at('ca.crt'), 'utf8'),
     { user: "Zoë O'Hara", groups: ['ops', 'a/b'], seconds: 3600 },
     new AbortController().signal,
   );
   writeFileSync(at('login.pem'), certificate + key);
   expect(await whoIs('--cert', at('login.pem'))).toMatch(/"Zoë O'Hara"[^]*"a\/b"[^]*"ops"/);
   expect(Math.abs(expires.getTime() - Date.now() - 3_600_000)).toBeLessThan(120_000);
-  expect(local.kubectl('get', 'csr', '-o', 'name')).toBe('');
 });
 
 it('ends at its start with a broken file, and says why', async () => {

@@ -20,6 +20,7 @@ describe('secrets', () => {
   let cluster: SharedCluster;
   let machines: readonly Machine[];
   let needles: readonly string[];
+  let ownKey: string;
   let keys: ReadonlyMap<string, number>;
 
   beforeAll(async () => {
@@ -27,10 +28,12 @@ describe('secrets', () => {
     machines = await machinesOf(SHARED_LAB.name);
     const found = await askEach(machines, keysOf);
     keys = new Map([...found].map(([name, secrets]) => [name, secrets.length]));
+    ownKey = atob(/client-key-data: (\S+)/.exec(readFileSync(cluster.kubeconfig, 'utf8'))![1]!);
     const texts = [
       ...[...found.values()].flat().map(({ text }) => text),
       ...(cluster.token === undefined ? [] : [cluster.token]),
       registryPassword(cluster.directory),
+      ownKey,
     ];
     needles = [...new Set(texts.flatMap(needlesOf))];
   });
@@ -49,6 +52,10 @@ describe('secrets', () => {
         '/var/lib/kubelet/pki/kubelet-client-',
       );
     expect(isClean(readFileSync(cluster.kubeconfig, 'utf8'))).toBe(false);
+  });
+
+  it("include the kubeconfig's key, which no node has", async () => {
+    for (const machine of machines) expect(await rightPlacesOn(machine, needlesOf(ownKey)), machine.name).toEqual([]);
   });
 
   it('would be found in every place that is searched', async () => {

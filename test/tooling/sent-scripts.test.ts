@@ -142,7 +142,7 @@ function textsOf(path: string, name: string, exported: unknown): readonly string
 /** Starts with those that are also parts of other scripts, or that only their own file uses. */
 const scripts: Record<string, string> = {
   adminConf: adminConfScript(SERVER, 'api.example.com', 'shared.example.com'),
-  issue: issueScript('request', 3600, SERVER),
+  issue: issueScript('request', 3600),
   keyFiles: keyFilesShell(['ca.key']),
   member: MEMBER_SHELL,
   ownAddresses: OWN_ADDRESSES,

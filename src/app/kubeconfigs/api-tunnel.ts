@@ -12,7 +12,7 @@ import { toHostId } from '../../plan/plan.ts';
 import { childEnvironment } from '../../process/child-environment.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { throughTunnel, tlsProbeOf, tunnelPortOf } from './from-workstation.ts';
-import { adminKubeconfig, writeKubeconfig, type AdminKubeconfig, type KubeconfigRequest } from './kubeconfig.ts';
+import { findApi, withLogin, writeKubeconfig, type IssuedKubeconfig, type KubeconfigRequest } from './kubeconfig.ts';
 
 const TIMEOUT_MS = 30_000;
 const KILLED_BY_SIGNAL = 128;
@@ -24,18 +24,18 @@ export interface ApiTunnelRequest extends KubeconfigRequest {
 }
 
 export interface ApiTunnel extends Disposable {
-  readonly kubeconfig: AdminKubeconfig;
+  readonly kubeconfig: IssuedKubeconfig;
 }
 
 /** A tested way through SSH to the API proxies of the control planes. Throws `cluster-unreachable`. */
 export async function openApiTunnel(request: ApiTunnelRequest): Promise<ApiTunnel> {
   const { cluster, fleet, signal, onFailure, port: localPort = tunnelPortOf(cluster) } = request;
-  const admin = await adminKubeconfig({ ...request, isDirect: true });
-  const healthyFirst = new Set([toHostId(admin.node), ...controlPlaneIds(cluster.nodes)]);
+  const way = await findApi({ ...request, isDirect: true });
+  const healthyFirst = new Set([toHostId(way.node), ...controlPlaneIds(cluster.nodes)]);
   const hosts = [...healthyFirst].flatMap((hostId) => fleet.get(hostId) ?? []);
   const tunnel = await openTunnel({ hosts, localPort, remotePort: cluster.wide.endpoint.port, signal, onFailure });
   try {
-    const kubeconfig = throughTunnel(admin, cluster, tunnel.port);
+    const kubeconfig = await withLogin(throughTunnel(way, cluster, tunnel.port), undefined, request);
     const why = await tryTls({ ...tlsProbeOf(kubeconfig), timeoutMs: TIMEOUT_MS, signal });
     if (why === undefined) return { ...tunnel, kubeconfig };
     throw new AppError('cluster-unreachable', 'no control plane forwards connections to the API', {
@@ -69,7 +69,7 @@ function hasTerminal(): boolean {
  */
 export async function runWithKubeconfig(
   [program = '', ...args]: readonly string[],
-  { text }: Pick<AdminKubeconfig, 'text'>,
+  { text }: Pick<IssuedKubeconfig, 'text'>,
   { signal, divert }: Signals,
 ): Promise<number> {
   const folder = await mkdtemp(join(tmpdir(), 'kubewright-tunnel-'));

@@ -1,14 +1,16 @@
-import { createPrivateKey, generateKeyPairSync, randomUUID, sign, X509Certificate } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync, sign, X509Certificate } from 'node:crypto';
 import { AppError } from '../../errors/app-error.ts';
+import { CA_ROTATION_DIR } from '../../facts/ca-rotation.ts';
+import { plainLine } from '../../facts/diagnosis/plain-line.ts';
+import { ADMIN_CONF, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import type { Question } from '../../facts/question.ts';
 import type { Host } from '../../hosts/host.ts';
-import { kubectl } from '../../shell/kubectl.ts';
-import { quote, type Word } from '../../shell/quote.ts';
-import { timeFlag } from '../../shell/time-limit.ts';
+import { certificateBlocks, certificatesIn } from '../../model/pem.ts';
+import { shellFile } from '../../shell/shell-file.ts';
+import { EXIT_ON_SIGNAL } from '../../shell/signals.ts';
 import { askNode } from '../fleet/ask-node.ts';
 
-const SIGNED_SECONDS = 30;
-const TIMEOUT_MS = 90_000;
+const TIMEOUT_MS = 20_000;
 
 /** A login for one person or program. */
 export interface LoginWish {
@@ -17,85 +19,60 @@ export interface LoginWish {
   readonly seconds: number;
 }
 
-interface IssuedLogin {
+export interface IssuedLogin {
   /** Both as PEM. */
   readonly certificate: string;
   readonly key: string;
+  /** The end of the certificate, or that of its CA if that comes first. */
   readonly expires: Date;
 }
 
 /**
- * Prints the certificate in base64, or why there is none.
- * The request goes through the API, so the audit log shows who has issued which login.
+ * The controller manager would sign too. But it may be down when people need a login most,
+ * and it signs with the old CA after `rotate ca --prepare`.
  */
-export function issueScript(request: string, seconds: number, server: string): string {
-  const name = `kubewright-login-${randomUUID()}`;
-  const spec = {
-    request: Buffer.from(request).toString('base64'),
-    signerName: 'kubernetes.io/kube-apiserver-client',
-    expirationSeconds: seconds,
-    usages: ['client auth'],
-  };
-  const document = JSON.stringify({
-    apiVersion: 'certificates.k8s.io/v1',
-    kind: 'CertificateSigningRequest',
-    metadata: { name },
-    spec,
+export function issueScript(request: string, seconds: number): string {
+  return shellFile('app/kubeconfigs/sign-login.sh', {
+    values: { REQUEST: request, VALID_SECONDS: seconds, ADMIN_CONF, PKI_DIR, NEW_PKI_DIR: `${CA_ROTATION_DIR}/new` },
+    shell: { EXIT_ON_SIGNAL },
   });
-  const ask = (...words: readonly Word[]): string =>
-    kubectl('--server', server, timeFlag('--request-timeout', SIGNED_SECONDS), ...words);
-  return `PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH
-{
-  printf %s ${quote(document)} | ${ask('create', '--validate=false', '-f', '-')} > /dev/null &&
-    ${ask('certificate', 'approve', name)} > /dev/null &&
-    ${ask('wait', `csr/${name}`, '--for=jsonpath={.status.certificate}', timeFlag('--timeout', SIGNED_SECONDS))} \
-> /dev/null &&
-    ${ask('get', 'csr', name, '-o', 'jsonpath=certificate {.status.certificate}')}
-} 2>&1
-${ask('delete', 'csr', name, '--wait=false')} > /dev/null 2>&1 || :`;
 }
 
-/** Lets the cluster sign a certificate for a new key. The key never leaves this process. Throws `remote-failed`. */
+/**
+ * Lets a control plane sign a certificate for a new key. The key never leaves this process.
+ * `cas` are those of the cluster, as PEM. Throws `remote-failed`.
+ */
 export async function issueLogin(
   host: Pick<Host, 'read'>,
-  server: string,
+  cas: string,
   { user, groups, seconds }: LoginWish,
   signal: AbortSignal,
 ): Promise<IssuedLogin> {
   const { key, request } = signingRequest(user, groups);
-  const { certificate, lines } = await askNode(host, issueQuestion(request, seconds, server), signal);
-  if (certificate?.checkPrivateKey(createPrivateKey(key)) === true)
-    return { certificate: certificate.toString(), key, expires: new Date(certificate.validTo) };
-  throw new AppError('remote-failed', `the cluster has not signed a client certificate for ${user}`, {
-    details: lines.slice(0, 5),
-    hint: 'the controller manager signs it. Check the cluster with kubewright verify',
-    retry: 'safe',
-  });
+  const { certificate, firstLine } = await askNode(host, issueQuestion(request, seconds), signal);
+  if (certificate?.checkPrivateKey(createPrivateKey(key)) !== true)
+    throw new AppError('remote-failed', firstLine || 'it printed no certificate');
+  const issuer = readCertificates(cas).find(({ publicKey }) => certificate.verify(publicKey));
+  if (issuer === undefined) throw new AppError('remote-failed', 'its CA is not that of the cluster');
+  const expires = new Date(Math.min(Date.parse(certificate.validTo), Date.parse(issuer.validTo)));
+  return { certificate: certificate.toString(), key, expires };
 }
 
-interface Issued {
+interface Signed {
   readonly certificate: X509Certificate | undefined;
-  readonly lines: readonly string[];
+  /** Without a certificate, it has the reason. */
+  readonly firstLine: string;
 }
 
-const issueQuestion = (request: string, seconds: number, server: string): Question<Issued> => ({
+const issueQuestion = (request: string, seconds: number): Question<Signed> => ({
   id: 'client-certificate',
-  script: issueScript(request, seconds, server),
-  parse: (answer) => ({
-    certificate: certificateIn(answer),
-    lines: answer.split('\n').filter((line) => line.trim() !== ''),
-  }),
+  script: issueScript(request, seconds),
+  parse: (answer) => ({ certificate: readCertificates(answer)[0], firstLine: plainLine(answer.split('\n')[0] ?? '') }),
   timeoutMs: TIMEOUT_MS,
 });
 
-function certificateIn(answer: string): X509Certificate | undefined {
-  try {
-    return new X509Certificate(Buffer.from(/^certificate (\S+)$/m.exec(answer)?.[1] ?? '', 'base64'));
-  } catch {
-    // The answer is an error of kubectl.
-    return undefined;
-  }
-}
+const readCertificates = (text: string): readonly X509Certificate[] =>
+  certificateBlocks(certificatesIn(text) ?? '').map((pem) => new X509Certificate(pem));
 
 /** Tags of DER (X.690). */
 const [INTEGER, BIT_STRING, OBJECT, UTF8, SEQUENCE, SET, ATTRIBUTES] = [0x02, 0x03, 0x06, 0x0c, 0x30, 0x31, 0xa0];

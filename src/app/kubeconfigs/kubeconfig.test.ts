@@ -8,7 +8,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { Host } from '../../hosts/host.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
-import { adminKubeconfig, checkKubeconfigPath, writeKubeconfig } from './kubeconfig.ts';
+import { checkKubeconfigPath, findApi, writeKubeconfig } from './kubeconfig.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
@@ -31,42 +31,35 @@ function ask(answers: Readonly<Record<string, (script: string) => string>>) {
     toHostId(name),
     readingHost(name, answers[name] ?? (() => '')),
   ]);
-  return adminKubeconfig({ cluster: demoCluster, fleet: new Map(hosts), signal: new AbortController().signal });
+  return findApi({ cluster: demoCluster, fleet: new Map(hosts), signal: new AbortController().signal });
 }
 
 const unreachable = (): never => {
   throw new AppError('host-unreachable', 'no route');
 };
 
-describe('adminKubeconfig', () => {
+describe('findApi', () => {
   it('adds the issuers of an intermediate, and nothing else that a control plane sends', async () => {
     const { folder, first, sibling } = makeCompany(mkdtempSync(join(tmpdir(), 'kw-company-')));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const encoded = (...paths: string[]) => btoa(paths.map((path) => readFileSync(path, 'utf8')).join(''));
     const conf = ADMIN_CONF.replace('Y2E=', encoded(first.certificate));
-    const { text } = await ask({ 'cp-1': () => `${conf}\n# chain ${encoded(sibling.certificate, first.chain)}\n` });
-    expect(parse(text)).toHaveProperty('clusters.0.cluster.certificate-authority-data', encoded(first.chain));
+    const { entries } = await ask({ 'cp-1': () => `${conf}\n# chain ${encoded(sibling.certificate, first.chain)}\n` });
+    expect(entries.cluster['certificate-authority-data']).toBe(encoded(first.chain));
   });
 
   it('names a healthy control plane by its address and the endpoint by its name', async () => {
-    const { node, text } = await ask({ 'cp-1': unreachable, 'cp-2': () => ADMIN_CONF });
-    expect(node).toBe('cp-2');
-    expect(parse(text)).toEqual({
-      apiVersion: 'v1',
-      kind: 'Config',
-      clusters: [
-        {
-          name: 'demo',
-          cluster: {
-            server: 'https://10.0.0.12:6443',
-            'tls-server-name': 'api.demo.kubewright.internal',
-            'certificate-authority-data': 'Y2E=',
-          },
+    expect(await ask({ 'cp-1': unreachable, 'cp-2': () => ADMIN_CONF })).toEqual({
+      node: 'cp-2',
+      through: 'cp-2',
+      entries: {
+        name: 'demo',
+        cluster: {
+          server: 'https://10.0.0.12:6443',
+          'tls-server-name': 'api.demo.kubewright.internal',
+          'certificate-authority-data': 'Y2E=',
         },
-      ],
-      users: [{ name: 'demo-admin', user: { 'client-certificate-data': 'Y2VydA==', 'client-key-data': KEY } }],
-      contexts: [{ name: 'demo', context: { cluster: 'demo', user: 'demo-admin' } }],
-      'current-context': 'demo',
+      },
     });
   });
 
@@ -76,7 +69,7 @@ describe('adminKubeconfig', () => {
       endpoint: { virtualAddress: '10.0.0.100', external: 'k8s.example.com:443' },
     });
     const from = (answer: string, isDirect = false) =>
-      adminKubeconfig({
+      findApi({
         cluster,
         fleet: new Map([[toHostId('cp-1'), readingHost('cp-1', () => answer)]]),
         signal: new AbortController().signal,
@@ -91,8 +84,9 @@ describe('adminKubeconfig', () => {
       'https://10.0.0.11:6443',
     ]);
     await expect(from(ADMIN_CONF)).rejects.toMatchObject({ code: 'refused' });
+    const user = { 'client-certificate-data': 'Y2VydA==', 'client-key-data': KEY };
     const merge = (text: string, entries: typeof shared): string =>
-      mergedKubeconfig(text, entries, { path: 'config', context: 'demo' }).text;
+      mergedKubeconfig(text, { ...entries, user }, { path: 'config', context: 'demo' }).text;
     const merged = merge(merge('', direct), shared);
     expect(parse(merged)).toHaveProperty('clusters', [{ name: 'demo', cluster: shared.cluster }]);
     expect(merge(merged, shared)).toBe(merged);

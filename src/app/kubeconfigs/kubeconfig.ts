@@ -4,24 +4,28 @@ import { dirname, resolve } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { AppError } from '../../errors/app-error.ts';
 import { certificateDigests, compareVotes, type AuthorityVote } from '../../facts/decisions/authority-votes.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
 import type { Question } from '../../facts/question.ts';
 import type { Host } from '../../hosts/host.ts';
+import { daysOfPeriod } from '../../model/certificates.ts';
 import { API_SERVER_PORT, type Cluster, type ClusterNode } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
+import { keepOutOfGit } from '../files/keep-out-of-git.ts';
 import { notWritten } from '../files/not-written.ts';
 import { writeWhole } from '../files/write-whole.ts';
 import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
-import { issueLogin, type LoginWish } from './issue-login.ts';
+import { issueLogin, type IssuedLogin, type LoginWish } from './issue-login.ts';
 import { CA_CHAIN, issuersOf } from '../../model/ca-chain.ts';
 
 const TIMEOUT_MS = 20_000;
+const DAY_SECONDS = 86_400;
 const PRIVATE_MODE = 0o600;
 
 export interface KubeconfigRequest {
@@ -32,14 +36,20 @@ export interface KubeconfigRequest {
   readonly isDirect?: boolean | undefined;
 }
 
-export interface AdminKubeconfig {
+/** Where the API is, and its CA. It has no login. */
+export interface WayToApi {
   /** The control plane that has answered. */
   readonly node: string;
-  /** Where the kubeconfig leads, for people: the address of the cluster, or the name of that control plane. */
+  /** Where the way leads, for people: the address of the cluster, or the name of that control plane. */
   readonly through: string;
+  readonly entries: Pick<KubeconfigEntries, 'name' | 'cluster'>;
+}
+
+export interface IssuedKubeconfig extends WayToApi {
+  readonly entries: KubeconfigEntries;
   /** The kubeconfig, with the key of its login. */
   readonly text: string;
-  readonly entries: KubeconfigEntries;
+  readonly expires: Date;
 }
 
 /** The three entries of one cluster. The context has the cluster's name. */
@@ -61,29 +71,21 @@ export interface KubeconfigEntries {
 /** The fields of kubeadm's admin.conf that kubewright reads. */
 interface Kubeconfig {
   readonly clusters?: readonly { readonly cluster?: { readonly 'certificate-authority-data'?: string } }[];
-  readonly users?: readonly {
-    readonly user?: { readonly 'client-certificate-data'?: string; readonly 'client-key-data'?: string };
-  }[];
 }
 
 /**
- * An administrator's kubeconfig that works from outside the cluster. It contains the external name, else the virtual
- * address, else that of a healthy control plane.
+ * The way to the API from outside the cluster: the external name, else the virtual address, else that of a healthy
+ * control plane.
  * Throws `cluster-unreachable`, or `refused` if the control planes have different CAs without a majority.
  */
-export async function adminKubeconfig({
-  cluster,
-  fleet,
-  signal,
-  isDirect = false,
-}: KubeconfigRequest): Promise<AdminKubeconfig> {
+export async function findApi({ cluster, fleet, signal, isDirect = false }: KubeconfigRequest): Promise<WayToApi> {
   const shared = isDirect ? undefined : sharedAddressOf(cluster);
   const candidates = cluster.nodes.filter(({ role }) => role === 'control-plane');
   const enough = new AbortController();
   const each = AbortSignal.any([signal, enough.signal]);
   try {
     const found = await firstAgreed(
-      candidates.map((node) => kubeconfigThrough(node, { cluster, shared }, fleet.get(toHostId(node.name)), each)),
+      candidates.map((node) => wayThrough(node, { cluster, shared }, fleet.get(toHostId(node.name)), each)),
     );
     if (shared === undefined || found.isCertified) return withChain(found);
     throw new AppError(
@@ -103,32 +105,61 @@ export async function adminKubeconfig({
   }
 }
 
-/** The same cluster with a new login for a user. Throws `remote-failed`. */
+/** The names in kubeadm's admin.conf, so that audit policies and the exemptions of webhooks apply as they do to it. */
+const administratorOf = ({ wide }: Cluster): LoginWish => ({
+  user: 'kubernetes-admin',
+  groups: ['kubeadm:cluster-admins'],
+  seconds: daysOfPeriod(wide.validityPeriod) * DAY_SECONDS,
+});
+
+/** A kubeconfig with a new key, for a user or else for the administrator. Throws `remote-failed`. */
 export async function withLogin(
-  admin: AdminKubeconfig,
-  wish: LoginWish,
-  { cluster, fleet, signal }: KubeconfigRequest,
-): Promise<AdminKubeconfig & { readonly expires: Date }> {
-  const [node, host] = [cluster.nodes.find(({ name }) => name === admin.node), fleet.get(toHostId(admin.node))];
-  if (node === undefined || host === undefined) throw new Error(`${admin.node} is not in the fleet`);
-  const { certificate, key, expires } = await issueLogin(host, ownServerOf(node), wish, signal);
+  way: WayToApi,
+  wish: LoginWish | undefined,
+  request: KubeconfigRequest,
+): Promise<IssuedKubeconfig> {
+  const { certificate, key, expires } = await firstLogin(way, wish ?? administratorOf(request.cluster), request);
   const user = {
     'client-certificate-data': Buffer.from(certificate).toString('base64'),
     'client-key-data': Buffer.from(key).toString('base64'),
   };
-  const entries = { ...admin.entries, name: `${wish.user}@${admin.entries.name}`, isIssued: true, user } as const;
-  return { node: admin.node, through: admin.through, entries, text: kubeconfigOf(entries), expires };
+  const ofUser = wish && ({ name: `${wish.user}@${way.entries.name}`, isIssued: true } as const);
+  const entries = { ...way.entries, ...ofUser, user };
+  return { node: way.node, through: way.through, entries, text: kubeconfigOf(entries), expires };
 }
 
-/** The same login at another address, which is in no certificate. `place` is `HOST:PORT`. */
-export function atPlace(admin: AdminKubeconfig, place: string, { wide }: Cluster): AdminKubeconfig {
+/** An API server works without the key of the CA, so the control plane that has answered may be unable to sign. */
+async function firstLogin(
+  { node, entries }: WayToApi,
+  wish: LoginWish,
+  { cluster, fleet, signal }: KubeconfigRequest,
+): Promise<IssuedLogin> {
+  const cas = Buffer.from(entries.cluster['certificate-authority-data'], 'base64').toString('utf8');
+  const details: string[] = [];
+  for (const hostId of new Set([toHostId(node), ...controlPlaneIds(cluster.nodes)])) {
+    const host = fleet.get(hostId);
+    try {
+      if (host !== undefined) return await issueLogin(host, cas, wish, signal);
+    } catch (error) {
+      if (signal.aborted || !(error instanceof AppError)) throw error;
+      details.push(`${hostId}: ${error.message}`);
+    }
+  }
+  throw new AppError('remote-failed', `no control plane has signed a client certificate for ${wish.user}`, {
+    details,
+    hint: 'check the cluster with kubewright verify',
+    retry: 'safe',
+  });
+}
+
+/** The same API at another address, which is in no certificate. `place` is `HOST:PORT`. */
+export function atPlace({ node, entries }: WayToApi, place: string, { wide }: Cluster): WayToApi {
   const cluster = {
     server: `https://${place}`,
     'tls-server-name': wide.endpoint.host,
-    'certificate-authority-data': admin.entries.cluster['certificate-authority-data'],
+    'certificate-authority-data': entries.cluster['certificate-authority-data'],
   };
-  const entries = { ...admin.entries, cluster };
-  return { node: admin.node, through: place, entries, text: kubeconfigOf(entries) };
+  return { node, through: place, entries: { ...entries, cluster } };
 }
 
 interface SharedAddress {
@@ -161,14 +192,13 @@ function noneHealthy(candidates: readonly ClusterNode[], { errors }: AggregateEr
 }
 
 /** OpenSSL needs the issuers of an intermediate. `admin.conf` lacks them, because joining nodes get its CA. */
-function withChain({ chain, ...admin }: AdminKubeconfig & { readonly chain: string }): AdminKubeconfig {
+function withChain({ node, through, entries, chain }: WayToApi & { readonly chain: string }): WayToApi {
   const key = 'certificate-authority-data';
-  const cas = Buffer.from(admin.entries.cluster[key], 'base64').toString('utf8');
+  const cas = Buffer.from(entries.cluster[key], 'base64').toString('utf8');
   const issuers = issuersOf(cas, chain);
-  if (issuers === '') return admin;
+  if (issuers === '') return { node, through, entries };
   const data = Buffer.from(`${cas.trimEnd()}\n${issuers}`).toString('base64');
-  const entries = { ...admin.entries, cluster: { ...admin.entries.cluster, [key]: data } };
-  return { ...admin, entries, text: kubeconfigOf(entries) };
+  return { node, through, entries: { ...entries, cluster: { ...entries.cluster, [key]: data } } };
 }
 
 /** Lines about one of several control planes. */
@@ -187,12 +217,12 @@ const CERTIFIED = '# certified';
 /** Starts a line with `CA_CHAIN` in base64. */
 const CHAIN = '# chain ';
 
-async function kubeconfigThrough(
+async function wayThrough(
   node: ClusterNode,
   { cluster, shared }: Target,
   host: Host | undefined,
   signal: AbortSignal,
-): Promise<AdminKubeconfig & { readonly isCertified: boolean; readonly chain: string }> {
+): Promise<WayToApi & { readonly isCertified: boolean; readonly chain: string }> {
   if (host === undefined) throw new AppError('cluster-unreachable', `${node.name} is unreachable`);
   const server = ownServerOf(node);
   const endpoint = cluster.wide.endpoint.host;
@@ -207,12 +237,11 @@ async function kubeconfigThrough(
     place === undefined
       ? { server, 'tls-server-name': endpoint }
       : { server: `https://${place}`, extensions: [{ name: 'kubewright', extension: { endpoint } }] };
-  const entries = entriesOf(found.text, cluster, node.name, reach);
+  const cas = casIn(found.text, node.name);
   return {
     node: node.name,
     through: place ?? node.name,
-    entries,
-    text: kubeconfigOf(entries),
+    entries: { name: cluster.wide.name, cluster: { ...reach, 'certificate-authority-data': cas } },
     isCertified: found.isCertified,
     chain: found.chain,
   };
@@ -238,10 +267,7 @@ const adminConfQuestion = (server: string, endpoint: string, shared?: string): Q
   timeoutMs: TIMEOUT_MS,
 });
 
-/**
- * Prints admin.conf if the API server answers at exactly this address.
- * The content is never in an argument or another file.
- */
+/** Prints admin.conf without its key, if the API server answers at exactly this address. */
 export function adminConfScript(server: string, endpointHost: string, sharedHost: string | undefined): string {
   const check = (name: string): string =>
     kubectl('--server', server, '--tls-server-name', name, timeFlag('--request-timeout', 5), 'get', '--raw', '/readyz');
@@ -251,7 +277,7 @@ export function adminConfScript(server: string, endpointHost: string, sharedHost
       : ` if ${check(sharedHost)} >/dev/null 2>&1; then printf '\\n%s\\n' ${quote(CERTIFIED)}; fi;`;
   return `PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH
 if [ -f ${quote(ADMIN_CONF)} ] && ${check(endpointHost)} >/dev/null 2>&1; then
-  cat ${quote(ADMIN_CONF)}
+  sed '/^ *client-key-data:/d' ${quote(ADMIN_CONF)}
   [ ! -f ${CA_CHAIN} ] || printf '\\n${CHAIN}%s\\n' "$(base64 -w0 < ${CA_CHAIN})";${certified} fi`;
 }
 
@@ -267,31 +293,13 @@ function parseKubeconfig(text: string): Kubeconfig {
   }
 }
 
-/** The credentials of admin.conf, with the way to the API and the cluster's name. */
-function entriesOf(
-  adminConf: string,
-  cluster: Cluster,
-  node: string,
-  reach: Omit<KubeconfigEntries['cluster'], 'certificate-authority-data'>,
-): KubeconfigEntries {
-  const { clusters, users } = parseKubeconfig(adminConf);
-  const ca = clusters?.[0]?.cluster?.['certificate-authority-data'];
-  const user = users?.[0]?.user;
-  const certificate = user?.['client-certificate-data'];
-  const key = user?.['client-key-data'];
-  if (ca === undefined || certificate === undefined || key === undefined)
-    throw new AppError(
-      'cluster-unreachable',
-      `${ADMIN_CONF} on ${node} lacks the CA or the administrator's certificate`,
-      {
-        hint: 'compare the file with that of another control plane',
-      },
-    );
-  return {
-    name: cluster.wide.name,
-    cluster: { ...reach, 'certificate-authority-data': ca },
-    user: { 'client-certificate-data': certificate, 'client-key-data': key },
-  };
+/** The CAs in admin.conf, in base64. */
+function casIn(adminConf: string, node: string): string {
+  const cas: unknown = parseKubeconfig(adminConf).clusters?.[0]?.cluster?.['certificate-authority-data'];
+  if (typeof cas === 'string') return cas;
+  throw new AppError('cluster-unreachable', `${ADMIN_CONF} on ${node} lacks the CA`, {
+    hint: 'compare the file with that of another control plane',
+  });
 }
 
 /** Name of the user in the entries of a cluster. */
@@ -326,12 +334,13 @@ export async function checkKubeconfigPath(path: string): Promise<void> {
   }
 }
 
-/** Writes a kubeconfig atomically. Only its owner can read it. */
-export async function writeKubeconfig(path: string, text: string): Promise<void> {
+/** Writes a kubeconfig atomically. Only its owner can read it, and Git ignores it. Throws `local-file` or `refused`. */
+export async function writeKubeconfig(path: string, text: string, clusterFile?: string): Promise<void> {
   try {
+    await keepOutOfGit(path, clusterFile);
     await writeWhole(path, text, { mode: PRIVATE_MODE, replace: true });
   } catch (cause) {
-    throw notWritten('the kubeconfig', path, cause);
+    throw cause instanceof AppError ? cause : notWritten('the kubeconfig', path, cause);
   }
 }
 
@@ -342,7 +351,7 @@ interface Answer {
 }
 
 /**
- * The first kubeconfig whose CA more than half of the control planes have. If there is none, the CA of most answers
+ * The first answer whose CA more than half of the control planes have. If there is none, the CA of most answers
  * decides after all have answered. Throws `refused` if the answers are tied, and an `AggregateError` if none came.
  */
 function firstAgreed<A extends Answer>(asked: readonly Promise<A>[]): Promise<A> {

@@ -8,7 +8,7 @@ export interface LoginFlags {
 }
 
 const UNITS: Readonly<Record<string, number>> = { m: 60, h: 3600, d: 86_400 };
-/** Kubernetes signs for at least ten minutes, and by default for at most a year. */
+/** The limits of Kubernetes' own signer. */
 const [SHORTEST_SECONDS, LONGEST_SECONDS] = [600, 365 * 86_400];
 const LONGEST_NAME = 256;
 
@@ -16,9 +16,13 @@ const LONGEST_NAME = 256;
 export function loginOf({ user, group = [], ttl }: LoginFlags): LoginWish | undefined {
   if (user === undefined) {
     if (group.length > 0 || ttl !== undefined)
-      throw new AppError('usage', '--group and --ttl need --user: the admin certificate cannot change', {
-        hint: 'add --user NAME',
-      });
+      throw new AppError(
+        'usage',
+        "--group and --ttl need --user: they do not apply to the administrator's certificate",
+        {
+          hint: 'add --user NAME',
+        },
+      );
     return undefined;
   }
   const wrong = [user, ...group].find(
@@ -35,7 +39,7 @@ export function loginOf({ user, group = [], ttl }: LoginFlags): LoginWish | unde
   if (group.includes('system:masters'))
     throw new AppError(
       'usage',
-      'Kubernetes signs no client certificate for the group system:masters, because it bypasses all authorization',
+      'kubewright signs no client certificate for the group system:masters, because it bypasses all authorization',
       {
         hint: 'for full access, use --group kubeadm:cluster-admins',
       },

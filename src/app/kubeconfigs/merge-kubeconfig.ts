@@ -6,6 +6,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { systemWords } from '../../util/system-words.ts';
 import type { KubeconfigEntries } from './kubeconfig.ts';
 import { currentContextIn, mergedKubeconfig } from './merged-kubeconfig.ts';
+import { keepOutOfGit } from '../files/keep-out-of-git.ts';
 import { fileBehind, writeWhole } from '../files/write-whole.ts';
 
 const PRIVATE_FILE = 0o600;
@@ -16,6 +17,7 @@ export interface MergeRequest {
   readonly path?: string | undefined;
   /** Default: the cluster's name. */
   readonly context?: string | undefined;
+  readonly clusterFile?: string | undefined;
 }
 
 export interface MergeResult {
@@ -51,11 +53,11 @@ function isThere(path: string): Promise<boolean> {
 
 /**
  * Adds a cluster's entries to the user's kubeconfig. Copies the file first, then replaces it atomically.
- * Only its owner can read the result. Throws `refused`, `locked` or `local-file`.
+ * Only its owner can read the result, and Git ignores it. Throws `refused`, `locked` or `local-file`.
  */
 export async function mergeKubeconfig(
   entries: KubeconfigEntries,
-  { path: wanted, context = entries.name }: MergeRequest,
+  { path: wanted, context = entries.name, clusterFile }: MergeRequest,
   env: Environment = process.env,
 ): Promise<MergeResult> {
   const named = wanted ?? (await ownKubeconfigPath(env));
@@ -63,11 +65,8 @@ export async function mergeKubeconfig(
     await mkdir(dirname(named), { recursive: true, mode: PRIVATE_DIRECTORY });
     // The lock and the copy belong next to the file itself, not next to a link.
     const path = await fileBehind(named);
-    return {
-      path: named,
-      context,
-      ...(await withLock(path, () => mergeInto(entries, { path, context, together: readTogether(named, env) }))),
-    };
+    const merging = { path, context, clusterFile, together: readTogether(named, env) };
+    return { path: named, context, ...(await withLock(path, () => mergeInto(entries, merging))) };
   } catch (cause) {
     if (cause instanceof AppError) throw cause;
     throw new AppError('local-file', `the kubeconfig ${named} cannot be merged: ${systemWords(cause)}`, {
@@ -83,7 +82,7 @@ function readTogether(path: string, env: Environment): readonly string[] {
   return listed.some((each) => resolve(each) === resolve(path)) ? listed : [];
 }
 
-interface Merging {
+interface Merging extends Pick<MergeRequest, 'clusterFile'> {
   readonly path: string;
   readonly context: string;
   readonly together: readonly string[];
@@ -91,7 +90,7 @@ interface Merging {
 
 async function mergeInto(
   entries: KubeconfigEntries,
-  { path, context, together }: Merging,
+  { path, context, clusterFile, together }: Merging,
 ): Promise<Pick<MergeResult, 'backup' | 'currentContext'>> {
   const before = await readFile(path, 'utf8').catch((cause: NodeJS.ErrnoException) => {
     if (cause.code === 'ENOENT') return undefined;
@@ -100,15 +99,17 @@ async function mergeInto(
   const texts = await Promise.all(together.map((each) => readFile(each, 'utf8').catch(() => '')));
   const current = texts.map(currentContextIn).find((name) => name !== undefined);
   const { text, currentContext } = mergedKubeconfig(before ?? '', entries, { path, context, current });
+  await keepOutOfGit(path, clusterFile);
   if (text === before) return { backup: undefined, currentContext };
-  const backup = before === undefined ? undefined : await backUp(path);
+  const backup = before === undefined ? undefined : await backUp(path, clusterFile);
   await writeWhole(path, text, { mode: PRIVATE_FILE, replace: true, keeps: 'owner' });
   return { backup, currentContext };
 }
 
 /** Copies the file to the same directory. Copies of earlier merges stay. */
-async function backUp(path: string, number = 1): Promise<string> {
+async function backUp(path: string, clusterFile: string | undefined, number = 1): Promise<string> {
   const backup = `${path}.before-kubewright${number === 1 ? '' : `-${number}`}`;
+  if (!(await isThere(backup))) await keepOutOfGit(backup, clusterFile);
   const isMade = await copyFile(path, backup, constants.COPYFILE_EXCL).then(
     () => true,
     (cause: NodeJS.ErrnoException) => {
@@ -116,7 +117,7 @@ async function backUp(path: string, number = 1): Promise<string> {
       throw cause;
     },
   );
-  if (!isMade) return backUp(path, number + 1);
+  if (!isMade) return backUp(path, clusterFile, number + 1);
   await chmod(backup, PRIVATE_FILE);
   return backup;
 }

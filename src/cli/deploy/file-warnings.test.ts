@@ -15,7 +15,7 @@ const verbs: FakeVerbs = {
   ...plannedWorld({ warnings: [WARNING] }).verbs,
   openFleet: async () => ({ openFleet: refuse }),
   kubeconfig: async () => ({
-    adminKubeconfig: refuse,
+    findApi: refuse,
     checkKubeconfigPath: refuse,
     withLogin: refuse,
     writeKubeconfig: refuse,

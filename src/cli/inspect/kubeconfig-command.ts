@@ -77,7 +77,8 @@ export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
     text: [
       'Prints a kubeconfig with spec.endpoint.external, else with spec.endpoint.virtualAddress, else with the address of a healthy control plane. It gives full access to the cluster.',
       'It tries the address from your workstation. If a control plane answers only at its ssh.host, it writes that.',
-      'With --user, the cluster signs a new certificate. It has only the rights that RBAC gives that user and the groups. Kubernetes cannot revoke it before it expires.',
+      'Each kubeconfig gets a new key, and a control plane signs its certificate. Kubernetes cannot revoke it before it expires. With --user, it has only the rights that RBAC gives that user and the groups.',
+      'In a Git work tree, or next to the cluster file, kubewright adds the file to .gitignore.',
       '--merge adds it to an existing kubeconfig, or updates the entry of an earlier merge. Other entries and the current context stay. A copy of the old file is next to it.',
     ].join('\n'),
     usage: [
@@ -90,7 +91,7 @@ export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
       'kubectl --kubeconfig kubeconfig get nodes',
       'kubewright kubeconfig --merge',
       'kubewright kubeconfig --merge --context prod',
-      'kubewright kubeconfig --user alice --group developers --ttl 8h --out alice.conf',
+      'kubewright kubeconfig --user alice --ttl 8h --out alice.conf',
     ],
   }),
 });

@@ -16,12 +16,20 @@ const entries = {
   user: { 'client-certificate-data': 'Y2VydA==', 'client-key-data': 'a2V5' },
 };
 
+const TEXT = 'server: https://10.0.0.12:6443\n';
+const EXPIRY = "the administrator's certificate expires at 1970-01-01T00:00:00Z. It allows everything in the cluster\n";
+
 /** A control plane that answers, and files that record what is written. */
 function bench(merged: Partial<MergeResult> = {}): { readonly written: unknown[]; readonly verbs: FakeVerbs } {
   const written: unknown[] = [];
   const kubeconfig: FakeVerb<'kubeconfig'> = async () => ({
-    adminKubeconfig: async () => ({ node: 'cp-2', through: 'cp-2', text: 'kind: Config\n', entries }),
-    withLogin: async (admin, wish) => ({ ...admin, text: JSON.stringify(wish), expires: new Date(0) }),
+    findApi: async () => ({ node: 'cp-2', through: 'cp-2', entries }),
+    withLogin: async (way, wish) => ({
+      ...way,
+      entries: { ...entries, ...way.entries, ...(wish && { isIssued: true }) },
+      text: wish === undefined ? `server: ${way.entries.cluster.server}\n` : JSON.stringify(wish),
+      expires: new Date(0),
+    }),
     checkKubeconfigPath: async (path) => {
       if (path.startsWith('/nowhere')) throw new AppError('local-file', `cannot be written to ${path}`);
     },
@@ -35,11 +43,11 @@ function bench(merged: Partial<MergeResult> = {}): { readonly written: unknown[]
 }
 
 describe('kubeconfig', () => {
-  it('goes to stdout, alone', async () => {
+  it('goes to stdout, alone, and says when it expires', async () => {
     expect(await runOnBench(['kubeconfig'], { verbs: bench().verbs })).toMatchObject({
       exitCode: 0,
-      stdout: 'kind: Config\n',
-      stderr: '',
+      stdout: TEXT,
+      stderr: EXPIRY,
     });
   });
 
@@ -55,10 +63,11 @@ describe('kubeconfig', () => {
   it('goes to a file, and says what to do with it', async () => {
     const { written, verbs } = bench();
     const { stdout, stderr } = await runOnBench(['kubeconfig', '--out', 'admin.conf'], { verbs });
-    expect(written).toEqual([['admin.conf', 'kind: Config\n']]);
+    expect(written).toEqual([['admin.conf', TEXT]]);
     expect({ stdout, stderr }).toMatchInlineSnapshot(`
       {
-        "stderr": "wrote admin.conf, which reaches the cluster through cp-2; next: kubectl --kubeconfig admin.conf get nodes
+        "stderr": "the administrator's certificate expires at 1970-01-01T00:00:00Z. It allows everything in the cluster
+      wrote admin.conf, which reaches the cluster through cp-2; next: kubectl --kubeconfig admin.conf get nodes
       ",
         "stdout": "",
       }
@@ -77,7 +86,8 @@ describe('kubeconfig', () => {
     expect(written).toEqual([['/home/ops/.kube/config', 'demo']]);
     expect({ stdout, stderr }).toMatchInlineSnapshot(`
       {
-        "stderr": "context demo in /home/ops/.kube/config reaches the cluster through cp-2
+        "stderr": "the administrator's certificate expires at 1970-01-01T00:00:00Z. It allows everything in the cluster
+      context demo in /home/ops/.kube/config reaches the cluster through cp-2
       copy of the old file: /home/ops/.kube/config.before-kubewright
       the current context stays work; next: kubectl --context demo get nodes
       ",
@@ -91,7 +101,7 @@ describe('kubeconfig', () => {
     const { stderr } = await runOnBench(['kubeconfig', '--merge', 'all.conf', '--context', 'prod'], { verbs });
     expect(written).toEqual([['all.conf', 'prod']]);
     expect(stderr).toBe(
-      'context prod in all.conf reaches the cluster through cp-2\nnext: kubectl --kubeconfig all.conf get nodes\n',
+      `${EXPIRY}context prod in all.conf reaches the cluster through cp-2\nnext: kubectl --kubeconfig all.conf get nodes\n`,
     );
   });
 

@@ -1,5 +1,5 @@
-import { fromWorkstation, throughTunnel, type TriedKubeconfig } from '../../app/kubeconfigs/from-workstation.ts';
-import type { AdminKubeconfig } from '../../app/kubeconfigs/kubeconfig.ts';
+import { fromWorkstation, throughTunnel, type TriedWay } from '../../app/kubeconfigs/from-workstation.ts';
+import type { IssuedKubeconfig } from '../../app/kubeconfigs/kubeconfig.ts';
 import { loginOf, type LoginFlags } from '../../app/kubeconfigs/login-flags.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { CliContext } from '../context.ts';
@@ -22,25 +22,21 @@ export async function kubeconfig(this: CliContext, flags: KubeconfigFlags): Prom
   const { file, out, merge, direct, tunnel = false, port } = flags;
   const login = loginOf(flags);
   checkFlags(flags);
-  const { adminKubeconfig, checkKubeconfigPath, withLogin, writeKubeconfig } = await this.verbs.kubeconfig();
+  const { findApi, checkKubeconfigPath, withLogin, writeKubeconfig } = await this.verbs.kubeconfig();
   if (out !== undefined) await checkKubeconfigPath(out);
-  await withFleet(this, { file, sudo: flags, onlyLooks: true }, async ({ loaded: { cluster }, fleet, tryTls }) => {
+  await withFleet(this, { file, sudo: flags, onlyLooks: true }, async ({ loaded, fleet, tryTls }) => {
+    const { cluster, path: clusterFile } = loaded;
     const request = { cluster, fleet, tryTls, signal: this.interruption.signal, isDirect: tunnel || direct };
-    const found = await adminKubeconfig(request);
-    const admin = tunnel ? throughTunnel(found, cluster, port) : await fromWorkstation(found, request);
-    const issued = login && (await withLogin(admin, login, request));
-    if (issued !== undefined)
-      say(
-        this.terminal,
-        `the client certificate of ${issued.entries.name} expires at ${issued.expires.toISOString().slice(0, 19)}Z. It has the rights that RBAC gives its user and groups`,
-      );
-    const made = issued ?? admin;
-    const obstacles = obstacleLines(admin, flags);
+    const found = await findApi(request);
+    const way = tunnel ? throughTunnel(found, cluster, port) : await fromWorkstation(found, request);
+    const made = await withLogin(way, login, request);
+    say(this.terminal, loginWords(made));
+    const obstacles = obstacleLines(way, flags);
     const isReached = obstacles.length === 0;
-    if (merge !== undefined) await mergeInto(this, made, flags, isReached);
+    if (merge !== undefined) await mergeInto(this, made, { ...flags, clusterFile }, isReached);
     else if (out === undefined) this.terminal.stdout.write(made.text);
     else {
-      await writeKubeconfig(out, made.text);
+      await writeKubeconfig(out, made.text, clusterFile);
       const next = isReached ? `; next: kubectl --kubeconfig ${out} get nodes` : '';
       say(this.terminal, `wrote ${out}, which ${wayWords(made, isReached)}${next}`);
     }
@@ -64,15 +60,19 @@ function checkFlags({ out, merge, context, direct, tunnel, port }: KubeconfigFla
     throw new AppError('usage', '--port needs --tunnel', { hint: 'add --tunnel' });
 }
 
-function wayWords({ through, entries }: AdminKubeconfig, isReached: boolean): string {
+function loginWords({ entries, expires }: IssuedKubeconfig): string {
+  const end = `expires at ${expires.toISOString().slice(0, 19)}Z`;
+  return entries.isIssued === true
+    ? `the client certificate of ${entries.name} ${end}. It has the rights that RBAC gives its user and groups`
+    : `the administrator's certificate ${end}. It allows everything in the cluster`;
+}
+
+function wayWords({ through, entries }: IssuedKubeconfig, isReached: boolean): string {
   return isReached ? `reaches the cluster through ${through}` : `has the address ${entries.cluster.server}`;
 }
 
 /** What the user must do before kubectl works on this workstation. */
-function obstacleLines(
-  { unreachable, entries }: TriedKubeconfig,
-  { file, tunnel, port }: KubeconfigFlags,
-): readonly string[] {
+function obstacleLines({ unreachable, entries }: TriedWay, { file, tunnel, port }: KubeconfigFlags): readonly string[] {
   const command = `kubewright tunnel${fileWords(file)}${port === undefined ? '' : ` --port ${port}`}`;
   if (tunnel === true) return [`next: keep ${command} running while you use kubectl`];
   if (unreachable === undefined) return [];
@@ -85,12 +85,12 @@ function obstacleLines(
 
 async function mergeInto(
   { terminal, verbs }: CliContext,
-  made: AdminKubeconfig,
-  flags: KubeconfigFlags,
+  made: IssuedKubeconfig,
+  { clusterFile, ...flags }: KubeconfigFlags & { readonly clusterFile: string },
   isReached: boolean,
 ): Promise<void> {
   const { mergeKubeconfig } = await verbs.kubeconfig();
-  const target = { path: flags.merge === '' ? undefined : flags.merge, context: flags.context };
+  const target = { path: flags.merge === '' ? undefined : flags.merge, context: flags.context, clusterFile };
   const { path, context, backup, currentContext } = await mergeKubeconfig(made.entries, target);
   say(terminal, `context ${context} in ${path} ${wayWords(made, isReached)}`);
   if (backup !== undefined) say(terminal, `copy of the old file: ${backup}`);
