@@ -6,6 +6,7 @@ import { chartEntry } from './chart-entry.ts';
 import type { Installed, Inventory } from './find-installed.ts';
 import { manifestsEntry } from './manifests-entry.ts';
 import type { NewEntry, NewFile } from './new-entry.ts';
+import { refuseCredentials } from './refuse-credentials.ts';
 
 /** Everything that a hand-over writes on the workstation. */
 export interface HandOverDraft {
@@ -38,9 +39,14 @@ export function draftHandOver(
     found.revision === undefined
       ? manifestsEntry(found, { kubernetes: wide.kubernetesVersion, hasDnsAutoscaler })
       : chartEntry(found, secretsFolder);
-  const added = open
-    .filter(({ name }) => !addonSpecs.some((entry) => entry.name === name))
-    .map((found) => ({ ...entryOf(found), name: found.name, namespace: found.namespace, isPlugin: found === plugin }));
+  const unwritten = open.filter(({ name }) => !addonSpecs.some((entry) => entry.name === name));
+  refuseCredentials(unwritten.flatMap(({ objects }) => objects));
+  const added = unwritten.map((found) => ({
+    ...entryOf(found),
+    name: found.name,
+    namespace: found.namespace,
+    isPlugin: found === plugin,
+  }));
   const settings = added.flatMap(({ group, name, namespace, keys, isPlugin }): readonly Setting[] => [
     [['spec', 'addons', group, name], { namespace, ...(isPlugin && { networkPlugin: true }), ...keys }],
     ...(isPlugin ? [[['spec', 'network', 'plugin'], 'addon'] as const] : []),

@@ -89,11 +89,37 @@ it.each([
   expect(await committedValues(config)).toContain('4711');
 });
 
-it('names the manifests whose containers have a credential', async () => {
-  const spec = { template: { spec: { containers: [{ name: 'main', env: ENV }] } } };
-  const objects = [{ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name: 'flannel' }, spec }];
-  expect(JSON.stringify(await draftOf('flannel', { objects }))).toContain('DaemonSet flannel may have a credential');
+const agentWith = (fields: object): ApiObject => ({
+  apiVersion: 'apps/v1',
+  kind: 'DaemonSet',
+  metadata: { name: 'flannel' },
+  spec: { template: { spec: { containers: [{ name: 'main', ...fields }] } } },
 });
+const settings = (data: object): ApiObject => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data });
+
+it.each([
+  ['DaemonSet flannel: the variable ETCD_PASSWORD of the container main', agentWith({ env: ENV })],
+  ['DaemonSet flannel: args of the container main', agentWith({ args: ['--etcd-password', '471147'] })],
+  ['DaemonSet flannel: command of the container main', agentWith({ command: ['a', '--to=http://ops:471147@b'] })],
+  ['ConfigMap a: the key cni', settings({ cni: '{ "etcd_password": "471147" }' })],
+  ['ConfigMap a: the key api-token', settings({ 'api-token': '471147' })],
+])('stops before it drafts a file with a credential, and names only its place: %s', async (place, object) => {
+  await expect(draftOf('flannel', { objects: [object] })).rejects.toMatchObject({ code: 'refused', details: [place] });
+  // Nothing is written for an add-on that has its entry.
+  const { text } = await draftOf('flannel', {});
+  expect(await draftOf('flannel', { objects: [object] }, text)).toMatchObject({ files: [], names: ['flannel'] });
+});
+
+it.each([
+  agentWith({ env: [{ name: 'ETCD_PASSWORD', valueFrom: { secretKeyRef: { name: 'etcd', key: 'password' } } }] }),
+  agentWith({ args: ['--etcd-password=$(ETCD_PASSWORD)', '--token', '$(TOKEN)', '--to=http://ops:$(PASSWORD)@b'] }),
+  agentWith({ env: [{ name: 'USE_TOKEN', value: 'true' }] }),
+  settings({ cni_network_config: '{ "policy": { "k8s_auth_token": "__SERVICEACCOUNT_TOKEN__" } }' }),
+  settings({ kubeconfig: 'tokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token' }),
+  settings({ Corefile: '# basic configuration\npassword: {$PASSWORD}', etcd_key: '/calico-secrets/key.pem' }),
+])('writes manifests that only refer to a credential: %j', async (object) =>
+  expect((await draftOf('flannel', { objects: [object] })).files).toHaveLength(1),
+);
 
 it('texts of objects stay texts, and fields of the server go', async () => {
   const texts = ['Off', 'y', '0644', '0o7', '1e3', '1_0', '1:30', '~', '2026-01-01', '', ' a\n\tb \n', '---\n', '<<'];

@@ -1,12 +1,11 @@
 import { calicoVersionIn } from '../../../../addons/run/calico/calico-source.ts';
 import { isEmpty, managersOf, partAt } from '../../../../addons/run/field-sets.ts';
 import { withoutServerFields } from '../../../../addons/run/parse-manifests.ts';
-import { containersOf, withContainers, type Container } from '../../../../addons/run/pod-template.ts';
+import { withContainers, type Container } from '../../../../addons/run/pod-template.ts';
 import { below, CRD, itemsOf, type ApiObject } from '../../../../model/api-object.ts';
 import type { Installed } from './find-installed.ts';
 import { CALICO_API_SERVER } from './known-addons.ts';
 import { folderOf, yamlOf, type NewEntry } from './new-entry.ts';
-import { hasCredential } from './secret-leaves.ts';
 import { withoutPath, type Path } from './value-paths.ts';
 
 /** Servers, controllers and kubectl write these. */
@@ -53,9 +52,6 @@ export function manifestsEntry({ name, objects }: Installed, { kubernetes, hasDn
     ...(ignore.length > 0 && { ignore }),
   };
   const notes = [
-    ...objects
-      .filter((object) => hasCredential(containersOf(object)))
-      .map(({ kind, metadata }) => `${kind} ${metadata.name} may have a credential. Read it before you commit it`),
     ...(name === 'calico' && version === undefined
       ? ['its image has no known name or tag, so it gets no version']
       : []),
