@@ -26,8 +26,6 @@ spec:
   machines:
     swap: disable
 
-  podSecurity: baseline
-
   controlPlane:
     files:
       # A path such as ./authentication.yaml works too.

@@ -22,8 +22,8 @@ spec:
     # nodePodPrefix: 23
     # For a dual-stack cluster, write ipv6: {} here, and an ipv6Address: under each node.
 
-  # Pod Security Standard of namespaces without their own labels. The value baseline rejects pods that use their node.
-  # podSecurity: baseline
+  # New clusters reject pods that use their node, except in namespaces with their own labels. This turns that off.
+  # podSecurity: privileged
 
   # How your workstation logs in to the nodes. Your own ssh configuration decides everything that is not set here.
   ssh:

@@ -233,8 +233,8 @@ export interface ClusterWide {
    * `args` and `kubeProxyConfig` already have the addresses for that.
    */
   readonly exposesMetrics?: true;
-  /** If absent, pods are restricted only in namespaces that have their own labels. */
-  readonly podSecurity?: PodSecurityStandard;
+  /** As the file has it. `podSecurityOf` adds the default. */
+  readonly podSecurity?: PodSecurityStandard | 'privileged';
   /** Whether each add-on is enabled, by its key below `spec.addons`. */
   readonly addons: Readonly<Record<string, boolean>>;
   /** `apply` renews certificates of control planes that expire within this number of days. If absent, 60. */

@@ -28,6 +28,7 @@ const SINCE = {
   'reserved-resources': 10,
   'proportional-rollouts': 11,
   'synced-images': 12,
+  'pod-security': 12,
 } as const;
 
 export type Feature = keyof typeof SINCE;

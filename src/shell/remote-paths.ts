@@ -9,7 +9,7 @@ export const APPLIED_COPY = `${CONFIG_DIR}/applied.json`;
  */
 export const API_SERVER_DIR = `${CONFIG_DIR}/api-server` as const;
 export const AUDIT_POLICY = `${API_SERVER_DIR}/audit-policy.yaml` as const;
-/** Exists only if the cluster file sets a Pod Security Standard. */
+/** Exists only if kubewright enforces a Pod Security Standard. */
 export const ADMISSION_CONFIG = `${API_SERVER_DIR}/admission.yaml` as const;
 /** Keys with which API servers encrypt Secrets. */
 export const ENCRYPTION_CONFIG = `${API_SERVER_DIR}/encryption.json` as const;

@@ -263,24 +263,25 @@ it('an object of an add-on that somebody has changed or deleted is put back', as
   expect((await planOn(world, loadedOf(cluster))).plan.steps).toEqual([]);
 });
 
-it('a Pod Security Standard comes to the API servers, and goes', async () => {
-  const wanted = changed({ podSecurity: 'baseline' });
+it('a Pod Security Standard leaves the API servers, and comes back', async () => {
+  const wanted = changed({ podSecurity: 'privileged' });
   const world = running();
   const flag = `--admission-control-config-file=${ADMISSION_CONFIG}`;
   const nodes = ['cp-1', 'cp-2', 'cp-3'];
-  expect((await apply(world, wanted)).steps).toEqual([
+  expect((await planOn(world, loadedOf(wanted))).json.settings).toMatchObject([
+    { key: 'spec.podSecurity', from: 'baseline', to: 'privileged' },
+  ]);
+  expect((await apply(world, wanted)).failed).toEqual([]);
+  expect(world.machine('cp-3').command('kube-apiserver')).not.toContain(flag);
+  for (const node of nodes) world.machine(node).remove(ADMISSION_CONFIG);
+  expect((await apply(world, changed({ podSecurity: 'baseline' }))).steps).toEqual([
     ...nodes.map((node) => `${node}/prepare`),
     ...nodes.flatMap((node) => [`${node}/kube-apiserver`, `${node}/prove`, `${node}/applied`]),
     'cluster/control-plane-settings',
     'cluster/end-rollout',
     'cluster/authors',
   ]);
-  expect((await planOn(world, loadedOf(cluster))).json.settings).toMatchObject([
-    { key: 'spec.podSecurity', from: 'baseline', to: null },
-  ]);
   expect(world.machine('cp-3').command('kube-apiserver')).toContain(flag);
-  expect((await apply(world, cluster)).failed).toEqual([]);
-  expect(world.machine('cp-3').command('kube-apiserver')).not.toContain(flag);
 });
 
 it('after the restart of an API server, its step waits for the node and its pods', async () => {

@@ -57,7 +57,7 @@ const common = {
   privileged: z
     .boolean()
     .default(false)
-    .describe('label the namespace so that it admits pods with access to their node'),
+    .describe('label the namespace so that Pod Security admits pods with access to their node'),
   wait: z.boolean().default(true).describe('wait until its workloads are ready and its Jobs are complete'),
   timeoutSeconds: z
     .int()

@@ -141,7 +141,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     kubeletConfig: sharedSettings(withoutRepeatedFields(spec.kubelet.config)),
     kubeProxyConfig: sharedSettings(spec.kubeProxy.config),
     ...resolveSwitches(spec),
-    ...(spec.podSecurity !== 'privileged' && { podSecurity: spec.podSecurity }),
+    ...(spec.podSecurity !== undefined && { podSecurity: spec.podSecurity }),
     addons: Object.fromEntries(Object.entries(spec.addons).flatMap(([key, written]) => switchOf(key, written))),
     ...(controlPlane.certificateRenewalDays !== RENEWAL_DAYS && { renewalDays: controlPlane.certificateRenewalDays }),
     ...(spec.defaults !== undefined && {

@@ -143,9 +143,9 @@ const spec = z.strictObject({
   controlPlane: controlPlane.prefault({}).describe('flags, files and certificates of the control planes'),
   podSecurity: z
     .enum(['privileged', 'baseline'])
-    .default('privileged')
+    .optional()
     .describe(
-      'Pod Security Standard for namespaces without labels for it. baseline rejects pods with access to their node, except in the namespaces of the cluster itself. Running pods stay as they are',
+      'Pod Security Standard for namespaces without labels for it. baseline rejects pods with access to their node, except in the namespaces of the cluster itself. Running pods stay as they are. By default, baseline in new clusters without their own admission file, and privileged in others',
     ),
   kubeProxy: kubeProxy.prefault({}).describe('mode and configuration of kube-proxy'),
   monitoring: monitoring.prefault({}).describe('access to the metrics of Kubernetes components'),

@@ -18,8 +18,17 @@ describe('a new cluster', () => {
       '/etc/systemd/system/kubelet.service.d/10-kubeadm.conf /etc/kubewright/api-server/*';
     const modes = await askEach(controlPlanes(), (machine) => read(machine, `stat -c %a ${files} | tr '\\n' ' '`));
     expect([...modes.values()].map((each) => each.trim())).toEqual(
-      controlPlanes().map(() => '700 600 600 600 600 600'),
+      controlPlanes().map(() => '700 600 600 600 600 600 600'),
     );
+  });
+
+  it('rejects a pod that mounts a folder of its node, on every API server', async () => {
+    const spec = { containers: [{ name: 'a', image: 'none' }], volumes: [{ name: 'a', hostPath: { path: '/etc' } }] };
+    const pod = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'mounting' }, spec });
+    for (const machine of controlPlanes()) {
+      const create = `${KUBECTL} --server https://${machine.address}:6443 create --dry-run=server -f -`;
+      expect(await read(machine, `echo '${pod}' | ${create} 2>&1 || :`)).toContain('violates PodSecurity "baseline');
+    }
   });
 
   it('keeps CPU and memory of each node from pods, without a shared setting', async () => {

@@ -47,7 +47,7 @@ export function readyActions({ name: addon, entry, workloads }: ApplyWork): read
  * A network plugin or cloud controller gets the label without asking.
  * Its manifests often name their own namespaces, and `default` must then keep its Pod Security level.
  */
-function needsPrivileges({ entry, pending }: ApplyWork): boolean {
+export function needsPrivileges({ entry, pending }: ApplyWork): boolean {
   const { isPrivileged, namespace } = entry;
   return (
     isPrivileged &&

@@ -8,6 +8,7 @@ import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { fullImageName } from '../../model/image-name.ts';
+import { podSecurityOf } from '../../model/pod-security.ts';
 import { partsOf } from '../../parts/parts-of.ts';
 import { known } from '../../plan/fact.ts';
 import { plannedDefaults, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
@@ -63,6 +64,8 @@ export async function addonsForPlan(
     })),
     architectures: [...obtained.keys()],
     defaults: restoration?.defaults ?? defaults,
+    // The labels of a backup's namespaces are not known yet.
+    isBaseline: restoration === undefined && podSecurityOf(cluster.wide, defaults) !== undefined,
     isAdopted: seen !== undefined && adoptionStateOf(seen) !== 'none',
     ownImages: Object.values(source.release.images).map(fullImageName),
     registries: cluster.wide.registries.map(({ name }) => name),

@@ -88,6 +88,42 @@ it('the digest is the same on every workstation, and changes with a file', async
   expect(await digest(CRD)).not.toBe(await digest(`${CRD}# changed`));
 });
 
+describe('in a new cluster that enforces baseline, an add-on with a hostPath', () => {
+  const template = (more = ''): string =>
+    `template: { spec: { volumes: [{ name: a, hostPath: { path: / } }], ${more} } }`;
+  const agent = (more?: string): string => object('apps/v1', 'DaemonSet', `spec: { ${template(more)} }`);
+  const placed = (namespace: string): string => agent().replace('name: one', `name: one, namespace: ${namespace}`);
+  const LABELLED = object('v1', 'Namespace').replace(
+    'one',
+    'one, labels: { pod-security.kubernetes.io/enforce: privileged }',
+  );
+  const planned = (keys: string, text: string, isBaseline = true): Promise<AddonPlan> =>
+    plan(entriesOf(`{ manifests: { a: { path: a, ${keys} } } }`, { 'a/x.yaml': text }).entries, { isBaseline });
+
+  it.each([
+    [
+      'namespace: own',
+      agent(),
+      'DaemonSet own/one (hostPath volumes). If they need that access, write privileged: true in',
+    ],
+    ['', agent(), 'privileged: true and a namespace of its own'],
+    ['privileged: true', placed('other'), 'privileged: true and namespace: other'],
+    ['', object('batch/v1', 'CronJob', `spec: { jobTemplate: { spec: { ${template()} } } }`), 'CronJob default/one'],
+  ])('stops the plan with %j', (keys, text, words) =>
+    expect(planned(keys, text)).rejects.toMatchObject({ code: 'refused', details: [expect.stringContaining(words)] }),
+  );
+
+  it.each([
+    ['it is privileged', 'namespace: own, privileged: true', agent()],
+    ['its namespace is exempt', '', placed('kube-system')],
+    ['it labels its namespace', '', `${LABELLED}---\n${placed('one')}`],
+    ['it runs only on Windows', '', agent('nodeSelector: { kubernetes.io/os: windows }')],
+    ['it has no replicas', '', object('apps/v1', 'Deployment', `spec: { replicas: 0, ${template()} }`)],
+  ])('is planned if %s', async (_why, keys, text) => expect((await planned(keys, text)).work).toHaveLength(1));
+
+  it('is planned in other clusters', async () => expect((await planned('', agent(), false)).work).toHaveLength(1));
+});
+
 describe('a plan is refused for', () => {
   const offline = { bundle: root };
   it.each<[string, string, Readonly<Record<string, string>>, string, Partial<AddonRequest>?]>([

@@ -30,6 +30,7 @@ import { judgeAddons } from './judge-addons.ts';
 import { objectsOf } from './judge-apply.ts';
 import { containersOf, imageOf } from './pod-template.ts';
 import { readDryRuns, readLive } from './read-addons.ts';
+import { rejectedPods } from './rejected-pods.ts';
 import {
   isInvalidAddon,
   renderAll,
@@ -67,6 +68,8 @@ export interface AddonRequest extends SupplyContext, Offline {
   readonly architectures: readonly Architecture[];
   /** Those of the cluster after this plan. */
   readonly defaults: Features;
+  /** Namespaces without a level of their own enforce `baseline` after this plan. */
+  readonly isBaseline?: boolean;
   /** Another tool has made the cluster, with its network plugin. */
   readonly isAdopted?: boolean;
   /** Names of add-ons whose removal runs no hooks. */
@@ -124,14 +127,16 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
   const dryRuns = host === undefined ? new Map() : await readDryRuns(host, rendered, live, signal);
   if (request.isAdopted === true) refuse(await adoptedPluginProblems(prepared, { ...context, dryRuns }));
   const verdicts = judgeAddons(prepared, { records, live, dryRuns, isRunning: host !== undefined, withoutHooks });
-  refuse(verdicts.flatMap(({ problems }) => problems));
+  const work = verdicts.map((verdict) => verdict.work);
+  const rejected = request.isBaseline === true ? await rejectedPods(rendered, { ...context, work, dryRuns }) : [];
+  refuse([...verdicts.flatMap(({ problems }) => problems), ...rejected]);
   const unchanged = prepared.filter(
-    ({ inputs: { entry } }) => !verdicts.some(({ work }) => work.name === entry.name && 'entry' in work),
+    ({ inputs: { entry } }) => !work.some((each) => each.name === entry.name && 'entry' in each),
   );
   await Promise.all(unchanged.map((each) => rememberComparison(comparisons, each)));
   const pins = prepared.flatMap(({ pin }) => pin ?? []);
   return {
-    work: verdicts.map(({ work }) => work),
+    work,
     changes: verdicts.map((verdict) => ({
       ...verdict.change,
       notes: [...verdict.change.notes, ...notesOf(verdict, request, renderings)],

@@ -7,6 +7,9 @@ import {
 } from '../../facts/workloads/pod-security.ts';
 import type { PodSecurityStandard } from '../../model/cluster.ts';
 import type { Fact } from '../../plan/fact.ts';
+import { podSecurityOf } from '../../model/pod-security.ts';
+import { DraftBoard } from '../../planners/board/draft-board.ts';
+import { defaultsOfCluster, wantedDefaults } from '../../planners/changes/cluster-record.ts';
 import { CLUSTER_NAMESPACES } from '../../planners/files/api-server.ts';
 import type { ChangedKey } from '../../planners/settings/changed-keys.ts';
 import { allowFlags } from '../consents/consent-words.ts';
@@ -34,9 +37,11 @@ export async function checkPodSecurity(
   { input: { cluster, snapshot }, fleet }: Look,
   { purpose, mode, signal, onProgress }: PlanContext,
 ): Promise<readonly Consent[]> {
-  const level = cluster.wide.podSecurity;
+  const board = new DraftBoard(snapshot);
+  const level = podSecurityOf(cluster.wide, wantedDefaults(board, cluster.wide));
   const host = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
-  const isNew = keys.some(({ key }) => key === 'spec.podSecurity');
+  const comesAsDefault = podSecurityOf(cluster.wide, defaultsOfCluster(board)) === undefined;
+  const isNew = comesAsDefault || keys.some(({ key }) => key === 'spec.podSecurity');
   if (level === undefined || !isNew || host === undefined || mode.kind === 'restore') return [];
 
   const answer = await askNode(host, violationsQuestion(level), signal).catch((error: unknown) =>

@@ -256,6 +256,7 @@ function impliedDefaults(path: DocumentPath, wide?: ClusterWide): readonly Layer
       ssh: { userFromConfig: false },
     },
     'kubewright, in new clusters': { containerd: { version: components.containerd, runcVersion: components.runc } },
+    'kubewright, in new clusters without an admission file': { podSecurity: 'baseline' },
     'kubewright, in new clusters with flannel': { network: { policy: 'enabled' } },
     kubeadm: { dns: { ...KUBEADM_DNS, address, clusterDNS: address && [address] } },
     [`Kubernetes ${DEFAULTS_OF}`]: {

@@ -146,12 +146,12 @@ it('keeps the pods of flannel and kube-proxy in such a cluster', () => {
 });
 
 it.each([
-  [undefined, 11],
+  [undefined, 12],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":2}', 3],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":3}', 3],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":4}', 4],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":5}', 5],
-  ['{"networkPlugin":"flannel","kubelet":{},"defaults":99}', 11],
+  ['{"networkPlugin":"flannel","kubelet":{},"defaults":99}', 12],
 ])('a cluster with encrypted Secrets and the record %s has the defaults %i', (record, defaults) => {
   const recorded = withCluster(runningSnapshot(cluster), ({ configMaps }) => ({
     configMaps: {
@@ -174,6 +174,7 @@ it('gives the newest defaults to each control plane of a new cluster, whenever i
   const first = of(bareMachines(cluster), 'cp-3');
   expect(first).toEqual([
     'cp-3/prepare: file /etc/kubewright/api-server/audit-policy.yaml',
+    'cp-3/prepare: file /etc/kubewright/api-server/admission.yaml',
     'cp-3/join: place-secret /etc/kubewright/api-server/encryption.json',
     'cp-3/join: mode /var/lib/kubelet/config.yaml',
     'cp-3/join: mode /var/lib/etcd',

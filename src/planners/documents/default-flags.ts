@@ -1,6 +1,14 @@
 import type { ClusterWide, ComponentArg } from '../../model/cluster.ts';
 import { controlPlaneComponents, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import { NO_FEATURES, defaultsVersions, featuresOfVersion, type Feature, type Features } from '../../model/features.ts';
+import {
+  NO_FEATURES,
+  defaultsVersions,
+  featuresOfVersion,
+  without,
+  type Feature,
+  type Features,
+} from '../../model/features.ts';
+import { podSecurityOf } from '../../model/pod-security.ts';
 import { constant, text, type ClusterScoped } from '../../model/scope.ts';
 import { ADMISSION_CONFIG, API_SERVER_DIR, AUDIT_POLICY, ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { FILE_FLAGS, FILE_FOLDERS } from '../../model/control-plane-files.ts';
@@ -55,13 +63,14 @@ const hasAuditLog = ({ files = [] }: Pick<ClusterWide, 'files'>, features: Featu
 /** Directories of the files that the flags of a component name, as kubeadm mounts them. */
 export function volumesOf(
   component: ControlPlaneComponent,
-  wide: Pick<ClusterWide, 'podSecurity' | 'files' | 'auditLogFolder'>,
+  wide: Pick<ClusterWide, 'podSecurity' | 'files' | 'args' | 'auditLogFolder'>,
   features: Features,
 ): readonly OwnVolume[] {
   const hasFiles = wide.files?.some((file) => file.component === component) === true;
   if (component !== 'apiServer') return hasFiles ? [SCHEDULER_VOLUME] : [];
   if (hasAuditLog(wide, features)) return [CONFIG_VOLUME, auditVolume(wide.auditLogFolder ?? AUDIT_LOG_DIR)];
-  return hasFiles || wide.podSecurity !== undefined || features.has('encrypted-secrets') ? [CONFIG_VOLUME] : [];
+  const hasLevel = podSecurityOf(wide, features) !== undefined;
+  return hasFiles || hasLevel || features.has('encrypted-secrets') ? [CONFIG_VOLUME] : [];
 }
 
 /** Flags that control planes get unless the cluster file sets them. */
@@ -147,7 +156,7 @@ export function flagsWithDefaults(
   wide: Flags,
   features: Features,
 ): readonly SharedArg[] {
-  const { args, network, podSecurity, files = [] } = wide;
+  const { args, network, files = [] } = wide;
   const ofFiles = files.flatMap(({ key, path, component: reader }) =>
     key === undefined || reader !== component ? [] : [{ name: constant(FILE_FLAGS[key].flag), value: path }],
   );
@@ -155,7 +164,7 @@ export function flagsWithDefaults(
   const isWanted = (flag: DefaultFlag): boolean =>
     flag.feature === 'audit-log' ? hasAuditLog(wide, features) : isAmong(flag, features);
   const given = DEFAULT_FLAGS[component].filter((flag) => isWanted(flag) && !own.some((arg) => arg.name === flag.name));
-  const admission = component === 'apiServer' && podSecurity !== undefined ? [ADMISSION] : [];
+  const admission = component === 'apiServer' && podSecurityOf(wide, features) !== undefined ? [ADMISSION] : [];
   const mask = component === 'controllerManager' ? nodeMasks(network) : [];
   const chain = component === 'controllerManager' && wide.companyCa !== undefined ? [ROOT_CA] : [];
   return [...given.map(({ name, value }) => ({ name, value })), ...admission, ...mask, ...chain, ...own];
@@ -174,5 +183,8 @@ export function featuresOfFlags(
         (flag) => !isAmong(flag, features) || held[component]?.some((arg) => arg.name === flag.name) === true,
       ),
     );
-  return defaultsVersions.map(featuresOfVersion).find(hasAll) ?? NO_FEATURES;
+  const features = defaultsVersions.map(featuresOfVersion).find(hasAll) ?? NO_FEATURES;
+  // An older cluster has all the other flags too, and this default would reject its pods.
+  const hasLevel = held.apiServer?.some(({ name, value }) => name === ADMISSION.name && value === ADMISSION.value);
+  return hasLevel === true ? features : without(features, new Set(['pod-security']));
 }

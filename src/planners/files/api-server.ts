@@ -1,6 +1,7 @@
 import { PROBE_NAMESPACE } from '../../facts/pod-view/probe-manifest.ts';
 import type { ClusterWide, PodSecurityStandard } from '../../model/cluster.ts';
 import type { Features } from '../../model/features.ts';
+import { podSecurityOf } from '../../model/pod-security.ts';
 import { ADMISSION_CONFIG, AUDIT_POLICY } from '../../shell/remote-paths.ts';
 import { auditPolicy } from '../documents/audit-policy.ts';
 import type { NodeFile } from '../documents/patches.ts';
@@ -8,9 +9,10 @@ import { nodeText } from '../documents/shared-text.ts';
 
 /** Files that the flags of API servers name. They are the same on every control plane. */
 export function apiServerFiles(
-  { podSecurity }: Pick<ClusterWide, 'podSecurity'>,
+  wide: Pick<ClusterWide, 'podSecurity' | 'files' | 'args'>,
   defaults: Features,
 ): readonly NodeFile[] {
+  const podSecurity = podSecurityOf(wide, defaults);
   const file = (path: string, document: object): NodeFile => ({
     path,
     mode: '600',

@@ -53,7 +53,7 @@ export function changedKeys(
   const names = differences(foundNames(planning, members), wantedNames(planning.wide));
   return [
     ...names,
-    ...shared.flatMap(withPodSecurity),
+    ...shared.flatMap((change) => withPodSecurity(change, planning.wide)),
     ...etcdKeys(planning, members),
     ...ofMachines(planning, members),
   ].map((change) => {
@@ -91,15 +91,15 @@ export function firstKeys(planning: Planning, contexts: readonly NodeContext[]):
 }
 
 /** The cluster has `spec.podSecurity` only as a flag, which the user has not written. */
-function withPodSecurity(change: ChangedKey): readonly ChangedKey[] {
+function withPodSecurity(change: ChangedKey, { podSecurity }: ClusterWide): readonly ChangedKey[] {
   const flag = `admission-control-config-file=${ADMISSION_CONFIG}`;
   const has = (flags: unknown): boolean => Array.isArray(flags) && flags.includes(flag);
   if (has(change.from) === has(change.to)) return [change];
-  const split = (flags: unknown): Settings => ({
+  const split = (flags: unknown, otherwise?: string): Settings => ({
     [change.key]: onlyIn(flags, flag),
-    'spec.podSecurity': has(flags) ? 'baseline' : undefined,
+    'spec.podSecurity': has(flags) ? 'baseline' : otherwise,
   });
-  return differences(split(change.from), split(change.to));
+  return differences(split(change.from), split(change.to, podSecurity));
 }
 
 function authorIn({ board }: Planning, key: string, value: unknown): Author | undefined {

@@ -46,7 +46,7 @@ export interface ClusterEntry {
   readonly machines?: Readonly<Record<string, unknown>>;
   /** Default: 1.36.3. */
   readonly version?: string;
-  readonly podSecurity?: 'baseline';
+  readonly podSecurity?: 'baseline' | 'privileged';
   readonly proxy?: object | undefined;
   readonly registries?: object;
   readonly endpoint?: object;

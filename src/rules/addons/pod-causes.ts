@@ -78,7 +78,8 @@ const REJECTIONS: readonly {
   {
     pattern: /violates (PodSecurity "[^"]+"):?\s*(.*)/,
     say: (who, why) => `${who} rejects %: ${why}`,
-    remedy: 'give the namespace the label pod-security.kubernetes.io/enforce=privileged, then run the command again',
+    remedy:
+      'if the pods need that access, write privileged: true in the entry of their add-on, or give their namespace the label pod-security.kubernetes.io/enforce=privileged. Then run the command again',
   },
 ];
 

@@ -8,6 +8,7 @@ const VALUES = [
   '/etc/resolv.conf /run/systemd/resolve/resolv.conf unix:///var/run/containerd/containerd.sock ' +
     '/var/run/secrets/kubernetes.io/serviceaccount/token',
   '/etc/kubewright/api-server/audit-policy.yaml /etc/kubewright/api-server/encryption.json ' +
+    '/etc/kubewright/api-server/admission.yaml ' +
     'kubeadm.k8s.io kubelet.config.k8s.io kubeproxy.config.k8s.io /usr/share/ca-certificates ' +
     '/usr/libexec/kubernetes/kubelet-plugins/volume/exec /etc/ssl/certs',
 ];

@@ -21,7 +21,10 @@ const AGENT = {
 };
 
 describe('objects that users have added', () => {
-  const cluster = new UpgradedCluster(LAB, { versions: [defaultVersion] });
+  const cluster: UpgradedCluster = new UpgradedCluster(LAB, {
+    versions: [defaultVersion],
+    prepare: async () => cluster.set('podSecurity', 'privileged'),
+  });
   const ask = (words: string): Promise<string> => kubectl(cluster.operator, ...words.split(' '));
 
   it('a Pod Security level names the workload that it would break, until its namespace has a label', async () => {

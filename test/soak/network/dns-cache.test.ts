@@ -97,6 +97,8 @@ describe.skipIf(NODE_CACHE === '')('spec.dns.cache on a running cluster', () => 
     await giveDnsCacheImage(machines);
     await apply(false, '--no-verify');
     resolvers = await onEach('cat /etc/resolv.conf');
+    // The clients write to a folder of their node.
+    await kubectl('label namespace default pod-security.kubernetes.io/enforce=privileged');
     await startClients('before', SERVICE);
   });
   afterAll(() => clearLab(LAB));
