@@ -338,6 +338,8 @@ Build and change a cluster:
   - what: Finalizers on Nodes, and workloads that a Pod Security level would reject
     long: [in-use/objects]
     simulated: [test/artifacts/in-use.test.ts]
+  - what: Limited access for one person, and Pod Security `baseline` in new clusters
+    simulated: [test/artifacts/limited-access.test.ts, src/sim/pod-security.test.ts]
   - what: Checks of a node's files before a reboot or a restart
     long: [in-use/on-disk]
     simulated: [test/artifacts/next-start.test.ts]

@@ -7,7 +7,7 @@ import { coreDnsObjects } from '../../src/parts/addons/coredns/coredns-objects.t
 import { metricsServerObjects } from '../../src/parts/addons/metrics-server/metrics-server-objects.ts';
 import { chartFiles, configMap, crd, resource } from '../lab-support/own-charts.ts';
 import { AddonBench } from './addon-bench.ts';
-import { flags, objects, refusal } from './addon-files.ts';
+import { flags, manifests, objects, refusal } from './addon-files.ts';
 import { ChangingAddon, fieldsOf, migration, notesOf, variables, volumeClaim, workload } from './changing-addon.ts';
 import { applyAsPlanned } from './plan-and-result.ts';
 
@@ -16,6 +16,28 @@ import { applyAsPlanned } from './plan-and-result.ts';
 const bench = new AddonBench();
 beforeAll(() => bench.start());
 afterAll(() => bench.remove());
+
+it('under baseline, only a workload that starts to use its node needs a privileged namespace', async () => {
+  const write = (image: string, hostNetwork: boolean): void => {
+    const labels = { app: 'agent' };
+    const template = { metadata: { labels }, spec: { hostNetwork, containers: [{ name: 'a', image }] } };
+    const spec = { selector: { matchLabels: labels }, template };
+    bench.write({ 'agent/a.yaml': [{ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name: 'agent' }, spec }] });
+  };
+  const plan = (entry?: object) => bench.plan(manifests('agent', entry), { isBaseline: true });
+  const label = (word: string): string =>
+    bench.kubectl('label', 'namespace', 'agent', `pod-security.kubernetes.io/enforce${word}`);
+  write('one', false);
+  await bench.apply(manifests('agent'), { isBaseline: true });
+  write('one', true);
+  await expect(plan()).rejects.toMatchObject(refusal('DaemonSet agent/agent (host namespaces)'));
+  expect((await plan({ privileged: true })).work).toHaveLength(1);
+  label('=privileged');
+  await bench.apply(manifests('agent'), { isBaseline: true });
+  label('-');
+  write('two', true);
+  expect((await plan()).work).toHaveLength(1);
+});
 
 describe('an object with a past', () => {
   it.each(['apply', 'create'])('loses the fields of kubectl %s that the file lacks', async (verb) => {
