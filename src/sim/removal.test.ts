@@ -122,6 +122,20 @@ function rename(world: SimWorld, from: string, name: string): void {
   world.machines.delete(toHostId(from));
 }
 
+function reinstallAndForget(world: SimWorld): void {
+  const cluster = world.cluster!;
+  world.machine('cp-2').reinstall();
+  cluster.nodes = Object.fromEntries(Object.entries(cluster.nodes).filter(([name]) => name !== 'cp-2'));
+  world.done('node deleted', 'cp-2');
+}
+
+it('a reinstalled control plane without a Node joins only with its flag', async () => {
+  const world = await running();
+  reinstallAndForget(world);
+  settleWorld(world);
+  expect((await planOn(world, loadedOf(whole))).json.allow).toEqual(['reinstalled=cp-2']);
+});
+
 const operations: Readonly<Record<string, Operation>> = {
   'a control plane leaves': { wanted: without('cp-1') },
   'a dead control plane leaves': {
@@ -181,6 +195,7 @@ const operations: Readonly<Record<string, Operation>> = {
     },
   },
   'a control plane was reinstalled': { wanted: whole, happens: (world) => world.machine('cp-2').reinstall() },
+  'a control plane was reinstalled, and somebody has deleted its Node': { wanted: whole, happens: reinstallAndForget },
 };
 
 async function begin({ happens }: Operation): Promise<SimWorld> {

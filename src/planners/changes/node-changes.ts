@@ -1,4 +1,4 @@
-import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
+import { DRAINED_ANNOTATION, type ClusterFacts } from '../../facts/cluster-facts.ts';
 import { hostTraces, isUnrecognised, joinState } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { whyLeftBehind } from '../../facts/left-behind.ts';
@@ -38,22 +38,22 @@ const membersKey = clusterKey(
       .join(' '),
 );
 
-const withoutNodeKey = clusterKey(
-  'etcd members that are down and have no Node',
-  ({ etcdMembers, nodes }): readonly string[] =>
-    (etcdMembers.state === 'known' ? etcdMembers.value : []).flatMap(({ name, isHealthy, isLearner }) =>
-      isHealthy || isLearner || name in nodes ? [] : (parseReported('node-name', name) ?? []),
-    ),
-  String,
-);
+const downWithoutNode = ({ etcdMembers, nodes }: ClusterFacts): readonly string[] =>
+  (etcdMembers.state === 'known' ? etcdMembers.value : []).flatMap(({ name, isHealthy, isLearner }) =>
+    isHealthy || isLearner || name in nodes ? [] : (parseReported('node-name', name) ?? []),
+  );
+
+const withoutNodeKey = clusterKey('etcd members that are down and have no Node', downWithoutNode, String);
 
 /**
- * A cloud controller deletes the Node of a machine that has vanished. A control plane is then still a member of etcd.
+ * A cloud controller deletes the Node of a machine that has vanished, and people delete that of a reinstalled one.
+ * A control plane is then still a member of etcd.
  */
 function vanishedMembers(nodes: readonly ClusterNode[], board: DraftBoard): readonly Member[] {
-  if (appliedSettings(board)?.cloudProvider === undefined) return [];
+  const [isInCloud, cluster] = [appliedSettings(board)?.cloudProvider !== undefined, board.peek()];
+  if (!isInCloud && (cluster.state !== 'known' || downWithoutNode(cluster.value).length === 0)) return [];
   const isGone = (name: string): boolean =>
-    nodes.every((node) => node.name !== name) || hostTraces(board.reading(toHostId(name))) === 'none';
+    nodes.some((node) => node.name === name) ? hostTraces(board.reading(toHostId(name))) === 'none' : isInCloud;
   const names = (board.read(undefined, withoutNodeKey) ?? []).filter(isGone);
   return names.map((name) => ({ name, isControlPlane: true, internalIPs: [], wasLeaving: false, hasVanished: true }));
 }
