@@ -269,6 +269,27 @@ describe('before the first change', () => {
     expect((await ask(drains)).error?.details).toEqual([expect.stringMatching(/^create a pod of ReplicaSet late/)]);
   });
 
+  it('a drain tries each workload of a namespace that has got Pod Security later', async () => {
+    const withPod = (name: string, node: string, spec: object): void => {
+      create(workload('ReplicaSet', 'later', name, { template: { metadata: { labels: { app: name } }, spec } }));
+      setStatus('later', `replicaset/${name}`, { replicas: 1, readyReplicas: 1 });
+      createPod('later', name, node);
+    };
+    create(core('Namespace', 'later'));
+    for (const [name, node] of [
+      ['a', 'w-20'],
+      ['b', 'w-21'],
+      ['c', 'w-21'],
+    ] as const)
+      withPod(name, node, SPEC);
+    withPod('old', 'w-20', { ...SPEC, hostNetwork: true });
+    local.kubectl('label', 'namespace', 'later', 'pod-security.kubernetes.io/enforce=baseline');
+    expect((await ask([{ ...drain, node: 'w-20' }])).error?.details).toEqual([
+      expect.stringMatching(/^create a pod of ReplicaSet later\/old: .*violates PodSecurity/),
+    ]);
+    expect(await ask([{ ...drain, node: 'w-21' }])).toMatchObject(ADMITTED);
+  });
+
   it('a rotation needs room in a quota for a Deployment that adds its new pod first', async () => {
     const names = ['one', 'four'];
     create(

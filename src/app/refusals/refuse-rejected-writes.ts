@@ -139,12 +139,20 @@ async function tryWrites(actions: readonly Action[], context: WriteContext, ask:
   const sampled = await withSamples(trialsOf(actions, context), ask, failures);
   const rewritten = actions.flatMap((action) => kindOf(action).rewritesPodsOf());
   const needed = sampled.filter(({ write }) => !hasOldTemplate(write, rewritten));
-  const trials = await withPods([...new Map(needed.toReversed().map(keyed)).values()].toReversed(), ask, failures);
+  const distinct = [...new Map(needed.toReversed().map(keyed)).values()].toReversed();
+  // The time may not be enough for the pods of all workloads, and they must not keep other writes from being tried.
+  const trials = await withPods(
+    distinct.toSorted((a, b) => Number(isSampledPod(a)) - Number(isSampledPod(b))),
+    ask,
+    failures,
+  );
   const requests = trials.map(({ write }) => dryRunRequest(write));
   const answers = await send(requests, ask);
   return [...failures, ...trials.flatMap((trial, index) => failureOf(trial, answers.get(index)))];
 }
 
+const isSampledPod = ({ write, exists }: Trial): boolean =>
+  exists === true && write.verb === 'start' && isOfUser(write);
 const keyed = (trial: Trial): readonly [string, Trial] => [JSON.stringify(trial.write), trial];
 
 /** In the order of the plan. */
@@ -189,7 +197,7 @@ function hasOldTemplate({ verb, object, body }: ApiWrite, rewritten: readonly st
   return verb === 'start' && body === undefined && rewritten.includes(name);
 }
 
-/** Replaces each write of many objects with one for each namespace. */
+/** Replaces each write of many objects with its samples. */
 async function withSamples(trials: readonly Trial[], ask: Ask, failures: Failure[]): Promise<readonly Trial[]> {
   const many = trials.flatMap(({ write }) => (write.object.name === MANY ? [write] : []));
   if (many.length === 0) return trials;

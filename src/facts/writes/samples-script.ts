@@ -25,6 +25,7 @@ function questionOf({ verb, object, among = {} }: ApiWrite, index: number): ApiQ
 
 /**
  * For a control plane. Lists one object in each namespace for these writes of many objects, or `failed`.
+ * For evictions, it lists one pod of each controller, because admission judges each template by itself.
  * Only names leave the node, because an annotation of a Secret may repeat its content.
  */
 export function samplesScript(writes: readonly ApiWrite[]): string {
@@ -32,7 +33,7 @@ export function samplesScript(writes: readonly ApiWrite[]): string {
     // Only pods that a controller replaces from a template.
     const first =
       verb === 'evict'
-        ? `$3 == "apps/v1" && $4 != "DaemonSet" && !seen[$1]++ { print ${index}, $1, $2, $4, $5 }`
+        ? `$3 == "apps/v1" && $4 != "DaemonSet" && !seen[$1, $4, $5]++ { print ${index}, $1, $2, $4, $5 }`
         : `!seen[$1]++ { print ${index}, $1, $2 }`;
     return (
       `read -r code < "$d/samples${index}.exit" && [ "$code" = 0 ] && ` +
@@ -51,13 +52,17 @@ export function parseSamples(text: string, writes: readonly ApiWrite[]): readonl
   const lines = linesOf(text).map((line) => line.trim());
   return writes.map((write, index) => {
     if (lines.includes(`${index} - failed`)) return undefined;
+    const evictedIn = new Set<string>();
     return lines.flatMap((line): readonly ApiWrite[] => {
       const [, number, namespace = '', name = '', kind, owner = ''] = SAMPLE.exec(line) ?? [];
       if (number !== String(index)) return [];
       const one = { ...write, object: { ...write.object, namespace, name } };
       if (kind === undefined) return [one];
+      const replacement = replacementOf(`${namespace}/${kind}/${owner}`);
+      if (evictedIn.has(namespace)) return [replacement];
+      evictedIn.add(namespace);
       // The kubelet deletes an evicted pod.
-      return [one, { ...deletionOf(one.object), isRough: true }, replacementOf(`${namespace}/${kind}/${owner}`)];
+      return [one, { ...deletionOf(one.object), isRough: true }, replacement];
     });
   });
 }
