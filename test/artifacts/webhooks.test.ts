@@ -290,6 +290,22 @@ describe('before the first change', () => {
     expect(await ask([{ ...drain, node: 'w-21' }])).toMatchObject(ADMITTED);
   });
 
+  it('the defaults of kube-proxy are tried on its template, and not while it is missing', async () => {
+    const changing = (name: string) => {
+      const containers = [{ name: 'p', resources: { requests: { cpu: '123m' } } }];
+      const { spec: _whole, ...head } = workload('DaemonSet', 'kube-system', name);
+      const digestHolder = `kube-system/DaemonSet/${name}`;
+      const text = JSON.stringify({ ...head, spec: { template: { spec: { containers } } } });
+      return ask([{ kind: 'objects', title: '', objects: { text: 't' }, digestHolder, digest: '' }], { t: text });
+    };
+    await intercept(['pods'], 'allow');
+    expect(await changing('kube-proxy')).toMatchObject(ADMITTED);
+    expect(webhook.takeReviews()).toMatchObject([
+      { object: { spec: { containers: [{ image: 'p', resources: { requests: { cpu: '123m' } } }] } } },
+    ]);
+    expect(await changing('deleted')).toMatchObject(ADMITTED);
+  });
+
   it('a rotation needs room in a quota for a Deployment that adds its new pod first', async () => {
     const names = ['one', 'four'];
     create(

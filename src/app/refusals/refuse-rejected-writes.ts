@@ -12,7 +12,7 @@ import {
   type ApiWrite,
   type RejectionCause,
 } from '../../facts/writes/api-write.ts';
-import { addsBeforeItDeletes, nextPodOf, podCounts } from '../../facts/writes/next-pod.ts';
+import { addsBeforeItDeletes, isPartial, nextPodOf, podCounts, withApplied } from '../../facts/writes/next-pod.ts';
 import { orphanIn, rejectionIn, type Rejection } from '../../facts/writes/rejection.ts';
 import {
   dryRunRequest,
@@ -24,7 +24,7 @@ import {
 } from '../../facts/writes/requests-script.ts';
 import { parseSamples, samplesScript } from '../../facts/writes/samples-script.ts';
 import type { Host } from '../../hosts/host.ts';
-import { below, identityOf, textOf } from '../../model/api-object.ts';
+import { below, identityOf, isWorkload, textOf } from '../../model/api-object.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { count } from '../../util/count.ts';
 import type { OnProgress } from '../../util/progress.ts';
@@ -211,21 +211,25 @@ async function withSamples(trials: readonly Trial[], ask: Ask, failures: Failure
 
 /** Gives each start of a pod that pod as its body. A run does not wait for a user's workload that is broken already. */
 async function withPods(trials: readonly Trial[], ask: Ask, failures: Failure[]): Promise<readonly Trial[]> {
-  const unread = trials.filter(({ write }) => write.verb === 'start' && write.body === undefined);
+  const unread = trials.filter(({ write }) => write.verb === 'start' && isUnread(write));
   const requests = unread.map(({ write }) => readRequest(write.object));
   const answers = await send(requests, ask);
   return trials.flatMap((trial) => {
     const { write } = trial;
     if (write.verb !== 'start') return [trial];
     const answer = answers.get(unread.indexOf(trial));
-    if (write.body === undefined) failures.push(...failureOf(trial, answer));
-    const workload = write.body ?? jsonIn(answer?.text ?? '');
+    if (isUnread(write)) failures.push(...failureOf(trial, answer));
+    const workload = workloadOf(write, jsonIn(answer?.text ?? ''));
     const [body, { wanted, ready }] = [nextPodOf(workload), podCounts(workload)];
     const isNeeded = wanted !== 0 && (ready !== 0 || !isOfUser(write));
     const isFreed = isOfUser(write) && (write.waiver === POD_LOSS || !addsBeforeItDeletes(workload));
     return body !== undefined && isNeeded ? [{ ...trial, isFreed, write: { ...write, body } }] : [];
   });
 }
+
+const isUnread = ({ body }: ApiWrite): boolean => body === undefined || isPartial(body);
+const workloadOf = ({ body }: ApiWrite, live: unknown): unknown =>
+  isPartial(body) ? withApplied(live, body) : (body ?? live);
 
 const isOfUser = ({ object }: ApiWrite): boolean => !builtInWorkloads().has(workloadName(object));
 
@@ -235,7 +239,12 @@ async function send(requests: readonly ApiRequest[], ask: Ask): Promise<Readonly
 
 /** An earlier step creates the object, its namespace or its account, or deletes it. */
 const IS_TOO_EARLY = /error looking up service account/;
-const [FIRST_FAILURE, NOT_FOUND, CONFLICT] = [300, 404, 409];
+const [FIRST_FAILURE, NOT_FOUND, CONFLICT, INVALID] = [300, 404, 409, 422];
+
+function isTooEarly({ verb, object, body }: ApiWrite, status: number, message: string): boolean {
+  const lacksWorkload = status === INVALID && verb === 'apply' && isWorkload(object) && isPartial(body);
+  return lacksWorkload || [NOT_FOUND, CONFLICT].includes(status) || IS_TOO_EARLY.test(message);
+}
 
 const rejectionOf = ({ write, exists }: Trial, message: string): Rejection | undefined =>
   rejectionIn(message, write.object.namespace) ?? (exists && orphanIn(message));
@@ -249,8 +258,7 @@ function failureOf(trial: Trial, answer: ApiAnswer | undefined): readonly Failur
   if (rejection?.cause === 'no-answer') return [{ ...trial, message, rejection }];
   // Budgets and operators deny evictions until a pod can go. The drain waits for them.
   if (write.verb === 'evict') return [];
-  if (rejection === undefined)
-    return [NOT_FOUND, CONFLICT].includes(answer.status) || IS_TOO_EARLY.test(message) ? [] : [{ ...trial, message }];
+  if (rejection === undefined) return isTooEarly(write, answer.status, message) ? [] : [{ ...trial, message }];
   const isFreedLater = trial.isFreed === true && message.includes('exceeded quota');
   return write.isRough === true || isFreedLater ? [] : [{ ...trial, message, rejection }];
 }

@@ -1,4 +1,5 @@
 import { below, isMap, itemsOf } from '../../model/api-object.ts';
+import { mergeTrees } from '../../util/merge-trees.ts';
 
 /** The pod that the controller of a workload would create next. Undefined if the workload has no template. */
 export function nextPodOf(workload: unknown): object | undefined {
@@ -28,6 +29,21 @@ export function nextPodOf(workload: unknown): object | undefined {
     ownerReferences: [{ apiVersion: 'apps/v1', kind, name, uid, controller: true }],
   };
   return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, ...host, volumes: [...claims, ...others] } };
+}
+
+/** Whether the workload has only the fields that kubewright changes in one that kubeadm creates. */
+export const isPartial = (workload: unknown): boolean =>
+  isMap(workload) && below(workload, 'spec', 'selector') === undefined;
+
+/** The live workload after a server-side apply of some fields. Undefined if it does not exist. */
+export function withApplied(live: unknown, fields: unknown): unknown {
+  if (!isMap(live) || !isMap(fields) || isPartial(live)) return undefined;
+  const containersOf = (workload: unknown) =>
+    itemsOf(below(workload, 'spec', 'template', 'spec', 'containers')).filter(isMap);
+  const containers = containersOf(live).map((own) =>
+    mergeTrees(own, containersOf(fields).find(({ name }) => name === own['name']) ?? {}),
+  );
+  return mergeTrees(mergeTrees(live, fields), { spec: { template: { spec: { containers } } } });
 }
 
 /** No kind has both fields of a pair. */
