@@ -6,7 +6,7 @@ import type { Action } from '../actions/action.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { whyNotTogether } from '../facts/workloads/judge-batch.ts';
 import { Places } from '../facts/workloads/placement.ts';
-import { budgetJson, guardedBy, nodeJson, ownedBy, podJson } from '../facts/workloads/testing/api-objects.ts';
+import { avoiding, budgetJson, guardedBy, nodeJson, ownedBy, podJson } from '../facts/workloads/testing/api-objects.ts';
 import { WorkloadIndex } from '../facts/workloads/workload-index.ts';
 import { planNodeCordons, planNodeReboots } from '../operations/reboot/run/plan-maintenance.ts';
 import { goal, type DeployPlan } from '../planners/board/step-types.ts';
@@ -157,6 +157,26 @@ it('a drain of all workers counts the cordons of the others', async () => {
   };
   await expect(drain('w-1', 'w-2')).rejects.toMatchObject({ hint: expect.stringContaining('webhook-outage=w-1') });
   await expect(drain('w-1')).resolves.toBeDefined();
+});
+
+describe('an upgrade with a webhook for its own pods, which has a replica on each worker', () => {
+  const pods = [guard, podJson('guard-2', 'w-2')];
+  const flagsFor = async (lists: ListedWorkloads) => {
+    const world = running({ nodes: roomy, pods, ...guardedBy(['pods']), ...lists });
+    return (await planOn(world, loadedOf(clusterOf({ ...entry, version: '1.37.2' })))).json.allow;
+  };
+
+  it('needs the flag, because the first drain gathers them', async () =>
+    expect(await flagsFor({})).toEqual(['webhook-outage=w-2']));
+
+  it.each<readonly [string, ListedWorkloads]>([
+    ['a third node takes a replica', { nodes: [...roomy, nodeJson('w-3')] }],
+    ['a budget lets one go after another', { budgets: [budgetJson('guard', [1, 2])] }],
+    [
+      'they avoid each other',
+      { pods: [1, 2].map((n) => podJson(`guard-${n}`, `w-${n}`, { spec: avoiding('guard') })) },
+    ],
+  ])('needs none if %s', async (_what, lists) => expect(await flagsFor(lists)).toEqual([]));
 });
 
 it('a batch gets smaller if the webhook could move within it', () => {

@@ -50,6 +50,8 @@ interface Moment extends BackendQuestion {
   readonly closed: ReadonlySet<string>;
   /** Those of them whose pods are gone. */
   readonly emptied: ReadonlySet<string>;
+  /** The node of a backend's pod, or of its replacement after earlier drains. */
+  readonly nodeOf: (pod: Pod) => string;
 }
 
 /** Follows the plan, and finds each drain after which a part of the API has no pod. */
@@ -62,14 +64,34 @@ export function judgeBackends(question: BackendQuestion, facts: WorkloadFacts): 
   const served = backends.map((backend) => [backend, servingPods(backend, index)] as const);
   const steps = question.plan.steps.map(({ actions }) => actions.map(({ action }) => action));
   const [closed, emptied] = [new Set<string>(), new Set<string>()];
+  const moved = new Map<Pod, string>();
+  const nodeOf = (pod: Pod): string => moved.get(pod) ?? pod.node;
   return steps.flatMap((actions, position) => {
     for (const action of actions) follow(action, closed, emptied);
     // The pods of a node that is cut off serve nobody, and it must always be possible to remove it.
     const drains = actions.flatMap((action) => (action.kind === 'node-drained' && !action.isCutOff ? [action] : []));
     if (drains.length === 0) return [];
-    const moment = { ...question, places, drains, closed, emptied, rest: () => steps.slice(position).flat() };
-    return worstOfEachPod(served.flatMap(([backend, pods]) => judgeBackend(backend, pods, moment)));
+    const moment = { ...question, places, drains, closed, emptied, nodeOf, rest: () => steps.slice(position).flat() };
+    const outages = worstOfEachPod(served.flatMap(([backend, pods]) => judgeBackend(backend, pods, moment)));
+    const kept = drains.map((drain) => ({
+      ...drain,
+      keeps: outages.flatMap(({ node, keeps }) => (node === drain.node ? (keeps ?? []) : [])),
+    }));
+    for (const [, pods] of served)
+      for (const pod of pods.filter((each) =>
+        kept.some((drain) => drain.node === nodeOf(each) && !isKept(each, drain)),
+      ))
+        moved.set(pod, nextNodeOf(pod, pods, moment));
+    return outages;
   });
+}
+
+/** The scheduler spreads replicas if it can. A pod without another node comes back to its own. */
+function nextNodeOf(pod: Pod, replicas: readonly Pod[], { places, closed, nodeOf }: Moment): string {
+  if (pod.sort !== 'plain' || pod.controller === undefined) return nodeOf(pod);
+  const without = (nodes: readonly string[]): string | undefined =>
+    new Placement(places, new Set([...closed, ...nodes])).nodeFor(pod);
+  return without(replicas.map(nodeOf)) ?? (ignoresCordon(pod) ? undefined : without([])) ?? nodeOf(pod);
 }
 
 function reopened(action: Action): string | undefined {
@@ -100,13 +122,14 @@ function writeOf(verb: 'create' | 'evict', pod: Pod): ApiWrite {
 }
 
 function judgeBackend(backend: ApiBackend, pods: readonly Pod[], moment: Moment): readonly Outage[] {
-  const { drains, emptied, leaving, places, closed } = moment;
+  const { drains, emptied, leaving, places, closed, nodeOf } = moment;
   const { index } = places;
-  const goes = (pod: Pod): boolean => emptied.has(pod.node) && (pod.sort === 'plain' || leaving.has(pod.node));
-  const last = pods.findLast((pod) => drains.some(({ node }) => node === pod.node));
+  const goes = (pod: Pod): boolean => emptied.has(nodeOf(pod)) && (pod.sort === 'plain' || leaving.has(nodeOf(pod)));
+  const drained = pods.filter((pod) => drains.some(({ node }) => node === nodeOf(pod)));
+  const last = drained.findLast((pod) => nodeOf(pod) === pod.node) ?? drained.at(-1);
   // Drains have their own rule for metrics-server.
   if (last === undefined || !pods.every(goes) || isOfSystem(last)) return [];
-  const { node } = last;
+  const node = nodeOf(last);
   const outage = (effect: Concern['effect'], why: string): Outage => ({
     node,
     concern: { effect, object: `pod ${idOf(last)}`, why: `it is the last pod of ${backend.title}, ${why}` },
@@ -115,7 +138,7 @@ function judgeBackend(backend: ApiBackend, pods: readonly Pod[], moment: Moment)
   const hasPlace = (pod: Pod): boolean =>
     pod.sort === 'plain' &&
     pod.controller !== undefined &&
-    ((ignoresCordon(pod) && !leaving.has(pod.node)) || placement.place(pod) === undefined);
+    ((ignoresCordon(pod) && !leaving.has(nodeOf(pod))) || placement.place(pod) === undefined);
   // A budget lets one pod go after another.
   const goOneByOne = pods.length > 1 && index.budgetsOf(last).length > 0;
   const blocksItself = !goOneByOne && intercepts(backend, writeOf('create', last), index.facts);
@@ -127,7 +150,7 @@ function judgeBackend(backend: ApiBackend, pods: readonly Pod[], moment: Moment)
     return [outage('nowhere-to-go', `so ${failingWords(backend)} until ${until}`)];
   }
   const needed = `which must answer to ${need}`;
-  const keeps = canStay(node, moment) ? labelToKeep(backend, last, index) : undefined;
+  const keeps = canStay(node, moment) ? labelToKeep(backend, { ...last, node }, index) : undefined;
   if (keeps === undefined)
     return [{ ...outage('nowhere-to-go', `${needed}. kubewright rejects the run`), isFatal: true }];
   const { concern } = outage(
@@ -149,10 +172,10 @@ function failingWords({ rules, isAggregated }: ApiBackend): string {
 
 /** The first write that needs the backend before one of its nodes takes pods again, in words. */
 function neededFor(backend: ApiBackend, pods: readonly Pod[], moment: Moment): string | undefined {
-  const { plan, nodes, drains, places } = moment;
+  const { plan, nodes, drains, places, nodeOf } = moment;
   const { index } = places;
   const rest = moment.rest();
-  const end = rest.findIndex((action) => pods.some(({ node, controller }) => controller && node === reopened(action)));
+  const end = rest.findIndex((action) => pods.some((pod) => pod.controller && nodeOf(pod) === reopened(action)));
   const writesOf = writesIn({ texts: plan.texts, nodes });
   const planned = (end < 0 ? rest : rest.slice(0, end + 1)).flatMap((action) =>
     writesOf(action).filter(({ verb }) => action.kind !== 'node-drained' || verb === 'patch'),

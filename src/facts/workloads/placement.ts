@@ -76,6 +76,12 @@ export class Placement {
     return answer;
   }
 
+  /** The node that takes the pod's replacement, if there is one. */
+  nodeFor(pod: Pod): string | undefined {
+    this.place(pod);
+    return [...this.#placed].find(([, pods]) => pods.includes(pod))?.[0];
+  }
+
   #search(pod: Pod): NoPlace | undefined {
     const { all } = this.#places;
     const workload = JSON.stringify([
