@@ -111,7 +111,9 @@ function judgeDelivery(address: string, holder: string, input: VerifyInput): rea
     const [host, direct] = [hostOfNode(input.snapshot, node), apis[holder]];
     const isNear = host.state === 'known' && interfaceFor(host.value, address, '') !== undefined;
     const isWitness = isNear && direct?.state === 'known' && direct.value.isReady;
-    if (!isWitness || answer?.state !== 'known' || answer.value.isReady) return [];
+    // Any HTTP status shows that packets arrive. Other rules report an API server that is not ready.
+    if (!isWitness || answer?.state !== 'known' || answer.value.isReady || answer.value.detail.startsWith('HTTP '))
+      return [];
     return [`${node} gets no answer at ${address}, which ${holder} holds: ${answer.value.detail}`];
   });
   return complainOf(evidence, DROPPED);

@@ -81,10 +81,10 @@ function served(
   };
 }
 
-function droppedFor(node: string): VerifyInput {
+export function droppedFor(node: string, detail = 'timed out'): VerifyInput {
   const input = served(['cp-1']);
   const answers = Object.entries(input.reach).map(([name, fact]) => {
-    const virtualAddress = known({ isReady: name !== node, detail: 'timed out' });
+    const virtualAddress = known({ isReady: name !== node, detail });
     return [name, fact.state === 'known' ? known({ ...fact.value, virtualAddress }) : fact] as const;
   });
   return { ...input, reach: Object.fromEntries(answers) };

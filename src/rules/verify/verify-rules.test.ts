@@ -3,7 +3,7 @@ import { NO_FEATURES } from '../../model/features.ts';
 import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { accessCases } from '../testing/access-cases.ts';
+import { accessCases, droppedFor } from '../testing/access-cases.ts';
 import { withApis, withCertificate, withFileText, withPodView, withProxy } from '../testing/broken-inputs.ts';
 import { clusterCases } from '../testing/cluster-cases.ts';
 import {
@@ -284,6 +284,10 @@ describe('probes', () => {
     expect(verifyProbes({ role: 'control-plane' })).toEqual(
       expect.arrayContaining([...identityProbes({ role: 'control-plane' })]),
     ));
+});
+
+it('does not blame the network for an error that arrives from the virtual IP', () => {
+  expect(verifyFindings(droppedFor('w-1', 'HTTP 500: etcd failed'))).toEqual(nothing);
 });
 
 it('gives every rule a code of its own', () => {
