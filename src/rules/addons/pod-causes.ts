@@ -126,6 +126,26 @@ function shown({ object, reason, message }: ClusterWarning): string {
   return `${object}: ${reason}: ${message}`;
 }
 
+const HELD = /^timed out waiting for: (the finalizer \S+ of (\w+) ([\w.:-]+))/;
+
+export const finalizerStaysCause: CauseRule = {
+  code: 'finalizer-stays',
+  meaning: 'a finalizer keeps an object that the run has deleted',
+  remedy:
+    'start its controller. If that software is gone, remove the finalizer with kubectl edit. Then run the command again',
+  explain: (evidence) => {
+    const [, held, kind, name] = findWords(evidence, ['output'], HELD)?.words ?? [];
+    if (held === undefined) return undefined;
+    const patch = `kubectl patch node ${name} --type=merge -p '{"metadata":{"finalizers":null}}'`;
+    return {
+      what: `no controller has removed ${held}`,
+      ...(kind === 'Node' && {
+        remedy: `start its controller. If that software is gone, run ${patch}. Then run the command again`,
+      }),
+    };
+  },
+};
+
 const COMPONENTS = [
   'etcd',
   'kube-apiserver',

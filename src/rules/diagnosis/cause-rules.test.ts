@@ -10,6 +10,8 @@ const failing = (service: string): string =>
   `Id=${service}.service\nLoadState=loaded\nActiveState=activating\n` +
   'SubState=auto-restart\nResult=exit-code\nNRestarts=9\n';
 
+const HELD = 'timed out waiting for: the finalizer a.io/b of Node cp-3';
+
 /** Messages of programs from bug reports of these projects. */
 const CASES: readonly (readonly [code: string, what: string, output: readonly string[], sections: Sections])[] = [
   [
@@ -304,6 +306,7 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     [],
     { conditions: 'n|Ready|KubeletNotReady|"cni plugin not initialized"\n' },
   ],
+  ['finalizer-stays', 'no controller has removed the finalizer a.io/b of Node cp-3', [HELD], {}],
   [
     'pods-unscheduled',
     'pod coredns-1 has no node: 0/1 nodes are available',
@@ -334,6 +337,17 @@ it('does not take a pod whose probe fails for an API server', () => {
       'Get "https://10.244.1.2:10250/livez": dial tcp 10.244.1.2:10250: connect: connection refused',
   ];
   expect(findCause([{ node: 'n', output, facts: parseTrouble(troubleAnswer({})) }])).toBeUndefined();
+});
+
+it('does not blame a node that the run has reset, and names the command for the finalizer of its Node', () => {
+  const cp3 = (load: string) => {
+    const services = `Id=kubelet.service\nLoadState=${load}\nActiveState=inactive\nSubState=dead\n`;
+    const conditions = 'cp-3|Ready|NodeStatusUnknown|"Kubelet stopped posting node status."\n';
+    return { node: 'cp-3', output: [], facts: parseTrouble(troubleAnswer({ services, conditions })) };
+  };
+  const failed = { node: 'cp-1', output: [HELD], facts: parseTrouble(troubleAnswer({})) };
+  expect(findCause([failed, cp3('loaded')])?.remedy).toContain('kubectl patch node cp-3 --type=merge');
+  expect([findCause([cp3('not-found')]), findCause([cp3('loaded')])?.code]).toEqual([undefined, 'node-not-ready']);
 });
 
 it('has a case for every cause', () => {

@@ -9,6 +9,7 @@ import {
 } from '../machine/machine-causes.ts';
 import {
   containerEndsCause,
+  finalizerStaysCause,
   podsRejectedCause,
   podsUnscheduledCause,
   redirectDeniedCause,
@@ -22,6 +23,7 @@ import { etcdRolledBackCause, kubeletCauses, newVersionFailsCause, surroundingCa
  */
 export const causeRules: readonly CauseRule[] = [
   etcdRolledBackCause,
+  finalizerStaysCause,
   diskFullCause,
   newVersionFailsCause,
   portTakenCause,

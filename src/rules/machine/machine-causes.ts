@@ -198,7 +198,9 @@ export const nodeNotReadyCause: CauseRule = {
   fails: ['network', 'kubelet'],
   meaning: 'the kubelet of a node that others wait for reports that the node is not Ready',
   remedy: 'see journalctl -u kubelet on the node, repair what it names, then run the command again',
-  explain: ({ node, output, facts: { conditions } }) => {
+  explain: ({ node, output, facts: { conditions, services } }) => {
+    // The run has reset this machine on purpose.
+    if (services['kubelet.service']?.load === 'not-found') return undefined;
     // If a script failed on the node itself, the node is often not Ready yet. That is not the cause.
     const ready =
       output.length > 0
