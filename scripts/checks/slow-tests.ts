@@ -17,6 +17,7 @@ export const SLOW_TESTS: readonly string[] = [
   'src/operations/adopt/cli/adopt',
   'src/operations/adopt/run/{adoption,adoption-variants,etcd-move,file-settings,hardened-life,held-worker,older-releases}',
   'src/operations/backup/run/{recovery,restore,restore-in-place}',
+  'src/operations/backup/run/kept-copies',
   'src/operations/keys/run/{ca-rotation,certificate-renewal,sa-key-rotation}',
   'src/operations/*/run/*company-ca',
   'src/operations/reboot/run/reboots',

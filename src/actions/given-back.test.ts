@@ -142,7 +142,7 @@ describe('giving a machine back', () => {
     expect([readFileSync(there, 'utf8').trim(), existsSync(gone)]).toEqual(['0', false]);
   });
 
-  it('reports a secret of other software, which has no copy to restore', () => {
+  it('deletes its secret in a file of other software, which has no copy to restore', () => {
     const path = put(root.at('certs.d', 'hosts.toml'), 'old login');
     chmodSync(path, 0o600);
     const login = { slot: 'login' as never, type: 'text', secret: true, shown: 'login' } as const;
@@ -159,9 +159,15 @@ describe('giving a machine back', () => {
       ],
       { login: 'ours' },
     );
-    const { items, stays } = decideWhatGoes(root.ledgerFacts());
-    expect(items.map((item) => item.path)).not.toContain(path);
-    expect(stays[0]).toContain(`changed without a copy: ${path} (`);
+    const facts = root.ledgerFacts();
+    const { items, copies } = decideWhatGoes(facts);
+    expect([items.some((item) => item.path === path), copies]).toEqual([false, [path]]);
+    // Ledgers of earlier versions do not show whose the content is.
+    const earlier = decideWhatGoes({ ...facts, items: facts.items.map((item) => ({ ...item, written: [] })) });
+    expect([earlier.copies, earlier.stays[0]]).toEqual([
+      [],
+      expect.stringContaining(`changed without a copy: ${path} (`),
+    ]);
   });
 
   it('removes an unchanged secret, names a changed one, and shows the contents of neither', () => {

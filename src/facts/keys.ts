@@ -110,7 +110,7 @@ export const ledgerKey: FactKey<View, LedgerFacts> = hostKey(
   'ledger',
   ({ ledger }) => asked(ledger, 'the ledger'),
   (ledger) =>
-    hasRemains(ledger)
+    hasRemains(ledger) || ledger.copies !== undefined
       ? `${ledger.items.length} entries, sha256 ${sha256(JSON.stringify(ledger)).slice(0, 12)}`
       : 'none',
 );

@@ -20,6 +20,8 @@ export interface SimLedger {
   readonly copies: Readonly<Record<string, RegularFile>>;
   /** Copies that a reset could not restore. */
   readonly kept: Readonly<Record<string, RegularFile>>;
+  /** Folders with keys or etcd data from restores and recoveries. */
+  readonly secretCopies?: readonly string[];
 }
 
 export const NO_LINES: SimLedger = { lines: [], copies: {}, kept: {} };

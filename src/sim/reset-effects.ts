@@ -28,8 +28,13 @@ export const resetEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]
     await pause();
     machine.memory = { ...machine.memory, chains: without(machine.memory.chains, chains) };
   },
-  'given-back': async ({ items }, { machine, pause }) => {
+  'given-back': async ({ items, copies = [] }, { machine, pause }) => {
     for (const item of items) expectAsPlanned(machine, item);
+    if (copies.length > 0) {
+      const { secretCopies = [] } = machine.ledger;
+      machine.ledger = { ...machine.ledger, secretCopies: secretCopies.filter((path) => !copies.includes(path)) };
+      machine.remove(...copies);
+    }
     for (const item of inOrder(items)) {
       await pause();
       giveBack(machine, item);
@@ -55,7 +60,8 @@ export const resetEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]
     machine.blobs.clear();
     await pause();
     machine.remove(INIT_MARK, JOIN_MARK, UPGRADE_UNPROVEN);
-    machine.ledger = { lines: [], copies: {}, kept: machine.ledger.kept };
+    const { claim: _claim, ...rest } = machine.ledger;
+    machine.ledger = { ...rest, lines: [] };
   },
 };
 

@@ -3,6 +3,7 @@ import { SET_ASIDE } from '../actions/kinds/node-set-aside.ts';
 import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../facts/kubernetes-paths.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { JOIN_MARK, RESTORE_MARK } from '../shell/remote-paths.ts';
+import { noteSecretCopy } from './sim-ledger.ts';
 import type { SimMachine } from './sim-machine.ts';
 import { type Effect } from './work.ts';
 
@@ -20,11 +21,13 @@ async function setEtcdAside(machine: SimMachine, pause: () => Promise<void>): Pr
 
 /** How a recovery or a restore stops an old member of etcd. */
 export const setAsideEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
-  'etcd-set-aside': async (_action, { machine, pause }) => {
+  'etcd-set-aside': async ({ directory }, { machine, pause }) => {
+    noteSecretCopy(machine, directory);
     await setEtcdAside(machine, pause);
     machine.start(KUBELET_UNIT);
   },
-  'node-set-aside': async ({ role }, { machine, pause }) => {
+  'node-set-aside': async ({ role, directory }, { machine, pause }) => {
+    noteSecretCopy(machine, directory);
     await setEtcdAside(machine, pause);
     if (role === 'control-plane') machine.write(RESTORE_MARK, SET_ASIDE, { mode: '644' });
   },

@@ -34,6 +34,11 @@ export function noteGround(machine: SimMachine): void {
   if (machine.ledger.lines.length === 0) machine.ledger = { ...machine.ledger, lines: preflightOf(machine) };
 }
 
+/** The machine keeps keys or etcd data in this folder. */
+export function noteSecretCopy(machine: SimMachine, folder: string): void {
+  machine.ledger = { ...machine.ledger, secretCopies: [...new Set([...(machine.ledger.secretCopies ?? []), folder])] };
+}
+
 /** `kw_claim`: records the cluster of the machine. If the CA is gone, its old record stays. */
 export function noteClaim(machine: SimMachine, cluster: string): void {
   const file = machine.file(CLUSTER_CA);
@@ -156,9 +161,9 @@ function fileState(machine: SimMachine, path: string): readonly [now: string, di
 
 /** A machine's answer about its ledger: first the lines, then the current state of each path. */
 export function ledgerAnswer(machine: SimMachine): string {
-  const { lines, claim } = machine.ledger;
+  const { lines, claim, secretCopies = [] } = machine.ledger;
   const uploads = machine.blobs.size;
-  if (lines.length + uploads === 0) return '';
+  if (lines.length + uploads + secretCopies.length === 0) return '';
   const ofCluster =
     claim === undefined
       ? []
@@ -186,6 +191,7 @@ export function ledgerAnswer(machine: SimMachine): string {
     ...now,
     `##containers ${machine.memory.containers}`,
     `##uploads ${uploads}`,
+    ...secretCopies.map((path) => `##copy ${path}`),
     '',
   ].join('\n');
 }

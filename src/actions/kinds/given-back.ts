@@ -28,6 +28,8 @@ import { isTrustPath, TRUSTED_CA_LIST, UPDATE_TRUST_SHELL } from '../../shell/tr
 export interface GivenBackAction {
   readonly kind: 'given-back';
   readonly items: readonly LedgerItem[];
+  /** Paths with secrets of the cluster that are deleted too. */
+  readonly copies?: readonly string[];
 }
 
 const backupOf = ({ backup }: LedgerItem): string => `${BACKUP_DIR}/${backup}`;
@@ -152,6 +154,10 @@ function removing(paths: readonly string[]): readonly string[] {
   return [remove(others), UPDATE_TRUST_SHELL, 'kw_update_trust', remove(list)];
 }
 
+/** A folder that is a mount point stays, without its content. */
+const deletingCopy = (path: string): string =>
+  `${command('rm', '-rf', '--', path)} 2> /dev/null || ${command('find', path, '-mindepth', '1', '-delete')}`;
+
 function shownOf(item: LedgerItem): string {
   const { path, existed, was } = item;
   switch (formOf(item)) {
@@ -186,22 +192,26 @@ function givenBackItem(item: LedgerItem): LedgerItem {
 }
 
 export const givenBackKind: Kind<GivenBackAction> = {
-  words: ({ items }) => {
+  words: ({ items, copies = [] }) => {
     const back = items.filter((item) => item.existed && formOf(item) === 'file');
     return (
       `remove files and settings of kubewright (${items.length - back.length})` +
-      (back.length === 0 ? '' : `; restore ${back.map(({ path }) => path).join(', ')}`)
+      (back.length === 0 ? '' : `; restore ${back.map(({ path }) => path).join(', ')}`) +
+      (copies.length === 0 ? '' : `; delete copies of secrets: ${copies.join(', ')}`)
     );
   },
-  details: ({ items }) => ({ command: inOrder(items).map(shownOf).join('\n') }),
+  details: ({ items, copies = [] }) => ({
+    command: [...copies.map((path) => command('rm', '-rf', path)), ...inOrder(items).map(shownOf)].join('\n'),
+  }),
   probes: () => [{ probe: 'ledger' }],
-  progress: ({ items }, reading) => {
+  progress: ({ items, copies = [] }, reading) => {
     const fact = reading.read(ledgerKey);
     if (fact.state !== 'known') return 'unknown';
+    if (fact.value.copies?.some((path) => copies.includes(path)) === true) return 'absent';
     const wanted = new Set(items.map(({ path }) => path));
     return fact.value.items.every((item) => !wanted.has(item.path) || isAsBefore(item)) ? 'done' : 'absent';
   },
-  script: ({ items }) => {
+  script: ({ items, copies = [] }) => {
     const made = inOrder(items).filter((item) => formOf(item) === 'file' && !item.existed);
     const others = inOrder(items).filter((item) => !made.includes(item));
     const shellsOf = (...forms: readonly LedgerForm[]): readonly string[] =>
@@ -209,6 +219,8 @@ export const givenBackKind: Kind<GivenBackAction> = {
     const shell = [
       GIVE_BACK_SHELL,
       asPlanned(items),
+      // They go first. After a power cut, a machine without kubeadm's files counts as cleaned.
+      ...(copies.length === 0 ? [] : [...copies.map(deletingCopy), 'sync']),
       ...shellsOf('unit'),
       asPlanned(made),
       ...removing(made.map(({ path }) => path)),
@@ -222,15 +234,21 @@ export const givenBackKind: Kind<GivenBackAction> = {
     ];
     return { shell: shell.join('\n') };
   },
-  predict: ({ items }, view) =>
+  predict: ({ items, copies = [] }, view) =>
     withHost(view, ({ ledger, files }) => {
       if (ledger === undefined) return {};
       const wanted = new Set(items.map(({ path }) => path));
       const gone: Record<string, FileFact> = {};
       for (const { existed, path } of items)
         if (!existed && Object.hasOwn(files, path)) gone[path] = { type: 'absent' };
+      const { copies: before = [], ...rest } = ledger;
+      const left = before.filter((path) => !copies.includes(path));
       return {
-        ledger: { ...ledger, items: ledger.items.map((item) => (wanted.has(item.path) ? givenBackItem(item) : item)) },
+        ledger: {
+          ...rest,
+          items: ledger.items.map((item) => (wanted.has(item.path) ? givenBackItem(item) : item)),
+          ...(left.length > 0 && { copies: left }),
+        },
         files: { ...files, ...gone },
       };
     }),

@@ -35,14 +35,19 @@ export interface LedgerClosedAction {
    * They are moved to a directory that no later reset removes.
    */
   readonly keeps: readonly string[];
+  /** The machine joins again as a control plane. */
+  readonly keepsSnapshots?: true;
 }
 
 // The ledger goes last. While it exists, the next run continues one that died here.
-const REMOVE = [
-  command('rm', '-rf', BACKUP_DIR, BLOB_DIR, SNAPSHOT_DIR, OLD_SNAPSHOT_DIR, UPGRADE_DIR, INPUTS_DIR, KUBECTL_CACHE),
-  command('rm', '-rf', ROLLBACK_DIR),
-  command('rm', '-f', INIT_MARK, JOIN_MARK, UPGRADE_UNPROVEN, RENEWAL_MARK, RENEWAL_RESULT, SALT, LEDGER),
-].join('\n');
+function removal({ keepsSnapshots }: LedgerClosedAction): string {
+  const snapshots = keepsSnapshots === true ? [] : [SNAPSHOT_DIR, OLD_SNAPSHOT_DIR];
+  return [
+    command('rm', '-rf', BACKUP_DIR, BLOB_DIR, ...snapshots, UPGRADE_DIR, INPUTS_DIR, KUBECTL_CACHE),
+    command('rm', '-rf', ROLLBACK_DIR),
+    command('rm', '-f', INIT_MARK, JOIN_MARK, UPGRADE_UNPROVEN, RENEWAL_MARK, RENEWAL_RESULT, SALT, LEDGER),
+  ].join('\n');
+}
 
 // systemd lists a failed unit even after its file is gone.
 const FORGET_FAILURE = `[ ! -e ${RENEWAL_RESULT} ] || systemctl reset-failed ${RENEWAL_SERVICE} 2> /dev/null || :`;
@@ -58,11 +63,13 @@ function keep(names: readonly string[]): readonly string[] {
 
 export const ledgerClosedKind: Kind<LedgerClosedAction> = {
   words: ({ stays }) => `close the ledger; what stays here: ${stays.join('; ') || 'nothing'}`,
-  details: ({ keeps }) => ({
-    command: [...keeps.map((name) => command('mv', `${BACKUP_DIR}/${name}`, KEPT_DIR)), REMOVE].join('\n'),
+  details: (action) => ({
+    command: [...action.keeps.map((name) => command('mv', `${BACKUP_DIR}/${name}`, KEPT_DIR)), removal(action)].join(
+      '\n',
+    ),
   }),
   probes: () => [{ probe: 'ledger' }],
   progress: (_action, reading) => doneUnless(reading.read(ledgerKey), (value) => hasRemains(value)),
-  script: ({ keeps }) => ({ shell: [...keep(keeps), FORGET_FAILURE, SYNC, REMOVE].join('\n') }),
+  script: (action) => ({ shell: [...keep(action.keeps), FORGET_FAILURE, SYNC, removal(action)].join('\n') }),
   predict: (_action, view) => withHost(view, () => ({ ledger: NO_LEDGER })),
 };

@@ -4,6 +4,7 @@ import { departedOf, replacedAddress } from '../../facts/departed-nodes.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { toHostId, type HostId } from '../../plan/plan.ts';
 import { planReset, resetProbes, type ResetAnswer } from '../../planners/reset/plan-reset.ts';
+import { deletionLines } from '../../planners/reset/what-goes.ts';
 import { quote } from '../../shell/quote.ts';
 import { count } from '../../util/count.ts';
 import { checkConsentedNodes } from '../consents/check-consents.ts';
@@ -67,6 +68,8 @@ export async function planClusterReset(loaded: LoadedCluster, context: ResetCont
     context.onProgress(
       'no API server answers, so kubewright could not look for nodes that are missing in the cluster file',
     );
+  for (const line of Object.entries(answer.copies).flatMap(([node, copies]) => deletionLines(node, copies)))
+    context.onProgress(line);
   checkWellFormed(plan);
   const names = cluster.nodes.map(({ name }) => name);
   const isWhole = refused.length === 0 && names.every((name) => snapshot.hosts[toHostId(name)]?.state === 'known');

@@ -75,6 +75,8 @@ export interface LedgerFacts {
   readonly claim?: LedgerClaim;
   /** Number of uploaded files that were not used yet. A run that died before its first script leaves only these. */
   readonly uploads?: number;
+  /** Paths of copies of the cluster's keys or etcd data. Absent if there are none. */
+  readonly copies?: readonly string[];
 }
 
 /** The name of a cluster and the digest of its CA. The digest is empty if the machine never had a CA. */

@@ -2,6 +2,7 @@ import { KUBELET_CONF } from '../kubernetes-paths.ts';
 import { CLUSTER_LINKS, CONTAINERS_SHELL, STATE_SHELL } from '../../shell/ledger-shell.ts';
 import { BLOB_DIR, LEDGER, SALT } from '../../shell/remote-paths.ts';
 import { shellFile } from '../../shell/shell-file.ts';
+import { SECRET_COPIES_SHELL } from './secret-copies.ts';
 
 /**
  * Prints `WHAT|PATH` of each line in the form of `kw_line`. Lines of early versions do not contain the earlier state.
@@ -17,10 +18,12 @@ const NOW = shellFile('facts/ledger/ledger-now.sh', {
 
 /**
  * Shell that prints the ledger, a line `##`, and the current state of each place in it as `PATH STATE|DIGEST`.
- * Then it prints the number of Kubernetes' containers and the names of other containers. It changes nothing.
+ * Then it prints the number of Kubernetes' containers, the names of other containers, and the copies of secrets.
+ * It changes nothing. Earlier versions left kept copies on machines without a ledger.
  */
 export const LEDGER_STATE = `uploads=$(ls ${BLOB_DIR} 2>/dev/null | wc -l)
-[ ! -s ${LEDGER} ] && [ "$uploads" = 0 ] || {
+${SECRET_COPIES_SHELL}
+[ ! -s ${LEDGER} ] && [ "$uploads" = 0 ] && [ -z "$(kw_kept_copies)" ] || {
 ${STATE_SHELL}
 ${CONTAINERS_SHELL}
 ${NOW}
@@ -35,6 +38,7 @@ kw_states() { while IFS='|' read -r what path; do printf '%s\\t' "$path"; kw_now
   kw_places -aE | kw_files
 } | { states=$(kw_places -avE | kw_states); cat; printf '%s\\n' "$states"; }
 printf '##uploads %s\\n' "$uploads"
+{ kw_kept_copies; kw_snapshot_folders; kw_admin_copies; } | sed 's/^/##copy /'
 }`;
 
 /**

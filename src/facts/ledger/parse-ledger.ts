@@ -9,6 +9,7 @@ import {
   type LedgerItem,
   type LedgerSubject,
 } from './ledger-facts.ts';
+import { isSecretCopy } from './secret-copies.ts';
 
 interface Line {
   readonly path: string;
@@ -56,6 +57,7 @@ export function parseLedger(answer: string): LedgerFacts {
   for (const line of written.flatMap(changeOf)) byPath.set(line.path, [...(byPath.get(line.path) ?? []), line]);
   const claim = claimIn(written);
   const uploads = Number(marked('uploads')[0] ?? 0);
+  const copies = lines.flatMap((line) => /^##copy (.*)$/.exec(line)?.[1] ?? []).filter(isSecretCopy);
   const items = [...byPath.values()].flatMap((entries) => itemOf(entries, now));
   return {
     items: items.map((item) => (isMadeInside(item, items) ? { ...item, existed: false, backup: '', was: '' } : item)),
@@ -63,6 +65,7 @@ export function parseLedger(answer: string): LedgerFacts {
     others: marked('others'),
     ...(claim !== undefined && { claim }),
     ...(uploads > 0 && { uploads }),
+    ...(copies.length > 0 && { copies }),
   };
 }
 

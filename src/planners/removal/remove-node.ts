@@ -4,6 +4,7 @@ import type { View } from '../../facts/snapshot.ts';
 import { KUBELET_CLIENT_CERTIFICATE, VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { hostTraces } from '../../facts/join-state.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
+import type { Role } from '../../model/cluster.ts';
 import { judgeQuorum } from '../../model/quorum.ts';
 import { parseReported } from '../../model/reported.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -21,6 +22,7 @@ import { addressOf, needsDrain, isDown, type Removal } from '../changes/departur
 import type { DraftBoard } from '../board/draft-board.ts';
 import { planMachineReset } from '../reset/plan-machine-reset.ts';
 import { resetProbes } from '../reset/plan-reset.ts';
+import { deletionLines } from '../reset/what-goes.ts';
 import { QUORUM_DEADLINE_MS, controlPlanesBut, goal, type Draft } from '../board/step-types.ts';
 import { DRAINED_ANNOTATION, type EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { conditionsDraft, drainDraft, type RolloutRules } from '../drains/drain-drafts.ts';
@@ -93,6 +95,8 @@ const isUntouchedKey = (node: string): FactKey<View, boolean> =>
 export interface RemovalBasis {
   readonly notes: QuorumNotes;
   readonly rules: RolloutRules;
+  /** The roles of the nodes in the cluster file. */
+  readonly roles: ReadonlyMap<string, Role>;
   /** Saves etcd. It is offered, and planned before the first member leaves. */
   readonly saved: SomeStep;
   /** Records the machines that stay as they are. */
@@ -190,7 +194,7 @@ function planDrain(
 export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalOrder): RemovalSteps {
   const { needs, beforeDrain = needs, notes, saved } = order;
   if (!mayLeave(board, removal, notes)) return { removal };
-  const { node, hostId, health, successor } = removal;
+  const { node, hostId, health } = removal;
   const others = { anyOf: controlPlanesBut(hostId) } as const;
   const hasMachine = hostTraces(board.reading(hostId)) === 'some';
   const drain = hasMachine && needsDrain(removal) ? planDrain(board, removal, beforeDrain, order) : undefined;
@@ -198,8 +202,7 @@ export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalO
   const member = order.downMembers.get(node) ?? planMember(board, removal, { needs, saved, drain, isOrderly });
   const outOfEtcd = [...needs, ...after(drain, member?.step)];
 
-  const rejoins = successor !== undefined && hostId === toHostId(successor);
-  const reset = hasMachine ? planMachineReset(board, { node, hostId, needs: outOfEtcd, rejoins }).step : undefined;
+  const reset = hasMachine ? planCleaning(board, removal, { ...order, needs: outOfEtcd }) : undefined;
   const stopped = [...needs, ...after(member?.step, reset)];
 
   // A silent kubelet confirms no unmounts either.
@@ -211,6 +214,17 @@ export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalO
   notes.risks.push(...finalizersOf(board, node).map((name) => finalizerRisk(node, name)));
   const forgotten = board.add({ ...forgetDraft(board, node), on: others, needs: turns.needs() });
   return { removal, drain, member, reset, forgotten };
+}
+
+function planCleaning(
+  board: DraftBoard,
+  { node, hostId, successor }: Removal,
+  { needs, notes, roles }: RemovalOrder,
+): SomeStep {
+  const rejoinsAs = successor !== undefined && hostId === toHostId(successor) ? roles.get(successor) : undefined;
+  const { step, copies } = planMachineReset(board, { node, hostId, needs, rejoinsAs });
+  notes.risks.push(...deletionLines(node, copies));
+  return step;
 }
 
 /** Releases the pods and volumes of a node, once the cluster no longer hears from it. */

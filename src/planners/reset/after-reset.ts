@@ -8,6 +8,7 @@ import { runtimeRootOf } from '../../facts/machine/runtime-config.ts';
 /** The changes that a reset undoes, and the ledger from which it was planned. */
 interface Undone {
   readonly items: readonly LedgerItem[];
+  readonly copies: readonly string[];
   readonly ledger: LedgerFacts;
   /** `/etc/hosts` after the reset. */
   readonly hostsText: string | undefined;
@@ -18,8 +19,8 @@ const RUNTIME_DATA = '/var/lib/containerd';
 const ETCD_DATA = '/var/lib/etcd';
 
 /** Predicts the facts of a machine after its reset, so that the same run can plan a deployment there. Pure. */
-export function hostAfterReset(host: HostFacts, { items, ledger, hostsText }: Undone): HostFacts {
-  const trees = items.filter(({ what }) => what === 'tree').map(({ path }) => path);
+export function hostAfterReset(host: HostFacts, { items, copies, ledger, hostsText }: Undone): HostFacts {
+  const trees = [...items.filter(({ what }) => what === 'tree').map(({ path }) => path), ...copies];
   const byPath = new Map(items.map((item) => [item.path, item] as const));
   const isGone = (path: string): boolean => trees.some((tree) => path === tree || path.startsWith(`${tree}/`));
   const fileAfter = (path: string, now: FileFact): FileFact => {

@@ -2,6 +2,7 @@ import { fileAction } from '../../actions/kinds/file.ts';
 import type { Action } from '../../actions/action.ts';
 import { fileKey, ledgerKey } from '../../facts/keys.ts';
 import { hasRemains, isBegun, type LedgerFacts } from '../../facts/ledger/ledger-facts.ts';
+import type { Role } from '../../model/cluster.ts';
 import { toHostId, type HostId, type Planned } from '../../plan/plan.ts';
 import { isPlanned, type DraftNeed, type StepHandle } from '../board/step-handle.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
@@ -10,7 +11,7 @@ import { goal } from '../board/step-types.ts';
 import { hostAfterReset } from './after-reset.ts';
 import { decideWhatGoes, isEdited, type WhatGoes } from './what-goes.ts';
 
-const NOTHING: Pick<WhatGoes, 'stays' | 'others'> = { stays: [], others: [] };
+const NOTHING: Pick<WhatGoes, 'stays' | 'others' | 'copies'> = { stays: [], others: [], copies: [] };
 
 /** A machine that stops being a node. */
 interface FormerNode {
@@ -18,24 +19,24 @@ interface FormerNode {
   /** Its machine, if that is listed under another name. */
   readonly hostId?: HostId;
   readonly needs?: readonly DraftNeed[];
-  /** The machine joins again in the same plan. Later steps are planned for its state after the reset. */
-  readonly rejoins?: boolean;
+  /** The role with which the machine joins again in the same plan. Later steps are planned for its state after the reset. */
+  readonly rejoinsAs?: Role | undefined;
 }
 
-/** What stays on the machine, which containers of other software end, and the step if there is one. */
-interface MachineReset extends Pick<WhatGoes, 'stays' | 'others'> {
+/** What stays on the machine, which copies go, which containers of other software end, and the step if there is one. */
+interface MachineReset extends Pick<WhatGoes, 'stays' | 'others' | 'copies'> {
   readonly step?: StepHandle;
 }
 
 /** Drafts the step that gives a machine back in the state that its ledger describes. */
 export function planMachineReset(
   board: DraftBoard,
-  { node, hostId = toHostId(node), needs = [], rejoins = false }: FormerNode,
+  { node, hostId = toHostId(node), needs = [], rejoinsAs }: FormerNode,
 ): MachineReset {
   const id = `${node}/reset`;
   const ledger = board.read(hostId, ledgerKey);
   if (ledger === undefined) return { ...NOTHING, step: board.refuse(id, hostId, 'the machine could not be checked') };
-  if (!hasRemains(ledger)) return NOTHING;
+  if (!hasRemains(ledger) && ledger.copies === undefined) return NOTHING;
   if (isHostsFileUnseen(board, hostId, ledger))
     return {
       ...NOTHING,
@@ -45,17 +46,21 @@ export function planMachineReset(
         `kubewright could not read ${HOSTS_FILE} as text, and only edits it: correct the file on the machine`,
       ),
     };
-  const { items: all, stays, keeps, others } = decideWhatGoes(ledger);
+  const rejoins = rejoinsAs !== undefined;
+  // A control plane gets all keys again. After a recovery, its copies may be the only ones with the lost writes.
+  const keepsCopies = rejoinsAs === 'control-plane';
+  const { items: all, stays, keeps, others, copies } = decideWhatGoes(keepsCopies ? { ...ledger, copies: [] } : ledger);
   // Only the digest is known of a file that is restored. This file is edited again later, so its text must be known.
   const items = rejoins ? all.filter(({ path }) => path !== HOSTS_FILE) : all;
-  const closed = goal({ kind: 'ledger-closed', stays, keeps });
+  const givenBack = goal({ kind: 'given-back', items, ...(copies.length > 0 && { copies }) });
+  const closed = goal({ kind: 'ledger-closed', stays, keeps, ...(keepsCopies && { keepsSnapshots: true as const }) });
   if (!isBegun(ledger)) {
     // No script of kubewright ran here, so everything that runs is somebody else's.
-    return {
-      stays,
-      others: [],
-      step: board.add({ id, title: 'remove uploaded files', on: { hostId }, needs, actions: [closed] }),
-    };
+    const work =
+      copies.length === 0
+        ? { title: 'remove uploaded files', actions: [closed] }
+        : { title: 'delete copies of secrets', actions: [givenBack, closed] };
+    return { stays, others: [], copies, step: board.add({ id, on: { hostId }, needs, ...work }) };
   }
   const hostsText = textWithoutEndpoint(board, hostId);
   const step = board.add({
@@ -66,13 +71,14 @@ export function planMachineReset(
     actions: [
       goal({ kind: 'node-stopped', units: unitsOf(ledger), items, others }),
       networkGoal(ledger),
-      goal({ kind: 'given-back', items }),
+      givenBack,
       ...hostsActions(board, hostId, { isEdited: editedHosts(ledger) || rejoins }),
       closed,
     ],
   });
-  if (rejoins && isPlanned(step)) board.predict(hostId, (host) => hostAfterReset(host, { items, ledger, hostsText }));
-  return { stays, others, step };
+  if (rejoins && isPlanned(step))
+    board.predict(hostId, (host) => hostAfterReset(host, { items, copies, ledger, hostsText }));
+  return { stays, others, copies, step };
 }
 
 function textWithoutEndpoint(board: DraftBoard, hostId: HostId): string | undefined {

@@ -369,10 +369,10 @@ it('whatever a ledger holds: what others changed or had is in no plan, and all e
   await fc.assert(
     fc.property(fc.uniqueArray(anyItem, { selector: ({ path }) => path }), (items) => {
       const answer = plan(everywhere({ ledger: ledgerOf([...DEPLOYED, ...items]) }));
-      const given = new Set(pathsOf(answer));
+      const given = new Set([...pathsOf(answer), ...(answer.copies['cp-1'] ?? [])]);
       const stays = answer.stays['cp-1']!.join('\n');
       for (const entry of items) {
-        // Nothing is forgotten: each entry is undone, reported, or needs nothing.
+        // Nothing is forgotten: each entry is undone, deleted as a secret, reported, or needs nothing.
         expect(
           Number(given.has(entry.path)) + Number(nothingToUndo(entry)) + Number(stays.includes(entry.path)),
           JSON.stringify(entry),

@@ -43,6 +43,8 @@ export interface ResetAnswer {
   readonly sawNodes: boolean;
   /** Things that stay on each machine, as text. */
   readonly stays: Readonly<Record<string, readonly string[]>>;
+  /** Copies of secrets that are deleted, by machine. */
+  readonly copies: Readonly<Record<string, readonly string[]>>;
   /** Containers of other software that would end, by machine. */
   readonly others: Readonly<Record<string, readonly string[]>>;
 }
@@ -83,6 +85,7 @@ export function planReset({ cluster, desired, snapshot }: ResetInput): ResetAnsw
     leftBehind: nodes.filter((name) => !known.has(name)).sort(),
     sawNodes: snapshot.cluster.state === 'known',
     stays: byNode(left, ({ stays }) => stays),
+    copies: byNode(left, ({ copies }) => copies),
     others: byNode(left, ({ others }) => others),
   };
 }

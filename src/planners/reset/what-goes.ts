@@ -7,7 +7,7 @@ import {
   type LedgerFacts,
   type LedgerItem,
 } from '../../facts/ledger/ledger-facts.ts';
-import { KEPT_DIR } from '../../shell/remote-paths.ts';
+import { CONFIG_DIR, KEPT_DIR } from '../../shell/remote-paths.ts';
 import { HOSTS_FILE } from '../files/system.ts';
 import { ACCEPT_REDIRECTS, IP_FORWARD } from '../../shell/ledger-shell.ts';
 
@@ -17,6 +17,8 @@ export interface WhatGoes {
   readonly stays: readonly string[];
   /** Names of backups that are not restored, because others have changed the file since. */
   readonly keeps: readonly string[];
+  /** Paths with keys, passwords or etcd data that would stay after the items are undone. They are deleted. */
+  readonly copies: readonly string[];
   /** Containers of other software that end, because the runtime's directories are removed. */
   readonly others: readonly string[];
 }
@@ -47,6 +49,16 @@ const isStartedAgain = (item: LedgerItem): boolean => formOf(item) === 'unit' &&
 const isChangedByReset = ({ path }: LedgerItem, items: readonly LedgerItem[]): boolean =>
   path === ACCEPT_REDIRECTS && items.some((other) => other.path === IP_FORWARD && !isAsBefore(other));
 
+const KUBELET_DIR = '/var/lib/kubelet';
+
+/** The secrets of the cluster in an item that is not undone. */
+function secretsIn(item: LedgerItem): readonly string[] {
+  if (item.path === KUBELET_DIR) return [`${KUBELET_DIR}/pki`];
+  if (item.what !== 'secret' || !item.now.startsWith('file ')) return [];
+  // An edited file with the key for Secrets or for uploads still has a key of the cluster.
+  return item.path.startsWith(`${CONFIG_DIR}/`) || item.written.includes(item.digest) ? [item.path] : [];
+}
+
 /**
  * Decides about everything in the ledger that has changed.
  * If a directory is removed as a whole, its content goes with it. Pure.
@@ -74,13 +86,20 @@ export function decideWhatGoes(ledger: LedgerFacts): WhatGoes {
     isChangedByOthers(item) ||
     wasFilled(item);
   const undone = differs.filter((item) => !isLeft(item));
+  const left = differs.filter((item) => isLeft(item) && !isEdited(item));
+  const copies = [...(ledger.copies ?? []), ...left.flatMap(secretsIn)];
   return {
     items: undone,
-    stays: staysOf(differs.filter((item) => isLeft(item) && !isEdited(item))),
+    stays: staysOf(left.filter(({ path }) => !copies.includes(path))),
     keeps,
+    copies,
     others: undone.some(holdsContainers) ? ledger.others : [],
   };
 }
+
+/** The line with which a plan lists the copies that it deletes. */
+export const deletionLines = (node: string, copies: readonly string[]): readonly string[] =>
+  copies.length === 0 ? [] : [`kubewright deletes these copies of secrets on ${node}: ${copies.join(', ')}`];
 
 function staysOf(left: readonly LedgerItem[]): readonly string[] {
   const of = (what: LedgerItem['what']): readonly LedgerItem[] => left.filter((item) => item.what === what);

@@ -692,7 +692,33 @@ sed -En 's/^[[:space:]]*nameserver[[:space:]]+/nameserver|/p' "$r"
 printf '\n%s %s\n' "$kw_mark" preflight
 # ledger
 ( uploads=$(ls /var/lib/kubewright/blobs 2>/dev/null | wc -l)
-[ ! -s /var/lib/kubewright/ledger.jsonl ] && [ "$uploads" = 0 ] || {
+KEPT_DIR=/var/lib/kubewright/kept
+SNAPSHOT_DIR=/var/lib/kubewright/snapshots
+OLD_SNAPSHOT_DIR=/var/lib/kubewright/etcd-snapshots
+KUBELET_CONF=/etc/kubernetes/kubelet.conf
+ADMIN_CONF=/etc/kubernetes/admin.conf
+
+kw_kept_copies() {
+  for copy in "$KEPT_DIR"/before-restore-* "$KEPT_DIR"/etcd-* "$KEPT_DIR"/damaged-* "$KEPT_DIR"/way-back-*; do
+    [ ! -d "$copy" ] || printf '%s\n' "$copy"
+  done
+}
+kw_snapshot_folders() {
+  for copy in "$SNAPSHOT_DIR" "$OLD_SNAPSHOT_DIR"; do
+    [ -z "$(find "$copy" -mindepth 1 -maxdepth 1 2> /dev/null | head -n 1)" ] || printf '%s\n' "$copy"
+  done
+}
+kw_admin_copies() {
+  {
+    find /root/.kube -maxdepth 1 -name config -type f
+    ! df -l /home > /dev/null || find /home -xdev -maxdepth 3 -path '*/.kube/config' -type f
+  } 2> /dev/null | while IFS= read -r copy; do
+    [ "$(grep -cE '^( *server|- name): ' "$copy")" = 2 ] && grep -qE '^- name: kubernetes-(super-)?admin' "$copy" &&
+      grep -shE '^ *(server|certificate-authority-data): ' "$KUBELET_CONF" "$ADMIN_CONF" | grep -qxFf - "$copy" &&
+      printf '%s\n' "$copy"
+  done
+}
+[ ! -s /var/lib/kubewright/ledger.jsonl ] && [ "$uploads" = 0 ] && [ -z "$(kw_kept_copies)" ] || {
 kw_is_state() {
   case $1 in swap | ufw | firewalld | semodule | enforce | resolver) ;; *) return 1 ;; esac
 }
@@ -812,6 +838,7 @@ kw_states() { while IFS='|' read -r what path; do printf '%s\t' "$path"; kw_now 
   kw_places -aE | kw_files
 } | { states=$(kw_places -avE | kw_states); cat; printf '%s\n' "$states"; }
 printf '##uploads %s\n' "$uploads"
+{ kw_kept_copies; kw_snapshot_folders; kw_admin_copies; } | sed 's/^/##copy /'
 }
 )
 printf '\n%s %s\n' "$kw_mark" ledger

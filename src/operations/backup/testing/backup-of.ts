@@ -55,7 +55,7 @@ export function backupOf(
     judge: async (snapshot) => {
       const met = judgeMachines(loaded, identity, snapshot);
       if (typeof met === 'string') return { snapshot, restoration };
-      const replaces = { keptAs: 'before-restore', savedOn: met.savedOn, unknownPods: {} };
+      const replaces = { keptAs: 'before-restore-2026-01-31T120000Z', savedOn: met.savedOn, unknownPods: {} };
       return {
         snapshot: { ...snapshot, cluster: unknown('the backup replaces it') },
         restoration: { ...restoration, replaces },

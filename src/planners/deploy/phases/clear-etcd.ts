@@ -2,7 +2,7 @@ import type { EtcdMemberFact } from '../../../facts/cluster-facts.ts';
 import { departedOf } from '../../../facts/departed-nodes.ts';
 import { clusterKey } from '../../../facts/keys.ts';
 import type { View } from '../../../facts/snapshot.ts';
-import type { Cluster, NodeContext } from '../../../model/cluster.ts';
+import type { Cluster, NodeContext, Role } from '../../../model/cluster.ts';
 import { DEFAULT_QUOTA_BYTES, ETCD_ALARMS } from '../../../model/etcd.ts';
 import type { FactKey } from '../../../plan/fact.ts';
 import { MOST_FULL } from '../../../shell/etcd-shell.ts';
@@ -46,7 +46,12 @@ export function clearEtcd({
     (context) => planForgottenJoin(planning, context),
   );
   const departed = isRunning ? planDeparted(board, leaving.all, cluster.nodes) : undefined;
-  return { unstarted, forgottenJoins, removalBasis: { notes, rules: planning.wide, saved, departed, downMembers } };
+  const roles = new Map<string, Role>(cluster.nodes.map(({ name, role }) => [name, role]));
+  return {
+    unstarted,
+    forgottenJoins,
+    removalBasis: { notes, rules: planning.wide, roles, saved, departed, downMembers },
+  };
 }
 
 const knownKey = clusterKey('machines that were left as they are', departedOf, (nodes) => Object.keys(nodes).join(' '));
