@@ -75,6 +75,16 @@ describe('a patch release of etcd that crashes after its rollout', async () => {
     expect(done.filter((id) => /repair|rebuild/.test(id))).toEqual([]);
   });
 
+  it('goes back only with --allow downgrade while no member crashes', async () => {
+    const older = new DamagedCluster(() => naming(THREE, '3.6.16'), patched.get(THREE));
+    expect((await older.plan()).json.allow).toEqual(['downgrade']);
+    const { error, done } = await older.apply();
+    expect([error?.message, done]).toEqual([expect.stringContaining('rolls etcd back from 3.6.18 to 3.6.16'), []]);
+    expect([(await older.apply(['downgrade'])).exitCode, having(older, 'etcd', BAD)]).toEqual([0, []]);
+    const newer = new DamagedCluster(() => naming(THREE, '3.6.19'), patched.get(THREE));
+    expect((await newer.plan()).json.allow).toEqual([]);
+  });
+
   it('does not stop a rollback of Kubernetes', async () => {
     const upgraded = await applied(THREE, naming({ ...THREE, version: '1.36.8' }, '3.6.18'));
     const ill = new DamagedCluster(() => naming(THREE, '3.6.16'), upgraded);

@@ -81,7 +81,7 @@ export const applyAllows: AllowList = {
     {
       code: 'downgrade',
       takes: '[=objects]',
-      meaning: 'roll back Kubernetes. With =objects, also if objects or fields are lost',
+      meaning: 'roll back Kubernetes or etcd. With =objects, also if objects or fields are lost',
     },
     { code: 'upgrade-again', takes: '=VERSION', meaning: 'upgrade to a release that was rolled back' },
     { code: 'next-minor', takes: '=VERSION', meaning: 'install a minor version that kubewright does not know yet' },

@@ -50,7 +50,7 @@ import { explainByFaults, faultsLeft } from './left-faults.ts';
 import { checkRecordConsents } from './record-consents.ts';
 import { planRepairStage } from './repair-stage.ts';
 import { repairWithRest } from './repair-with-rest.ts';
-import { checkRollbackConsent } from './rollback-consent.ts';
+import { checkEtcdConsent, checkRollbackConsent } from './rollback-consent.ts';
 import { withConsents } from './with-consents.ts';
 import { END_OF_ROLLOUT } from '../../planners/board/rollout-rule.ts';
 
@@ -159,7 +159,10 @@ async function planVersion(
     await refuseFullEtcd({ plan: answer.plan, cluster, snapshot, appliesFile: true }, { ...context, fleet });
 
   // 7. Find the harm that needs `--allow`.
-  const ofRollback = await checkRollbackConsent(answer.changes, look, context);
+  const ofRollback = [
+    ...(await checkRollbackConsent(answer.changes, look, context)),
+    ...checkEtcdConsent(answer, snapshot, context),
+  ];
   const ofRecord = checkRecordConsents(answer, addons.input, context);
   const ofPods = await checkPodSecurity(answer.keys, look, context);
   const ofAddons = checkAddonConsents(addons.consents, context.purpose, context.onProgress);

@@ -1,12 +1,10 @@
 import type { Action } from '../../actions/action.ts';
-import type { ActionDetails } from '../../actions/kind.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { DRAINED_ANNOTATION, type ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { NodeMaintenance } from '../../facts/workloads/judge-maintenance.ts';
 import { lacking } from '../../facts/workloads/amounts.ts';
 import { staticPodIn } from '../../facts/workloads/static-pod.ts';
 import type { Pod } from '../../facts/workloads/workload-facts.ts';
-import { textOfFile } from '../../facts/applied-copy.ts';
 import type { Cluster, ClusterNode } from '../../model/cluster.ts';
 import { toHostId, type HostId } from '../../plan/plan.ts';
 import type { DeployPlan, DeployStep } from '../../planners/board/step-types.ts';
@@ -17,8 +15,9 @@ import { kubeletConfiguration } from '../../planners/documents/kubeadm-shared.ts
 import type { Features } from '../../model/features.ts';
 import { reservationFor, sizeOf } from '../../model/reservation.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
-import { KUBELET_CONFIG, MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
+import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
+import { writtenManifests, type WrittenManifest } from './written-manifests.ts';
 
 export interface PlanBackground {
   readonly cluster: Cluster;
@@ -37,8 +36,8 @@ const RESTARTS_KUBELET = /\bkubelet\b(?!-)/;
  * What a plan does to the pods of each node of the cluster.
  * It follows from the actions, so no planner can forget to say it.
  */
-export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBackground): readonly NodeMaintenance[] {
-  const { nodes, removals, hasCrashed } = background;
+export function maintenanceOf(plan: DeployPlan, background: PlanBackground): readonly NodeMaintenance[] {
+  const [{ steps, texts }, { nodes, removals, hasCrashed }] = [plan, background];
   const found = new Map<string, NodeMaintenance>(
     removals.map((removal) => [removal.node, { node: removal.node, leaves: leavingOf(removal) }]),
   );
@@ -46,7 +45,6 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
     hasCrashed || removals.some(({ node }) => nodes[node]?.annotations[DRAINED_ANNOTATION] !== undefined);
   const desired = new Map(background.cluster.nodes.map((node) => [toHostId(node.name), node]));
   const drained = new Set<string>();
-  const replaced = new Map<string, readonly StaticPodChange[]>();
   const note = (node: string, change: (now: NodeMaintenance) => Partial<NodeMaintenance>): void => {
     const now = found.get(node) ?? { node };
     if (Object.hasOwn(nodes, node)) found.set(node, { ...now, ...change(now) });
@@ -68,10 +66,7 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
     }
     if (!('hostId' in step.on) || !Object.hasOwn(nodes, step.on.hostId)) return;
     const node = step.on.hostId;
-    const { file, restarts = '' } = kindOf(action).details();
-    const started = file && changedStaticPod(file, { node, texts, host: background.hosts[node] });
-    if (started !== undefined) replaced.set(node, [...(replaced.get(node) ?? []), started]);
-    if (!RESTARTS_KUBELET.test(restarts)) return;
+    if (!RESTARTS_KUBELET.test(kindOf(action).details().restarts ?? '')) return;
     note(node, ({ restart }) => {
       const config = newConfig(step, texts, background, desired.get(node));
       if (restart !== undefined && config === undefined) return {};
@@ -85,32 +80,21 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
     });
   };
   for (const step of steps) for (const { action } of step.actions) read(step, action);
-  for (const [node, changes] of replaced)
-    if (changes.some(({ grows }) => grows)) note(node, () => ({ staticPods: changes.map(({ pod }) => pod) }));
+  for (const [node, manifests] of Map.groupBy(writtenManifests(plan, background.hosts), (each) => each.node)) {
+    const staticPods = growingPods(manifests);
+    if (staticPods !== undefined) note(node, () => ({ staticPods }));
+  }
   return [...found.values()];
 }
 
-interface StaticPodChange {
-  readonly pod: Pod;
-  /** It requests more than the pod that it replaces. */
-  readonly grows: boolean;
-}
-
-interface Writing {
-  readonly node: string;
-  readonly texts: DeployPlan['texts'];
-  readonly host: Snapshot['hosts'][HostId] | undefined;
-}
-
-/** The static pod that starts when an action writes this file. */
-function changedStaticPod(
-  { path, content, before }: NonNullable<ActionDetails['file']>,
-  { node, texts, host }: Writing,
-): StaticPodChange | undefined {
-  if (!path.startsWith(`${MANIFESTS_DIR}/`) || 'slot' in content) return undefined;
-  const pod = staticPodIn(content.map((part) => ('text' in part ? (texts[part.text] ?? '') : '')).join(''), node);
-  const old = staticPodIn(before ?? textOfFile(host?.state === 'known' ? host.value.files[path] : undefined), node);
-  return pod && { pod, grows: lacking(pod.requests, old?.requests ?? {}).length > 0 };
+/** The static pods that these manifests start. Undefined unless one requests more than the pod that it replaces. */
+function growingPods(manifests: readonly WrittenManifest[]): readonly Pod[] | undefined {
+  const changes = manifests.flatMap(({ node, text, before }) => {
+    const pod = staticPodIn(text, node);
+    return pod === undefined ? [] : [{ pod, old: staticPodIn(before, node) }];
+  });
+  const grows = changes.some(({ pod, old }) => lacking(pod.requests, old?.requests ?? {}).length > 0);
+  return grows ? changes.map(({ pod }) => pod) : undefined;
 }
 
 /** Local volumes are bound to the name of a node, and lie on its machine. They need both. */

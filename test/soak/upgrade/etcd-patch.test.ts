@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { compareVersions } from '../../../src/model/kubernetes-version.ts';
 import { defaultVersion, release } from '../../../src/catalogue/catalogue.ts';
 import { breakEtcdImage, etcdctl } from '../../lab-support/etcd.ts';
 import { complaintOf } from '../../lab-support/kubewright.ts';
@@ -29,7 +30,8 @@ const change = (from: string, version: string): Operation => ({
       const snapshots = await cluster.onEach(cluster.controlPlanes, 'ls /var/lib/kubewright/snapshots || :');
       expect(snapshots.join()).toContain(`before-${version}-patch-etcd-${from}.db`);
     };
-    return { words: ['--yes'], longestPauseSeconds, check };
+    const allowed = compareVersions(version, from) < 0 ? ['--allow', 'downgrade'] : [];
+    return { words: ['--yes', ...allowed], longestPauseSeconds, check };
   },
 });
 
