@@ -43,6 +43,7 @@ done < /proc/net/route
 }
 [ ! -s /run/flannel/subnet.env ] || echo 'flannel|subnet'
 [ -s /opt/cni/bin/flannel ] || echo 'flannel|no-plugin'
+[ -s /etc/cni/net.d/10-flannel.conflist ] || echo 'flannel|no-config'
 f=/sys/class/net/flannel.1/address
 [ ! -f $f ] || { read -r value < $f; echo "flannelmac|$value"; }
 

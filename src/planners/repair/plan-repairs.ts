@@ -49,8 +49,12 @@ export function planRepairs(input: RepairInput, damages: readonly Damage[], with
   );
   const needs = finished(...lastSteps.values());
   const spared = objectsOf(withheld).flatMap(({ workload }) => workload ?? []);
-  const ofObjects = planObjects(board, objectsOf(damages), { ...input.seen, spared }, needs);
-  const ofPods = planPodRestarts(board, damages, [...needs, ...finished(ofObjects)]);
+  // The repair of CoreDNS waits for its pods, and these need the network.
+  const needsNetwork = damages.every(({ cure, lowest }) => cure.by !== 'objects' || lowest !== undefined);
+  const early = needsNetwork ? planPodRestarts(board, damages, needs) : undefined;
+  const afterPods = [...needs, ...finished(...(early?.values() ?? []))];
+  const ofObjects = planObjects(board, objectsOf(damages), { ...input.seen, spared }, afterPods);
+  const ofPods = early ?? planPodRestarts(board, damages, [...needs, ...finished(ofObjects)]);
   const stepOf = (damage: Damage): SomeStep => {
     const { node = '', cure, condition } = damage;
     if (condition !== undefined) return ofPods.get(damage);

@@ -162,9 +162,13 @@ const COMPONENTS = [
 const KILLED = 137;
 const TELLS = /fatal|panic|error|failed|invalid|unknown/i;
 
+/** The kubelet also kills the containers of a deleted pod, so the signal alone shows no fault. */
+const hasFailed = ({ exitCode, reason }: EndedContainer): boolean =>
+  reason === 'OOMKilled' || (exitCode !== 0 && exitCode !== KILLED);
+
 /** Components that others need come first: an API server ends if its etcd does. */
 const firstOf = (ended: readonly EndedContainer[]): EndedContainer | undefined =>
-  COMPONENTS.flatMap((name) => ended.filter((container) => container.name === name && container.exitCode !== 0))[0];
+  COMPONENTS.flatMap((name) => ended.filter((container) => container.name === name && hasFailed(container)))[0];
 
 export const containerEndsCause: CauseRule = {
   code: 'container-ends',
@@ -174,11 +178,9 @@ export const containerEndsCause: CauseRule = {
     const container = firstOf(ended);
     if (container === undefined) return undefined;
     const { name, exitCode, reason, log } = container;
-    if (reason === 'OOMKilled' || exitCode === KILLED)
+    if (reason === 'OOMKilled')
       return {
-        what:
-          `${name} on ${node} was killed: ` +
-          (reason === 'OOMKilled' ? 'the node has too little memory' : 'by signal 9'),
+        what: `${name} on ${node} was killed: the node has too little memory`,
         remedy: 'give the node more memory, then run the command again',
         seen: log,
       };

@@ -41,6 +41,12 @@ describe.each<[string, Scene]>([
   it('is a notice without one', () =>
     expect(judge({ edit: scene.edit! })).toMatchObject({ damages: [], notices: [{ code, severity: 'notice' }] }));
 
+  it('is a second cause next to a broken Corefile, unless that explains it', () => {
+    const damages = [{ code: 'object-damaged', isDown: true, lowest: 'dns' } as Damage];
+    const isOfDns = ['resolver-unfit', 'pod-dns'].includes(code);
+    expect(judge({ ...scene, damages }).damages).toMatchObject([...(isOfDns ? [] : [{ code }]), ...damages]);
+  });
+
   it('is no cause while a damaged file has taken a node down', () => {
     const damages = [{ code: 'file-damaged', node: 'w-1', isDown: true } as Damage];
     expect(judge({ ...scene, damages }).damages).toEqual(damages);

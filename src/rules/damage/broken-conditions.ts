@@ -63,14 +63,14 @@ export function brokenConditions(view: PreflightView): readonly Broken[] {
 
 const failuresOf = ({ node, fails = [] }: Damage): readonly Symptom[] => fails.map((subject) => ({ subject, node }));
 
-/** Whether nothing is down, or something for which its own files and data show no reason. */
+/** Whether no component is down, or something for which its own files and data show no reason. */
 export function isCauseOpen(damages: readonly Damage[]): boolean {
   const down = damages.filter(({ isDown }) => isDown);
-  return down.length === 0 || down.some(({ fails }) => fails !== undefined);
+  return areComponentsUp(damages) || down.some(({ fails }) => fails !== undefined);
 }
 
 const areComponentsUp = (damages: readonly Damage[]): boolean =>
-  damages.every(({ isDown, code }) => !isDown || code === 'addon-down');
+  damages.every(({ isDown, code, lowest }) => !isDown || code === 'addon-down' || lowest !== undefined);
 
 /** While a component is down, all that needs it fails too, and says nothing about the conditions. */
 export function symptomsIn(
@@ -78,7 +78,9 @@ export function symptomsIn(
   view: PreflightView,
   others: readonly Symptom[],
 ): readonly Symptom[] {
-  return [...damages.flatMap(failuresOf), ...(areComponentsUp(damages) ? [...symptomsOfPaths(view), ...others] : [])];
+  const explained = damages.flatMap(({ isDown, fails, lowest }) => (isDown && !fails && lowest ? from(lowest) : []));
+  const seen = areComponentsUp(damages) ? [...symptomsOfPaths(view), ...others] : [];
+  return [...damages.flatMap(failuresOf), ...seen.filter(({ subject }) => !explained.includes(subject))];
 }
 
 function shows({ finding, breaks = [], peers = [], isCheap }: Broken, { subject, node, isDoubtful }: Symptom): boolean {

@@ -124,8 +124,17 @@ function damageOfObjects(objects: readonly ObjectDamage[], input: DamageInput): 
       evidence: [...objects.flatMap(({ evidence }) => evidence), ...quoted.flatMap((each) => podLines(each, input))],
       ...priced({ cure: { by: 'objects', objects }, effect, costs: objects.flatMap(objectCosts) }, name),
       isDown: objects.some(({ workload, ref }) => workload !== undefined && ref.kind !== 'PodDisruptionBudget'),
+      ...layerOf(objects.map(({ workload }) => workload)),
     },
   ];
+}
+
+const subjectOf = (workload: string): Subject => (workload.endsWith('/coredns') ? 'dns' : 'add-ons');
+
+/** The DaemonSets provide the network. The Deployments need it, so they explain no failure below them. */
+function layerOf(workloads: readonly (string | undefined)[]): Pick<Damage, 'lowest'> {
+  if (!workloads.every((name): name is string => name?.includes('/Deployment/') === true)) return {};
+  return { lowest: workloads.some((name) => subjectOf(name) === 'dns') ? 'dns' : 'add-ons' };
 }
 
 function titleOf({ ref, fields }: ObjectDamage, input: DamageInput): string {
@@ -150,12 +159,7 @@ export function failingAddon(input: DamageInput): readonly Damage[] {
     if (state === undefined) return [];
     const { ready = 0, desired = 0 } = workloads[name] ?? {};
     const evidence = [`${name} has ${ready} of ${desired} pods ready`, ...podLines(name, input)];
-    const subject: Subject = name.endsWith('/coredns') ? 'dns' : 'add-ons';
-    // The DaemonSets provide the network. The Deployments need it.
-    const layer: Pick<Damage, 'fails' | 'lowest'> = {
-      fails: [subject],
-      ...(name.includes('/Deployment/') && { lowest: subject }),
-    };
+    const layer = { fails: [subjectOf(name)], ...layerOf([name]) };
     return [{ code: 'addon-down', ...state, evidence, ...layer, cure: { by: 'plan' }, isDown: true }];
   });
   return found.slice(0, 1);

@@ -350,6 +350,11 @@ it('does not blame a node that the run has reset, and names the command for the 
   expect([findCause([cp3('not-found')]), findCause([cp3('loaded')])?.code]).toEqual([undefined, 'node-not-ready']);
 });
 
+it('does not take SIGKILL alone for a lack of memory', () => {
+  const facts = parseTrouble(troubleAnswer({ containers: 'ended|coredns|137|Error|/b\n' }));
+  expect(findCause([{ node: 'n', output: [], facts }])).toBeUndefined();
+});
+
 it('has a case for every cause', () => {
   expect(new Set(CASES.map(([code]) => code))).toEqual(new Set(causeRules.map(({ code }) => code)));
 });
