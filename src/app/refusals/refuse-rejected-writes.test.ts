@@ -12,8 +12,11 @@ import { asLines } from '../../util/progress.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { refuseRejectedWrites } from './refuse-rejected-writes.ts';
 
+/** Actions that run elsewhere than on cp-1. */
+const hosts = new Map<Action, string>();
 const stepOf = (action: Action): DeployStep => ({
-  ...{ id: 'cluster/any', title: '', why: '', on: { hostId: toHostId('cp-1') }, needs: [], provides: [], gates: [] },
+  ...{ id: 'cluster/any', title: '', why: '', needs: [], provides: [], gates: [] },
+  on: { hostId: toHostId(hosts.get(action) ?? 'cp-1') },
   actions: [goal(action)],
 });
 const worker = (name: string) => ({ ...predictedNode(name, { isControlPlane: false }), isReady: true });
@@ -155,4 +158,23 @@ it.each([
     record,
   ];
   expect((await attempt(actions, forMaps(message))).error !== undefined).toBe(isRefused);
+});
+
+describe('while a webhook does not answer', () => {
+  function on(node: string, kind: Action['kind']): Action {
+    const action = { ...actionExamples.find((each) => each.kind === kind)! };
+    hosts.set(action, node);
+    return action;
+  }
+  const drain = (node: string): Action => ({ kind: 'node-drained', node });
+
+  it.each<readonly [string, readonly Action[], string, boolean]>([
+    ['a broken node reboots', [record, drain('w-3'), on('w-3', 'reboot')], DOWN, false],
+    ['a broken node gets other settings', [on('w-3', 'kubelet-settings'), record], DOWN, false],
+    ['no healthy node reboots', [record, drain('w-1'), on('w-1', 'reboot')], DOWN, true],
+    ['no healthy node is drained first', [record, drain('w-1'), on('w-3', 'reboot')], DOWN, true],
+    ['a policy still counts', [record, on('w-3', 'reboot')], DENIED, true],
+  ])('%s', async (_what, actions, message, isRefused) =>
+    expect((await attempt(actions, forMaps(message))).error !== undefined).toBe(isRefused),
+  );
 });

@@ -98,9 +98,10 @@ export async function refuseRejectedWrites(question: WriteQuestion): Promise<voi
     );
     return [];
   });
+  const mayBringBack = hasDeadNode || startsWithBrokenNode(plan.steps, nodes);
   const untried = failures.filter(({ rejection }) => rejection === undefined);
   const rejected = failures.flatMap(({ rejection, ...rest }) => (rejection ? [{ ...rest, ...rejection }] : []));
-  const lasting = rejected.filter(({ cause, cured }) => !cured.has(cause) && !(hasDeadNode && cause === 'no-answer'));
+  const lasting = rejected.filter(({ cause, cured }) => !cured.has(cause) && !(mayBringBack && cause === 'no-answer'));
   // A webhook that is down would reject the pods of all other workloads too.
   const isOnlyLoss = lasting.every(
     ({ write, cause }) => write.waiver !== undefined && isOfUser(write) && cause !== 'no-answer',
@@ -133,6 +134,21 @@ const lineOf = ({ write, message }: Failure): string => plainLine(`${writeWords(
 const removesDeadNode = (action: Action, nodes: WriteContext['nodes']): boolean =>
   action.kind === 'node-out-of-service' ||
   ((action.kind === 'node-absent' || action.kind === 'member-absent') && nodes[action.node]?.isReady !== true);
+
+/**
+ * Whether the plan restarts something on a node that is not Ready, before it takes pods from one that is.
+ * The only pod of a webhook may be there, and a cure must not be refused because of the fault.
+ */
+function startsWithBrokenNode(steps: DeployPlan['steps'], nodes: WriteContext['nodes']): boolean {
+  const isBroken = (node: string): boolean => nodes[node]?.isReady === false;
+  const restarts = (action: Action): boolean =>
+    kindOf(action).startsAgain().length > 0 || kindOf(action).details().restarts !== undefined;
+  const cure = steps.findIndex(
+    ({ on, actions }) => 'hostId' in on && isBroken(on.hostId) && actions.some(({ action }) => restarts(action)),
+  );
+  const before = steps.slice(0, cure).flatMap(({ actions }) => actions);
+  return cure >= 0 && before.every(({ action }) => action.kind !== 'node-drained' || isBroken(action.node));
+}
 
 async function tryWrites(actions: readonly Action[], context: WriteContext, ask: Ask): Promise<readonly Failure[]> {
   const failures: Failure[] = [];
