@@ -47,6 +47,25 @@ it('a new worker joins despite --until', async () => {
   expect(changedBy(await applyOn(untilW2(loaded), loaded))).toContain('w-3');
 });
 
+it.each(['kubelet: { config: { maxPods: 50 } }', 'os: { sysctls: { vm.swappiness: 10 } }'])(
+  'a new worker waits while the one that has tried a change is down: %s',
+  async (spec) => {
+    const nodes = [controlPlane(1), workerLine(1), workerLine(2), workerLine(3)];
+    const [larger, reverted] = [fileWith(spec, nodes), fileWith(undefined, nodes)];
+    const world = untilW2(larger);
+    await applyOn(world, fileWith(spec));
+    world.until = undefined;
+    const joins = async (loaded: typeof larger): Promise<boolean> =>
+      (await planOn(world, loaded)).plan.steps.some(({ id }) => id === 'w-3/join');
+    expect(await joins(larger)).toBe(true);
+    world.machine('w-2').cut();
+    expect([await joins(larger), await joins(reverted)]).toEqual([false, true]);
+    expect((await planOn(world, larger)).refused).toContainEqual(
+      expect.objectContaining({ hostId: 'w-3', why: expect.stringContaining('--allow failed-change=w-2') }),
+    );
+  },
+);
+
 const REJECTED = { code: 'refused', hint: 'run the command without --until' };
 
 it('rejects signed kubelet certificates, because API servers would distrust the other workers', async () => {

@@ -7,7 +7,7 @@ import type { RolloutGroup } from '../../model/rollout.ts';
 import type { Planned } from '../../plan/plan.ts';
 import type { NodeAccount, NodeEntry } from './node-account.ts';
 import type { StepHandle } from './step-handle.ts';
-import { means, type Draft, type Gate, type NodeChange } from './step-types.ts';
+import { means, type Draft, type Gate, type NodeChange, type Setting } from './step-types.ts';
 
 /** A node that has just had its turn may need a moment to report. */
 const DEADLINE_MS = 120_000;
@@ -84,6 +84,15 @@ export class RolloutRule {
     return open
       .filter((suspect) => attempts.some((each) => each.node !== suspect.node && isSameChange(each, suspect)))
       .map(({ node }) => node);
+  }
+
+  /** Why a new node must not get these settings: they are on a node that is down since. Undefined if it may. */
+  whyNotForNew(node: string, topic: Topic, settings: () => readonly Setting[]): string | undefined {
+    const failed = this.failedWith(topic, () => [{ node, topic, settings: settings() }]);
+    const down = failed.filter((name) => this.#account.of(name)?.isUp !== true);
+    if (down.length === 0) return undefined;
+    this.#hasStopped = true;
+    return failedChangeWords(down);
   }
 
   /** Whether the change takes a node back from one that it has not passed. Its failure must not stop the revert. */

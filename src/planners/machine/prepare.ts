@@ -185,15 +185,17 @@ function draftPrepare(
   const [prepareId, imagesId] = [`${name}/prepare`, `${name}/images`];
   if (typeof actions === 'string')
     return { machine: turns.refuse(prepareId, hostId, actions), images: board.refuse(imagesId, hostId, actions) };
+  const isNew = joinStateOf(planning, context) !== 'joined';
+  const stopped = isNew && board.rule.whyNotForNew(name, 'machine', () => settingsOf(planning, context, actions));
   const later = sendsProgramsLast(planning, context) ? actions.filter(isOnlyForJoin) : [];
   const standing = board.account.standingOf(name);
   const first = actions.filter((action) => !later.includes(action));
   const titleFor = (goals: readonly Action[]): string => updateTitle(goals, planning.machineKeys?.get(name));
-  const ofMember = joinStateOf(planning, context) === 'joined' && { titleFor };
+  const ofMember = !isNew && { titleFor };
   const draft = { id: prepareId, title: 'prepare the machine', on: { hostId }, ...ofMember, needs, actions: first };
   const changes = change === undefined ? [] : [change];
-  const machine =
-    standing.is === 'left-out' ? turns.refuse(prepareId, hostId, standing.why) : turns.require({ ...draft, changes });
+  const why = standing.is === 'left-out' ? standing.why : stopped;
+  const machine = typeof why === 'string' ? turns.refuse(prepareId, hostId, why) : turns.require({ ...draft, changes });
   const title = planning.wide.pull === undefined ? 'import images' : 'pull images';
   const images = board.add({
     id: imagesId,

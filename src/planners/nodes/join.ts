@@ -90,7 +90,7 @@ export function planJoin(
 export const etcdImageOf = ({ release }: Planning): { readonly etcdImage?: string } =>
   release.runsEtcdPatch === true ? { etcdImage: etcdOf(release).image } : {};
 
-const joinId = ({ node }: NodeContext): string => `${node.name}/join`;
+export const joinId = ({ node }: NodeContext): string => `${node.name}/join`;
 
 /** Refuses the join of a node that could not be observed. It may have joined long ago. */
 export function refuseJoin({ board }: Planning, context: NodeContext, prepared: SomeStep): Join {

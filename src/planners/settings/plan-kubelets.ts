@@ -1,9 +1,10 @@
 import type { Action } from '../../actions/action.ts';
 import { holdsCredential } from '../../facts/machine/credentials.ts';
+import { textOfFile } from '../../facts/applied-copy.ts';
 import { fileKey, unitKey } from '../../facts/keys.ts';
 import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { Planned } from '../../plan/plan.ts';
+import { toHostId, type Planned } from '../../plan/plan.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import { after, type StepsByNode, type StepHandle, type SomeStep } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
@@ -161,6 +162,21 @@ interface KubeletChange {
 export function upgradeSettingsReader(planning: Planning): (context: NodeContext) => readonly Setting[] {
   const changeOf = changeReader(planning, { isUpgraded: true });
   return (context) => [...(changeOf(context)?.settings ?? []), ...flagsChanged(planning, context)];
+}
+
+/** The settings that a kubelet gets with its join. They include the absence of fields that other kubelets have. */
+export function joinSettingsOf(planning: Planning, context: NodeContext): readonly Setting[] {
+  const traits = traitsOf(planning, context);
+  if (traits === undefined) return [];
+  const shared = kubeletConfiguration(planning.wide, planning.defaults) as unknown as Fields;
+  const wanted = mergePatch(shared, ownKubeletSettings(context, traits));
+  const { board } = planning;
+  const others = board.account.entries().flatMap(({ name }) => {
+    const found = readYaml(textOfFile(board.peekHost(toHostId(name))?.files[KUBELET_CONFIG]));
+    return isFields(found) ? Object.keys(found) : [];
+  });
+  const fields = [...new Set([...Object.keys(wanted), ...others])];
+  return fields.map((subject) => ({ subject, to: meaningText(wanted, subject, kubeletZeros) }));
 }
 
 /** The action that gives a kubelet its settings, if it has others. */

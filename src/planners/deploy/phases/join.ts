@@ -4,6 +4,7 @@ import { Turns } from '../../board/turns.ts';
 import { planProxy } from '../../nodes/plan-proxy.ts';
 import { planToken, planSharedKeys } from '../../nodes/init.ts';
 import {
+  joinId,
   planJoin,
   refuseJoin,
   identityProof,
@@ -12,7 +13,8 @@ import {
   type Join,
 } from '../../nodes/join.ts';
 import { planTidy } from '../../nodes/plan-tidy.ts';
-import { isControlPlane, type Planning } from '../../planning/planning.ts';
+import { hostIdOfNode, isControlPlane, type Planning } from '../../planning/planning.ts';
+import { joinSettingsOf } from '../../settings/plan-kubelets.ts';
 import type { Deployment } from '../deployment.ts';
 import { withSteps, type Reached } from '../milestones.ts';
 
@@ -71,6 +73,8 @@ export function join(
   const turns = new Turns(planning.board, { needs: [...shared, ...etcd] });
   const plan = (context: NodeContext, own: Turns, secrets: readonly SomeStep[]): Join => {
     const { name } = context.node;
+    const why = planning.board.rule.whyNotForNew(name, 'kubelet', () => joinSettingsOf(planning, context));
+    if (why !== undefined) return { join: own.refuse(joinId(context), hostIdOfNode(context), why) };
     const needs = after(proxies.get(name), ...secrets);
     return planJoin(planning, context, own, {
       prepared: prepared.get(name),
