@@ -19,6 +19,7 @@ import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { manualFlags } from '../../planners/upgrade/manual-flags.ts';
+import { manualValues } from '../../planners/upgrade/manual-values.ts';
 import { failedKubeadmChecks, kubeadmCheck } from '../../rules/control-plane/kubeadm-check.ts';
 import { machineNotReached, sudoRefused } from '../../rules/machine/login.ts';
 import {
@@ -120,7 +121,7 @@ export async function judgePreflight(
     ...input,
     network,
     upgrade,
-    manualFlags: manualFlags(cluster, snapshot),
+    manualFlags: [...manualFlags(cluster, snapshot), ...(upgrade === undefined ? [] : manualValues(cluster, snapshot))],
     isAdopting: context.isAdopting,
     hasFragileNft: context.hasFragileNft,
   });

@@ -25,6 +25,8 @@ interface Manifest {
   readonly container: Fields;
   /** The fields that an earlier cluster file has set. */
   readonly owned: PodSettings;
+  /** The other fields. */
+  readonly unowned: PodSettings;
 }
 
 function manifestIn(text: string): Manifest {
@@ -44,7 +46,8 @@ function manifestIn(text: string): Manifest {
   // kubeadm leaves an empty value out.
   const env = itemsOf(container['env']).map(({ name, value = '' }) => [String(name), String(value)] as const);
   const owned = { ...(isOwned('resources') && { resources }), ...(isOwned('env') && { env: Object.fromEntries(env) }) };
-  return { metadata, container, owned };
+  const unowned = { ...(!owned.resources && { resources }), ...(!owned.env && { env: Object.fromEntries(env) }) };
+  return { metadata, container, owned, unowned };
 }
 
 /** The settings that a manifest has from a cluster file. */
@@ -88,4 +91,19 @@ export function podKeys(
   );
   const variables = Object.entries(env).map(([path, value]) => [`env.${path}`, shownValue({ path, value })] as const);
   return Object.fromEntries([...amounts, ...variables]);
+}
+
+/** kubeadm copies these variables from its own environment. */
+const OF_PROXY = /^env\.\w+_proxy$/i;
+
+/** The values of a manifest that are neither kubeadm's nor from a cluster file, as `podKeys` has them. */
+export function manualPodKeys(
+  text: string,
+  component: ControlPlaneComponent,
+  wanted: PodSettings,
+): Record<string, string> {
+  const [found, ofFile] = [podKeys(component, manifestIn(text).unowned), podKeys(component, wanted)];
+  return Object.fromEntries(
+    Object.entries(found).filter(([key, value]) => !OF_PROXY.test(key) && ofFile[key] !== value),
+  );
 }

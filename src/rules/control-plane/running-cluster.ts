@@ -150,9 +150,9 @@ export const flagsDropped = definePreflightRule({
   code: 'flags-dropped',
   severity: 'warning',
   grades: `${KEYS} is an error, also without an upgrade: without its file, an API server cannot read the Secrets that it has encrypted`,
-  title: 'the upgrade drops flags that are not in the cluster file',
-  why: 'somebody wrote them into the manifest of a static pod. kubeadm writes the manifest again without them',
-  fix: 'write the flags into the cluster file and apply that first, or continue without them',
+  title: 'the upgrade drops flags or settings that are not in the cluster file',
+  why: 'somebody wrote them into the manifest of a static pod, or the configuration of a kubelet. kubeadm writes these files again without them',
+  fix: 'write them into the cluster file, for that node or for all, and apply that first, or continue without them',
   judge: ({ upgrade, manualFlags = [] }) => {
     const nodes = [...new Set(manualFlags.map(({ node }) => node))];
     return nodes.flatMap((node): readonly Verdict[] => {
