@@ -54,6 +54,32 @@ describe.each([
   });
 });
 
+describe.each([
+  ['etcd', 'etcd', '64Mi', { etcd: { resources: { limits: { memory: '64Mi' } } } }, ['cp-2', 'cp-3']],
+  ['the API server', 'kube-apiserver', 'event-ttl', { extraArgs: { 'event-ttl': '2h' } }, PLANES],
+] as const)('a setting of %s that takes the API down after its rollout', async (_what, pod, text, change, names) => {
+  const changed = await applied(THREE, { ...THREE, ...change });
+
+  it('is reverted by the old file', async () => {
+    const ill = new DamagedCluster(() => THREE, changed);
+    crashWith(ill, pod, text, names);
+    const { exitCode, done } = await ill.apply();
+    expect([exitCode, having(ill, pod, text), (await ill.plan()).json.steps]).toEqual([0, [], []]);
+    expect(done.filter((id) => /repair|rebuild/.test(id))).toEqual([]);
+  });
+
+  it('stays if the file has it', async () => {
+    const ill = new DamagedCluster(() => ({ ...THREE, ...change }), changed);
+    crashWith(ill, pod, text, names);
+    const { exitCode, done } = await ill.apply();
+    expect([exitCode === 0, done.filter((id) => id.includes('revert')), having(ill, pod, text)]).toEqual([
+      false,
+      [],
+      PLANES,
+    ]);
+  });
+});
+
 describe('a patch release of etcd that crashes after its rollout', async () => {
   const naming = (entry: ClusterEntry, version: string): ClusterEntry => ({ ...entry, etcd: { version } });
   const BAD = 'etcd:3.6.18';

@@ -7,8 +7,18 @@ import { rollbackChange } from '../../planners/changes/rollback-change.ts';
 import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
 import { seenControlPlanes } from '../../planners/repair/applied-source.ts';
 import { VERSION_KEY, whyFileDiffers } from '../../planners/repair/file-fits.ts';
-import { findCrashedPatches, findCrashes, mayEtcdGoBack, type Crash } from '../../planners/repair/find-crashes.ts';
-import { planCrashedPatches, planCrashRollback } from '../../planners/repair/plan-crash-rollback.ts';
+import {
+  findCrashedPatches,
+  findCrashedServers,
+  findCrashes,
+  mayEtcdGoBack,
+  type Crash,
+} from '../../planners/repair/find-crashes.ts';
+import {
+  planCrashedPatches,
+  planCrashedSettings,
+  planCrashRollback,
+} from '../../planners/repair/plan-crash-rollback.ts';
 import type { Attempt } from '../../rules/damage/choose-remedy.ts';
 import { adviceForCrashedEtcd } from '../../rules/damage/crashed-etcd.ts';
 import { faultsOf } from '../../rules/damage/damage-findings.ts';
@@ -40,11 +50,13 @@ export interface Diagnosed extends Diagnosis {
 }
 
 /**
- * Components that crash with a version that the file would end get that of the file, before any repair.
+ * Components that crash with a version or with settings that the file would end get those of the file, before any repair.
  * Undefined if there are none. Throws `refused` if a rollback is not allowed or not possible.
  */
 export const planForCrashes = async (diagnosed: Diagnosed, context: PlanContext): Promise<PlannedCluster | undefined> =>
-  (await forEtcdPatch(diagnosed, context)) ?? forRollback(diagnosed, context);
+  (await forEtcdPatch(diagnosed, context)) ??
+  (await forRollback(diagnosed, context)) ??
+  forSettings(diagnosed, context);
 
 async function forEtcdPatch(diagnosed: Diagnosed, context: PlanContext): Promise<PlannedCluster | undefined> {
   const { look, seen } = diagnosed;
@@ -54,7 +66,19 @@ async function forEtcdPatch(diagnosed: Diagnosed, context: PlanContext): Promise
   if (found.length === 0 || !isFileOfCluster(look)) return undefined;
   const fix = runAdvice('kubewright apply', `which starts it with ${named} first`);
   const crashes = found.map((crash): Crash => ({ ...causeOf(crash), fix, cure: { by: 'rollback' } }));
-  return plannedOf({ crashes, flags: [] }, diagnosed, context);
+  return plannedOf({ crashes, planner: planCrashedPatches, flags: [] }, diagnosed, context);
+}
+
+/** With an API server, the usual plan does this. */
+async function forSettings(diagnosed: Diagnosed, context: PlanContext): Promise<PlannedCluster | undefined> {
+  const { look, seen } = diagnosed;
+  const { cluster, snapshot } = look.input;
+  if (snapshot.cluster.state === 'known') return undefined;
+  const found = findCrashedServers(seen).filter((crash) => !isRebuilt(crash, context) && isDue(crash, look, context));
+  if (found.length === 0 || whyFileDiffers(cluster, snapshot) !== undefined) return undefined;
+  const fix = runAdvice('kubewright apply', 'which starts it with the settings of the cluster file first');
+  const crashes = found.map((crash): Crash => ({ ...causeOf(crash), fix, cure: { by: 'rollback' } }));
+  return plannedOf({ crashes, planner: planCrashedSettings, flags: [] }, diagnosed, context);
 }
 
 const isFileOfCluster = ({ input }: Look): boolean =>
@@ -83,7 +107,7 @@ async function forRollback(diagnosed: Diagnosed, context: PlanContext): Promise<
   refuseMissingFlags(context.purpose);
   const fix = runAdvice(`kubewright apply ${allowFlags(...flags)}`, `which rolls it back to ${rollback.to} first`);
   const cured = crashes.map((crash): Crash => ({ ...causeOf(crash), fix, cure: { by: 'rollback' } }));
-  return plannedOf({ crashes: cured, rollback, flags }, diagnosed, context);
+  return plannedOf({ crashes: cured, planner: planCrashRollback, rollback, flags }, diagnosed, context);
 }
 
 const causeOf = ({ code, node, link, title, evidence, isDown }: Crash) => ({
@@ -134,13 +158,14 @@ function askedRollback(look: Look): Asked | undefined {
 
 interface Allowed {
   readonly crashes: readonly Crash[];
-  /** Undefined if only etcd's patch release changes. */
+  readonly planner: typeof planCrashRollback;
+  /** Undefined if the version of Kubernetes stays. */
   readonly rollback?: VersionChange;
   readonly flags: readonly Consent[];
 }
 
 async function plannedOf(
-  { crashes, rollback, flags }: Allowed,
+  { crashes, planner, rollback, flags }: Allowed,
   { loaded, source, look, seen }: Diagnosed,
   { purpose, mode, onProgress }: PlanContext,
 ): Promise<PlannedCluster | undefined> {
@@ -150,7 +175,6 @@ async function plannedOf(
   if (missing > 0) onProgress(gettingWords(missing, source, wanted));
   const obtained = await source.obtain(wanted);
   const artifacts = artifactRefsOf(obtained, look.published);
-  const planner = rollback === undefined ? planCrashedPatches : planCrashRollback;
   const { plan, attempts } = planner({ ...look.input, isContent, artifacts, seen }, crashes);
   if (attempts.length === 0) return undefined;
   checkWellFormed(plan, new Set(look.secrets.keys()));

@@ -7,6 +7,7 @@ import { imageIn, imageVersion } from '../../facts/node-versions.ts';
 import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
 import { seenClusterOf, type Damage, type DamageInput } from '../../rules/damage/damage.ts';
 import { roundOf } from '../../rules/damage/find-damage.ts';
+import { hasLostData } from '../../rules/damage/lost-data.ts';
 import type { MemberNode } from '../../rules/damage/member-nodes.ts';
 import { damageOfNode } from '../../rules/damage/node-damage.ts';
 import type { Examined, Round } from '../../rules/damage/shared-files.ts';
@@ -31,6 +32,17 @@ export const findCrashedPatches = (seen: DamageInput, release: Release, named: s
     const version = link === 'etcd' ? versionOn(memberNode, link) : named;
     return version !== named && isEtcdPatch(release, version) && isEtcdPatch(release, named);
   });
+
+/** The etcd members and API servers that crash, unless a person has edited their manifests. */
+export const findCrashedServers = (seen: DamageInput): readonly Crash[] =>
+  crashesWhere(
+    seen,
+    (link, { name }, { links }) =>
+      (link === 'etcd' || link === 'kube-apiserver') &&
+      links.get(name)?.state === 'ending' &&
+      !hasLostData(links.get(name)) &&
+      seen.inspections.get(name)?.editedPods.includes(link) !== true,
+  );
 
 /** Looks at the first broken component of each node. It needs no API. */
 function crashesWhere(

@@ -18,6 +18,10 @@ import type { Crash } from './find-crashes.ts';
 import type { RepairInput, Repairs } from './plan-repairs.ts';
 import { planningOf } from './repair-content.ts';
 import { disruptionsOf, RepairTurns } from './repair-turns.ts';
+import { copyActions, versionsOn } from '../machine/applied-copy.ts';
+import { manifestWithSettings } from '../settings/plan-components.ts';
+import { withFormerIssuers } from '../settings/token-issuers.ts';
+import { changeImage } from '../upgrade/change-image.ts';
 
 /** The controllers of a node use only its own API server, and must not be newer than that. */
 const ROLLED_BACK: Readonly<Record<StaticPod, readonly ControlPlaneComponent[]>> = {
@@ -73,6 +77,39 @@ export function planCrashedPatches(input: Omit<RepairInput, 'endsPods'>, crashes
   });
   return { plan: planning.board.plan(desired), attempts };
 }
+
+/**
+ * Gives etcd members and API servers that crash the settings of the file, without the API. The others follow in the
+ * next plan. A manifest that differs from a file that was applied has a manual edit, which the repairs judge.
+ */
+export function planCrashedSettings(input: Omit<RepairInput, 'endsPods'>, crashes: readonly Crash[]): Repairs {
+  const cluster = withFormerIssuers(input);
+  const planning = planningOf({ ...input, cluster });
+  const members = crashes.filter(({ link }) => link === 'etcd');
+  const attempts = cluster.nodes.flatMap((node) => {
+    const [damage, context] = [crashes.find((crash) => crash.node === node.name), contextOf(cluster, node)];
+    if (damage === undefined || !hasOtherFile(planning, context)) return [];
+    const component = damage.link === 'etcd' ? 'etcd' : 'apiServer';
+    const text = manifestWithSettings(planning, context, component);
+    if (text === undefined) return [];
+    const step = changeImage(planning, context, turnsAlone(planning, context, []), {
+      id: `${node.name}/revert-${damage.link}`,
+      title: `start ${damage.link} with the settings of the cluster file`,
+      component,
+      text,
+      isDown: true,
+      ...(members.length > 1 && { lacksQuorum: true }),
+    });
+    return step && isPlanned(step) ? { damage, step: step.id } : [];
+  });
+  return { plan: planning.board.plan(input.desired), attempts };
+}
+
+/** Whether a control plane has recorded other settings than those of the file. */
+const hasOtherFile = (planning: Planning, context: NodeContext): boolean =>
+  copyActions(planning, context, versionsOn(planning, context)).some(({ action }) =>
+    isOpenOn(planning, context, action),
+  );
 
 function planSnapshot({ planning, contexts, seen }: Scope): SomeStep {
   const context = contexts.findLast(

@@ -212,6 +212,25 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
   return turns.add({ ...step, actions: [...proofsOfEarlier, ...change, ...ownProofs] });
 }
 
+/** The manifest of a component with the flags, resources and variables of the file. Undefined if it has them. */
+export function manifestWithSettings(
+  { board, defaults }: Planning,
+  context: NodeContext,
+  component: ControlPlaneComponent,
+): string | undefined {
+  const program = CONTROL_PLANE_PROGRAMS[component];
+  const { text = '' } = manifestOn(board, context, manifestPath(program)) ?? {};
+  const found = commandIn(text, program);
+  if (found === undefined) return undefined;
+  const command = wantedCommand(component, context, { found, defaults, etcdVersion: etcdVersionIn(program, text) });
+  const edit = (now: string): string => withPodSettings(now, component, podSettingsOf(context.node, component));
+  return changedText(text, edit, defaults, {
+    component,
+    command,
+    volumes: volumesOf(component, context.wide, defaults),
+  });
+}
+
 /** A full etcd takes no record of an attempt. */
 const recordedOf = (values: readonly Setting[], { isEtcdFull }: ComponentTurn): readonly Setting[] =>
   isEtcdFull ? [] : values;

@@ -39,11 +39,10 @@ const issuersIn = (command: readonly string[] = []): readonly string[] => values
  * What the tokens of running pods may have. A value counts if kubeadm's configuration and one API server have it, or if
  * all API servers do. The latter is so in the middle of a change, and no single node decides for the others.
  */
-function tokensInUse({ cluster, snapshot }: Observed): AcceptedTokens | undefined {
+function tokensInUse({ cluster, snapshot }: Observed): AcceptedTokens {
   const held = heldConfiguration(new DraftBoard(snapshot));
-  if (held === undefined) return undefined;
   const { dnsDomain } = cluster.wide.network;
-  const stored = acceptedTokens(heldFlags(held).apiServer, dnsDomain);
+  const stored = held && acceptedTokens(heldFlags(held).apiServer, dnsDomain);
   const servers = cluster.nodes.flatMap(({ name, role }) => {
     const host = hostOfNode(snapshot, name);
     const isSeen = role === 'control-plane' && host.state === 'known';
@@ -52,7 +51,7 @@ function tokensInUse({ cluster, snapshot }: Observed): AcceptedTokens | undefine
   });
   const inUse = (list: keyof AcceptedTokens): readonly string[] => {
     const lists = servers.map((server) => server[list]);
-    const ofStored = stored[list].filter((value) => lists.length === 0 || lists.flat().includes(value));
+    const ofStored = (stored?.[list] ?? []).filter((value) => lists.length === 0 || lists.flat().includes(value));
     const ofAll = lists.flat().filter((value) => lists.every((each) => each.includes(value)));
     return [...new Set([...ofStored, ...ofAll.toSorted()])];
   };
@@ -67,7 +66,6 @@ export function withFormerIssuers(observed: Observed): Cluster {
   const { cluster } = observed;
   const { wide, nodes } = cluster;
   const inUse = tokensInUse(observed);
-  if (inUse === undefined) return cluster;
   const given = wide.args.apiServer;
   const wanted = acceptedTokens(given, wide.network.dnsDomain);
   // An API server does not start with the same issuer twice.
@@ -94,7 +92,7 @@ export function withFormerIssuers(observed: Observed): Cluster {
  */
 export function unknownAudiences(observed: Observed): readonly Unsupported[] {
   const { wide, nodes } = observed.cluster;
-  const { audiences: inUse = [] } = tokensInUse(observed) ?? {};
+  const { audiences: inUse } = tokensInUse(observed);
   const wanted = nodes
     .filter(({ role }) => role === 'control-plane')
     .map(({ name, args }) => [...wide.args.apiServer, ...args.openFor(name).apiServer])

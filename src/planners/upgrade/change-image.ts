@@ -26,7 +26,7 @@ interface ImageChange extends Pick<Draft, 'id' | 'title' | 'gates'>, Pick<Compon
   readonly lacksQuorum?: true;
 }
 
-/** Drafts another image for one static pod, without kubeadm. If it does not work, the pod gets its old manifest back. */
+/** Drafts another manifest for one static pod, without kubeadm. If it does not work, the pod gets its old manifest back. */
 export function changeImage(planning: Planning, context: NodeContext, turns: Turns, change: ImageChange): SomeStep {
   const { board } = planning;
   const { component, text, raisesEtcdTo, isDown, lacksQuorum, ...step } = change;

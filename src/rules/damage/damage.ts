@@ -49,7 +49,7 @@ export type Cure =
   | { readonly by: 'objects'; readonly objects: readonly ObjectDamage[] }
   | { readonly by: 'pods'; readonly workloads: readonly string[] }
   | { readonly by: 'rebuild' }
-  /** The component gets the version that the cluster file asks for. */
+  /** The component gets the version or the settings that the cluster file asks for. */
   | { readonly by: 'rollback' }
   | { readonly by: 'admin-binding'; readonly through: string }
   /** Its usual plan may help, because that puts back settings, kubewright's own files and images. */

@@ -26,7 +26,11 @@ const STARTING = ['', 'ContainerCreating', 'PodInitializing'];
 
 /** The API works, but gives administrators no rights. */
 export function rejectedLogin({ inspections, expected }: DamageInput): readonly Damage[] {
-  const [found] = [...inspections].filter(([, { login, bindings }]) => login === FORBIDDEN && bindings.length > 1);
+  // An API server that cannot read the bindings from its etcd forbids everything too.
+  const [found] = [...inspections].filter(
+    ([, { login, bindings, components }]) =>
+      login === FORBIDDEN && bindings.length > 1 && components['etcd']?.works === true,
+  );
   if (found === undefined) return [];
   const [through, { bindings }] = found;
   const allow = { code: 'admin-binding', name: expected.name };

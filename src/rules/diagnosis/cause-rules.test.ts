@@ -355,6 +355,11 @@ it('does not take SIGKILL alone for a lack of memory', () => {
   expect(findCause([{ node: 'n', output: [], facts }])).toBeUndefined();
 });
 
+it('does not take an etcd member for an API server', () => {
+  const output = ['Get "https://10.0.0.12:2380/version": dial tcp 10.0.0.12:2380: connect: connection refused'];
+  expect(findCause([{ node: 'n', output, facts: parseTrouble(troubleAnswer({})) }])).toBeUndefined();
+});
+
 it('has a case for every cause', () => {
   expect(new Set(CASES.map(([code]) => code))).toEqual(new Set(causeRules.map(({ code }) => code)));
 });

@@ -198,9 +198,9 @@ export const surroundingCauses = [
     meaning: 'the node does not reach an API server',
     remedy: `make sure that the control planes run and that no firewall blocks the node, ${AGAIN}`,
     in: ['output'],
-    // The kubelet reports a failed probe of a pod in the same words.
+    // The kubelet reports a failed probe of a pod in the same words, and etcd a member that is down.
     pattern: new RegExp(
-      '(?<!probe failed: )(?:Get|Post|Put|Patch) "https://([^/"]+)/[^"]*":.*?(connection refused|' +
+      '(?<!probe failed: )(?:Get|Post|Put|Patch) "https://([^/"]+)(?<!:2379|:2380)/[^"]*":.*?(connection refused|' +
         'no route to host|i/o timeout|network is unreachable|no such host)',
     ),
     say: (node, server, why) => `${node} does not reach the API server at ${server}: ${why}`,
