@@ -5,7 +5,7 @@ import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG, RESTORE_MARK } from '../../shell/remote-paths.ts';
-import { after, type SomeStep } from '../board/step-handle.ts';
+import { after, finished, unrefused, type SomeStep } from '../board/step-handle.ts';
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { AGENT_SECONDS } from '../planning/plugin-waits.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
@@ -31,14 +31,22 @@ export function restoreActions(member: FirstMember, restoration: Restoration): r
   ];
 }
 
+interface Restored {
+  /** The steps after which the control planes serve. */
+  readonly served: readonly SomeStep[];
+  /** The steps after which the whole cluster is there. */
+  readonly settled: readonly SomeStep[];
+}
+
 /** Drafts the removal of the mark, once the whole cluster is there. Until then, the same restore can continue. */
-export function planRestored(planning: Planning, contexts: readonly NodeContext[], settled: readonly SomeStep[]): void {
+export function planRestored(planning: Planning, contexts: readonly NodeContext[], steps: Restored): void {
+  const { settled } = steps;
   const { board } = planning;
   // If the machine cannot be reached, no step is reported as left out.
   const marked = contexts.filter(
     (context) => board.read(hostIdOfNode(context), fileKey(RESTORE_MARK))?.type === 'file',
   );
-  const webhooks = planWebhooksBack(planning, settled, marked.length > 0);
+  const webhooks = planWebhooksBack(planning, steps, marked.length > 0);
   const ready = marked.length === 0 ? undefined : planAddonsReady(planning, [...settled, webhooks]);
   for (const context of marked) {
     board.add({
@@ -51,8 +59,11 @@ export function planRestored(planning: Planning, contexts: readonly NodeContext[
   }
 }
 
-/** Any run removes a gate that it finds, so that it never outlasts the mark. */
-function planWebhooksBack({ board, restored }: Planning, settled: readonly SomeStep[], isMarked: boolean): SomeStep {
+/**
+ * Any run removes a gate that it finds, so that it never outlasts the mark. A worker that fails does not prevent that,
+ * because no user's pod starts on any node before.
+ */
+function planWebhooksBack({ board, restored }: Planning, { served, settled }: Restored, isMarked: boolean): SomeStep {
   const cluster = board.peek();
   const isSeen = cluster.state === 'known' && cluster.value.hasRestoreGate === true;
   if (!isSeen && !(isMarked && restored?.webhooks !== undefined)) return undefined;
@@ -61,7 +72,7 @@ function planWebhooksBack({ board, restored }: Planning, settled: readonly SomeS
     id: 'cluster/webhooks-restored',
     title: 'wait for the webhooks of the backup',
     on: { anyOf: CONTROL_PLANES },
-    needs: after(...settled),
+    needs: [...after(...unrefused(served)), ...finished(...settled.filter((step) => !served.includes(step)))],
     actions: [
       means({
         kind: 'webhooks-back',

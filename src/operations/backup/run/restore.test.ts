@@ -157,16 +157,27 @@ describe('a backup on new machines with other addresses', async () => {
     }
   });
 
-  it('removes the gate for webhooks before the mark, whichever command continues', async () => {
-    const webhooks = { entries: [{ key: '/registry/gate', base64: '' }], allowed: [] };
-    const command = restoreOn(() => {
-      const restoring = restoringOf();
-      const judge: Restoring['judge'] = async (snapshot) => {
-        const judged = await restoring.judge(snapshot);
-        return { ...judged, restoration: { ...judged.restoration!, webhooks } };
-      };
-      return { ...restoring, judge };
+  const webhooks = { entries: [{ key: '/registry/gate', base64: '' }], allowed: [] };
+  const command = restoreOn(() => {
+    const restoring = restoringOf();
+    const judge: Restoring['judge'] = async (snapshot) => {
+      const judged = await restoring.judge(snapshot);
+      return { ...judged, restoration: { ...judged.restoration!, webhooks } };
+    };
+    return { ...restoring, judge };
+  });
+
+  it('removes the gate for webhooks although a worker dies, and keeps the mark', async () => {
+    const world = newWorld();
+    const { outcome } = await command(world, loaded, {
+      onRecord: ({ records: now }) =>
+        void (JSON.stringify(now.at(-1)).includes('"w-1/join"') && world.machine('w-1').cut()),
     });
+    expect([outcome?.failed.map(({ step }) => step), world.cluster?.hasRestoreGate]).toEqual([['w-1/join'], false]);
+    expect([...world.machines.values()].some((machine) => machine.has(RESTORE_MARK))).toBe(true);
+  });
+
+  it('removes the gate for webhooks before the mark, whichever command continues', async () => {
     expect(planned.plan.steps.map(({ id }) => id)).not.toContain('cluster/webhooks-restored');
     const at = records.findIndex((record) => JSON.stringify(record).includes('"cluster/ready"'));
     for (const next of [command, applyOn]) {

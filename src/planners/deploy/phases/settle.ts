@@ -55,7 +55,8 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
   const joinedReady = isPartial || hasOtherNetwork(planning) ? planJoinedReady(deployment, reached) : undefined;
   const replaced = planPastDownNodes(deployment, reached, changes);
   const settled = [...changes, ...reached.certificates.values(), ready, joinedReady, replaced];
-  planRestored(planning, concerned.filter(isControlPlane), settled);
+  const controlPlanes = concerned.filter(isControlPlane);
+  planRestored(planning, controlPlanes, { served: [creation?.init, ...ofNodes(joins, controlPlanes)], settled });
   const needs = finished(creation?.init ?? reached.secrets.token, ...ofNodes(joins, concerned));
   planning.board.add({
     id: 'cluster/tokens',
