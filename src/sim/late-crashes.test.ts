@@ -131,3 +131,11 @@ describe('a patch release of etcd that crashes after its rollout', async () => {
     expect([(await ill.apply()).exitCode, having(ill, 'etcd', BAD)]).toEqual([6, PLANES]);
   });
 });
+
+it('an expired certificate comes before a crashing member, because its renewal brings the quorum back', async () => {
+  const ill = new DamagedCluster();
+  const [machine, path] = [ill.world.machine('cp-3'), '/etc/kubernetes/pki/etcd/peer.crt'];
+  machine.certify(path, { ...machine.facts.certificates[path]!, notAfter: '2020-01-01T00:00:00Z' });
+  crashWith(ill, 'etcd', '', ['cp-2']);
+  expect((await ill.causes())[0]).toMatchObject({ node: 'cp-3', command: 'kubewright certs renew' });
+});

@@ -5,7 +5,7 @@ import { brokenLinkOf, type BrokenLink } from './broken-link.ts';
 import { NO_CURE, seenClusterOf, type Damage, type DamageInput } from './damage.ts';
 import { flawsOf, ownFlawsOf } from './flaws-of-node.ts';
 import type { Links } from './lost-data.ts';
-import { damageOfNode, damageOfRetired } from './node-damage.ts';
+import { damageOfNode, damageOfRetired, expiryOn } from './node-damage.ts';
 import { memberNodesOf, retiredNodes } from './member-nodes.ts';
 import { damagedObjects, failingAddon, missingLeaders, rejectedLogin } from './shared-damage.ts';
 import type { Examined, Round } from './shared-files.ts';
@@ -51,10 +51,20 @@ export function findDamage(input: DamageInput): readonly Damage[] {
   const waits = ({ node = '' }: Damage): boolean =>
     (seenClusterOf(input) === undefined || mayHangOnServer(node, links)) &&
     memberNodes.some(({ name, role }) => name === node && role === 'worker');
+  // Without the API, a renewal may bring back the quorum that all other advice needs.
+  const isExpired = ({ node, isDown }: Damage): boolean =>
+    isDown &&
+    seenClusterOf(input) === undefined &&
+    memberNodes.some((each) => each.name === node && each.role === 'control-plane' && expiryOn(each) !== undefined);
   const first = [
     ...own
       .filter(({ isStarting }) => isStarting !== true || ofLeaders.length === 0)
-      .toSorted((a, b) => Number(waits(a)) - Number(waits(b)) || urgencyOf(a, links) - urgencyOf(b, links)),
+      .toSorted(
+        (a, b) =>
+          Number(waits(a)) - Number(waits(b)) ||
+          Number(isExpired(b)) - Number(isExpired(a)) ||
+          urgencyOf(a, links) - urgencyOf(b, links),
+      ),
     ...(seenClusterOf(input) === undefined ? rejectedLogin(input) : []),
     ...disagreement(input),
     ...retiredNodes(input).map(damageOfRetired),
@@ -117,8 +127,11 @@ function brokenLinks(memberNodes: readonly Examined[], input: DamageInput): Link
     const broken = inspection && brokenLinkOf(memberNode, { inspection, cluster, isDiverged, isEmpty });
     return broken === undefined ? [] : [[memberNode, broken]];
   });
-  const isWaiting = ([{ flaws }, { link, state }]: readonly [Examined, BrokenLink]): boolean =>
-    link === 'etcd' && (state === 'unready' || state === 'starting') && Object.keys(flaws).length === 0;
+  const isWaiting = ([memberNode, { link, state }]: readonly [Examined, BrokenLink]): boolean =>
+    link === 'etcd' &&
+    (state === 'unready' || state === 'starting') &&
+    Object.keys(memberNode.flaws).length === 0 &&
+    expiryOn(memberNode) === undefined;
   const lacksOthers =
     controlPlanesOf(input.expected).some(({ name }) => memberNodes.every((memberNode) => memberNode.name !== name)) ||
     all.some((entry) => entry[0].role === 'control-plane' && !isWaiting(entry));

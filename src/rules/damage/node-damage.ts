@@ -165,9 +165,14 @@ function suspectedFiles(memberNode: Examined, { link, state }: BrokenLink, inspe
 
 type OutsideCause = Remedy & Pick<Damage, 'evidence'> & Partial<Pick<Damage, 'code'>>;
 
-function byOutsideCause({ name: node, host }: Examined, { trouble }: Inspection): OutsideCause | undefined {
+/** The date of a certificate of the node that is not valid now. */
+export function expiryOn({ host }: Examined): string | undefined {
   const expiries = [expiredKey, kubeletExpiredKey].map((key) => key.pick(viewOfHost(host)));
-  const [expired] = expiries.flatMap((fact) => (fact.state === 'known' && fact.value !== '' ? [fact.value] : []));
+  return expiries.flatMap((fact) => (fact.state === 'known' && fact.value !== '' ? [fact.value] : []))[0];
+}
+
+function byOutsideCause(memberNode: Examined, { trouble }: Inspection): OutsideCause | undefined {
+  const [{ name: node }, expired] = [memberNode, expiryOn(memberNode)];
   if (expired !== undefined)
     return {
       evidence: [`a certificate of the node is not valid now, but only until or from ${expired}`],

@@ -13,6 +13,7 @@ import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../../../facts/kubernete
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../../model/cluster.ts';
+import { tolerance } from '../../../model/quorum.ts';
 import {
   byNode,
   isPlanned,
@@ -79,7 +80,12 @@ export function planRenewal({ cluster, desired, snapshot }: RenewalInput): Renew
   const kubelets = byNode(nodes, (context) =>
     planKubeletLogin(board, context, controlPlanes, after(written.get(context.node.name))),
   );
-  const renewed = planRestarts(board, controlPlanes, { written, kubelets, isRecovery: lost.length > 0 });
+  const renewed = planRestarts(board, controlPlanes, {
+    written,
+    kubelets,
+    isRecovery: lost.length > 0,
+    stopped: lost.length === 0 ? [] : stoppedMembers(board, controlPlanes, lost),
+  });
   const concerned = [...new Set([...controlPlanes, ...nodes.filter(({ node }) => isPlanned(kubelets.get(node.name)))])];
   planProofs(board, concerned, renewed, kubelets);
   return { plan: board.plan(desired), refused: board.refused() };
@@ -159,11 +165,32 @@ function planWriting(board: DraftBoard, context: NodeContext): StepHandle {
   });
 }
 
+const runsEtcdKey = platformKey('whether etcd runs', ({ processes }) =>
+  String(processes.some(({ name }) => name === 'etcd')),
+);
+
+/**
+ * The members that do not run although their certificates are valid, if etcd can spare no other one because of them.
+ * No renewal brings them back, so the gates would wait in vain.
+ */
+function stoppedMembers(
+  board: DraftBoard,
+  controlPlanes: readonly NodeContext[],
+  lost: readonly NodeContext[],
+): readonly string[] {
+  const stopped = controlPlanes.filter(
+    (context) => !lost.includes(context) && board.read(hostIdOfNode(context), runsEtcdKey) === 'false',
+  );
+  return stopped.length >= tolerance(controlPlanes.length) ? stopped.map(({ node }) => node.name) : [];
+}
+
 interface Replaced {
   /** Steps that replace expired certificates of control planes, and of kubelets. */
   readonly written: StepsByNode;
   readonly kubelets: StepsByNode;
   readonly isRecovery: boolean;
+  /** The result of `stoppedMembers`. */
+  readonly stopped: readonly string[];
 }
 
 /**
@@ -173,7 +200,7 @@ interface Replaced {
 function planRestarts(
   board: DraftBoard,
   controlPlanes: readonly NodeContext[],
-  { written, kubelets, isRecovery }: Replaced,
+  { written, kubelets, isRecovery, stopped }: Replaced,
 ): readonly DraftNeed[] {
   const needs = after(...controlPlanes.flatMap(({ node }) => [written.get(node.name), kubelets.get(node.name)]));
   const turns = new Turns(board, {
@@ -183,6 +210,11 @@ function planRestarts(
   });
   for (const context of controlPlanes) {
     const { name } = context.node;
+    if (stopped.length > 0 && context === controlPlanes[0]) {
+      const why = `etcd does not run on ${stopped.join(' and ')}, so it can spare no other member for a restart. Run kubewright verify, repair what it shows, and run kubewright certs renew again`;
+      turns.refuse(`${name}/certificates`, hostIdOfNode(context), why);
+      continue;
+    }
     const actions = renewalActions(board, context, { areWritten: isPlanned(written.get(name)) });
     turns.addMeans({
       id: `${name}/certificates`,

@@ -247,3 +247,13 @@ it('gives a worker on hold no certificate, and rotates no key that it needs', as
   expect(world.machine('w-1').hasExpired(KUBELET_CLIENT_CERTIFICATE)).toBe(true);
   for (const rotate of [rotateCaOn, rotateSaKeyOn]) await expect(rotate(world, held)).rejects.toThrow('w-1 is on hold');
 });
+
+it('replaces an expired certificate, and does not wait for a member that crashes for another reason', async () => {
+  const world = worldWith(['cp-2'], -1, (path) => path.endsWith('etcd/peer.crt'));
+  world.machine('cp-3').crashes = (program) => program === 'etcd';
+  const end = await renewOn(world, loaded);
+  expect([end.outcome?.failed, stepsOf(end)]).toEqual([[], ['cp-2/expired-certificates']]);
+  expect(end.planned.refused[0]?.why).toContain('etcd does not run on cp-3');
+  world.machine('cp-3').crashes = () => false;
+  expect(await goOnRenewing(world)).toEqual([]);
+});
