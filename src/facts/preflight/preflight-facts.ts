@@ -117,6 +117,7 @@ export interface MemberFacts {
     readonly ageSeconds: number;
     readonly hasRoutes: boolean;
     readonly hasPlugin: boolean;
+    readonly hasConfig: boolean;
     readonly hasSubnet: boolean;
     readonly mac?: string | undefined;
   };

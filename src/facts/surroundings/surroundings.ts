@@ -41,6 +41,7 @@ export function parseSurroundings(text = '', more = ''): { readonly surroundings
       hasRoutes: of('flannel').includes('routes'),
       mac: of('flannelmac').find((each) => /^[\da-f:]{17}$/.test(each)),
       hasPlugin: !of('flannel').includes('no-plugin'),
+      hasConfig: !of('flannel').includes('no-config'),
       hasSubnet: of('flannel').includes('subnet'),
     },
     dnsPods: of('dnspod').flatMap(dnsPodOf).slice(0, MOST_DNS_PODS),

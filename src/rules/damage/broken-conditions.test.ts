@@ -43,7 +43,8 @@ describe.each<[string, Scene]>([
 
   it('is a second cause next to a broken Corefile, unless that explains it', () => {
     const damages = [{ code: 'object-damaged', isDown: true, lowest: 'dns' } as Damage];
-    const isOfDns = ['resolver-unfit', 'pod-dns'].includes(code);
+    // Only failing lookups show that it matters.
+    const isOfDns = code === 'resolver-unfit';
     expect(judge({ ...scene, damages }).damages).toMatchObject([...(isOfDns ? [] : [{ code }]), ...damages]);
   });
 
@@ -194,8 +195,12 @@ it('blames the one node with a larger MTU', () =>
 it('a CoreDNS that does not listen yet has not lost its upstream server', () =>
   expect(judge({ fails: (_, path) => path.includes(POD) })).toEqual(NOTHING));
 
-it.each(['', 'flannel|subnet\nflannel|no-plugin'])('restarts flannel on a node that has lost a file: %j', (lines) =>
-  expect(judge({ edit: swap('flannel|subnet', lines) }).damages).toMatchObject([{ node: 'w-1', cure: { by: 'pods' } }]),
+it.each(['', 'flannel|subnet\nflannel|no-plugin', 'flannel|subnet\nflannel|no-config'])(
+  'restarts flannel on a node that has lost a file: %j',
+  (lines) =>
+    expect(judge({ edit: swap('flannel|subnet', lines) }).damages).toMatchObject([
+      { node: 'w-1', cure: { by: 'pods' } },
+    ]),
 );
 
 it.each([

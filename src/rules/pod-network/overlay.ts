@@ -47,6 +47,16 @@ function otherBridge(machine: FreshMachine, view: PreflightView): readonly Compl
   );
 }
 
+/** An adopted flannel may give its CNI file another name. */
+const lostFiles = (
+  { hasPlugin, hasConfig, hasSubnet }: Readonly<Record<'hasPlugin' | 'hasConfig' | 'hasSubnet', boolean>>,
+  isOwn: boolean,
+): readonly string[] => [
+  ...(hasPlugin ? [] : ['/opt/cni/bin/flannel']),
+  ...(hasConfig || !isOwn ? [] : ['/etc/cni/net.d/10-flannel.conflist']),
+  ...(hasSubnet ? [] : ['/run/flannel/subnet.env']),
+];
+
 /** A restart of the machine's network can remove these, and flannel does not make all of them again. */
 export const overlayGone = defineMachineRule({
   code: 'pod-network',
@@ -66,8 +76,7 @@ export const overlayGone = defineMachineRule({
       ...(hasPeer && overlayOf(machine, view) === undefined ? ['flannel.1 is missing, or has no address'] : []),
       ...(needsRoutes && !member.flannel.hasRoutes ? ['no route leads through flannel.1'] : []),
       ...(hasPeer ? otherMac(machine, view) : []),
-      ...(member.flannel.hasPlugin ? [] : ['/opt/cni/bin/flannel is missing']),
-      ...(member.flannel.hasSubnet ? [] : ['/run/flannel/subnet.env is missing']),
+      ...lostFiles(member.flannel, isOwn).map((path) => `${path} is missing`),
     ];
     return [...complainOf(lost, { isFailure: isOwn, restarts: [name] }), ...(isOwn ? otherBridge(machine, view) : [])];
   },

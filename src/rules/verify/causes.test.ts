@@ -49,7 +49,7 @@ it('puts a node that starts no pods before a CoreDNS that fails for no known rea
 });
 
 it('a broken Corefile explains the pods of CoreDNS and their lookups, but not a node without its network', () => {
-  const cause = { code: 'object-damaged', evidence: [], fix: {}, cure: { by: 'objects' }, isDown: true, lowest: 'dns' };
+  const cause = { code: 'object-damaged', evidence: [], fix: {}, isDown: true, lowest: 'dns' };
   const found = ['addon-down', 'node-not-ready', 'pod-dns'].map((code) => ({ code, severity: 'error', node: 'w-1' }));
   const { findings } = afterDamage({ findings: found, unknown: [] } as never, [cause as never], []);
   expect(findings).toMatchObject([{ consequences: ['addon-down', 'pod-dns'] }, { code: 'node-not-ready' }]);

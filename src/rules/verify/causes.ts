@@ -49,10 +49,10 @@ export function withoutSymptoms(
   }));
 }
 
-const canCause = ({ lowest, code: own, cure }: Damage, code: string): boolean =>
+const canCause = ({ lowest, code: own }: Damage, code: string): boolean =>
   lowest === undefined ||
   own === code ||
-  (cure.by === 'objects' && code === 'addon-down') ||
+  (own === 'object-damaged' && code === 'addon-down') ||
   symptomsOf({ code }).some(({ subject }) => from(lowest).includes(subject));
 
 /** A failure without a known cause may only follow from one in a lower layer, which the probe pods can show. */

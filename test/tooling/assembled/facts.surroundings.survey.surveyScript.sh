@@ -173,6 +173,7 @@ ip -4 route get 198.51.100.1 >/dev/null 2>&1 || echo '\''outbound|no'\''
 }
 [ ! -s /run/flannel/subnet.env ] || echo '\''flannel|subnet'\''
 [ -s /opt/cni/bin/flannel ] || echo '\''flannel|no-plugin'\''
+[ -s /etc/cni/net.d/10-flannel.conflist ] || echo '\''flannel|no-config'\''
 f=/sys/class/net/flannel.1/address
 [ ! -f $f ] || { read -r value < $f; echo "flannelmac|$value"; }
 
