@@ -9,7 +9,7 @@ import type { Host } from '../../hosts/host.ts';
 import { RESTARTED } from '../../hosts/run-outcome.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import { NOT_WRITABLE } from '../../hosts/upload-host.ts';
-import type { Cluster, ComponentArgs } from '../../model/cluster.ts';
+import { systemOf, type Cluster, type ComponentArgs } from '../../model/cluster.ts';
 import { controlPlaneComponents } from '../../model/control-plane-components.ts';
 import type { ControlPlaneFileKey } from '../../model/control-plane-files.ts';
 import type { HostId } from '../../plan/plan.ts';
@@ -81,7 +81,7 @@ export function explainFailures({
           () => undefined,
         ),
     });
-    return cluster === undefined ? explained : explained.then((each) => withRejectedSetting(each, cluster));
+    return cluster === undefined ? explained : explained.then((each) => withRejectedSetting(each, hostId, cluster));
   };
   return { mostMs: deadlineMs, look };
 }
@@ -196,11 +196,11 @@ const ABOUT_FILE: Readonly<Partial<Record<ControlPlaneFileKey, RegExp>>> = {
   tracing: /tracing config/,
 };
 
-/** If a component has rejected a file or a flag of the user, the hint names it. Nothing is wrong with the node then. */
-function withRejectedSetting(error: AppError, cluster: Cluster): AppError {
+/** If a file, a flag or a package of the user was rejected, the hint names it. Nothing is wrong with the node then. */
+function withRejectedSetting(error: AppError, hostId: HostId, cluster: Cluster): AppError {
   const { code, message, retry, details, found } = error;
   const words = [message, ...details].filter((line) => LAST_WORDS.test(line)).join('\n');
-  const settings = [...filesIn(words, cluster), ...flagsIn(words, cluster)];
+  const settings = [...filesIn(words, cluster), ...flagsIn(words, cluster), ...packagesIn(details, hostId, cluster)];
   if (settings.length === 0) return error;
   const hint = `correct ${settings.join(' or ')}, then run the command again`;
   return new AppError(code, message, { hint, retry, details, ...(found !== undefined && { found }), cause: error });
@@ -223,4 +223,19 @@ function flagsIn(words: string, { wide, nodes }: Cluster): readonly string[] {
     );
   const ofNodes = nodes.flatMap(({ name, args }) => keysOf(args.openFor(name), `spec.nodes[${name}]`));
   return [...new Set([...keysOf(wide.args, 'spec.controlPlane'), ...ofNodes])];
+}
+
+/** The words of apt and of dnf. */
+const NO_PACKAGE =
+  /^(?:E: Unable to locate package|E: Package (?=.* has no installation)|Error: Unable to find a match:) ?'?([^']+)/;
+/** A source that does not answer hides its packages too. */
+const SOURCE_FAILS = /Failed to fetch|^Err:|failed to download|Errors during downloading|Ignoring repositories/i;
+
+function packagesIn(details: readonly string[], hostId: HostId, { nodes }: Cluster): readonly string[] {
+  const lines = details.flatMap((text) => text.split('\n'));
+  if (lines.some((line) => SOURCE_FAILS.test(line))) return [];
+  const missing = new Set(lines.flatMap((line) => NO_PACKAGE.exec(line)?.[1]?.split(' ') ?? []));
+  const wanted = nodes.flatMap((node) => (node.name === hostId ? systemOf(node).packages : []));
+  const named = wanted.filter((name) => missing.has(name));
+  return named.length === 0 ? [] : [`${named.join(', ')} in os.packages, or add a package source that has it`];
 }
