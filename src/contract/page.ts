@@ -20,6 +20,8 @@ export interface PlanReport {
   readonly skipped: readonly string[];
   /** The command line that runs the plan. */
   readonly next: string;
+  /** As in `Pulse`. */
+  readonly options: string;
 }
 
 /** Everything that takes a look at the machines, by its path. */
@@ -30,8 +32,11 @@ export interface Looks {
   readonly plan: PlanReport;
 }
 
+/** `ageMs`: how long ago the look began. That is before the request, if it has joined the look of another. */
+export type Answer<T> = ({ readonly value: T } | Failure) & { readonly ageMs?: number };
+
 /** One line of the answer to a look. The last one has the value or the error. */
-export type LookLine<T> = { readonly progress: string } | { readonly value: T } | Failure;
+export type LookLine<T> = { readonly progress: string } | Answer<T>;
 
 /** `report`: the findings of a failed preflight. */
 export type Failure = Pick<ErrorJson, 'error'> & { readonly report?: ReportJson };
@@ -45,7 +50,7 @@ export interface RunSummary {
   /** Only if the checks after the run did not pass. */
   readonly failedChecks?: readonly string[];
   readonly steps: number;
-  /** `unfinished`: the journal has no end, and its process is gone or unknown. */
+  /** `unfinished`: the command was killed, or has failed although no step did. */
   readonly state: Extract<EventFields, { type: 'run.finished' }>['result'] | 'running' | 'unfinished';
   readonly durationMs?: number;
 }
@@ -56,9 +61,21 @@ export interface RunList {
   readonly runs: readonly RunSummary[];
 }
 
+/** What the workstation knows without a look at the machines. The page asks for it every second. */
+export interface Pulse extends RunList {
+  /** Changes with the cluster file. */
+  readonly fileStamp: string;
+  /** The flags for the cluster file and the login, which complete every command that the page offers. */
+  readonly options: string;
+  /** Why the runs are unknown. */
+  readonly unread?: Failure;
+}
+
 /** A part of a journal. */
 export interface RunPart {
   readonly events: readonly EventFields[];
   /** The byte at which the next part begins. */
   readonly next: number;
+  /** The checks after the run, if its command has failed. Only in the empty part at the end. */
+  readonly checks?: ReportJson | undefined;
 }

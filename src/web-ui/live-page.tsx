@@ -1,14 +1,13 @@
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { Failure, PlanReport, RunList } from '../contract/page.ts';
+import type { PlanReport, RunList } from '../contract/page.ts';
 import { ClusterView } from './cluster/cluster-view.tsx';
-import { useClusterLooks } from './cluster/use-cluster-looks.ts';
-import { ask } from './data/ask.ts';
-import { repeat } from './data/clock.ts';
-import { useLook, type Look } from './data/use-look.ts';
+import type { Look, LookName } from './data/answers.ts';
+import { useAnswers } from './data/use-answers.ts';
+import { CommandOptions } from './parts/command.tsx';
 import { Frame } from './parts/frame.tsx';
 import { Awaited, FailureNote, Refresh } from './parts/look-state.tsx';
-import { Heading, Mark } from './parts/surfaces.tsx';
+import { Heading, Mark, Shown } from './parts/surfaces.tsx';
 import { PlanView } from './plan/plan-view.tsx';
 import { RunsView } from './runs/runs-view.tsx';
 
@@ -28,30 +27,41 @@ function useRoute(): { readonly view: View; readonly item: string | undefined } 
   return { view: VIEWS.find((view) => view === name) ?? 'cluster', item };
 }
 
-const RUNS_EVERY_MS = 1000;
 const TITLES: Readonly<Record<View, string>> = { cluster: 'Cluster', plan: 'Plan', runs: 'Runs' };
 
-const lastEnded = ({ runs }: RunList): string => runs.find(({ state }) => state !== 'running')?.id ?? 'no run';
+const LOOKS: Readonly<Record<View, readonly LookName[]>> = {
+  cluster: ['status', 'findings', 'certificates'],
+  plan: ['plan'],
+  runs: [],
+};
 
 /**
  * The page of `kubewright ui`. It keeps the answers of all views, and asks the machines only for the one that is shown.
  */
 export function LivePage(): VNode {
   const { view, item } = useRoute();
-  const { list, failure } = useRunList();
-  // The end of a run makes every earlier look stale.
-  const occasion = list && lastEnded(list);
-  const looks = useClusterLooks(view === 'cluster' ? occasion : undefined);
-  const plan = useLook('plan', view === 'plan' ? occasion : undefined);
+  const answers = useAnswers(LOOKS[view]);
+  const pulse = answers.pulse();
+  const { cluster, options = '', runs = [] } = pulse.value ?? {};
   useEffect(() => {
-    document.title = [TITLES[view], list?.cluster ?? [], 'kubewright'].flat().join(' · ');
-  }, [view, list?.cluster]);
+    document.title = [TITLES[view], cluster ?? [], 'kubewright'].flat().join(' · ');
+  }, [view, cluster]);
   return (
-    <Frame cluster={list?.cluster} navigation={<Navigation view={view} runs={list?.runs ?? []} />}>
-      {failure && <FailureNote failure={failure} />}
-      {view === 'cluster' && <ClusterView looks={looks} />}
-      {view === 'plan' && <LivePlan look={plan} />}
-      {view === 'runs' && list && <RunsView runs={list.runs} chosen={item} />}
+    <Frame cluster={cluster} navigation={<Navigation view={view} runs={pulse.whyStale === undefined ? runs : []} />}>
+      <CommandOptions.Provider value={options}>
+        {pulse.failure && <FailureNote failure={pulse.failure} />}
+        <Shown answer={pulse}>
+          {view === 'cluster' && (
+            <ClusterView
+              look={answers.look('status')}
+              findings={answers.look('findings')}
+              certificates={answers.look('certificates')}
+            />
+          )}
+          {view === 'plan' && <LivePlan look={answers.look('plan')} />}
+          {view === 'runs' && <RunsView pulse={pulse} chosen={item} />}
+        </Shown>
+      </CommandOptions.Provider>
     </Frame>
   );
 }
@@ -85,29 +95,16 @@ function Navigation({ view, runs }: { readonly view: View; readonly runs: RunLis
 
 function LivePlan({ look }: { readonly look: Look<PlanReport> }): VNode {
   const refresh = <Refresh looks={[look]} label="Plan again" />;
-  if (look.value !== undefined) return <PlanView report={look.value} actions={refresh} />;
   return (
-    <>
-      <Heading title="Plan" actions={refresh} />
-      <Awaited look={look} waiting="inspecting the machines" />
-    </>
+    <Shown answer={look}>
+      {look.value === undefined ? (
+        <>
+          <Heading title="Plan" actions={refresh} />
+          <Awaited look={look} waiting="inspecting the machines" />
+        </>
+      ) : (
+        <PlanView report={look.value} actions={refresh} />
+      )}
+    </Shown>
   );
-}
-
-/** The last list stays if the server ends. */
-function useRunList(): { readonly list?: RunList | undefined; readonly failure?: Failure } {
-  const [state, setState] = useState<ReturnType<typeof useRunList>>({});
-  useEffect(() => {
-    let last = '';
-    return repeat(async () => {
-      const answer = await ask<RunList>('runs');
-      const text = JSON.stringify(answer);
-      if (text !== last)
-        setState(({ list }) =>
-          'value' in answer ? { list: answer.value } : { list: list ?? { cluster: '', runs: [] }, failure: answer },
-        );
-      last = text;
-    }, RUNS_EVERY_MS);
-  }, []);
-  return state;
 }

@@ -1,6 +1,7 @@
 import { render } from 'preact';
 import type { PlanReport } from '../contract/page.ts';
 import { LivePage } from './live-page.tsx';
+import { CommandOptions } from './parts/command.tsx';
 import { Frame } from './parts/frame.tsx';
 import { PlanView } from './plan/plan-view.tsx';
 
@@ -15,7 +16,9 @@ render(
     <LivePage />
   ) : (
     <Frame cluster={report.plan.cluster}>
-      <PlanView report={report} />
+      <CommandOptions.Provider value={report.options}>
+        <PlanView report={report} />
+      </CommandOptions.Provider>
     </Frame>
   ),
   root,

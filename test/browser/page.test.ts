@@ -81,7 +81,7 @@ it('shows the cause of a fault first, and the next step', async () => {
   const { page, picture, problems } = watched;
   await heading(page, fault.title);
   expect(await card(page, 'Fault').innerText()).toContain('etcd says: <b>panic</b>');
-  await card(page, 'Findings').getByText(fault.command).waitFor();
+  await card(page, 'Findings').getByText(`${fault.command} -f ${site.file}`).waitFor();
   await picture('fault');
   await page.keyboard.press('2');
   await heading(page, 'This plan cannot repair the cluster');

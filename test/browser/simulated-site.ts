@@ -9,9 +9,12 @@ import type { PageFiles } from '../../src/app/web-ui/page-files.ts';
 import * as runRecords from '../../src/app/web-ui/run-records.ts';
 import { openJournal } from '../../src/app/journal/journal-file.ts';
 import { journalDirectory } from '../../src/app/journal/run-journal.ts';
+import { applyCluster } from '../../src/app/run/apply-cluster.ts';
+import { NO_PACKING } from '../../src/artifacts/packed-artifacts.ts';
+import { exitCodes } from '../../src/errors/codes.ts';
 import type { FakeVerbs } from '../../src/app/testing/fake-verbs.ts';
 import { runOnBench, undisturbed } from '../../src/cli/testing/cli-bench.ts';
-import type { ReportJson } from '../../src/contract/report.ts';
+import { reportJson, withNext, type ReportJson } from '../../src/contract/report.ts';
 import type { RunEvent } from '../../src/engine/events.ts';
 import { encodeRecord } from '../../src/engine/journal.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
@@ -36,11 +39,8 @@ export async function buildPage(folder: string): Promise<PageFiles> {
 /** The simulation has no pods, no network and only some certificates, so the checks of these always fail in it. */
 function withinSimulation(report: ReportJson): ReportJson {
   const findings = report.findings.filter(({ code }) => !['network-policies', 'replicas-spread'].includes(code));
-  return {
-    ...report,
-    findings,
-    unknown: report.unknown.filter(({ what }) => !/^(what it reaches of the API|certificate in)/.test(what)),
-  };
+  const unknown = report.unknown.filter(({ what }) => !/^(what it reaches of the API|certificate in)/.test(what));
+  return withNext(reportJson(findings, unknown));
 }
 
 /**
@@ -123,6 +123,8 @@ export class SimulatedSite {
       }),
       status: realVerbs.status,
       verify: async () => ({ verifyCluster: async (request) => withinSimulation(await verifyCluster(request)) }),
+      // The real advice needs the artifacts in the cache.
+      advice: async () => ({ adviseFromPlan: async (report) => report }),
       certs: realVerbs.certs,
       estimate: async () => ({ withEstimate }),
       page: async () => ({ ...runRecords, readPageFiles: async () => this.#files }),
@@ -139,6 +141,29 @@ export class SimulatedSite {
       .flatMap((line) => (line.includes('"Event"') ? [JSON.parse(line) as RunEvent] : []));
     if (events.length === 0) throw new Error(`${stdout}${stderr}`);
     return events;
+  }
+
+  /** Runs `apply` with its real journal, and with these checks after it. Returns its exit code. */
+  async applyAndCheck(check: () => Promise<ReportJson>): Promise<number> {
+    const { world } = this;
+    const inRealTime: typeof openJournal = (directory, run) => {
+      const file = openJournal(directory, run);
+      return { ...file, append: (event) => file.append({ ...event, time: new Date().toISOString() }) };
+    };
+    const verbs: FakeVerbs = {
+      ...simulatedVerbs(world),
+      apply: async () => ({
+        applyCluster: (planned, context) => {
+          world.steps = new Map(planned.plan.steps.map((step) => [step.id, step]));
+          const simulated = { clock: world.clock, openJournal: inRealTime, packing: NO_PACKING };
+          return world.clock.drive(applyCluster(planned, { ...context, ...simulated }));
+        },
+      }),
+      verifyApplied: async () => ({
+        verifyApplied: () => check().then((report) => ({ report, exitCode: report.ok ? 0 : exitCodes.findings })),
+      }),
+    };
+    return (await runOnBench(['apply', '-f', this.file, '--yes'], { verbs })).exitCode;
   }
 
   /** Returns a function that writes events to a new journal, as if the run had started `agoMs` ago. */

@@ -12,7 +12,11 @@ export interface WatchedPage extends AsyncDisposable {
   readonly picture: (name: string) => Promise<void>;
 }
 
-export async function watchPage(browser: Browser, url: string): Promise<WatchedPage> {
+export async function watchPage(
+  browser: Browser,
+  url: string,
+  prepare?: (page: Page) => Promise<void>,
+): Promise<WatchedPage> {
   const page = await browser.newPage({ viewport: { width: 1360, height: 900 }, reducedMotion: 'reduce' });
   page.setDefaultTimeout(PATIENCE_MS);
   const problems: string[] = [];
@@ -23,6 +27,7 @@ export async function watchPage(browser: Browser, url: string): Promise<WatchedP
     'request',
     (request) => request.url().startsWith(url.replace(/#.*/, '')) || problems.push(`request for ${request.url()}`),
   );
+  await prepare?.(page);
   await page.goto(url);
   const picture = async (name: string): Promise<void> => {
     const folder = process.env['KUBEWRIGHT_SCREENSHOTS'];

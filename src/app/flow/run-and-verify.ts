@@ -7,7 +7,7 @@ import type { ApplyContext, applyCluster, ApplyOutcome } from '../run/apply-clus
 import { noteFailedChecks } from '../journal/failed-checks.ts';
 
 /** Where plans run. */
-export interface Runner extends Pick<ApplyContext, 'fleet' | 'signal' | 'hardSignal'> {
+export interface Runner extends Pick<ApplyContext, 'fleet' | 'signal' | 'hardSignal' | 'onJournal'> {
   readonly applyCluster: typeof applyCluster;
 }
 

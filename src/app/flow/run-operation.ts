@@ -1,6 +1,7 @@
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import type { OnProgress } from '../../util/progress.ts';
+import { CommandEnd } from '../journal/command-end.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { Operation } from './operation.ts';
 import { runAndVerify, type Runner, type RunWatcher, type VerifiedOutcome } from './run-and-verify.ts';
@@ -36,6 +37,24 @@ export type OperationEnd<P> =
  * versions repeats it for each version, as long as nothing fails and the checks find nothing.
  */
 export async function runOperation<P extends RunnablePlan>(
+  operation: Operation<P>,
+  requester: Requester<P>,
+  runner: Runner,
+): Promise<OperationEnd<P>> {
+  const record = new CommandEnd();
+  try {
+    const end = await runPlans(operation, requester, { ...runner, onJournal: (path) => record.follow(path) });
+    const outcome = end.kind === 'ran' ? end.outcome : undefined;
+    if (outcome?.exitCode === exitCodes.ok) record.succeed();
+    else record.fail({ report: outcome?.verification?.report });
+    return end;
+  } catch (error) {
+    record.fail({});
+    throw error;
+  }
+}
+
+async function runPlans<P extends RunnablePlan>(
   operation: Operation<P>,
   requester: Requester<P>,
   runner: Runner,

@@ -49,6 +49,8 @@ export interface ApplyContext {
   readonly emit: (event: RunEvent) => void;
   /** The command that the user ran, for the journal. */
   readonly command?: string;
+  /** Receives the path of the journal when the run starts. */
+  readonly onJournal?: (path: string) => void;
   /** Receives warnings that do not end the run. */
   readonly onWarning: (line: string) => void;
   /** Receives one line for each wait before the run starts. */
@@ -94,6 +96,8 @@ export async function applyCluster(shown: RunnablePlan, given: ApplyContext): Pr
   const emit = (raw: RunEvent): void => {
     const event = withTimeLeft(raw.type === 'run.started' ? { ...raw, ...startOf(planned, context) } : raw);
     journal?.append(event);
+    const path = event.type === 'run.started' ? journal?.path() : undefined;
+    if (path !== undefined) context.onJournal?.(path);
     context.emit(event);
   };
   try {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ownerOfThisProcess } from '../locks/lock-owner.ts';
+import { CommandEnd } from '../journal/command-end.ts';
 import { journalDirectory } from '../journal/run-journal.ts';
 import { listRuns, readRun } from './run-records.ts';
 import { runAndVerify } from '../flow/run-and-verify.ts';
@@ -52,6 +53,26 @@ it('tells an active run from one whose process is gone', async () => {
     'unfinished',
   ]);
   expect(await listRuns('other')).toEqual({ cluster: 'other', runs: [] });
+});
+
+it('shows no success until the command has ended with one', async () => {
+  const owner = ownerOfThisProcess();
+  const ran = (id: string, by: string, end = new CommandEnd()): CommandEnd => {
+    write(id, started({ owner: by }) + record({ type: 'run.finished', result: 'succeeded', durationMs: 5 }));
+    end.follow(join(journalDirectory('demo'), `${id}.jsonl`));
+    return end;
+  };
+  ran('1-killed-in-its-checks', owner.replace(/\d+$/, '4194305'));
+  ran('2-skipped-a-node', owner).fail({});
+  ran('3-passed', owner).succeed();
+  ran('5-rest', owner, ran('4-repair', owner));
+  expect((await listRuns('demo')).runs.map((run) => run.state).toReversed()).toEqual([
+    'unfinished',
+    'unfinished',
+    'succeeded',
+    'succeeded',
+    'running',
+  ]);
 });
 
 it('continues after the last whole record, also if one is longer than a part', async () => {

@@ -9,6 +9,7 @@ import { isOursAndDead } from '../locks/lock-owner.ts';
 import { listJournals } from '../journal/journal-file.ts';
 import { journalDirectory } from '../journal/run-journal.ts';
 import { INPUT_LIMITS } from '../../util/input-limits.ts';
+import { commandEndOf, reportAfter } from '../journal/command-end.ts';
 import { failedChecksOf } from '../journal/failed-checks.ts';
 
 const MOST_RUNS = 100;
@@ -34,8 +35,9 @@ export async function readRun(cluster: string, id: string, from: number): Promis
   for (let length = PART_BYTES; path !== undefined && length <= INPUT_LIMITS.journal; length *= 2) {
     const bytes = await bytesOf(path, from, length);
     const whole = bytes.subarray(0, bytes.lastIndexOf(NEWLINE) + 1);
+    if (whole.length > 0) return { events: eventsIn(whole), next: from + whole.length };
     // Otherwise one record is longer than the part.
-    if (whole.length > 0 || bytes.length < length) return { events: eventsIn(whole), next: from + whole.length };
+    if (bytes.length < length) return { events: [], next: from, checks: reportAfter(path) };
   }
   return undefined;
 }
@@ -54,9 +56,12 @@ async function summaryOf(path: string): Promise<RunSummary | undefined> {
     ...(first.changes !== undefined && { changes: first.changes }),
     steps: first.steps,
   };
-  return last?.type === 'run.finished'
-    ? { ...run, state: last.result, durationMs: last.durationMs, ...failedChecksOf(path) }
-    : { ...run, state: isAlive ? 'running' : 'unfinished' };
+  const commandEnd = commandEndOf(path);
+  // After its steps, a command may still check the cluster or plan its next part.
+  if (last?.type !== 'run.finished' || (last.result === 'succeeded' && commandEnd === 'open'))
+    return { ...run, state: isAlive ? 'running' : 'unfinished' };
+  const state = last.result === 'succeeded' && commandEnd === 'failed' ? 'unfinished' : last.result;
+  return { ...run, state, durationMs: last.durationMs, ...failedChecksOf(path) };
 }
 
 /** After a restart of the workstation, another process may have the id of the run's. */

@@ -15,6 +15,7 @@ export function planReportOf(planned: PlannedCluster, flags: DeployFlags): PlanR
     ownValues: ownValuesOf(loaded),
     skipped: refusedLines(refused),
     next: applyWords(planned, flags),
+    options: `${fileWords(flags.file)}${sudoWords(flags)}`,
   };
 }
 

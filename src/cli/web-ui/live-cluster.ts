@@ -13,6 +13,8 @@ import { usersOf, type LoadedFleet } from '../run/with-fleet.ts';
 export interface LiveCluster extends AsyncDisposable {
   /** Its name when the file was last read. */
   readonly name: () => string;
+  /** Changes whenever the file is written. It does not read the file. */
+  readonly fileStamp: () => Promise<string>;
   /**
    * Reads the file again. Connections stay open from one use to the next, until the file changes.
    * `secrets`: whether the secrets that it refers to must exist.
@@ -49,6 +51,7 @@ export async function openLiveCluster(
   };
   return {
     name: () => current.loaded.cluster.wide.name,
+    fileStamp: async () => ('text' in kept ? '' : stampOf(first.path)),
     use: async (work, options) => {
       const loaded = await readClusterFile(file, signal, { isDialled: true, ...options, ...kept });
       const former = current;
@@ -79,4 +82,12 @@ function isSame(a: LoadedCluster, b: LoadedCluster): boolean {
 /** Standard input and pipes can be read only once. */
 async function isRegularFile(path: string): Promise<boolean> {
   return path !== '-' && (await stat(path).catch(allowMissing))?.isFile() === true;
+}
+
+/** A file that cannot be read has a stamp too. The next look reports the reason. */
+function stampOf(path: string): Promise<string> {
+  return stat(path).then(
+    ({ ino, size, ctimeMs }) => `${ino} ${size} ${ctimeMs}`,
+    () => 'unreadable',
+  );
 }

@@ -27,11 +27,18 @@ export function looksAt(
         harmlessValue(await (await verbs.status()).clusterStatus({ cluster, fleet, reach, signal })),
       ),
     findings: (onProgress) =>
-      live.use(async ({ loaded: { cluster }, fleet }) =>
-        harmlessValue(
-          await (await verbs.verify()).verifyCluster({ cluster, fleet, signal, onProgress, withPods: false }),
-        ),
-      ),
+      live.use(async ({ loaded, fleet }) => {
+        const { verifyCluster } = await verbs.verify();
+        const report = await verifyCluster({
+          cluster: loaded.cluster,
+          fleet,
+          signal,
+          onProgress,
+          withPods: false,
+          advise: async (found, request) => (await verbs.advice()).adviseFromPlan(found, loaded, request),
+        });
+        return harmlessValue(report);
+      }),
     certificates: (onProgress) =>
       live.use(async ({ loaded: { cluster }, fleet }) =>
         harmlessValue(await (await verbs.certs()).listCertificates({ cluster, fleet, signal, onProgress })),

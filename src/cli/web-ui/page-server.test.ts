@@ -18,7 +18,7 @@ const source: PageSource = {
     findings: async (onProgress) => (onProgress('looking'), reportJson([], [])),
     plan: () => Promise.reject(new AppError('refused', 'preflight found 1 error', { answer: reportJson([], []) })),
   },
-  listRuns: async () => ({ cluster: 'demo', runs: [] }),
+  pulse: async () => ({ cluster: 'demo', runs: [], fileStamp: '', options: '' }),
   readRun: async () => undefined,
 };
 
@@ -77,7 +77,7 @@ it('gives the token for a ticket only once', async () => {
 });
 
 it('sends the progress of a look before its value, and an error with its findings', async () => {
-  expect((await get('/TOKEN/findings')).body).toMatch(/^{"progress":"looking"}\n{"value":.*"Report".*}\n$/);
+  expect((await get('/TOKEN/findings')).body).toMatch(/^{"progress":"looking"}\n{"value":.*"Report".*"ageMs":\d+}\n$/);
   expect(JSON.parse((await get('/TOKEN/plan')).body)).toMatchObject({
     error: { code: 'refused' },
     report: { kind: 'Report' },

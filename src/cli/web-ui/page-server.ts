@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { PageFiles } from '../../app/web-ui/page-files.ts';
-import type { Looks, RunList, RunPart } from '../../contract/page.ts';
+import type { Looks, Pulse, RunPart } from '../../contract/page.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { harmlessValue } from '../../render/harmless.ts';
 import { pagePolicy, renderLivePage } from '../../render/page-html.ts';
@@ -26,7 +26,7 @@ export interface PageSource {
   readonly signal: AbortSignal;
   readonly files: PageFiles;
   readonly looks: LookFunctions;
-  readonly listRuns: () => Promise<RunList>;
+  readonly pulse: () => Promise<Pulse>;
   readonly readRun: (id: string, from: number) => Promise<RunPart | undefined>;
 }
 
@@ -78,7 +78,7 @@ export async function servePage(source: PageSource): Promise<PageServer> {
 function routerOf({
   files,
   looks,
-  listRuns,
+  pulse,
   readRun,
   signal,
 }: PageSource): (path: string, response: ServerResponse) => Promise<void> {
@@ -87,7 +87,7 @@ function routerOf({
   const isLook = (path: string): path is keyof Looks => Object.hasOwn(looks, path);
   return async (path, response) => {
     if (path === '') return void response.setHeader('Content-Type', 'text/html; charset=utf-8').end(page);
-    if (path === 'runs') return sendJson(response, { value: harmlessValue(await listRuns()) });
+    if (path === 'runs') return sendJson(response, { value: harmlessValue(await pulse()) });
     if (isLook(path)) {
       await look(path, (line) => response.write(lineOf(line)));
       return void response.end();
@@ -96,7 +96,9 @@ function routerOf({
     const part = id === undefined ? undefined : await readRun(id, Number(from));
     return part === undefined
       ? refuse(response, 404, 'there is no such page or run')
-      : sendJson(response, { value: { ...part, events: part.events.map(harmlessValue) } });
+      : sendJson(response, {
+          value: { ...part, events: part.events.map(harmlessValue), checks: harmlessValue(part.checks) },
+        });
   };
 }
 

@@ -1,5 +1,5 @@
 import { toAppError } from '../../app/flow/to-app-error.ts';
-import type { LookLine, Looks } from '../../contract/page.ts';
+import type { Failure, LookLine, Looks } from '../../contract/page.ts';
 import { reportSchema } from '../../contract/report.ts';
 import { harmless, harmlessValue } from '../../render/harmless.ts';
 import { asLines } from '../../util/progress.ts';
@@ -18,6 +18,7 @@ export function shareLooks(
   const running = new Map<keyof Looks, { readonly listeners: Set<Listener>; readonly ended: Promise<void> }>();
   const begin = (name: keyof Looks, listeners: Set<Listener>): Promise<void> => {
     const tell: Listener = (line) => listeners.forEach((listener) => listener(line));
+    const sinceMs = Date.now();
     return looks[name](asLines((line) => tell({ progress: harmless(line) })))
       .then(
         (value) => ({ value }),
@@ -25,7 +26,7 @@ export function shareLooks(
       )
       .then((last) => {
         running.delete(name);
-        tell(last);
+        tell({ ...last, ageMs: Date.now() - sinceMs });
       });
   };
   return (name, listener) => {
@@ -37,7 +38,7 @@ export function shareLooks(
 }
 
 /** An error as the terminal would report it. A failed preflight has its findings in `answer`. */
-export function errorLine(error: unknown, signal: AbortSignal): LookLine<never> {
+export function errorLine(error: unknown, signal: AbortSignal): Failure {
   const { code, message, hint, details, answer } = toAppError(error, signal);
   const report = reportSchema.safeParse(answer).data;
   return harmlessValue({ error: { code, message, hint, details }, ...(report !== undefined && { report }) });

@@ -2,12 +2,13 @@ import { once } from 'node:events';
 import { hasDesktop, openBrowser } from '../../app/web-ui/open-browser.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { exitWith, type CliContext } from '../context.ts';
-import type { FileFlag, SourceFlag } from '../flags/flags.ts';
-import type { SudoFlags } from '../flags/login-flags.ts';
+import { fileWords, type FileFlag, type SourceFlag } from '../flags/flags.ts';
+import { sudoWords, type SudoFlags } from '../flags/login-flags.ts';
 import { say } from '../terminal.ts';
 import { openLiveCluster } from './live-cluster.ts';
 import { looksAt } from './looks.ts';
 import { servePage } from './page-server.ts';
+import { errorLine } from './shared-looks.ts';
 
 export interface UiFlags extends FileFlag, SourceFlag, SudoFlags {
   readonly port?: number;
@@ -24,7 +25,15 @@ export async function ui(this: CliContext, { port = 0, open, ...flags }: UiFlags
     signal,
     files: await readPageFiles(),
     looks: looksAt(live, this, flags),
-    listRuns: () => listRuns(live.name()),
+    pulse: async () => ({
+      ...(await listRuns(live.name()).catch((error: unknown) => ({
+        cluster: live.name(),
+        runs: [],
+        unread: errorLine(error, signal),
+      }))),
+      fileStamp: await live.fileStamp(),
+      options: `${fileWords(flags.file)}${sudoWords(flags)}`,
+    }),
     readRun: (id, from) => readRun(live.name(), id, from),
   });
   // Not wrapped, so that people and programs can take it as it is.

@@ -3,45 +3,73 @@ import type { CertificateJson, CertificateListJson } from '../../contract/certif
 import { groupsOf } from '../../render/findings.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import type { Look } from '../data/use-look.ts';
+import type { Look } from '../data/answers.ts';
 import { useFirst } from '../parts/long-lists.tsx';
-import { Awaited } from '../parts/look-state.tsx';
-import { Card, Mark, Table } from '../parts/surfaces.tsx';
+import { Age, Awaited } from '../parts/look-state.tsx';
+import { Card, Mark, Shown, Table } from '../parts/surfaces.tsx';
 import { toneOfExpiry } from './node-health.ts';
 
-export function CertificatesCard({ look }: { readonly look: Look<CertificateListJson> }): VNode {
-  const certificates = look.value?.certificates;
+interface Props {
+  readonly look: Look<CertificateListJson>;
+  /** Default: all nodes. */
+  readonly node?: string;
+}
+
+export function CertificatesCard({ look, node }: Props): VNode {
+  const own = <T extends { readonly node?: string | undefined }>(all: readonly T[] = []): readonly T[] =>
+    node === undefined ? all : all.filter((each) => each.node === node);
+  const certificates = own(look.value?.certificates);
+  const unseen = own(look.value?.unknown);
   return (
-    <Card title="Certificates" note="the first to expire comes first">
-      {certificates === undefined ? (
-        <Awaited look={look} waiting="reading the certificates" />
-      ) : certificates.length === 0 ? (
-        <p class="line muted">No node has shown a certificate.</p>
-      ) : (
-        <CertificateTable certificates={certificates} />
-      )}
-    </Card>
+    <Shown answer={look}>
+      <Card title="Certificates" tools={<Age answer={look} />}>
+        {unseen.length > 0 && (
+          <p class="line">
+            <Mark tone="warn">This list lacks {nodesOf(unseen)}, which did not answer</Mark>
+          </p>
+        )}
+        {groupsOf(own(look.value?.damaged), ({ path }) => [path]).map((group) => (
+          <p key={group[0].path} class="line">
+            <Mark tone="bad">{`${group[0].path} cannot be read on ${nodesOf(group)}`}</Mark>
+          </p>
+        ))}
+        {look.value === undefined ? (
+          <Awaited look={look} waiting="reading the certificates" />
+        ) : certificates.length > 0 ? (
+          <CertificateTable certificates={certificates} />
+        ) : (
+          unseen.length === 0 && <p class="line muted">No certificate was found.</p>
+        )}
+      </Card>
+    </Shown>
   );
 }
 
+const nodesOf = (entries: readonly { readonly node?: string | undefined }[]): string =>
+  nameRanges(entries.flatMap(({ node }) => node ?? []));
+
+/** In UTC, as in `kubewright certs`. */
+const dayOf = (time: string): string => time.replace(/T.*/, '');
+
 /** Nodes whose file expires on the same day share a row. */
-export function CertificateTable({ certificates }: { readonly certificates: readonly CertificateJson[] }): VNode {
+function CertificateTable({ certificates }: { readonly certificates: readonly CertificateJson[] }): VNode {
   const { shown, more } = useFirst(
-    groupsOf(certificates, ({ path, daysLeft, startsAt }) => [path, daysLeft, startsAt]),
+    groupsOf(certificates, ({ path, notAfter, daysLeft, startsAt }) => [path, dayOf(notAfter), daysLeft, startsAt]),
     6,
   );
   return (
     <>
-      <Table columns={['File', 'Nodes', 'Expires in']}>
+      <Table columns={['File', 'Nodes', 'Expires', 'Left']}>
         {shown.map((group) => {
           const [{ path, subject, notAfter, daysLeft, startsAt }] = group;
           return (
-            <tr key={`${path} ${daysLeft} ${startsAt ?? ''}`}>
-              <th scope="row" class="mono" title={`${path}\n${subject}`}>
+            <tr key={`${path} ${notAfter} ${daysLeft} ${startsAt ?? ''}`}>
+              <th scope="row" class="mono wraps" title={`${path}\n${subject}`}>
                 {path.replace(/^\/etc\/kubernetes\/|^\/var\/lib\/kubelet\/pki\//, '')}
               </th>
-              <td class="muted wraps">{nameRanges(group.map(({ node }) => node))}</td>
-              <td title={notAfter}>
+              <td class="muted wraps">{nodesOf(group)}</td>
+              <td title={notAfter}>{dayOf(notAfter)}</td>
+              <td>
                 {startsAt === undefined ? (
                   <Mark tone={toneOfExpiry(daysLeft)}>{daysLeft < 0 ? 'Expired' : count(daysLeft, 'day')}</Mark>
                 ) : (

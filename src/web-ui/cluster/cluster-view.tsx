@@ -1,41 +1,45 @@
 import type { VNode } from 'preact';
+import type { CertificateListJson } from '../../contract/certificate-list.ts';
 import type { ReportJson } from '../../contract/report.ts';
 import type { StatusJson } from '../../contract/status.ts';
 import { formatAge } from '../../render/duration.ts';
 import { groupsOf } from '../../render/findings.ts';
 import { serversOutOfService } from '../../render/servers-out-of-service.ts';
-import { count } from '../../util/count.ts';
 import { megabytes } from '../../util/megabytes.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import type { Look } from '../data/use-look.ts';
+import type { Look } from '../data/answers.ts';
 import { Faults } from '../parts/faults.tsx';
 import { FindingList } from '../parts/finding-list.tsx';
-import { Awaited, Refresh } from '../parts/look-state.tsx';
-import { Card, Fact, Heading, Mark, Meter, sentence, Table, type Tone } from '../parts/surfaces.tsx';
+import { Age, Awaited, Refresh } from '../parts/look-state.tsx';
+import { Card, Fact, Heading, Mark, Meter, sentence, Shown, Table, type Tone } from '../parts/surfaces.tsx';
 import { CertificatesCard } from './certificates-card.tsx';
 import { ClusterFigures } from './cluster-figures.tsx';
-import { healthOfNodes, type NodeHealth } from './node-health.ts';
+import { healthOfNodes } from './node-health.ts';
 import { NodesCard } from './nodes-card.tsx';
-import type { ClusterLooks } from './use-cluster-looks.ts';
+import { isBare, verdictOf } from './verdict.ts';
 
-export function ClusterView({
-  looks: { status: look, findings, certificates },
-}: {
-  readonly looks: ClusterLooks;
-}): VNode {
+interface Props {
+  readonly look: Look<StatusJson>;
+  readonly findings: Look<ReportJson>;
+  readonly certificates: Look<CertificateListJson>;
+}
+
+export function ClusterView({ look, findings, certificates }: Props): VNode {
   const refresh = <Refresh looks={[look, findings, certificates]} label="Refresh" />;
   const status = look.value;
   if (status === undefined)
     return (
-      <>
+      <Shown answer={look}>
         <Heading title="Cluster" actions={refresh} />
         <Awaited look={look} waiting="inspecting the machines" />
-      </>
+      </Shown>
     );
   const nodes = healthOfNodes(status);
-  const [tone, title] = verdictOf(status, nodes, findings.value);
+  // Next to a stale status, the heading only says what was last seen.
+  const isUsable = findings.whyStale === undefined || look.whyStale !== undefined;
+  const [tone, title] = verdictOf(status, nodes, isUsable ? findings : undefined);
   return (
-    <>
+    <Shown answer={look}>
       <Heading title={title} tone={tone} actions={refresh}>
         {status.via === null
           ? 'This is what the machines report.'
@@ -45,11 +49,7 @@ export function ClusterView({
       <Faults faults={status.faults} />
       <ClusterFigures status={status} nodes={nodes} />
       {!isBare(status) && <FindingsCard look={findings} status={status} />}
-      <NodesCard
-        nodes={nodes}
-        findings={findings.value?.findings ?? []}
-        certificates={certificates.value?.certificates ?? []}
-      />
+      <NodesCard nodes={nodes} findings={findings} certificates={certificates} />
       <AddonsCard addons={status.addons ?? []} />
       <div class="columns">
         <div>
@@ -61,36 +61,8 @@ export function ClusterView({
           <CertificatesCard look={certificates} />
         </div>
       </div>
-    </>
+    </Shown>
   );
-}
-
-/** Whether every machine has answered, and none was ever a node. */
-const isBare = ({ via, nodes }: StatusJson): boolean =>
-  via === null && nodes.every(({ reached, firstToExpire }) => reached && firstToExpire === null);
-
-/** The worst that is known, in one line. */
-function verdictOf(
-  status: StatusJson,
-  nodes: readonly NodeHealth[],
-  report: ReportJson | undefined,
-): readonly [Tone, string] {
-  const [fault] = status.faults ?? [];
-  if (fault !== undefined) return ['bad', sentence(fault.title)];
-  if (isBare(status)) return ['quiet', 'No cluster on these machines yet'];
-  if (status.timedOut?.hidesCluster === true) return ['warn', `No answer within ${status.timedOut.seconds} s`];
-  if (status.via === null) return ['bad', 'The API does not answer'];
-  const troubled = nodes.filter(({ tone }) => tone !== 'good');
-  const found = (severity: string): number =>
-    report?.findings.filter((finding) => finding.severity === severity).length ?? 0;
-  const tone = troubled.some((node) => node.tone === 'bad') || found('error') > 0 ? 'bad' : 'warn';
-  if (troubled.length > 0) return [tone, `${count(troubled.length, 'node needs', 'nodes need')} attention`];
-  if (found('error') > 0) return [tone, `All nodes are ready, with ${count(found('error'), 'error')}`];
-  if ([...status.unknown, ...(report?.unknown ?? [])].length > 0)
-    return [tone, 'All nodes are ready, but some checks have no answer'];
-  return found('warning') > 0
-    ? [tone, `All nodes are ready, with ${count(found('warning'), 'warning')}`]
-    : ['good', 'All nodes are ready'];
 }
 
 function FindingsCard({ look, status }: { readonly look: Look<ReportJson>; readonly status: StatusJson }): VNode {
@@ -100,22 +72,20 @@ function FindingsCard({ look, status }: { readonly look: Look<ReportJson>; reado
     findings: look.value.findings,
     unknown: [...status.unknown, ...look.value.unknown.filter(({ node = '' }) => !silent.has(node))],
   };
-  const note =
-    look.atMs === undefined
-      ? undefined
-      : `checked ${formatAge(Date.now() - look.atMs)} ago, without the probe pods of kubewright verify`;
   return (
-    <Card title="Findings" note={note}>
-      {report === undefined ? (
-        <Awaited look={look} waiting="checking the cluster" />
-      ) : report.findings.length + report.unknown.length === 0 ? (
-        <p class="line">
-          <Mark tone="good">Nothing found</Mark>
-        </p>
-      ) : (
-        <FindingList report={report} next={look.value?.next} />
-      )}
-    </Card>
+    <Shown answer={look}>
+      <Card title="Findings" note="without the probe pods of kubewright verify" tools={<Age answer={look} />}>
+        {report === undefined ? (
+          <Awaited look={look} waiting="checking the cluster" />
+        ) : report.findings.length + report.unknown.length === 0 ? (
+          <p class="line">
+            <Mark tone="good">Nothing found</Mark>
+          </p>
+        ) : (
+          <FindingList report={report} next={look.value?.next} />
+        )}
+      </Card>
+    </Shown>
   );
 }
 

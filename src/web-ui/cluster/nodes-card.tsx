@@ -1,16 +1,18 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { CertificateJson } from '../../contract/certificate-list.ts';
-import type { FindingJson } from '../../contract/report.ts';
+import type { CertificateListJson } from '../../contract/certificate-list.ts';
+import type { ReportJson } from '../../contract/report.ts';
 import type { StatusNodeJson } from '../../contract/status.ts';
 import { count } from '../../util/count.ts';
 import { megabytes } from '../../util/megabytes.ts';
+import type { Look } from '../data/answers.ts';
+import { Arrows } from '../parts/arrows.tsx';
 import { Drawer } from '../parts/drawer.tsx';
 import { FindingList } from '../parts/finding-list.tsx';
-import { followArrows } from '../parts/keys.ts';
 import { useFilter, useFirst } from '../parts/long-lists.tsx';
-import { Card, Mark, Meter, Table } from '../parts/surfaces.tsx';
-import { CertificateTable } from './certificates-card.tsx';
+import { Age } from '../parts/look-state.tsx';
+import { Card, Mark, Meter, Shown, Table } from '../parts/surfaces.tsx';
+import { CertificatesCard } from './certificates-card.tsx';
 import type { NodeHealth } from './node-health.ts';
 
 /** A larger cluster also gets a map, and lists its troubled nodes first. */
@@ -20,8 +22,8 @@ const ROLES = { 'control-plane': 'Control plane', worker: 'Worker' } as const;
 
 interface Props {
   readonly nodes: readonly NodeHealth[];
-  readonly findings: readonly FindingJson[];
-  readonly certificates: readonly CertificateJson[];
+  readonly findings: Look<ReportJson>;
+  readonly certificates: Look<CertificateListJson>;
 }
 
 export function NodesCard({ nodes, findings, certificates }: Props): VNode {
@@ -40,8 +42,6 @@ export function NodesCard({ nodes, findings, certificates }: Props): VNode {
   );
   const { shown, more } = useFirst(found, FIRST_ROWS);
   const open = nodes.find(({ node }) => node.name === chosen);
-  const own = <T extends { readonly node?: string | undefined }>(all: readonly T[]): readonly T[] =>
-    all.filter(({ node }) => node === chosen);
   return (
     <Card title="Nodes" tools={field}>
       {isLarge && (
@@ -52,7 +52,7 @@ export function NodesCard({ nodes, findings, certificates }: Props): VNode {
           ))}
         </div>
       )}
-      <div onKeyDown={followArrows}>
+      <Arrows between="nodes">
         <Table columns={['Node', 'State', 'Role', 'Address', 'Version', 'Components']}>
           {shown.map((health, index) => (
             <NodeRow
@@ -63,16 +63,11 @@ export function NodesCard({ nodes, findings, certificates }: Props): VNode {
             />
           ))}
         </Table>
-      </div>
+      </Arrows>
       {found.length === 0 && <p class="empty">No node matches</p>}
       {more}
       {open && (
-        <NodeDrawer
-          health={open}
-          findings={own(findings)}
-          certificates={own(certificates)}
-          onClose={() => choose(undefined)}
-        />
+        <NodeDrawer health={open} findings={findings} certificates={certificates} onClose={() => choose(undefined)} />
       )}
     </Card>
   );
@@ -152,13 +147,16 @@ function NodeDrawer({
   onClose,
 }: Omit<Props, 'nodes'> & { readonly health: NodeHealth; readonly onClose: () => void }): VNode {
   const { name, role, address = '', components } = health.node;
+  const own = findings.value?.findings.filter(({ node }) => node === name) ?? [];
   return (
     <Drawer title={name} subtitle={`${role} ${address}`} onClose={onClose}>
       <State health={health} />
-      {findings.length > 0 && (
-        <Card title="Findings">
-          <FindingList report={{ findings, unknown: [] }} />
-        </Card>
+      {own.length > 0 && (
+        <Shown answer={findings}>
+          <Card title="Findings" tools={<Age answer={findings} />}>
+            <FindingList report={{ findings: own, unknown: [] }} />
+          </Card>
+        </Shown>
       )}
       <ResourcesCard resources={health.node.resources} />
       <Card title="Components">
@@ -174,11 +172,7 @@ function NodeDrawer({
           ))}
         </Table>
       </Card>
-      {certificates.length > 0 && (
-        <Card title="Certificates">
-          <CertificateTable certificates={certificates} />
-        </Card>
-      )}
+      <CertificatesCard look={certificates} node={name} />
     </Drawer>
   );
 }

@@ -12,7 +12,12 @@ interface Props {
 /** Details at the side. The browser keeps the focus inside, closes it with Escape, and gives the focus back. */
 export function Drawer({ title, subtitle, onClose, children }: Props): VNode {
   const dialog = useRef<HTMLDialogElement>(null);
-  useLayoutEffect(() => dialog.current?.showModal(), []);
+  const body = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    // A link to another subject disappears with the old one, and would take the focus along.
+    if (dialog.current?.open === true) body.current?.focus();
+    else dialog.current?.showModal();
+  }, [subtitle]);
   const close = (): void => dialog.current?.close();
   return (
     <dialog
@@ -31,7 +36,7 @@ export function Drawer({ title, subtitle, onClose, children }: Props): VNode {
           <Icon name="close" />
         </button>
       </header>
-      <div class="body" tabIndex={0}>
+      <div ref={body} class="body" tabIndex={0}>
         {children}
       </div>
     </dialog>

@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import type { FindingJson } from '../../contract/report.ts';
+import { Command } from './command.tsx';
 import { useFirst } from './long-lists.tsx';
 import { Fact, Mark, Output, sentence } from './surfaces.tsx';
 
@@ -7,7 +8,7 @@ const SHOWN = 3;
 
 /** The causes of what is broken. Their evidence quotes programs on the nodes, so it stays plain text. */
 export function Faults({ faults = [] }: { readonly faults: readonly FindingJson[] | undefined }): VNode {
-  const notes = faults.map(({ code, node, title, evidence, fix }, index) => (
+  const notes = faults.map(({ code, node, title, evidence, fix, command }, index) => (
     <section key={index} class="note bad" aria-label="Fault">
       <header>
         <Mark tone="bad">{sentence(title)}</Mark>
@@ -15,7 +16,10 @@ export function Faults({ faults = [] }: { readonly faults: readonly FindingJson[
       </header>
       <Output lines={evidence} />
       <dl class="facts">
-        <Fact label="Fix">{fix}</Fact>
+        <Fact label="Fix">
+          <p>{fix}</p>
+          {command !== undefined && <Command words={command} />}
+        </Fact>
       </dl>
     </section>
   ));

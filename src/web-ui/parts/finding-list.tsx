@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import type { FindingJson, ReportJson, ReportSeverity, UnknownJson } from '../../contract/report.ts';
 import { byNode, groupsOf } from '../../render/findings.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
+import { Command } from './command.tsx';
 import { Icon } from './icon.tsx';
 import { useFirst } from './long-lists.tsx';
 import { Fact, Mark, Output, sentence, type Tone } from './surfaces.tsx';
@@ -35,7 +36,13 @@ export function FindingList({
   const { shown, more } = useFirst(
     [
       ...groups.map(({ group, tone }, index) => (
-        <Finding key={`${tone} ${group[0].code} ${group[0].title}`} group={group} tone={tone} isOpen={index === 0} />
+        <Finding
+          key={`${tone} ${group[0].code} ${group[0].title}`}
+          group={group}
+          tone={tone}
+          isOpen={index === 0}
+          next={next}
+        />
       )),
       ...groupsOf(unknown, ({ what }) => [what]).map((group) => <Unseen key={group[0].what} group={group} />),
     ],
@@ -49,7 +56,7 @@ export function FindingList({
         <dl class="facts wide">
           <Fact label="Next">
             <p>{next.text}</p>
-            {next.command && <code class="command">{next.command}</code>}
+            {next.command && <Command words={next.command} />}
           </Fact>
         </dl>
       )}
@@ -61,11 +68,14 @@ function Finding({
   group,
   tone,
   isOpen,
+  next,
 }: {
   readonly group: readonly [FindingJson, ...FindingJson[]];
   readonly tone: Tone;
   readonly isOpen: boolean;
+  readonly next: ReportJson['next'];
 }): VNode {
+  const commands = new Set(group.flatMap(({ command }) => (command === next?.command ? [] : (command ?? []))));
   const [{ code, severity, title, why }] = group;
   return (
     <details open={isOpen}>
@@ -84,6 +94,11 @@ function Finding({
         <Fact label="Why">{why}</Fact>
         <Fact label="Fix">
           <strong class="lines">{byNode(group, ({ fix }) => [fix]).join('\n')}</strong>
+          {[...commands].map((words) => (
+            <p key={words}>
+              <Command words={words} />
+            </p>
+          ))}
         </Fact>
       </dl>
     </details>

@@ -14,17 +14,18 @@ export function useFirst<T>(
 ): { readonly shown: readonly T[]; readonly more: VNode | null } {
   const [most, setMost] = useState(first);
   const rest = all.length - most;
+  // The button stays after the last part, because it has the focus.
   const more = (
     <footer class="more">
       <span class="muted">
-        {most} of {all.length.toLocaleString('en')}
+        {Math.min(most, all.length).toLocaleString('en')} of {all.length.toLocaleString('en')}
       </span>
-      <button type="button" class="button" onClick={() => setMost(most + MORE)}>
-        Show {Math.min(rest, MORE)} more
+      <button type="button" class="button" onClick={() => setMost(rest > 0 ? most + MORE : first)}>
+        {rest > 0 ? `Show ${Math.min(rest, MORE)} more` : 'Show fewer'}
       </button>
     </footer>
   );
-  return { shown: all.slice(0, most), more: rest > 0 ? more : null };
+  return { shown: all.slice(0, most), more: all.length > first ? more : null };
 }
 
 /** A field for words, and a test whether texts contain all of them. `hasKey`: whether the key `/` leads to it. */

@@ -1,8 +1,7 @@
 import type { VNode } from 'preact';
 import type { Failure } from '../../contract/page.ts';
 import { formatAge } from '../../render/duration.ts';
-import { useNow } from '../data/clock.ts';
-import type { Look } from '../data/use-look.ts';
+import type { Aged, Look } from '../data/answers.ts';
 import { FindingList } from './finding-list.tsx';
 import { Icon } from './icon.tsx';
 import { Fact, Mark, Output, sentence } from './surfaces.tsx';
@@ -43,27 +42,39 @@ export function Awaited({
   );
 }
 
-/** The age of the first look, and a button that repeats all of them, one after another. */
-export function Refresh({ looks, label }: { readonly looks: readonly Look<unknown>[]; readonly label: string }): VNode {
-  const nowMs = useNow();
-  const [first] = looks;
-  const refresh = async (): Promise<void> => {
-    for (const look of looks) await look.refresh();
-  };
+const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+
+/** How old an answer is, and why it is stale. */
+export function Age({ answer: { atMs, whyStale } }: { readonly answer: Aged<unknown> }): VNode | null {
+  if (atMs === undefined) return null;
+  const ageMs = Date.now() - atMs;
+  if (whyStale === undefined)
+    return <span class="muted">Updated {ageMs < FRESH_MS ? 'just now' : `${formatAge(ageMs)} ago`}</span>;
+  return (
+    <span class="age">
+      <Mark tone="warn">{`As of ${TIME.format(atMs)}, ${formatAge(ageMs)} ago: ${whyStale}`}</Mark>
+    </span>
+  );
+}
+
+/** The age of the first look, and a button that repeats all of them. */
+export function Refresh({
+  looks,
+  label,
+}: {
+  readonly looks: readonly [Look<unknown>, ...Look<unknown>[]];
+  readonly label: string;
+}): VNode {
   return (
     <div class="tools">
-      {first?.atMs !== undefined && (
-        <span class="muted">
-          Updated {nowMs - first.atMs < FRESH_MS ? 'just now' : `${formatAge(nowMs - first.atMs)} ago`}
-        </span>
-      )}
+      <Age answer={looks[0]} />
       <button
         type="button"
         class="button"
         data-key="r"
         aria-keyshortcuts="r"
         title="Key r"
-        onClick={() => void refresh()}
+        onClick={() => looks.forEach(({ refresh }) => refresh())}
       >
         <Icon name={looks.some(({ isBusy }) => isBusy) ? 'busy' : 'refresh'} />
         {label}

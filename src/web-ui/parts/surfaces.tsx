@@ -1,4 +1,6 @@
-import type { ComponentChildren, VNode } from 'preact';
+import { createContext, type ComponentChildren, type VNode } from 'preact';
+import { useContext } from 'preact/hooks';
+import type { Aged } from '../data/answers.ts';
 import { Icon } from './icon.tsx';
 
 export type Tone = 'good' | 'warn' | 'bad' | 'quiet' | 'info' | 'busy';
@@ -17,17 +19,34 @@ export function Mark({ tone, children }: Parent & { readonly tone: Tone }): VNod
   );
 }
 
-/** The first lines of a view. */
+export const IsStale = createContext(false);
+
+/** Surrounds everything that shows an answer. A stale one loses its colours, and stops moving. */
+export function Shown({ answer, children }: Parent & { readonly answer: Aged<unknown> }): VNode {
+  const isStale = answer.whyStale !== undefined;
+  return (
+    <div class={isStale ? 'shown stale' : 'shown'}>
+      <IsStale.Provider value={isStale}>{children}</IsStale.Provider>
+    </div>
+  );
+}
+
+/** The first lines of a view. With a `tone`, the title is a verdict, which a stale answer cannot give. */
 export function Heading({
   title,
   tone,
   actions,
   children,
 }: Parent & { readonly title: string; readonly tone?: Tone; readonly actions?: ComponentChildren }): VNode {
+  const verdict = useContext(IsStale) ? (
+    <Mark tone="quiet">Last seen: {title}</Mark>
+  ) : (
+    tone && <Mark tone={tone}>{title}</Mark>
+  );
   return (
     <div class="heading">
       <div>
-        <h1>{tone === undefined ? title : <Mark tone={tone}>{title}</Mark>}</h1>
+        <h1>{tone === undefined ? title : verdict}</h1>
         {children && <p>{children}</p>}
       </div>
       {actions}
@@ -83,10 +102,12 @@ export function Fact({ label, children }: Parent & { readonly label: string }): 
   );
 }
 
+/** In a narrow window, each row wraps, and its cells show the names of their columns. */
 export function Table({ columns, children }: Parent & { readonly columns: readonly string[] }): VNode {
+  const names = Object.fromEntries(columns.map((column, index) => [`--column-${index + 1}`, JSON.stringify(column)]));
   return (
     <div class="scrolls">
-      <table>
+      <table style={names}>
         <thead>
           <tr>
             {columns.map((column) => (

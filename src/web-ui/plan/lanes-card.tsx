@@ -6,9 +6,9 @@ import { formatDuration } from '../../render/duration.ts';
 import type { Place } from '../../render/plan-places.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
+import { Arrows } from '../parts/arrows.tsx';
 import { Drawer } from '../parts/drawer.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { followArrows } from '../parts/keys.ts';
 import { useFilter, useFirst } from '../parts/long-lists.tsx';
 import { Card, Fact, Mark, Output, sentence } from '../parts/surfaces.tsx';
 import { FileDiff } from './file-diff.tsx';
@@ -44,11 +44,11 @@ export function LanesCard({
       note="a step waits only for steps with lower numbers. With a range, the nodes take turns"
       tools={field}
     >
-      <div class="lanes" onKeyDown={followArrows}>
+      <Arrows between="steps">
         {shown.map((places, index) => (
           <LaneRow key={places[0]?.label} places={places} isFirst={index === 0} shared={shared} />
         ))}
-      </div>
+      </Arrows>
       {found.length === 0 && <p class="empty">No node matches</p>}
       {more}
       {step && <StepDrawer step={step} plan={plan} onChoose={choose} />}

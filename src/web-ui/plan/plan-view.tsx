@@ -1,5 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useContext, useMemo } from 'preact/hooks';
 import type { PlanReport } from '../../contract/page.ts';
 import type { DependentJson, PlanFileJson, PlanJson, PlanStepJson } from '../../contract/plan.ts';
 import type { ConcernJson, NodeWorkloadsJson } from '../../contract/workloads.ts';
@@ -13,7 +13,7 @@ import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { Faults } from '../parts/faults.tsx';
 import { useFilter, useFirst } from '../parts/long-lists.tsx';
-import { Card, Fact, Figure, Heading, Mark, Output, sentence, Table, type Tone } from '../parts/surfaces.tsx';
+import { Card, Fact, Figure, Heading, IsStale, Mark, Output, sentence, Table, type Tone } from '../parts/surfaces.tsx';
 import { AddonChangesCard } from './addon-changes-card.tsx';
 import { FileDiff } from './file-diff.tsx';
 import { LanesCard } from './lanes-card.tsx';
@@ -30,6 +30,9 @@ export function PlanView({
   readonly actions?: ComponentChildren;
 }): VNode {
   const { plan, skipped } = report;
+  const matches = useContext(IsStale)
+    ? 'The cluster matched the cluster file at that time.'
+    : 'The cluster matches the cluster file.';
   const lanes = useMemo(() => lanesOf(report), [report]);
   const nodes = lanes.flat().filter(({ node }) => node !== undefined).length;
   const incomplete = skipped.length > 0 && (
@@ -53,9 +56,7 @@ export function PlanView({
     return (
       <>
         <Heading title="Nothing to do" tone={incomplete ? 'warn' : 'good'} actions={actions}>
-          {incomplete
-            ? 'This is true only of the part of the cluster that could be checked.'
-            : 'The cluster matches the cluster file.'}
+          {incomplete ? 'This is true only of the part of the cluster that could be checked.' : matches}
         </Heading>
         {incomplete}
         <AddonChangesCard addons={plan.addons ?? []} />
@@ -65,6 +66,7 @@ export function PlanView({
     <>
       <Heading
         title={`${count(plan.steps.length, 'step')}${nodes === 0 ? '' : ` on ${count(nodes, 'node')}`}`}
+        tone="info"
         actions={actions}
       >
         Plan <code title={plan.digest}>{plan.digest.slice(0, DIGEST_SHOWN)}</code>

@@ -36,12 +36,15 @@ export class RunRecord {
   /** Time of the latest event. */
   lastMs = 0;
   expectedEndMs: number | undefined;
+  /** The command may still go on. */
+  haveStepsEnded = false;
   #lastEnded: string | undefined;
 
   add(event: EventFields): void {
     this.lastMs = Date.parse(event.time);
     if (event.type === 'run.started' || event.type === 'step.finished' || event.type === 'step.failed')
       this.expectedEndMs = expectedEnd(event);
+    if (event.type === 'run.finished') this.haveStepsEnded = true;
     if (!('step' in event)) return;
     // Journals of earlier versions do not say what a step has waited for. The step that ended last is the best guess.
     const step: StepRecord = this.steps.get(event.step) ?? {

@@ -1,15 +1,18 @@
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Failure, RunPart, RunSummary } from '../../contract/page.ts';
+import type { ReportJson } from '../../contract/report.ts';
 import { formatDuration } from '../../render/duration.ts';
 import { timeLeftWords } from '../../render/estimate-words.ts';
 import { groupsOf } from '../../render/findings.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import { ask } from '../data/ask.ts';
-import { repeat, useNow } from '../data/clock.ts';
+import { askQuickly, isLost } from '../data/ask.ts';
+import { repeat } from '../data/repeat.ts';
+import { Arrows } from '../parts/arrows.tsx';
+import { Command } from '../parts/command.tsx';
 import { Drawer } from '../parts/drawer.tsx';
-import { followArrows } from '../parts/keys.ts';
+import { FindingList } from '../parts/finding-list.tsx';
 import { useFirst } from '../parts/long-lists.tsx';
 import { FailureNote } from '../parts/look-state.tsx';
 import { Card, Fact, Heading, Mark, Meter, Output, percent, sentence, Table, type Tone } from '../parts/surfaces.tsx';
@@ -36,31 +39,32 @@ export const resultOfRun = ({ state, failedChecks }: RunSummary): Result =>
 const START = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' });
 export const startWords = (time: string): string => START.format(new Date(time));
 
-export function RunView({ run }: { readonly run: RunSummary }): VNode {
-  const { record = new RunRecord(), failure } = useRunRecord(run);
+interface Props {
+  readonly run: RunSummary;
+  readonly isNewest: boolean;
+  /** When the run was last seen in this state. The clock of an active run goes no further. */
+  readonly seenMs: number;
+  readonly actions: ComponentChildren;
+}
+
+export function RunView({ run, isNewest, seenMs, actions }: Props): VNode {
+  const { record = new RunRecord(), checks, failure } = useRunRecord(run);
   const [chosen, choose] = useState('');
   const isLive = run.state === 'running';
-  const nowMs = useNow(isLive);
   const startMs = Date.parse(run.startedAt);
-  const span = { startMs, endMs: Math.max(startMs, isLive ? nowMs : 0, record.lastMs), isLive };
+  const span = { startMs, endMs: Math.max(startMs, isLive ? seenMs : 0, record.lastMs), isLive };
   const expectedEndMs = isLive ? record.expectedEndMs : undefined;
   const steps = [...record.steps.values()];
   const path = record.criticalPath();
   const open = record.steps.get(chosen);
   const failed = useFirst(inState(steps, 'failed'), 2);
+  const left = isLive && record.haveStepsEnded ? AFTER_STEPS : timeLeftWords(expectedEndMs, seenMs);
   return (
     <>
-      <Progress run={run} steps={steps} span={span} left={timeLeftWords(expectedEndMs, nowMs)} />
+      <Progress run={run} steps={steps} span={span} left={left} actions={actions} />
       {failure && <FailureNote failure={failure} />}
-      {run.failedChecks && (
-        <Card title="Checks after the run" note="kubewright verify repeats them">
-          {run.failedChecks.map((line) => (
-            <p key={line} class="line">
-              <Mark tone="bad">{sentence(line)}</Mark>
-            </p>
-          ))}
-        </Card>
-      )}
+      <FailedChecks lines={run.failedChecks} report={checks} />
+      {isNewest && <HowToContinue run={run} />}
       {failed.shown.map((step) => (
         <FailedStep key={step.id} step={step} />
       ))}
@@ -75,17 +79,59 @@ export function RunView({ run }: { readonly run: RunSummary }): VNode {
   );
 }
 
+const AFTER_STEPS = 'checking the result';
+
+/** Earlier versions have kept only the `lines`. */
+function FailedChecks({
+  lines,
+  report,
+}: {
+  readonly lines: readonly string[] | undefined;
+  readonly report: ReportJson | undefined;
+}): VNode | null {
+  if (lines === undefined) return null;
+  return (
+    <Card title="Checks after the run">
+      {report === undefined &&
+        lines.map((line) => (
+          <p key={line} class="line">
+            <Mark tone="bad">{sentence(line)}</Mark>
+          </p>
+        ))}
+      <FindingList
+        report={report ?? { findings: [], unknown: [] }}
+        next={{ text: 'fix the cause, then repeat the checks', command: 'kubewright verify' }}
+      />
+    </Card>
+  );
+}
+
+/** A failed step and a failed check have their own advice. */
+function HowToContinue({ run: { state, command, failedChecks } }: { readonly run: RunSummary }): VNode | null {
+  if ((state !== 'unfinished' && state !== 'cancelled') || failedChecks !== undefined) return null;
+  return (
+    <section class="note warn" aria-label="Unfinished run">
+      <dl class="facts">
+        <Fact label="Next">
+          <p>To continue, run the same command again. It starts from the current state of the nodes.</p>
+          {/* The journal lacks the arguments that other commands need. */}
+          {command === 'apply' && <Command words="kubewright apply" />}
+        </Fact>
+      </dl>
+    </section>
+  );
+}
+
 const inState = (steps: readonly StepRecord[], state: StepRecord['state']): readonly StepRecord[] =>
   steps.filter((step) => step.state === state);
 
-interface ProgressProps {
-  readonly run: RunSummary;
+interface ProgressProps extends Pick<Props, 'run' | 'actions'> {
   readonly steps: readonly StepRecord[];
   readonly span: Span;
   readonly left: string | undefined;
 }
 
-function Progress({ run, steps, span, left }: ProgressProps): VNode {
+function Progress({ run, steps, span, left, actions }: ProgressProps): VNode {
   const done = inState(steps, 'succeeded').length;
   const { tone, words } = resultOfRun(run);
   const facts = [
@@ -97,12 +143,16 @@ function Progress({ run, steps, span, left }: ProgressProps): VNode {
   ];
   return (
     <>
-      <Heading title={`${run.command ?? 'The run'} ${words}`} tone={tone}>
+      <Heading title={`${run.command ?? 'The run'} ${words}`} tone={tone} actions={actions}>
         {facts.flat().join(' · ')}
       </Heading>
       <div class="progress" role="progressbar" aria-label="Steps" aria-valuemax={run.steps} aria-valuenow={done}>
         {(['succeeded', 'failed', 'running'] as const).map((state) => (
-          <i key={state} class={state} style={{ width: percent(inState(steps, state).length / run.steps) }} />
+          <i
+            key={state}
+            class={state === 'running' && !span.isLive ? 'unfinished' : state}
+            style={{ width: percent(inState(steps, state).length / run.steps) }}
+          />
         ))}
       </div>
     </>
@@ -122,7 +172,7 @@ function CriticalPath({
   const longestMs = path.reduce((most, step) => Math.max(most, lengthOf(step, span)), 1);
   return (
     <Card title="Critical path" note="each of these steps waited for the one before it">
-      <div onKeyDown={followArrows}>
+      <Arrows between="steps">
         <Table columns={['Step', 'Node', 'Began at', 'Duration']}>
           {shown.map((step, index) => (
             <tr key={step.id} data-row class="opens" onClick={() => onChoose(step.id)}>
@@ -140,7 +190,7 @@ function CriticalPath({
             </tr>
           ))}
         </Table>
-      </div>
+      </Arrows>
       {more}
     </Card>
   );
@@ -244,20 +294,27 @@ const EVERY_MS = 500;
  * Reads the journal of a run, and follows it while the run is active.
  * The record is undefined until the first part has arrived.
  */
-function useRunRecord({ id, state }: RunSummary): { readonly record?: RunRecord; readonly failure?: Failure } {
+function useRunRecord({ id, state }: RunSummary): {
+  readonly record?: RunRecord;
+  readonly checks?: ReportJson | undefined;
+  readonly failure?: Failure;
+} {
   const [reader] = useState(() => ({ record: new RunRecord(), next: 0 }));
   const [seen, setSeen] = useState<ReturnType<typeof useRunRecord>>({});
   useEffect(() => {
     let isWanted = true;
     const stop = repeat(async () => {
       for (;;) {
-        const answer = await ask<RunPart>(`runs/${id}/${reader.next}`);
-        if (!isWanted) return;
+        const answer = await askQuickly<RunPart>(`runs/${id}/${reader.next}`);
+        // The page reports a lost server by itself.
+        if (!isWanted || isLost(answer)) return;
         if (!('value' in answer)) return setSeen((before) => ({ ...before, failure: answer }));
-        if (answer.value.next === reader.next) break;
-        reader.next = answer.value.next;
-        for (const event of answer.value.events) reader.record.add(event);
-        setSeen({ record: reader.record });
+        const { events, next, checks } = answer.value;
+        const isAtEnd = next === reader.next;
+        reader.next = next;
+        for (const event of events) reader.record.add(event);
+        setSeen((before) => (isAtEnd && !checks && !before.failure ? before : { record: reader.record, checks }));
+        if (isAtEnd) break;
       }
       if (state !== 'running') stop();
     }, EVERY_MS);

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 import { formatDuration } from '../../render/duration.ts';
 import { groupsOf } from '../../render/findings.ts';
+import { Arrows } from '../parts/arrows.tsx';
 import { byName } from '../parts/by-name.ts';
-import { followArrows } from '../parts/keys.ts';
 import { useFilter, useFirst } from '../parts/long-lists.tsx';
 import { Card, percent, sentence } from '../parts/surfaces.tsx';
 import type { StepRecord } from './run-record.ts';
@@ -44,48 +44,51 @@ export function Timeline({ steps, path, span, expectedEndMs = 0, onChoose }: Pro
   const { axisMs, ticks } = axisOf(Math.max(span.endMs, expectedEndMs) - span.startMs, span.isLive);
   return (
     <Card title="Timeline" tools={field}>
-      <div class="timeline" onKeyDown={followArrows}>
-        <div class="axis" aria-hidden="true">
-          {ticks.map((ms) => (
-            <span key={ms} style={{ left: percent(ms / axisMs) }}>
-              {ms === 0 ? '0' : formatDuration(ms).replace(/\.0(?=s)| 00[sm]/, '')}
+      <Arrows between="steps">
+        <div class="timeline">
+          <div class="axis" aria-hidden="true">
+            {ticks.map((ms) => (
+              <span key={ms} style={{ left: percent(ms / axisMs) }}>
+                {ms === 0 ? '0' : formatDuration(ms).replace(/\.0(?=s)| 00[sm]/, '')}
+              </span>
+            ))}
+            {span.isLive && <i style={{ left: percent((span.endMs - span.startMs) / axisMs) }} />}
+          </div>
+          {shown.map(({ node, own }, row) => (
+            <div key={node} class="track" role="group" aria-label={node} data-row>
+              <span title={node}>{node}</span>
+              <div>
+                {own.map((step, index) => (
+                  <Bar
+                    key={step.id}
+                    step={step}
+                    span={span}
+                    axisMs={axisMs}
+                    isCritical={critical.has(step)}
+                    isFirst={row + index === 0}
+                    onChoose={onChoose}
+                  />
+                ))}
+              </div>
+            </div>
+          ))}
+        </div>
+        {lanes.length === 0 && <p class="empty">{steps.length === 0 ? 'No step has begun' : 'No node matches'}</p>}
+        <p class="legend muted" aria-hidden="true">
+          {Object.entries({
+            critical: 'Critical path',
+            succeeded: 'Other steps',
+            waiting: 'Waiting for a condition',
+            failed: 'Failed',
+            unfinished: 'Unfinished',
+          }).map(([kind, words]) => (
+            <span key={kind}>
+              <i class={`bar ${kind}`} />
+              {words}
             </span>
           ))}
-          {span.isLive && <i style={{ left: percent((span.endMs - span.startMs) / axisMs) }} />}
-        </div>
-        {shown.map(({ node, own }, row) => (
-          <div key={node} class="track" role="group" aria-label={node} data-row>
-            <span title={node}>{node}</span>
-            <div>
-              {own.map((step, index) => (
-                <Bar
-                  key={step.id}
-                  step={step}
-                  span={span}
-                  axisMs={axisMs}
-                  isCritical={critical.has(step)}
-                  isFirst={row + index === 0}
-                  onChoose={onChoose}
-                />
-              ))}
-            </div>
-          </div>
-        ))}
-      </div>
-      {lanes.length === 0 && <p class="empty">{steps.length === 0 ? 'No step has begun' : 'No node matches'}</p>}
-      <p class="legend muted" aria-hidden="true">
-        {Object.entries({
-          critical: 'Critical path',
-          succeeded: 'Other steps',
-          waiting: 'Waiting for a condition',
-          failed: 'Failed',
-        }).map(([kind, words]) => (
-          <span key={kind}>
-            <i class={`bar ${kind}`} />
-            {words}
-          </span>
-        ))}
-      </p>
+        </p>
+      </Arrows>
       {more}
     </Card>
   );
