@@ -20,6 +20,8 @@ import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from
 const LAB: TestLab = { name: 'kwpage', subnet: '10.88.178.0/24', controlPlanes: 1, workers: 1 };
 const SYSCTLS = '/etc/sysctl.d';
 const LEAST_KEYS = 13;
+/** Includes the time that the cluster needs. */
+const FOLLOWS_WITHIN_MS = 240_000;
 
 describe('the page, the reports and the archive of a real cluster', () => {
   const scratch = scratchDirectory();
@@ -221,5 +223,76 @@ describe('the page, the reports and the archive of a real cluster', () => {
     ui.child.kill('SIGINT');
     expect((await ui.ended).exitCode).toBe(130);
     await watched.page.getByText('kubewright ui does not answer').first().waitFor();
+  });
+});
+
+describe('the open page of a cluster with three control planes', () => {
+  const lab: TestLab = { ...LAB, controlPlanes: 3 };
+  const file = join(scratchDirectory(), 'prod.yaml');
+  let machines: readonly Machine[];
+  let browser: Browser;
+  let ui: Running;
+  let watched: WatchedPage;
+
+  const card = (name: string): Locator => watched.page.getByRole('region', { name, exact: true });
+  const green = (): Locator => watched.page.locator('h1 .good');
+  /** Nobody touches the page. */
+  const shows = async (what: string, locator: Locator): Promise<void> => {
+    const sinceMs = Date.now();
+    await locator.waitFor({ timeout: FOLLOWS_WITHIN_MS }).catch(async (error: unknown) => {
+      console.log(await watched.page.locator('main').innerText());
+      throw error;
+    });
+    const headline = await watched.page.locator('h1').innerText();
+    console.log(`${what} after ${Math.round((Date.now() - sinceMs) / 1000)} s: ${headline}`);
+    await watched.picture(`lab-${what.replaceAll(' ', '-')}`);
+  };
+  const scaleDns = (replicas: number): Promise<string> =>
+    read(
+      machines[0]!,
+      `kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system scale deployment coredns --replicas ${replicas}`,
+    );
+
+  beforeAll(async () => {
+    await clearLab(lab);
+    machines = await raiseLab(lab);
+    await writeClusterFile(lab.name, file);
+    await mustKubewright(['apply', '--yes', '--no-verify', '-f', file, '--source', 'go']);
+    const url = await new Promise<string>((onLine, reject) => {
+      ui = startKubewright(['ui', '-f', file, '--source', 'go'], { onLine });
+      void ui.ended.then(({ stderr }) => reject(new Error(stderr)));
+    });
+    browser = await launchChromium();
+    watched = await watchPage(browser, url);
+  });
+
+  afterAll(async () => {
+    ui.child.kill('SIGTERM');
+    await browser.close();
+    await clearLab(lab);
+  });
+
+  it('follows CoreDNS down and up again', async () => {
+    await shows('healthy', green());
+    await scaleDns(0);
+    await shows('no DNS', card('Findings').filter({ hasText: /coredns/i }));
+    expect(await green().count()).toBe(0);
+    for (const command of await watched.page.locator('.command').allTextContents())
+      expect(command).toContain(` -f ${file}`);
+    await scaleDns(2);
+    await shows('DNS back', green());
+  });
+
+  it('follows the loss and the return of a control plane', async () => {
+    await mustKubewright(['lab', 'cut', `${lab.name}/cp-1`]);
+    await shows('no spare member', watched.page.getByText('No member may fail'));
+    expect(await green().count()).toBe(0);
+    await shows('no certificates', card('Certificates').getByText('This list lacks cp-1'));
+    await shows('not ready', card('Nodes').getByRole('row', { name: /cp-1.*NotReady/ }));
+    await mustKubewright(['lab', 'start', `${lab.name}/cp-1`]);
+    await shows('member back', watched.page.getByText('Quorum holds if 1 member fails'));
+    await shows('certificates back', card('Certificates').filter({ hasNotText: 'lacks' }));
+    await shows('healthy again', green());
+    expect(watched.problems).toEqual([]);
   });
 });
