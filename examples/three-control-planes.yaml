@@ -114,7 +114,7 @@ spec:
   # Lets a running cluster that an earlier version created adopt newer defaults. New clusters have them anyway.
   # defaults: [encrypted-secrets, quick-api-server-shutdown]
 
-  # Control planes take snapshots of their etcd member, and keep the newest ones. With upload, they also encrypt them for your own public keys, and upload them.
+  # Control planes take daily snapshots of their etcd member, and keep the newest ones. With upload, they also encrypt them for your own public keys, and upload them.
   # backup:
   #   everyHours: 24
   #   keep: 7

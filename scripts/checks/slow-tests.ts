@@ -32,7 +32,7 @@ export const SLOW_TESTS: readonly string[] = [
   'src/facts/pod-view/{await-probes,pod-view-script}',
   'src/operations/backup/run/{s3-upload,snapshot-uploads}',
   'src/operations/keys/actions/ca-rotation-scripts',
-  'src/planners/files/renewal-timer',
+  'src/planners/files/{etcd-snapshots,renewal-timer}',
 
   // Tests that compile or package the whole program.
   'scripts/{bundle,launch}',

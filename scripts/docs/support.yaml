@@ -396,6 +396,8 @@ Data and keys:
     long: [lives/keys]
   - what: Restore to the version before an upgrade
     simulated: [src/operations/backup/run/restore-in-place.test.ts]
+  - what: Default snapshots, and their restore after all members have lost their data
+    long: [backup/default-snapshots]
   - what: Scheduled snapshots and uploads
     long: [backup/uploaded-snapshots]
     note: With s3rver, behind a server that has AWS's rules.

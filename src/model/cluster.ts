@@ -129,8 +129,11 @@ export type PodSecurityStandard = 'baseline';
 
 /** How often control planes take snapshots of etcd, and how many each keeps. */
 export interface SnapshotSchedule {
+  /** 0 turns snapshots off. */
   readonly everyHours: number;
   readonly keep: number;
+  /** Share of the disk that stays free above the eviction threshold, also if fewer than `keep` snapshots fit then. */
+  readonly reservePercent?: number;
   /** If absent, snapshots stay on the control planes. */
   readonly upload?: SnapshotUpload;
 }
@@ -249,7 +252,7 @@ export interface ClusterWide {
   readonly drain?: DrainPolicy;
   readonly conditions?: RolloutConditions;
   readonly commands?: RolloutCommands;
-  /** If absent, control planes take no snapshots by themselves. */
+  /** Only if the file has the key. `scheduleOf` adds the default. */
   readonly backup?: SnapshotSchedule;
   /** If absent, the workstation uploads everything. */
   readonly pull?: Pull;

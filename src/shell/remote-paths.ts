@@ -24,6 +24,8 @@ export const SALT = `${STATE_DIR}/salt`;
 export const SNAPSHOT_DIR = `${STATE_DIR}/snapshots`;
 /** Time and size of the last good snapshot, as JSON. */
 export const LAST_SNAPSHOT = `${SNAPSHOT_DIR}/last.json`;
+/** `starting`, `ok` or `failed WHY`, while the service for snapshots runs. */
+export const SNAPSHOT_STATE = '/run/kubewright-etcd-snapshots/state';
 /** The last snapshot that was uploaded, as JSON. */
 export const LAST_UPLOAD = `${SNAPSHOT_DIR}/uploaded.json`;
 /** Why the last upload failed, as JSON. It is gone after the next successful one. */

@@ -21,6 +21,7 @@ kw_is_whole() {
     [ ! -x "/proc/$p/root/$TOOL" ] || { "/proc/$p/root/$TOOL" snapshot status "$1" > /dev/null; return; }
   done
 }
+kw_database_bytes() { . "$ASK_STATUS" | sed -n 's/.*"dbSize":\([0-9]*\).*/\1/p'; }
 kw_snapshot() {
   mkdir -p "$SNAPSHOT_DIR"
   # The schedule and an upgrade may want one at the same time.
@@ -33,7 +34,7 @@ kw_save() {
   # A member without a quorum may have old data.
   . "$ASK_QUORUM" > /dev/null \
     || { echo 'no snapshot: etcd has no quorum, or does not answer'; return 1; }
-  size=$(. "$ASK_STATUS" | sed -n 's/.*"dbSize":\([0-9]*\).*/\1/p')
+  size=$(kw_database_bytes)
   free=$(df -Pk "$dir" | awk 'NR == 2 { print $4 }')
   needed=$((${size:-0} / 1024 + SPARE_KIBIBYTES))
   [ "$free" -ge "$needed" ] || { echo "no snapshot: it needs $needed KiB in $dir, and $free KiB are free"; return 1; }

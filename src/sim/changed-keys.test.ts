@@ -89,7 +89,10 @@ const CASES: readonly (readonly [lines: readonly string[], after: string, before
     'backup: { everyHours: 3, keep: 4 }',
     'backup: { everyHours: 1, keep: 2 }',
   ],
-  [['spec.backup: (not shown) -> not set'], '', 'backup: { keep: 2 }'],
+  [['spec.backup.keep: 2 -> 7'], '', 'backup: { keep: 2 }'],
+  [['spec.backup.everyHours: 24 -> 0'], 'backup: { everyHours: 0 }'],
+  [['spec.backup.everyHours: not set -> 24', 'spec.backup.keep: not set -> 7'], '', 'backup: { everyHours: 0 }'],
+  [['spec.backup.upload: (not shown) -> not set'], '', upload('one', 'OLD')],
   [
     [
       'spec.backup.upload.region: one -> two',

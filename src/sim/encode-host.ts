@@ -1,4 +1,5 @@
 import { printEncryption } from '../facts/encryption/encryption-facts.ts';
+import { ETCD_SNAPSHOTS_UNIT } from '../facts/etcd-snapshots.ts';
 import { printOwnEtcd } from '../facts/own-etcd/own-etcd.ts';
 import type { MergedProbes } from '../facts/probe-request.ts';
 import { printTexts } from '../facts/probes/file-texts.ts';
@@ -8,7 +9,9 @@ import type { FileFact, HostFacts, LockFact, PlatformFacts, RunFact, UnitFact } 
 import type { CertificateFact, KubeconfigFact } from '../facts/machine/machine-facts.ts';
 import { programPath } from '../facts/runtime-program.ts';
 import { RUNTIME_COMPONENTS } from '../model/runtime-versions.ts';
+import { SNAPSHOT_STATE } from '../shell/remote-paths.ts';
 import { encodeRunName } from '../shell/run-name.ts';
+import { sha256 } from '../util/sha256.ts';
 import { certificatePem } from './certificate-der.ts';
 import { CONTAINERD_CONFIG, DROP_INS_DIR } from '../facts/machine/runtime-config.ts';
 import { CONTROL_PLANE_COMPONENTS, MANIFESTS_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
@@ -38,7 +41,7 @@ export function encodeHost(facts: HostFacts, asked: MergedProbes, ledger = ''): 
           `${index + 1}: ${name}    inet ${address}/${prefixLength} scope global ${name}`,
       ),
     ),
-    ...fileSections(facts, asked),
+    ...fileSections(withServiceState(facts), asked),
     ...unitSections(facts, asked),
     sysctls: pairs(facts.sysctls),
     packages: lines(
@@ -83,6 +86,21 @@ export function encodeHost(facts: HostFacts, asked: MergedProbes, ledger = ''): 
     lock: facts.lock === undefined ? '' : lock(facts.lock),
   };
   return JSON.stringify(Object.fromEntries(Object.entries(sections).map(([name, text]) => [name, base64(text)])));
+}
+
+/** No simulated service does any work, so that for snapshots never gets past its start. */
+function withServiceState(facts: HostFacts): HostFacts {
+  if (facts.units[ETCD_SNAPSHOTS_UNIT]?.active !== 'active') return facts;
+  const text = 'starting\n';
+  const file: FileFact = {
+    type: 'file',
+    sha256: sha256(text),
+    sizeBytes: text.length,
+    mode: '600',
+    owner: 'root:root',
+    text,
+  };
+  return { ...facts, files: { [SNAPSHOT_STATE]: file, ...facts.files } };
 }
 
 function fileSections(facts: HostFacts, asked: MergedProbes): Readonly<Record<string, string>> {

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { DEFAULT_SCHEDULE } from '../model/snapshot-schedule.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { secret } from './secret-schema.ts';
 import { isBucketFolder, isMirrorUrl, isRegion } from './url-forms.ts';
@@ -54,15 +55,15 @@ const upload = z.strictObject({
 export const backup = z.strictObject({
   everyHours: z
     .int()
-    .min(1, { error: 'hours-invalid' satisfies ProblemCode })
+    .min(0, { error: 'hours-invalid' satisfies ProblemCode })
     .max(MOST_HOURS, { error: 'hours-invalid' satisfies ProblemCode })
-    .default(24)
-    .describe('hours between two snapshots'),
+    .default(DEFAULT_SCHEDULE.everyHours)
+    .describe('hours between two snapshots. 0 turns snapshots off'),
   keep: z
     .int()
     .min(1, { error: 'snapshots-invalid' satisfies ProblemCode })
     .max(MOST_SNAPSHOTS, { error: 'snapshots-invalid' satisfies ProblemCode })
-    .default(7)
+    .default(DEFAULT_SCHEDULE.keep)
     .describe('number of snapshots that stay on each control plane'),
   upload: upload
     .optional()

@@ -56,7 +56,7 @@ describe('clusterFileTemplate', () => {
         # Upstream DNS servers. By default, those of the nodes.
         # dns: { upstreams: [10.0.0.53] }
 
-        # Snapshots of etcd on each control plane.
+        # Snapshots of etcd on each control plane. By default, one a day.
         # backup: { everyHours: 6 }
       "
     `);

@@ -48,7 +48,7 @@ const OPTIONAL = `
   # Upstream DNS servers. By default, those of the nodes.
   # dns: { upstreams: [10.0.0.53] }
 
-  # Snapshots of etcd on each control plane.
+  # Snapshots of etcd on each control plane. By default, one a day.
   # backup: { everyHours: 6 }
 `;
 

@@ -289,7 +289,10 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'renewal-days-invalid': ['29', '301'].map((days) =>
     clusterText({ spec: `controlPlane: { certificateRenewalDays: ¦${days} }` }),
   ),
-  'hours-invalid': [clusterText({ spec: 'backup: { everyHours: ¦0 }' })],
+  'hours-invalid': [
+    clusterText({ spec: 'backup: { everyHours: ¦-1 }' }),
+    upload('region: eu').replace('backup: {', 'backup: { everyHours: ¦0,'),
+  ],
   'bucket-invalid': [
     upload('to: ¦https://s3.example.com/backups'),
     upload('to: ¦s3://Backups'),

@@ -229,7 +229,11 @@ export const problemCodes = {
     'a new certificate must not be due again soon, and the CAs are valid for ten years',
     'a whole number from 60 to 3650, and at least twice certificateRenewalDays',
   ),
-  'hours-invalid': form('is not a number of hours', 'snapshots have a fixed interval', 'a whole number from 1 to 168'),
+  'hours-invalid': form(
+    'is not a number of hours',
+    'snapshots have a fixed interval',
+    'a whole number from 1 to 168, or 0 for no snapshots',
+  ),
   'bucket-invalid': form(
     'is not a folder in an object store',
     'the control planes upload their backups there',

@@ -165,7 +165,7 @@ const spec = z.strictObject({
   backup: backup
     .optional()
     .describe(
-      'every control plane takes snapshots of etcd by itself, and keeps the newest ones on its own disk. Without it, there are none',
+      'every control plane takes snapshots of etcd by itself, and keeps the newest ones on its own disk. Without this key, it takes one a day, and keeps up to 7 as far as the disk has room',
     ),
   distribution: distribution.prefault({}).describe('how binaries and images reach the nodes, and mirrors for them'),
   registries: z

@@ -16,6 +16,7 @@ const WRITTEN_BY_OTHERS: Readonly<Record<string, string>> = {
   '/var/lib/kubelet/pods': 'the kubelet: tokens and volumes of pods',
   '/var/lib/systemd/timers': 'systemd: when its timers last ran',
   '/var/lib/kubewright/renewal-result': 'the timer for certificates, every hour',
+  '/var/lib/kubewright/snapshots': 'the service for snapshots, in the first minutes of a cluster',
   "'/tmp/runc-process*'": 'runc: a command that a probe runs in a container',
 };
 

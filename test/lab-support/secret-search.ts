@@ -40,7 +40,10 @@ export async function keysOf(machine: Machine): Promise<readonly Secret[]> {
 const PLACES: Readonly<Record<string, (since: number) => string>> = {
   'the journal': () => `journalctl --no-pager --all --output export | grep -aqF -f "$needles" && echo journald`,
   'a log': () => 'grep -ralF -f "$needles" /var/log',
-  "the tool's records of runs": () => 'grep -ralF -f "$needles" /run/kubewright /var/lib/kubewright',
+  // Each snapshot has the keys of its time next to it. The last search finds it if others may read it.
+  "the tool's records of runs": () =>
+    'grep -ralF -f "$needles" /run/kubewright /run/kubewright-etcd-snapshots /var/lib/kubewright | ' +
+    "grep -vE '^/var/lib/kubewright/snapshots/(etcd-[^/]*|new)\\.(db|db\\.part|pki\\.tar|tar|encryption\\.json|json)$'",
   "root's own files": () => 'grep -ralF -f "$needles" /root /tmp /var/tmp',
   // Searches as an unprivileged user would. The digests of programs in the store are known, so these are left out.
   'a file that others may read': (since) =>

@@ -31,7 +31,7 @@ export async function verifyApplied(
   after: AfterRun = {},
 ): Promise<Verification> {
   const leftOut = knownDown(request.cluster, planned);
-  const verification = await verifySettled({ ...request, leftOut }, after);
+  const verification = await verifySettled({ ...request, leftOut, isAfterRun: true }, after);
   return leftOut.size === 0 ? verification : { ...verification, isPartial: true };
 }
 

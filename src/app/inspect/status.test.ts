@@ -294,6 +294,8 @@ describe('in words', () => {
       cp-2         a1  follower  yes
       cp-3         a2  follower  yes
 
+      snapshots of etcd: last good one 12h ago on cp-1, 5.0 MB; cp-1 has 7, cp-2 has 7, cp-3 has 7
+
       last run: apply succeeded, started 1h ago, 28 steps; /state/1.jsonl
       "
     `);
@@ -362,6 +364,8 @@ describe('in words', () => {
         cp-2                                            ?        ?           ?
         cp-3  ?           ?            ?          ?     ?        ?           ?
         w-1                                             ?        ?           ?
+
+        snapshots of etcd: last good one 12h ago on cp-1, 5.0 MB; cp-1 has 7, cp-3 has 7
 
         last run: apply not finished, started 1h ago; /state/1.jsonl
           started and not finished: cp-2/join

@@ -75,6 +75,7 @@ export interface VerifyRequest {
   readonly advise?: Advise;
   /** Workers that were down before a run, each with the evidence. No check contacts them or waits for them. */
   readonly leftOut?: ReadonlyMap<string, string>;
+  readonly isAfterRun?: boolean;
 }
 
 /**
@@ -95,6 +96,7 @@ async function checkCluster({
   withPods = true,
   onEarlyFindings,
   leftOut = new Map(),
+  isAfterRun = false,
 }: VerifyRequest): Promise<Checked> {
   const expected = expectedOf(cluster);
   onProgress(`inspecting ${count(fleet.size, 'machine')} and the cluster`);
@@ -109,7 +111,7 @@ async function checkCluster({
     versions.set(hostId, versionIn(fact.value));
     apiServers.push(hostId);
   };
-  const request = { cluster, fleet, signal, onProgress, unable, versions, leftOut };
+  const request = { cluster, fleet, signal, onProgress, unable, versions, leftOut, isAfterRun };
   const fromOutside = observeFromOutside(request, expected, { onHost, onHostsSeen: () => apiServers.end() });
   const needless = new AbortController();
   const fromPods = withPods ? observeUnlessNeedless(request, apiServers, needless.signal) : Promise.resolve(undefined);
@@ -164,7 +166,7 @@ async function withSecondLook(
   };
 }
 
-type Outside = Pick<VerifyInput, 'expected' | 'reach' | 'parts' | 'snapshot' | 'leftOut'>;
+type Outside = Pick<VerifyInput, 'expected' | 'reach' | 'parts' | 'snapshot' | 'leftOut' | 'isAfterRun'>;
 
 function diagnose(
   first: Outside,
@@ -224,7 +226,7 @@ interface HostListener {
 
 /** Looks at the machines and the cluster, and asks each machine what it reaches of the API. */
 async function observeFromOutside(
-  { cluster, fleet, signal, onProgress, leftOut }: PodsRequest,
+  { cluster, fleet, signal, onProgress, leftOut, isAfterRun }: PodsRequest,
   expected: ExpectedCluster,
   { onHost = () => undefined, onHostsSeen }: HostListener = {},
 ): Promise<Outside> {
@@ -244,7 +246,7 @@ async function observeFromOutside(
   ]);
   const away = [...leftOut].map(([name, why]) => [name, { state: 'unreachable', why }] as const);
   const snapshot = { ...seen, hosts: { ...seen.hosts, ...Object.fromEntries(away) } };
-  return { expected, snapshot, reach, leftOut, parts: partListsOf(cluster, snapshot) };
+  return { expected, snapshot, reach, leftOut, isAfterRun, parts: partListsOf(cluster, snapshot) };
 }
 
 async function addonFacts(

@@ -1,5 +1,6 @@
 import type { StatusNodeJson } from '../../contract/status.ts';
 import type { NodeFact } from '../../facts/cluster-facts.ts';
+import { lastSnapshotOn, uploadsOn } from '../../facts/etcd-snapshots.ts';
 import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
 import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { imageIn } from '../../facts/node-versions.ts';
@@ -15,7 +16,6 @@ import type { StatusSnapshot } from './observe-status.ts';
 
 const DAY_MS = 86_400_000;
 const PROXY_PACKAGE = 'haproxy';
-const TIME = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`;
 
 type Component = StatusNodeJson['components'][number];
 
@@ -63,6 +63,7 @@ function ofFile(
 ): StatusNodeJson {
   const fact = hostOfNode(snapshot, name);
   const host = fact.state === 'known' ? fact.value : undefined;
+  const lastSnapshot = host && lastSnapshotOn(host);
   const renewalTimer = host && renewalTimerOn(host, now);
   return {
     name,
@@ -76,8 +77,8 @@ function ofFile(
     ...(host?.reboot !== undefined && host.reboot.reasons.length > 0 && { rebootFor: host.reboot.reasons }),
     components: [...(role === 'worker' || host === undefined ? [] : staticPods(host)), ...ofEveryNode(host, node)],
     ...resourcesOf(host),
-    ...lastSnapshotOf(host),
-    ...uploadsOf(host),
+    ...(lastSnapshot !== undefined && { lastSnapshot }),
+    ...(host && uploadsOn(host)),
     ...(renewalTimer !== undefined && { renewalTimer }),
     firstToExpire: host === undefined ? null : firstToExpire(host, role, now),
   };
@@ -87,36 +88,6 @@ function resourcesOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'resourc
   if (host?.resources === undefined) return {};
   const { osName, kernel, architecture, cpus, memoryBytes } = host.platform;
   return { resources: { system: osName, kernel, architecture, cpus, memoryBytes, ...host.resources } };
-}
-
-/** Reads what the service for snapshots has written after the last good one. */
-function lastSnapshotOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'lastSnapshot'> {
-  const file = host?.files[LAST_SNAPSHOT];
-  if (file?.type !== 'file' || file.text === undefined) return {};
-  const [time, sizeBytes, kept] = [
-    /"time":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)"/,
-    /"sizeBytes":(\d{1,15})\b/,
-    /"kept":(\d{1,6})\b/,
-  ].map((part) => part.exec(file.text ?? '')?.[1]);
-  return time === undefined || sizeBytes === undefined
-    ? {}
-    : { lastSnapshot: { time, sizeBytes: Number(sizeBytes), kept: Number(kept ?? 0) } };
-}
-
-/** Reads what the service for uploads has written. */
-function uploadsOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'lastUpload' | 'failedUpload'> {
-  const textOf = (path: string): string => {
-    const file = host?.files[path];
-    return file?.type === 'file' ? (file.text ?? '') : '';
-  };
-  const done = new RegExp(`^{"time":"(${TIME})","sizeBytes":(\\d{1,15}),"url":"[^"]*/([\\w.-]{1,200})"}$`).exec(
-    textOf(LAST_UPLOAD).trim(),
-  );
-  const failed = new RegExp(`^{"time":"(${TIME})","why":"([^"\\\\]{0,300})"}$`).exec(textOf(FAILED_UPLOAD).trim());
-  return {
-    ...(done !== null && { lastUpload: { time: done[1] ?? '', sizeBytes: Number(done[2]), name: done[3] ?? '' } }),
-    ...(failed !== null && { failedUpload: { time: failed[1] ?? '', why: failed[2] ?? '' } }),
-  };
 }
 
 /** State according to the Node object. */

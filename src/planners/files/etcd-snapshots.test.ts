@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { mkdirSync, readdirSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { writePki } from '../../actions/testing/write-pki.ts';
 import { FakeRoot } from '../../actions/testing/run-compiled.ts';
+import { DEFAULT_SCHEDULE } from '../../model/snapshot-schedule.ts';
 import { runOnRoot, type ScriptEnd } from '../testing/snapshot-scripts.ts';
 import { etcdSnapshotFiles } from './etcd-snapshots.ts';
 
@@ -154,4 +155,109 @@ it('takes none that makes the kubelet evict pods, but first deletes those beyond
   root.standIn('df', `printf 'head\\n/dev/a 100000000 1 15001000 1%% /\\n'`);
   expect(await take()).toEqual({ exitCode: 1, said: expect.stringContaining('the kubelet evicts pods below') });
   expect(kept()).toEqual(['etcd-2.db', 'etcd-3.db']);
+});
+
+const DEFAULT_SCRIPT = etcdSnapshotFiles(DEFAULT_SCHEDULE, 'cp-1')[0]?.text ?? '';
+const GIB = 1024 ** 2;
+
+/**
+ * A disk of 100 GiB, so the kubelet evicts below 15 GiB, and the reserve ends at 20 GiB. It has old snapshots, each of
+ * which takes as much as the next one. `left` GiB are free without any snapshot.
+ */
+function diskWith(snapshots: number, left: number, eachGib = 2): void {
+  const dir = root.at('state/snapshots');
+  mkdirSync(dir, { recursive: true });
+  for (let day = 1; day <= snapshots; day += 1) {
+    writeFileSync(`${dir}/etcd-${day}.db`, '');
+    truncateSync(`${dir}/etcd-${day}.db`, eachGib * GIB * 1024);
+    utimesSync(`${dir}/etcd-${day}.db`, day, day);
+  }
+  root.standIn('etcdctl', SAVE.replace('4096000', String(eachGib * GIB * 1024)));
+  const used = `$(ls ${dir} | grep -c '^etcd-.*db$') * ${eachGib * GIB}`;
+  root.standIn('df', `echo; echo "/dev/a ${100 * GIB} 1 $((${left * GIB} - ${used})) 1% /"`);
+}
+
+const databases = (): readonly string[] =>
+  kept().flatMap((name) => (name.endsWith('.db') ? name.replace(/^etcd-(\d{4}-.*)?|\.db$/g, '') || 'new' : []));
+
+describe('default snapshots', () => {
+  it.each([
+    ['all stay on a disk with room', 3, 28, ['1', '2', 'new', '3']],
+    ['are fewer if the reserve needs it', 3, 25, ['new', '3']],
+    ['replace the last one if only one fits', 1, 23, ['new']],
+  ])('%s', async (_what, snapshots, left, wanted) => {
+    diskWith(snapshots, left);
+    expect(await runOnRoot(root, DEFAULT_SCRIPT, ['once', '7'])).toEqual({ exitCode: 0, said: '' });
+    expect(databases()).toEqual(wanted);
+    expect(JSON.parse(root.read('state/snapshots/last.json'))).toMatchObject({ kept: wanted.length });
+  });
+
+  it.each([
+    ['leave the reserve free', 0, 21, 2, []],
+    ['keep the last one within the reserve', 1, 21, 2, ['1']],
+    ['never cross the threshold, also not for a moment', 1, 27, 7, ['1']],
+    ['give back what ends an eviction', 3, 18, 2, ['3']],
+    ['keep all if other files have filled the disk', 3, 12, 2, ['1', '2', '3']],
+  ])('report that none fits, and %s', async (_what, snapshots, left, eachGib, wanted) => {
+    diskWith(snapshots, left, eachGib);
+    expect(await runOnRoot(root, DEFAULT_SCRIPT, ['once', '7'])).toEqual({
+      exitCode: 1,
+      said: expect.stringMatching(/^no snapshot fits: .* 20480 MiB must stay free/) as string,
+    });
+    expect(databases()).toEqual(wanted);
+  });
+
+  it('are not those of spec.backup, which may use the reserve', async () => {
+    diskWith(1, 20);
+    expect(await take()).toEqual({ exitCode: 0, said: '' });
+    expect(databases()).toEqual(['1', 'new']);
+  });
+});
+
+describe('the service', () => {
+  /** Its state at each pause, with the length of the pause. */
+  async function statesOf(pauses: number): Promise<readonly string[]> {
+    const log = root.at('pauses');
+    mkdirSync(root.at('manifests'), { recursive: true });
+    writeFileSync(root.at('manifests/etcd.yaml'), '');
+    writeFileSync(log, '');
+    root.standIn(
+      'sleep',
+      `echo "$1 $(cat ${root.at('service-state')})" >> ${log}; [ "$(wc -l < ${log})" -le ${pauses} ] || kill "$PPID"`,
+    );
+    await runOnRoot(root, DEFAULT_SCRIPT, ['24', '7']);
+    return root.read('pauses').trimEnd().split('\n').slice(1);
+  }
+
+  it('catches up with one snapshot', async () => {
+    diskWith(1, 50);
+    expect([await statesOf(2), databases()]).toEqual([
+      ['60 ok', '60 ok'],
+      ['1', 'new'],
+    ]);
+  });
+
+  it('notes in memory why a snapshot has failed', async () => {
+    diskWith(0, 21);
+    expect(await statesOf(1)).toEqual([expect.stringMatching(/^600 failed no snapshot fits: /)]);
+  });
+
+  it('waits 15 minutes for etcd after its start', async () => {
+    root.standIn('etcdctl', 'exit 1');
+    expect((await statesOf(16)).slice(-2)).toEqual([
+      '60 starting',
+      '60 failed no snapshot: etcd has no quorum, or does not answer',
+    ]);
+  });
+
+  it.each([
+    ['gives space back between two snapshots', SAVE, ['new']],
+    ['deletes nothing while its member lacks the data of the cluster', withKeys(), ['1', '2', 'new']],
+  ])('%s', async (_what, etcdctl, wanted) => {
+    diskWith(2, 50);
+    await statesOf(1);
+    root.standIn('etcdctl', etcdctl);
+    root.standIn('df', `echo; echo "/dev/a ${100 * GIB} 1 ${17 * GIB} 1% /"`);
+    expect([await statesOf(1), databases()]).toEqual([['60 ok'], wanted]);
+  });
 });

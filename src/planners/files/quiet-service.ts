@@ -1,4 +1,6 @@
+import { readYaml } from '../../facts/read-yaml.ts';
 import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
+import { isFields } from '../../util/fields.ts';
 
 interface QuietService {
   readonly unit: string;
@@ -6,8 +8,19 @@ interface QuietService {
   readonly inputs: readonly string[];
   readonly description: string;
   readonly start: string;
-  /** Lines with `Environment=`. */
-  readonly environment?: string;
+  /** More lines of the section `Service`, each with its line end. */
+  readonly more?: string;
+  /** The values from the cluster file. A later plan compares its own with them. */
+  readonly settings?: object;
+}
+
+const SETTINGS_LINE = '# Settings: ';
+
+/** The `settings` in the file of a service. Undefined if an earlier kubewright has written it. */
+export function settingsInUnit(text: string): Readonly<Record<string, unknown>> | undefined {
+  const line = text.split('\n').find((each) => each.startsWith(SETTINGS_LINE) && /^[ -~]*$/.test(each));
+  const settings = line && readYaml(line.slice(SETTINGS_LINE.length));
+  return isFields(settings) ? settings : undefined;
 }
 
 /** The file of a service that always runs, and gives way to everything else on the machine. */
@@ -16,15 +29,16 @@ export const quietService = ({
   inputs,
   description,
   start,
-  environment = '',
+  more = '',
+  settings,
 }: QuietService): string => `# Written by kubewright.
-[Unit]
+${settings === undefined ? '' : `${SETTINGS_LINE}${JSON.stringify(settings)}\n`}[Unit]
 Description=${description}
 After=network.target
 StartLimitIntervalSec=0
 
 [Service]
-${environment}ExecStartPre=-${RECORD_INPUTS} ${unit} ${inputs.join(' ')}
+${more}ExecStartPre=-${RECORD_INPUTS} ${unit} ${inputs.join(' ')}
 ExecStart=${start}
 Restart=always
 RestartSec=60

@@ -1,3 +1,4 @@
+import { SNAPSHOT_UPLOADS_UNIT } from '../../facts/etcd-snapshots.ts';
 import { PKI_DIR, SHARED_PKI_FILES } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext, SnapshotUpload } from '../../model/cluster.ts';
 import { FILE_FOLDERS } from '../../model/control-plane-files.ts';
@@ -19,7 +20,6 @@ import type { NodeFile } from '../documents/patches.ts';
 import { quietService } from './quiet-service.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 
-export const SNAPSHOT_UPLOADS_UNIT = 'kubewright-snapshot-uploads.service';
 export const SNAPSHOT_UPLOADS_UNIT_PATH = `/etc/systemd/system/${SNAPSHOT_UPLOADS_UNIT}`;
 
 /** The files that the service is started with. It reads the login and age at each upload. */
@@ -76,6 +76,12 @@ export const uploadEnvironment = (context: NodeContext): readonly string[] =>
 /** The start of the service's command, which says where it uploads. */
 export const uploadsToPlace = ({ url, region }: SnapshotUpload): string => `${command(UPLOAD_SNAPSHOTS, url, region)} `;
 
+export const uploadSettings = ({ url, region, recipients }: SnapshotUpload): Readonly<Record<string, unknown>> => ({
+  to: url,
+  region,
+  recipients,
+});
+
 function unitText(context: NodeContext, upload: SnapshotUpload): string {
   const { node, wide } = context;
   const recipients = upload.recipients.flatMap((recipient) => ['-r', recipient]);
@@ -83,7 +89,8 @@ function unitText(context: NodeContext, upload: SnapshotUpload): string {
     unit: SNAPSHOT_UPLOADS_UNIT,
     inputs: SNAPSHOT_UPLOADS_INPUTS,
     description: 'Uploads encrypted snapshots of etcd from this control plane',
-    environment: uploadEnvironment(context)
+    settings: uploadSettings(upload),
+    more: uploadEnvironment(context)
       .map((variable) => `Environment="${variable}"\n`)
       .join(''),
     start: uploadsToPlace(upload) + command(wide.name, node.name, ...recipients),

@@ -1,16 +1,17 @@
 import type { Action } from '../../actions/action.ts';
 import type { FileAction } from '../../actions/kinds/file.ts';
+import { ETCD_SNAPSHOTS_UNIT, SNAPSHOT_UPLOADS_UNIT } from '../../facts/etcd-snapshots.ts';
 import { fileKey } from '../../facts/keys.ts';
 import type { NodeContext, SnapshotUpload } from '../../model/cluster.ts';
+import { scheduleOf } from '../../model/snapshot-schedule.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { AGE, UPLOAD_LOGIN } from '../../shell/remote-paths.ts';
 import { artifactRef, blobOf } from '../planning/artifact-refs.ts';
 import { fetchOf } from './fetch-of.ts';
 import { fileOfNode } from './file-of-node.ts';
-import { ETCD_SNAPSHOTS_INPUTS, ETCD_SNAPSHOTS_UNIT, etcdSnapshotFiles } from '../files/etcd-snapshots.ts';
+import { ETCD_SNAPSHOTS_INPUTS, etcdSnapshotFiles } from '../files/etcd-snapshots.ts';
 import {
   SNAPSHOT_UPLOADS_INPUTS,
-  SNAPSHOT_UPLOADS_UNIT,
   SNAPSHOT_UPLOADS_UNIT_PATH,
   snapshotUploadFiles,
   uploadEnvironment,
@@ -24,8 +25,9 @@ import { goal, means } from '../board/step-types.ts';
 
 /** Lets control planes take snapshots of etcd and upload them, or ends that. The snapshots stay. */
 export function snapshotActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
-  const { backup } = context.wide;
-  if (context.node.role === 'worker') return [];
+  const backup = scheduleOf(context.wide);
+  // `adopt --undo` could not take snapshots back.
+  if (context.node.role === 'worker' || planning.isAdopting === true) return [];
   if (backup === undefined)
     return [
       goal({ kind: 'unit-absent', unit: ETCD_SNAPSHOTS_UNIT, files: ETCD_SNAPSHOTS_INPUTS }),

@@ -1,5 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import { KUBE_VIP_MANIFEST } from '../../facts/adoption/kube-vip.ts';
+import { ETCD_SNAPSHOTS_UNIT, SNAPSHOT_UPLOADS_UNIT } from '../../facts/etcd-snapshots.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { registryCaPath } from '../../facts/machine/system-files.ts';
 import { parseFileList, USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
@@ -8,10 +9,11 @@ import { API_SERVER_PORT, systemOf, type NodeContext, type Registry } from '../.
 import { rangesOf } from '../../model/dual-stack.ts';
 import { KUBELET_FILTER, unitList } from '../../model/kubelet-filter.ts';
 import type { UserFile } from '../../model/node-system.ts';
+import { scheduleOf } from '../../model/snapshot-schedule.ts';
 import { CONFIG_DIR, RENEW_CERTIFICATES, UPLOAD_LOGIN } from '../../shell/remote-paths.ts';
-import { ETCD_SNAPSHOTS_UNIT } from '../files/etcd-snapshots.ts';
+import { settingsInUnit } from '../files/quiet-service.ts';
 import { casInList, hostsToml, mirrorsInList, namesInList, REGISTRY_LIST, registryPath } from '../files/registries.ts';
-import { SNAPSHOT_UPLOADS_UNIT } from '../files/snapshot-uploads.ts';
+import { uploadSettings } from '../files/snapshot-uploads.ts';
 import { SWAP_OFF_UNIT } from '../machine/machine-files.ts';
 import { userFileSlot } from '../machine/user-files.ts';
 import type { IsContent } from '../planning/planning.ts';
@@ -111,25 +113,21 @@ function accessKeys(machine: Machine, key: string, wanted: Registry): Keys {
 }
 
 function backupKeys(machine: Machine): Keys {
-  const { backup } = machine.wide;
-  const ofUnit = (key: string, unit: string, compare: (words: readonly string[]) => Keys): Keys => {
+  const { everyHours = 0, keep, upload } = scheduleOf(machine.wide) ?? {};
+  const isRemoved = (unit: string): boolean =>
+    machine.actions.some((action) => action.kind === 'unit-absent' && action.unit === unit);
+  const ofUnit = (key: string, unit: string, wanted: Readonly<Record<string, unknown>>): Keys => {
     const path = `/etc/systemd/system/${unit}`;
-    if (machine.actions.some((action) => action.kind === 'unit-absent' && action.unit === unit))
-      return [hiddenChange(key, true, false)];
-    const words = /^ExecStart=\S+ ([ -~]*)$/m.exec(textAt(machine, path))?.[1]?.match(/[^ ']+/g) ?? [];
-    const changes = actionAt(machine, path) === undefined ? [] : compare(words);
-    return changes.map((change) => ({ ...change, key: `${key}.${change.key}` }));
+    const found = exists(machine, path) ? settingsInUnit(textAt(machine, path)) : {};
+    if (found === undefined || (actionAt(machine, path) === undefined && !isRemoved(unit))) return [];
+    const compared = Object.fromEntries(Object.keys(wanted).map((name) => [name, found[name]]));
+    return differences(below(key, compared), below(key, wanted));
   };
-  const schedule = ofUnit('spec.backup', ETCD_SNAPSHOTS_UNIT, (words) => {
-    const [everyHours, keep] = words.filter((word) => /^\d{1,9}$/.test(word)).map(Number);
-    return differences({ everyHours, keep }, { everyHours: backup?.everyHours, keep: backup?.keep });
-  });
-  const upload = ofUnit('spec.backup.upload', SNAPSHOT_UPLOADS_UNIT, (words) => {
-    const { url, region, recipients } = backup?.upload ?? {};
-    const found = { to: words[0], region: words[1], recipients: words.filter((_, at) => words[at - 1] === '-r') };
-    return differences(found, { to: url, region, recipients });
-  });
-  return [...schedule, ...upload];
+  return [
+    ...ofUnit('spec.backup', ETCD_SNAPSHOTS_UNIT, { everyHours, ...(keep !== undefined && { keep }) }),
+    ...(upload === undefined ? [] : ofUnit('spec.backup.upload', SNAPSHOT_UPLOADS_UNIT, uploadSettings(upload))),
+    ...(isRemoved(SNAPSHOT_UPLOADS_UNIT) ? [hiddenChange('spec.backup.upload', true, false)] : []),
+  ];
 }
 
 function renewalKeys(machine: Machine): Keys {

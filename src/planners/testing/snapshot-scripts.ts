@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import type { FakeRoot } from '../../actions/testing/run-compiled.ts';
 import { FILE_FOLDERS } from '../../model/control-plane-files.ts';
-import { AGE, ENCRYPTION_CONFIG, STATE_DIR, UPLOAD_LOGIN } from '../../shell/remote-paths.ts';
+import { AGE, ENCRYPTION_CONFIG, SNAPSHOT_STATE, STATE_DIR, UPLOAD_LOGIN } from '../../shell/remote-paths.ts';
 
 export interface ScriptEnd {
   readonly exitCode: number | null;
@@ -14,6 +14,8 @@ export async function runOnRoot(root: FakeRoot, script: string, words: readonly 
   const moved = script
     .replaceAll(STATE_DIR, root.at('state'))
     .replaceAll(/\/var\/lib\/(kubelet|containerd)/g, (path) => root.at(path))
+    .replaceAll(SNAPSHOT_STATE, root.at('service-state'))
+    .replaceAll('/etc/kubernetes/manifests', root.at('manifests'))
     .replaceAll(UPLOAD_LOGIN, root.at('upload-login'))
     .replaceAll(`ENCRYPTION_CONFIG=${ENCRYPTION_CONFIG}`, `ENCRYPTION_CONFIG=${root.at('encryption.json')}`)
     .replaceAll('/etc/kubernetes/pki', root.at('pki'))

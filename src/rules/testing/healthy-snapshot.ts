@@ -1,4 +1,5 @@
 import type { ClusterFacts, EtcdMemberFact, NodeFact, WorkloadFact } from '../../facts/cluster-facts.ts';
+import { ETCD_SNAPSHOTS_UNIT } from '../../facts/etcd-snapshots.ts';
 import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
 import type { CertificateFact, ProcessFact } from '../../facts/machine/machine-facts.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
@@ -8,6 +9,7 @@ import { foreignObjects } from '../../model/foreign.ts';
 import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
+import { LAST_SNAPSHOT } from '../../shell/remote-paths.ts';
 import type { ExpectedCluster, ExpectedNode } from '../verify/expected-cluster.ts';
 import type { VerifyInput } from '../verify/verify-input.ts';
 
@@ -17,6 +19,7 @@ const NOT_AFTER = '2027-01-01T00:00:00.000Z';
 export const healthyExpected: ExpectedCluster = {
   name: 'demo',
   endpoint: ENDPOINT,
+  snapshotsEveryHours: 24,
   nodes: [
     { name: 'cp-1', role: 'control-plane', address: '10.0.0.1' },
     { name: 'cp-2', role: 'control-plane', address: '10.0.0.12' },
@@ -125,6 +128,8 @@ function kubeconfigsOf({ name, role, address }: ExpectedNode): HostFacts['kubeco
 
 const HOSTS = `127.0.0.1 localhost\n127.0.0.1 ${ENDPOINT.host}\n`;
 
+const LAST_GOOD = '{"time":"2026-05-31T12:00:00Z","sizeBytes":5000000,"kept":7}\n';
+
 function healthyHost(node: ExpectedNode): HostFacts {
   const commands = node.role === 'worker' ? {} : commandsOf(node);
   const processes: readonly ProcessFact[] = [
@@ -147,9 +152,10 @@ function healthyHost(node: ExpectedNode): HostFacts {
       '/etc/hosts': textFile(HOSTS),
       '/etc/kubernetes/super-admin.conf': { type: 'absent' },
       ...Object.fromEntries(manifests),
+      ...(node.role === 'control-plane' && { [LAST_SNAPSHOT]: textFile(LAST_GOOD) }),
     },
     units: Object.fromEntries(
-      Object.values(NODE_SERVICES).map((unit) => [
+      [...Object.values(NODE_SERVICES), ...(node.role === 'worker' ? [] : [ETCD_SNAPSHOTS_UNIT])].map((unit) => [
         unit,
         { load: 'loaded', active: 'active', enabled: 'enabled', mainPid: 1 },
       ]),

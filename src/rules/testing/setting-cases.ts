@@ -1,3 +1,4 @@
+import { ETCD_SNAPSHOTS_UNIT } from '../../facts/etcd-snapshots.ts';
 import { SWITCH_DUE_ANNOTATION } from '../../facts/kube-proxy-state.ts';
 import { CONTROL_PLANE_TAINT } from '../../facts/schedulable.ts';
 import type { ExpectedCluster } from '../verify/expected-cluster.ts';
@@ -63,6 +64,13 @@ export const settingCases: readonly BrokenCase[] = [
     'control-plane-tainted',
     'cp-2',
     'NoSchedule',
+  ],
+  [
+    'a control plane without the service for snapshots',
+    withHost('cp-2', ({ units: { [ETCD_SNAPSHOTS_UNIT]: _gone, ...units } }) => ({ units })),
+    'etcd-snapshots',
+    'cp-2',
+    'is not installed',
   ],
   [
     'metrics of kube-proxy on loopback',

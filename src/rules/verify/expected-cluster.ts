@@ -3,6 +3,7 @@ import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 import { hasOwnDnsAddress, type DnsSettings } from '../../model/dns.ts';
 import type { NodeSystem } from '../../model/node-system.ts';
 import type { ControlPlaneFile, FileSources } from '../../model/control-plane-files.ts';
+import { scheduleOf } from '../../model/snapshot-schedule.ts';
 import { sha256 } from '../../util/sha256.ts';
 
 /**
@@ -54,6 +55,7 @@ export interface ExpectedCluster {
 
 export function expectedOf({ wide, nodes, fileSources }: Cluster): ExpectedCluster {
   const cas = wide.registries.flatMap(({ name, ca }) => (ca === undefined ? [] : [[name, ca] as const]));
+  const schedule = scheduleOf(wide);
   return {
     name: wide.name,
     endpoint: { host: wide.endpoint.host, port: wide.endpoint.port },
@@ -74,8 +76,8 @@ export function expectedOf({ wide, nodes, fileSources }: Cluster): ExpectedClust
       wide.dns?.provider !== 'none' && { dns: { address: wide.network.dnsAddress, settings: wide.dns ?? {} } }),
     ...(cas.length > 0 && { registryCas: Object.fromEntries(cas) }),
     ...expectedAccess(wide, fileSources),
-    ...(wide.backup !== undefined && { snapshotsEveryHours: wide.backup.everyHours }),
-    ...(wide.backup?.upload !== undefined && { uploadsTo: wide.backup.upload.address }),
+    ...(schedule !== undefined && { snapshotsEveryHours: schedule.everyHours }),
+    ...(schedule?.upload !== undefined && { uploadsTo: schedule.upload.address }),
     ...(wide.kubeProxyMode !== undefined && { kubeProxyMode: wide.kubeProxyMode }),
     ...(wide.isSchedulable === true && { isSchedulable: true }),
     ...(wide.companyCa !== undefined && { hasCompanyCa: true }),

@@ -28,6 +28,8 @@ export interface VerifyInput extends IdentityInput {
   readonly presetProofs?: Observed<PresetProofs>;
   /** Workers that were down before a run, each with the evidence. They count as unreachable. */
   readonly leftOut?: ReadonlyMap<string, string> | undefined;
+  /** The checks end a run, and decide whether it has succeeded. */
+  readonly isAfterRun?: boolean;
   readonly now: Date;
 }
 

@@ -3,6 +3,7 @@ import { NO_FEATURES } from '../../model/features.ts';
 import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
+import { FAILED_UPLOAD, LAST_SNAPSHOT, LAST_UPLOAD, SNAPSHOT_STATE } from '../../shell/remote-paths.ts';
 import { accessCases, droppedFor } from '../testing/access-cases.ts';
 import { withApis, withCertificate, withFileText, withPodView, withProxy } from '../testing/broken-inputs.ts';
 import { clusterCases } from '../testing/cluster-cases.ts';
@@ -277,7 +278,8 @@ describe('probes', () => {
     const texts = verifyProbes({ role: 'control-plane' }).flatMap((probe) =>
       probe.probe === 'file' && probe.text ? [probe.path] : [],
     );
-    expect(texts.every((path) => path === '/etc/hosts' || path.startsWith('/etc/kubernetes/manifests/'))).toBe(true);
+    const harmless = ['/etc/hosts', SNAPSHOT_STATE, LAST_SNAPSHOT, LAST_UPLOAD, FAILED_UPLOAD];
+    expect(texts.every((path) => harmless.includes(path) || path.startsWith('/etc/kubernetes/manifests/'))).toBe(true);
   });
 
   it('asks for the proof of identity no more than for all', () =>

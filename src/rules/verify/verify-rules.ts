@@ -30,6 +30,7 @@ import {
 } from '../control-plane/control-planes.ts';
 import { apiEndpoints, endpointCertified, proxyUpstreams, virtualAddress } from '../control-plane/endpoint.ts';
 import { etcdAlarm, etcdHealth, etcdSpace } from '../etcd/etcd.ts';
+import { etcdSnapshots } from '../etcd/snapshots.ts';
 import type { IdentityRule } from './identity-rule.ts';
 import { bareNodes, machineBare, neededDiskFull, nodePressure, serviceStopped } from '../machine/machines.ts';
 import { endpointName, kubeconfigServer, servingCertificates, superAdmin } from '../control-plane/node-credentials.ts';
@@ -97,6 +98,7 @@ export const verifyRules: readonly VerifyRule[] = [
   apiEndpoints,
   etcdHealth,
   etcdSpace,
+  etcdSnapshots,
   proxyUpstreams,
   virtualAddress,
   endpointCertified,

@@ -1,6 +1,6 @@
 import { checkAddons } from './addons.ts';
 import { checkNodeAddresses } from './addresses-in-settings.ts';
-import { checkUploadRegion } from './backup.ts';
+import { checkUploadRegion, checkUploadSchedule } from './backup.ts';
 import type { Check } from './check.ts';
 import { checkCloudController, checkExtraAddresses } from './cloud.ts';
 import { checkConfigurationFields } from './configuration-fields.ts';
@@ -85,6 +85,7 @@ export const allChecks: readonly Check[] = [
   checkDistribution,
   checkSecrets,
   checkUploadRegion,
+  checkUploadSchedule,
   checkAddons,
   checkPluginVersion,
   checkCloudController,

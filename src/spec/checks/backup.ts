@@ -16,3 +16,16 @@ export const checkUploadRegion: Check = ({ spec }, { isRefused }) => {
     },
   ];
 };
+
+export const checkUploadSchedule: Check = ({ spec }) =>
+  spec?.backup?.everyHours === 0 && spec.backup.upload !== undefined
+    ? [
+        {
+          code: 'hours-invalid',
+          path: ['spec', 'backup', 'everyHours'],
+          message: 'everyHours turns snapshots off, but upload asks for them',
+          why: 'the control planes would upload nothing',
+          fix: 'write a number from 1 to 168, or remove upload',
+        },
+      ]
+    : [];

@@ -134,7 +134,7 @@ function BackupsCard({
     return (
       <Card title="Backups">
         <p class="line muted">
-          The control planes take no snapshots of etcd. To schedule them, set <code>spec.backup</code>.
+          The control planes take no snapshots of etcd, because <code>spec.backup.everyHours</code> is 0.
         </p>
       </Card>
     );

@@ -17,7 +17,7 @@ export function testAdoption(lab: TestLab, build: Build, killedAt = COMMON_STEPS
   const state = foreignLab(lab, build, { spareMachines: 1 });
   const { adopt } = state;
 
-  it('adopts the cluster through one host, and then plans nothing', async () => {
+  it('adopts the cluster through one host, and then plans only the protections', async () => {
     await mustKubewright([...adopt, ...hostFlags(state.machines[0]!)]);
     expect(await stepsLeft(state)).toEqual([]);
     for (const node of state.nodes)

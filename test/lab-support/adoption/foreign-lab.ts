@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
 import type { PlanJson } from '../../../src/contract/plan.ts';
 import type { ReportJson } from '../../../src/contract/report.ts';
+import { beyondProtections } from '../../../src/operations/adopt/testing/first-apply.ts';
 import { reportOfClient, startClient } from '../cluster-client.ts';
 import { mustKubewright } from '../kubewright.ts';
 import { kubectl, type OperatorKubectl } from '../operator-kubectl.ts';
@@ -73,11 +74,10 @@ export function foreignLab(
   return state;
 }
 
-/** The IDs of the steps that `apply` would run. */
+/** The steps that `apply` would run, besides the protections that an adoption leaves to it. */
 export async function stepsLeft({ file }: Pick<AdoptedLab, 'file'>): Promise<readonly string[]> {
-  return (
-    JSON.parse((await mustKubewright(['plan', '-f', file, '--source', 'go', '-o', 'json'])).stdout) as PlanJson
-  ).steps.map(({ id }) => id);
+  const { stdout } = await mustKubewright(['plan', '-f', file, '--source', 'go', '-o', 'json']);
+  return beyondProtections(JSON.parse(stdout) as PlanJson);
 }
 
 /** The codes of everything that the command finds, each once. Adopted clusters may have old releases. */

@@ -12,6 +12,7 @@ import { acknowledgedWrites, type Pauses } from './clients.ts';
 import type { LivingCluster } from './living-cluster.ts';
 import type { Ran, State, Turn } from './operation.ts';
 import { ensureWorkload, NAMESPACE } from './workload.ts';
+import { beyondProtections } from '../../../src/operations/adopt/testing/first-apply.ts';
 
 /** An election of etcd, and a request that has gone to a server that stops, each take up to five seconds. */
 const LONGEST_PAUSE_SECONDS = 15;
@@ -31,9 +32,9 @@ export async function expectSound(cluster: LivingCluster, state: State, ran: Ran
   await expectMembers(cluster);
   const last = eventsOf(ran.stdout).at(-1);
   if (last?.type !== 'run.finished' || last.verification?.ok !== true) await cluster.must('verify');
-  const { steps } = await cluster.json<PlanJson>('plan');
+  const plan = await cluster.json<PlanJson>('plan');
   expect(
-    steps.map(({ id, why }) => `${id}: ${why}`),
+    state === 'adopting' ? beyondProtections(plan) : plan.steps.map(({ id, why }) => `${id}: ${why}`),
     'the next plan',
   ).toEqual([]);
 }

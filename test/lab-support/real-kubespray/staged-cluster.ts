@@ -12,6 +12,7 @@ import { everyWay, untilOpen } from '../pod-reach.ts';
 import { failed, inWords, sampleDuring } from '../samples.ts';
 import { machinesOf, type Machine } from '../test-lab.ts';
 import { logsThrough, podAddresses, strangerKeptOut } from './guarded-pods.ts';
+import { beyondProtections } from '../../../src/operations/adopt/testing/first-apply.ts';
 
 /** A cluster as one stage of its life finds it. */
 export class StagedCluster {
@@ -90,7 +91,7 @@ export class StagedCluster {
   }
 
   async expectEmptyPlan(): Promise<void> {
-    const { steps } = JSON.parse(await this.run('plan', '--source', 'go', '-o', 'json')) as PlanJson;
-    expect(steps.map(({ id }) => id)).toEqual([]);
+    const plan = JSON.parse(await this.run('plan', '--source', 'go', '-o', 'json')) as PlanJson;
+    expect(beyondProtections(plan)).toEqual([]);
   }
 }

@@ -71,6 +71,8 @@ it('adopts a cluster with ipvs', async () => {
   const host = existsSync(file) ? [] : hostFlags(controlPlane);
   await run('adopt', ...host, '--yes', '--no-verify', '--source', 'go', '--allow', 'api-pause');
   await run('adopt', '--finish', '--yes');
+  expect(await stepsLeft({ file })).toEqual([]);
+  await run('apply', '--yes', '--no-verify');
 });
 
 it('verifies it, and plans nothing', async () => {

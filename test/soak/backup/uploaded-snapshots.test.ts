@@ -6,7 +6,7 @@ import { startS3Bench, type S3Bench } from '../../../src/operations/backup/testi
 import type { BackupCheckJson } from '../../../src/contract/backup.ts';
 import type { StatusJson, StatusNodeJson } from '../../../src/contract/status.ts';
 import { gatewayOf } from '../../../src/lab/lab-addresses.ts';
-import { SNAPSHOT_UPLOADS_UNIT } from '../../../src/planners/files/snapshot-uploads.ts';
+import { SNAPSHOT_UPLOADS_UNIT } from '../../../src/facts/etcd-snapshots.ts';
 import { AGE, SNAPSHOT_DIR, SNAPSHOT_ETCD, UPLOAD_LOGIN } from '../../../src/shell/remote-paths.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { mustKubewright } from '../../lab-support/kubewright.ts';

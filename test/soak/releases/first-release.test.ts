@@ -2,11 +2,12 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
+import type { ReportJson } from '../../../src/contract/report.ts';
 import { statusSchema } from '../../../src/contract/status.ts';
 import { checkOutRelease } from '../../lab-support/earlier-release.ts';
 import { listingChanges } from '../../lab-support/file-listing.ts';
 import { plantForeignThings } from '../../lab-support/foreign-things.ts';
-import { mustKubewright } from '../../lab-support/kubewright.ts';
+import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
 import { LEFT_BY_RESET, machineContents } from '../../lab-support/machine-contents.ts';
 import { askEach, read } from '../../lab-support/on-machine.ts';
 import { processStarts } from '../../lab-support/process-starts.ts';
@@ -92,8 +93,11 @@ describe('a lab and a cluster that kubewright 0.1.0 made', () => {
     });
   });
 
-  it('verify finds no fault before any change', async () => {
-    expect(JSON.parse(await run('verify', '-o', 'json'))).toMatchObject({ ok: true, unknown: [] });
+  it('verify misses only the snapshots before any change', async () => {
+    const { stdout } = await kubewright(['verify', '-f', clusterFile, '-o', 'json']);
+    const { findings, unknown } = JSON.parse(stdout) as ReportJson;
+    const errors = findings.filter(({ severity }) => severity === 'error').map(({ code }) => code);
+    expect({ errors, unknown }).toEqual({ errors: ['etcd-snapshots'], unknown: [] });
   });
 
   it('plan shows what is new, and accepts the old lock file', async () => {

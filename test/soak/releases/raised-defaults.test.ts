@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
 import { components, recentComponents } from '../../../src/catalogue/components.ts';
+import type { PlanJson } from '../../../src/contract/plan.ts';
+import { beyondProtections } from '../../../src/operations/adopt/testing/first-apply.ts';
 import { audited, findingsOf } from '../../lab-support/audit.ts';
 import { checkOutRelease } from '../../lab-support/earlier-release.ts';
 import { mustKubewright } from '../../lab-support/kubewright.ts';
@@ -23,6 +25,11 @@ describe('a cluster and a bundle that kubewright 0.5.0 made', () => {
   let machines: readonly Machine[] = [];
 
   const run = (...words: readonly string[]) => mustKubewright([...words, '-f', file]);
+  /** Returns the notices of a plan that changes no version. */
+  const noticesOfPlan = async (...words: readonly string[]): Promise<string> => {
+    expect(beyondProtections(JSON.parse((await run('plan', '-o', 'json', ...words)).stdout) as PlanJson)).toEqual([]);
+    return (await run('plan', ...words)).stderr;
+  };
   const runtimes = async (): Promise<readonly string[]> => [
     ...new Set(await Promise.all(machines.map((machine) => read(machine, RUNTIME)))),
   ];
@@ -52,17 +59,17 @@ describe('a cluster and a bundle that kubewright 0.5.0 made', () => {
   });
   afterAll(() => clearLab(LAB));
 
-  it('has an empty plan, with the lines that bring the security fixes', async () => {
-    const { stderr } = await run('plan', '--details', '--exit-code');
+  it('plans only the protections, with the lines that bring the security fixes', async () => {
+    const stderr = await noticesOfPlan();
     expect(stderr).toMatch(/notice: containerd 2\.3\.6 lacks the fix.* Set spec.containerd.version: /);
     expect(stderr).toMatch(/notice: etcd 3\.6\.8 lacks the fix.* Set spec.controlPlane.etcd.version: /);
     expect(stderr).toMatch(/notice: runc 1\.4\.3 lacks the fix.* Set spec.containerd.runcVersion: /);
   });
 
-  it('has an empty plan without its lock too', async () => {
+  it('plans no more without its lock too', async () => {
     await rename(lock, `${lock}.away`);
     try {
-      const { stderr } = await run('plan', '--details', '--exit-code', '--source', 'go');
+      const stderr = await noticesOfPlan('--source', 'go');
       expect(stderr).toContain('runc 1.4.3 lacks the fix');
     } finally {
       await rename(`${lock}.away`, lock);

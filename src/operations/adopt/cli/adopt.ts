@@ -208,6 +208,7 @@ async function end(context: CliContext, flags: AdoptFlags, mode: 'undo' | 'finis
       mode === 'undo'
         ? ['kubewright audit shows the faults of the old layout']
         : [
+            `kubewright apply${fileWords(flags.file)}, which starts daily snapshots of etcd and other protections`,
             `kubewright adopt --hand-over${fileWords(flags.file)}, so that the network plugin and DNS get upgrades`,
             'kubewright backup, and keep the cluster file in version control',
           ],

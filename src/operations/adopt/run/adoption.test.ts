@@ -35,6 +35,7 @@ import {
   undoOn,
 } from '../testing/adopting.ts';
 import { planClusterAdoption } from './plan-cluster-adoption.ts';
+import { beyondProtections } from '../testing/first-apply.ts';
 
 vi.setConfig({ testTimeout: isWhole ? 0 : 300_000 });
 
@@ -44,12 +45,12 @@ describe.each(['kubespray', 'kubeadm'] as const)('a cluster in the layout of %s'
   const after = copyWorld(before, loaded.cluster);
   const { planned, outcome } = await adoptOn(after, loaded);
 
-  it('passes verify and has an empty plan after its adoption, and no node was drained', async () => {
+  it('passes verify and lacks only the protections of apply after its adoption, and no node was drained', async () => {
     expect([
       outcome?.failed,
       after.violations,
       await verifyWorld(after, loaded.cluster),
-      (await planOn(after, loaded)).plan.steps,
+      beyondProtections((await planOn(after, loaded)).json),
     ]).toEqual([[], [], [], []]);
     expect(
       planned.plan.steps.flatMap(({ actions }) => actions.filter(({ action }) => action.kind === 'node-drained')),
@@ -291,5 +292,5 @@ it('adopts a cluster with an external cloud provider, if all kubelets have it', 
   const loaded = await completedFile(world);
   expect(await run(adoptOn, world, loaded)).toEqual([]);
   expect(world.machine('w-1').text(KUBELET_DROP_IN)).toContain(' --cloud-provider=external --provider-id=fake://w-1 ');
-  expect((await planOn(world, loaded)).plan.steps).toEqual([]);
+  expect(beyondProtections((await planOn(world, loaded)).json)).toEqual([]);
 });

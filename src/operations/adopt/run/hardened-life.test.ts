@@ -40,6 +40,7 @@ import {
   HARDENED_KUBELET,
   HARDENED_PROGRAMS,
 } from '../testing/hardened-world.ts';
+import { beyondProtections } from '../testing/first-apply.ts';
 
 vi.setConfig({ testTimeout: 300_000 });
 
@@ -89,7 +90,7 @@ async function expectHardened(): Promise<void> {
     for (const path of [KUBELET_CONFIG, KUBELET_UNIT_PATH]) expect(machine.file(path)).toMatchObject({ mode: '600' });
   }
   expect(await verifyWorld(world, loaded.cluster)).toEqual([]);
-  expect((await planOn(world, loaded)).plan.steps.map(({ id, why }) => `${id}: ${why}`)).toEqual([]);
+  expect(beyondProtections((await planOn(world, loaded)).json)).toEqual([]);
 }
 
 it('a hardened cluster is adopted as it is, and can go back', async () => {
@@ -106,7 +107,7 @@ it('images that pods have pulled again are not imported again', async () => {
   const { images } = worker.facts;
   const pulled = { [madeFor('1.36.3').release.images.agnhost]: `sha256:${'1'.repeat(64)}` };
   worker.facts = { ...worker.facts, images: known({ ...(images.state === 'known' && images.value), ...pulled }) };
-  expect((await planOn(world, loaded)).plan.steps).toEqual([]);
+  expect(beyondProtections((await planOn(world, loaded)).json)).toEqual([]);
 });
 
 it('a control plane joins, after it has pulled the images and all kubelets admit it', async () => {

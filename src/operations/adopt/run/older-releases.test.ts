@@ -18,6 +18,7 @@ import { makeOlder } from '../../../sim/testing/older-world.ts';
 import { makeForeign, type Layout } from '../testing/foreign-world.ts';
 import { planAdoptionFinish } from './end-adoption.ts';
 import { planClusterAdoption, type PlannedAdoption } from './plan-cluster-adoption.ts';
+import { beyondProtections } from '../testing/first-apply.ts';
 
 vi.setConfig({ testTimeout: 300_000 });
 
@@ -85,7 +86,7 @@ async function adopt(
   expect(
     problemsOf(world, await carryOut(world, finish, {}, { command: 'adopt --finish', runsDuringAdoption: true })),
   ).toEqual([]);
-  expect((await planOn(world, loaded)).plan.steps).toEqual([]);
+  expect(beyondProtections((await planOn(world, loaded)).json)).toEqual([]);
   return { planned, loaded };
 }
 

@@ -14,6 +14,7 @@ import { SimWorld } from '../../../sim/sim-world.ts';
 import { planAdoptionFinish, planAdoptionUndo } from '../run/end-adoption.ts';
 import { planClusterAdoption, type PlannedAdoption } from '../run/plan-cluster-adoption.ts';
 import { makeForeign, type Layout } from './foreign-world.ts';
+import { beyondProtections } from './first-apply.ts';
 
 export const nodeEntry = (name: string, last: number): object => ({
   name,
@@ -82,7 +83,7 @@ export async function adopted(world: SimWorld, loaded: LoadedCluster): Promise<r
   if (problems.length > 0) return problems;
   return [
     ...(await verifyWorld(world, loaded.cluster)),
-    ...(await planOn(world, loaded)).plan.steps.map(({ id, why }) => `still to do: ${id}: ${why}`),
+    ...beyondProtections((await planOn(world, loaded)).json).map((step) => `still to do: ${step}`),
   ];
 }
 

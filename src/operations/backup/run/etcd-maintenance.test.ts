@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import type { EtcdAlarm } from '../../../model/etcd.ts';
-import { ETCD_SNAPSHOTS_UNIT } from '../../../planners/files/etcd-snapshots.ts';
+import { ETCD_SNAPSHOTS_UNIT } from '../../../facts/etcd-snapshots.ts';
 import { clusterOf, plainEntry } from '../../../planners/testing/any-cluster.ts';
 import { AGE, UPLOAD_LOGIN, UPLOAD_SNAPSHOTS } from '../../../shell/remote-paths.ts';
 import { applyOn, loadedOf, planOn, resetOn } from '../../../sim/deployment.ts';
@@ -133,15 +133,15 @@ describe('snapshots of etcd', () => {
   const running = (world: SimWorld): readonly string[] =>
     [...world.machines.values()].filter((machine) => machine.isRunning(ETCD_SNAPSHOTS_UNIT)).map(({ name }) => name);
 
-  it('are taken on every control plane while the file asks for them', async () => {
+  it('are taken on every control plane, unless the file turns them off', async () => {
     const world = worldWith(900 * MB, 890 * MB);
-    expect((await applyOn(world, wanted)).outcome).toMatchObject({ result: 'succeeded' });
-    expect({ on: running(world), again: (await planOn(world, wanted)).plan.steps }).toEqual({
-      on: ['cp-1', 'cp-2', 'cp-3'],
-      again: [],
-    });
-    expect((await applyOn(world, loaded)).outcome).toMatchObject({ result: 'succeeded' });
-    expect({ on: running(world), again: (await planOn(world, loaded)).plan.steps }).toEqual({ on: [], again: [] });
+    const off = loadedOf({ ...cluster, wide: { ...cluster.wide, backup: { everyHours: 0, keep: 7 } } });
+    const all = ['cp-1', 'cp-2', 'cp-3'];
+    expect(running(world)).toEqual(all);
+    for (const [file, on] of [[wanted, all] as const, [off, []] as const, [loaded, all] as const]) {
+      expect((await applyOn(world, file)).outcome).toMatchObject({ result: 'succeeded' });
+      expect({ on: running(world), again: (await planOn(world, file)).plan.steps }).toEqual({ on, again: [] });
+    }
   });
 
   it('are uploaded while the file asks for it, and nothing of that stays afterwards', async () => {

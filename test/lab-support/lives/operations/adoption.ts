@@ -169,6 +169,8 @@ export const finishAdoption: Operation = {
       const old = 'ls /etc/systemd/system/etcd.service /etc/ssl/etcd/ssl/ca-key.pem /var/lib/etcd/member';
       expect((await ask(cluster.machine('w-1'), old)).stdout).toBe('');
       expect((await cluster.start(['adopt', '--undo', '--yes']).ended).exitCode).toBe(5);
+      // It brings the snapshots, without which verify fails.
+      await cluster.must('apply', '--yes', '--no-verify');
     },
   }),
 };
