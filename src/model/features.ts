@@ -2,6 +2,8 @@
  * Defaults that not every cluster has, by the name that `spec.defaults` takes. A running cluster keeps the features of
  * its creation until its file asks for more. The number is the first version of the defaults with the feature.
  * It exists only for the record in the cluster: all other code asks for names.
+ * `apply` plans `private-files`, `certificate-timer` and `no-empty-etcd` whatever the record says. So they are no
+ * change of the settings, which would hold up an upgrade.
  */
 const SINCE = {
   'audit-log': 2,

@@ -10,7 +10,7 @@ import { copyWorld } from './grow-world.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { judgeWorld } from './judge-world.ts';
 import { SimWorld } from './sim-world.ts';
-import { makeOlder } from './testing/older-world.ts';
+import { makeOlder, makeUnprotected } from './testing/older-world.ts';
 
 const cluster = clusterOf(plainEntry);
 const loaded = loadedOf(cluster);
@@ -39,6 +39,7 @@ beforeAll(async () => {
   for (const world of [deployed, older]) await applyOn(world, loaded);
   makeOlder(older, cluster);
   await applyOn(older, loaded);
+  makeUnprotected(older);
 }, 120_000);
 
 it('no member of a new cluster may start another one, and none restarts for that', async () => {
@@ -69,12 +70,10 @@ it('protects a restored cluster, although its backup has older defaults', async 
   expect(statesIn(world)).toEqual(ONCE_EACH);
 });
 
-it('leaves an older cluster alone', () => expect(statesIn(older)).toEqual([null, ...ONCE_EACH.slice(1)]));
-
-it('restarts only the member without the flag if the file asks for the default', async () => {
+it('restarts only the member of an older cluster that lacks the flag', async () => {
   const world = copyWorld(older, cluster);
-  const asking: Cluster = { ...cluster, wide: { ...cluster.wide, defaults: ['no-empty-etcd'] } };
-  expect(await restartsOf(world, asking)).toEqual(['cp-1/etcd']);
+  expect(statesIn(world)).toEqual([null, ...ONCE_EACH.slice(1)]);
+  expect(await restartsOf(world, cluster)).toEqual(['cp-1/etcd']);
   expect(statesIn(world)).toEqual(ONCE_EACH);
 });
 

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { ETCD_SNAPSHOTS_UNIT } from '../../src/facts/etcd-snapshots.ts';
+import { RENEWAL_TIMER } from '../../src/facts/renewal-timer.ts';
 import { hostFlags } from '../lab-support/adoption/foreign-cluster.ts';
 import { codesOf, foreignLab, stepsLeft, workloadsOf } from '../lab-support/adoption/foreign-lab.ts';
 import { buildLikeKubespray } from '../lab-support/adoption/kubespray-cluster.ts';
@@ -29,6 +31,15 @@ describe("a cluster in Kubespray's layout", () => {
     await mustKubewright(['adopt', '--finish', '-f', lab.file, '--yes']);
     expect((await kubewright(['adopt', '--undo', '-f', lab.file, '--yes'])).exitCode).toBe(5);
     expect(await stepsLeft(lab)).toEqual([]);
+  });
+
+  it('gets snapshots and the timer from its first apply, which no workload notices', async () => {
+    await mustKubewright(['apply', '-f', lab.file, '--yes', '--source', 'go', '--no-verify']);
+    expect(await read(lab.nodes[0]!, `systemctl is-active ${ETCD_SNAPSHOTS_UNIT} ${RENEWAL_TIMER}`)).toBe(
+      'active\nactive\n',
+    );
+    expect(await workloadsOf(lab)).toEqual({ containers: lab.before.containers, failures: [] });
+    await mustKubewright(['plan', '-f', lab.file, '--source', 'go', '--details', '--exit-code']);
   });
 
   it("passes verify, and audit finds only the 100 years of etcd's CA", async () => {

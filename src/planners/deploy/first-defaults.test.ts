@@ -127,8 +127,16 @@ const actionsOf = (snapshot: Snapshot): readonly string[] =>
 
 const isHardening = (action: string): boolean => action.includes(API_SERVER_DIR) || action.includes(': mode ');
 
-it('changes no file and no mode of a running cluster with the first defaults', () =>
-  expect(actionsOf(olderCluster()).filter((action) => !/: objects|: entry-recorded/.test(action))).toEqual([]));
+it('changes only the modes of files in a running cluster with the first defaults', () => {
+  const changes = actionsOf(olderCluster()).filter((action) => !/: objects|: entry-recorded/.test(action));
+  expect(changes.filter((action) => action.startsWith('cp-2/'))).toEqual([
+    'cp-2/prepare: file /etc/systemd/system/kubelet.service',
+    'cp-2/prepare: file /etc/systemd/system/kubelet.service.d/10-kubeadm.conf',
+    `cp-2/tidy: mode ${KUBELET_CONFIG}`,
+    `cp-2/tidy: mode ${ETCD_DATA}`,
+  ]);
+  expect(changes.filter((action) => OPEN_MODES[action.split(' ')[2] ?? ''] === undefined)).toEqual([]);
+});
 
 it('keeps the pods of flannel and kube-proxy in such a cluster', () => {
   expect(actionsOf(olderCluster()).filter((action) => action.startsWith('cluster/network'))).toEqual([]);
@@ -165,7 +173,7 @@ it.each([
 it('joins a control plane to such a cluster as the others have joined', () => {
   const joining = actionsOf(neverJoined(olderCluster(), cluster, 'cp-3'));
   expect(joining).toContain('cp-3/join: kubeadm-join ');
-  expect(joining.filter(isHardening)).toEqual([]);
+  expect(joining.filter((action) => action.includes(API_SERVER_DIR))).toEqual([]);
 });
 
 it('gives the newest defaults to each control plane of a new cluster, whenever it joins', () => {

@@ -1,7 +1,6 @@
 import type { DistributionFamily } from '../../catalogue/distributions.ts';
 import { KUBELET_CONFIG, KUBELET_FLAGS } from '../../facts/kubernetes-paths.ts';
 import { systemOf, type ClusterWide, type NodeContext } from '../../model/cluster.ts';
-import type { Features } from '../../model/features.ts';
 import { KUBELET_DROP_IN, RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import type { NodeFile } from '../documents/patches.ts';
 import { proxyDropIn } from './outbound-proxy.ts';
@@ -81,10 +80,10 @@ ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS -
 ${dataDir === undefined ? '' : ` --root-dir=${dataDir}`} $KUBELET_KUBEADM_ARGS${ownFlags(context)} $KUBELET_EXTRA_ARGS
 `;
 
-export function kubeletFiles(context: NodeContext, names: KubeletNames, defaults: Features): readonly NodeFile[] {
+export function kubeletFiles(context: NodeContext, names: KubeletNames): readonly NodeFile[] {
   const { node, wide } = context;
   // CIS 4.1.1.
-  const mode = defaults.has('private-files') ? '600' : '644';
+  const mode = '600';
   return [
     { path: UNIT_PATH, mode, text: UNIT },
     {

@@ -22,13 +22,13 @@ interface NewFlags {
  * reaches only one node. Undefined if the preparation writes the flags: before a join or an adoption.
  */
 export function newFlags(planning: Planning, context: NodeContext): NewFlags | undefined {
-  const { board, defaults, isAdopting } = planning;
+  const { board, isAdopting } = planning;
   const now = board.read(hostIdOfNode(context), fileKey(KUBELET_DROP_IN));
   if (now?.type !== 'file' || now.text === undefined || !hasOtherFlags(now.text, context)) return undefined;
   if (isAdopting === true || joinStateOf(planning, context) !== 'joined') return undefined;
   const traits = traitsOf(planning, context);
   const family = traits && familyOf(traits.platform);
-  const wanted = family && kubeletFiles(context, family, defaults).find(({ path }) => path === KUBELET_DROP_IN);
+  const wanted = family && kubeletFiles(context, family).find(({ path }) => path === KUBELET_DROP_IN);
   return wanted && { wanted, was: { sha256: now.sha256, text: now.text } };
 }
 

@@ -162,9 +162,7 @@ function kubeletActions(
   // A restart within the pod test takes new flags along, because the old ones may name a file that is gone.
   const takesFlags = isRestarted && !runsOtherKubelet(planning, context);
   const waitsForTurn = !takesFlags && newFlags(planning, context) !== undefined;
-  const files = kubeletFiles(context, family, planning.defaults).filter(
-    ({ path }) => !waitsForTurn || path !== KUBELET_DROP_IN,
-  );
+  const files = kubeletFiles(context, family).filter(({ path }) => !waitsForTurn || path !== KUBELET_DROP_IN);
   return [
     ...fileGoals(planning, context, files),
     proxyGoal(planning, context, KUBELET_UNIT),
@@ -212,8 +210,10 @@ function approverActions(planning: Planning, context: NodeContext): readonly Pla
   ];
 }
 
+/** An adoption only replaces the timer that a cluster has. Others get theirs with the first `apply`. */
 function renewalTimerActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
-  if (!planning.defaults.has('certificate-timer') || context.node.role === 'worker') return [];
+  const waits = planning.isAdopting === true && !planning.defaults.has('certificate-timer');
+  if (waits || context.node.role === 'worker') return [];
   return [
     ...fileGoals(planning, context, renewalTimerFiles(context)),
     goal({ kind: 'unit', unit: RENEWAL_TIMER, want: 'running', inputs: [], onChange: 'restart' }),

@@ -93,7 +93,7 @@ export function planInit(
         because: 'it bypasses RBAC, and only one node has it',
         secret: true,
       }),
-      ...modeActions(node.role, planning.defaults),
+      ...modeActions(node.role),
     ],
   });
   return { init, token };

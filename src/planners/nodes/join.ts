@@ -74,7 +74,7 @@ export function planJoin(
   const ofRole = joinsEtcd ? etcdImageOf(planning) : { firstImages: firstImages(planning) };
   const config = joinContent(planning, context, traits, 'etcdImage' in ofRole);
   actions.push(goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config, ...ofRole }));
-  actions.push(...modeActions(node.role, planning.defaults));
+  actions.push(...modeActions(node.role));
   const join = turns.require({
     id: joinId(context),
     title: `join as a ${joinsEtcd ? 'control plane' : 'worker'}`,

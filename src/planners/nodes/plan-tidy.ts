@@ -36,7 +36,7 @@ export function planTidy(planning: Planning, context: NodeContext): SomeStep {
       ...(context.node.role === 'control-plane' ? [superAdmin] : []),
       bootstrap,
       ...marks,
-      ...modeActions(context.node.role, planning.defaults),
+      ...modeActions(context.node.role),
     ],
   });
 }

@@ -10,7 +10,6 @@ import {
   controlPlaneComponents,
   type ControlPlaneComponent,
 } from '../../model/control-plane-components.ts';
-import type { Features } from '../../model/features.ts';
 import type { PodSettings } from '../../model/pod-settings.ts';
 import { ISSUER_FLAG, valuesOfFlag } from '../../model/token-issuers.ts';
 import { networkWorkloads } from '../../parts/lists-of.ts';
@@ -34,6 +33,7 @@ import {
 import { goal, means, type Draft, type Setting } from '../board/step-types.ts';
 import { planServingCertificate } from './plan-serving-certificate.ts';
 import { podKeys, podSettingsIn, withPodSettings } from '../documents/pod-settings.ts';
+import { canSpareMember } from './spared-member.ts';
 import { wantedCommand, withExistingCluster } from './static-pod-command.ts';
 import { changedManifest, commandIn } from './static-pod-manifest.ts';
 import { issuersOn, withAcceptedSigner } from './token-issuers.ts';
@@ -164,7 +164,9 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
   const command = withAcceptedSigner(board, context.node.name, { found, wanted });
   const pod = podSettingsOf(context.node, component);
   const edit = (now: string): string => withPodSettings(from?.(now) ?? now, component, pod);
-  const text = changedText(file.text, edit, defaults, {
+  const isSafe = !holdsCredential(file.text);
+  const restartsForFlag = (): boolean => defaults.has('no-empty-etcd') || (isSafe && canSpareMember(planning, context));
+  const text = changedText(file.text, edit, restartsForFlag, {
     component,
     command,
     volumes: volumesOf(component, context.wide, defaults),
@@ -179,7 +181,7 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
       actions: [goal({ kind: 'component-running', component: program, command: found }), ...reconnected],
     });
   // The texts of a plan are shown and written to the journal.
-  if (holdsCredential(file.text))
+  if (!isSafe)
     return board.refuse(
       id,
       hostId,
@@ -319,12 +321,13 @@ export function healthOf(
 function changedText(
   text: string,
   edit: (text: string) => string,
-  defaults: Features,
+  restartsForFlag: () => boolean,
   wanted: Parameters<typeof changedManifest>[1],
 ): string | undefined {
   const base = edit(text);
   const changed = changedManifest(base, wanted) ?? (base === text ? undefined : base);
-  // Without the default, a member gets the flag only if it restarts anyway.
-  if (wanted.component !== 'etcd' || (changed === undefined && !defaults.has('no-empty-etcd'))) return changed;
-  return changedManifest(base, { ...wanted, command: withExistingCluster(wanted.command) }) ?? changed;
+  if (wanted.component !== 'etcd') return changed;
+  const flagged = changedManifest(base, { ...wanted, command: withExistingCluster(wanted.command) });
+  // A member that restarts anyway always gets the flag.
+  return flagged !== undefined && (changed !== undefined || restartsForFlag()) ? flagged : changed;
 }

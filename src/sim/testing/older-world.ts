@@ -1,3 +1,6 @@
+import { ETCD_SNAPSHOTS_UNIT } from '../../facts/etcd-snapshots.ts';
+import { KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { RENEWAL_TIMER } from '../../facts/renewal-timer.ts';
 import { KUBELET_SERVING_CERTIFICATE, KUBELET_ADDRESSES } from '../../facts/kubelet-addresses.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { PLAIN_TEXT } from '../../model/encryption-config.ts';
@@ -55,4 +58,20 @@ export function makeOlder(world: SimWorld, { wide, nodes }: Cluster): void {
       },
     }),
   };
+}
+
+/** Takes away the protections that `apply` gives every cluster, as if only an earlier kubewright had run. */
+export function makeUnprotected({ machines, cluster }: SimWorld): void {
+  for (const machine of machines.values()) {
+    for (const unit of [RENEWAL_TIMER, ETCD_SNAPSHOTS_UNIT]) {
+      if (!machine.isRunning(unit)) continue;
+      machine.stop(unit);
+      machine.enable(unit, false);
+    }
+    machine.remove(...machine.paths('/').filter((path) => /snapshot|renew-cert|certificate-renewal/.test(path)));
+    machine.write(KUBELET_CONFIG, machine.text(KUBELET_CONFIG), { mode: '644' });
+    if (machine.name !== cluster?.members[0]?.name) continue;
+    const manifest = manifestPath('etcd');
+    machine.write(manifest, machine.text(manifest).replace(/^.*--initial-cluster-state=.*\n/m, ''), { mode: '600' });
+  }
 }

@@ -1,10 +1,9 @@
-import { KUBELET_CONFIG } from '../../../facts/kubernetes-paths.ts';
 import type { Feature } from '../../../model/features.ts';
 import { canonicalIPv6 } from '../../../model/ipv6.ts';
 import { ALL_NODES, unitList } from '../../../model/kubelet-filter.ts';
 import { controlPlanesOf, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import { encryptsSecrets } from '../found-keys.ts';
-import { KUBELET_UNIT_PATH, KUBESPRAY_KUBELET_CONFIG } from '../wanted-kubelet.ts';
+import { KUBELET_UNIT_PATH } from '../wanted-kubelet.ts';
 import type { Notes } from './notes.ts';
 import { configurationOf } from './read-cluster-settings.ts';
 import { REPLACED_UNIT_FILES, runningKubelet } from './read-kubelets.ts';
@@ -15,7 +14,6 @@ export function readHardening(found: FoundCluster, notes: Notes): void {
   const isSigned = found.nodes.every((node) => runningKubelet(node)['serverTLSBootstrap'] === true);
   const defaults: Feature[] = [];
   if (encryptsSecrets(found)) defaults.push('encrypted-secrets');
-  if (found.nodes.every(hasPrivateSettings)) defaults.push('private-files');
   if (isSigned) defaults.push('signed-kubelet-certificates');
   if (hasRenewalTimer(found)) defaults.push('certificate-timer');
   notes.set(['spec', 'defaults'], defaults);
@@ -25,13 +23,6 @@ export function readHardening(found: FoundCluster, notes: Notes): void {
     );
   notes.set(['spec', 'controlPlane', 'clusterInfo'], found.facts.isClusterInfoPrivate === true ? 'private' : undefined);
   notes.set(['spec', 'kubelet', 'allowedAddresses'], allowedAddresses(found, notes));
-}
-
-function hasPrivateSettings({ host }: FoundNode): boolean {
-  return [KUBESPRAY_KUBELET_CONFIG, KUBELET_CONFIG].some((path) => {
-    const file = host.files[path];
-    return file?.type === 'file' && file.mode === '600';
-  });
 }
 
 function listOf({ survey }: FoundNode, key: Parameters<typeof unitList>[1]): readonly string[] {

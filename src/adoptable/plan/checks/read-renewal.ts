@@ -16,6 +16,6 @@ export function readRenewal(found: FoundCluster, period: string, notes: Notes): 
   notes.converts(
     hasRenewalTimer(found)
       ? `after adopt --finish, a timer of kubewright renews certificates instead of ${KUBESPRAYS_TIMER}`
-      : 'kubewright apply renews certificates. For a timer, add certificate-timer to spec.defaults afterwards',
+      : 'the first apply after adopt --finish installs a timer that renews certificates',
   );
 }

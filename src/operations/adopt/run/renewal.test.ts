@@ -7,7 +7,6 @@ import {
   adopted,
   changeShared,
   completedFile,
-  edited,
   finishOn,
   foreign,
   layoutOf,
@@ -31,15 +30,14 @@ it("a cluster with Kubespray's timer gets kubewright's, and --undo removes it", 
   expect(layoutOf(world)).toEqual(before);
 });
 
-it('another cluster gets the timer only by the name of the default', async () => {
+it('another cluster gets the timer with its first apply', async () => {
   const world = withIptables(foreign('kubespray'));
   const loaded = await completedFile(world);
   expect([...(await adopted(world, loaded)), ...(await run(finishOn, world, loaded))]).toEqual([]);
   expect(withTimer(world)).toEqual([]);
-  const named = await edited(loaded, (file) => file.setIn(['spec', 'defaults'], ['certificate-timer']));
-  expect(await run(applyOn, world, named)).toEqual([]);
+  expect(await run(applyOn, world, loaded)).toEqual([]);
   expect(withTimer(world)).toEqual(CONTROL_PLANES);
-  expect((await planOn(world, named)).plan.steps).toEqual([]);
+  expect((await planOn(world, loaded)).plan.steps).toEqual([]);
 });
 
 it.each([

@@ -263,7 +263,7 @@ export const etcdMayStartEmpty = defineAuditRule({
   severity: 'notice',
   title: 'an etcd member would start a new cluster if its data were missing',
   why: 'if its disk is replaced or not mounted at a boot, the member starts without the others. Its API server then serves an empty cluster',
-  fix: 'if kubewright manages the cluster, add no-empty-etcd to spec.defaults. Otherwise, give etcd the flag --initial-cluster-state=existing, and restart only one member at a time. kubeadm upgrade removes the flag, unless a patch adds it. Do not put it into kubeadm-config',
+  fix: 'if kubewright manages the cluster, run kubewright apply. With fewer than three control planes, first add no-empty-etcd to spec.defaults. Otherwise, give etcd the flag --initial-cluster-state=existing, and restart only one member at a time. kubeadm upgrade removes the flag, unless a patch adds it. Do not put it into kubeadm-config',
   judge: (view) =>
     complainOf(
       seenMachines(view).flatMap((machine) => {
