@@ -56,10 +56,11 @@ it('the only member restarts for the flag only if the file names the default', a
   expect(await disruptionsOf(world, fileOf(1, 'defaults: [no-empty-etcd]'))).toEqual(['cp-1/etcd']);
 });
 
-it('an upgrade is not held up, and brings the flag with its own restart', async () => {
-  const world = copyWorld(three, fileOf(3).cluster);
-  expect(await disruptionsOf(world, fileOf(3, undefined, '1.36.8'))).not.toContain('cp-1/etcd');
-  expect(hasFlag(world)).toBe(true);
+it('an upgrade is not held up, and leaves the restart for the flag to the next run', async () => {
+  const [world, newer] = [copyWorld(three, fileOf(3).cluster), fileOf(3, undefined, '1.36.8')];
+  expect((await applyOn(world, newer)).outcome).toMatchObject({ result: 'succeeded' });
+  expect([hasFlag(world), world.machine('cp-1').isRunning(RENEWAL_TIMER)]).toEqual([false, true]);
+  expect(await disruptionsOf(world, newer)).toEqual(['cp-1/etcd']);
 });
 
 const etcdText = (world: SimWorld): string => world.machine('cp-1').text(manifestPath('etcd'));
@@ -72,7 +73,13 @@ it.each<readonly [what: string, change: (world: SimWorld) => void]>([
       settleWorld(world);
     },
   ],
-  ['its manifest has a copy', (world) => world.machine('cp-1').write(`${MANIFESTS_DIR}/etcd.bak`, etcdText(world))],
+  [
+    'its manifest has a copy',
+    (world) =>
+      world
+        .machine('cp-1')
+        .write(`${MANIFESTS_DIR}/etcd.bak`, '{ apiVersion: v1, kind: Pod, metadata: { name: etcd } }'),
+  ],
   [
     'its manifest has a password',
     (world) => world.machine('cp-1').write(manifestPath('etcd'), `# http://ops:hunter2@proxy:3128\n${etcdText(world)}`),

@@ -15,10 +15,12 @@ interface QuietService {
 }
 
 const SETTINGS_LINE = '# Settings: ';
+/** A plan shows these values. Without a backslash, they hold no control characters. */
+const PLAIN = /^[ -[\]-~]{1,8000}$/;
 
 /** The `settings` in the file of a service. Undefined if an earlier kubewright has written it. */
 export function settingsInUnit(text: string): Readonly<Record<string, unknown>> | undefined {
-  const line = text.split('\n').find((each) => each.startsWith(SETTINGS_LINE) && /^[ -~]*$/.test(each));
+  const line = text.split('\n').find((each) => each.startsWith(SETTINGS_LINE) && PLAIN.test(each));
   const settings = line && readYaml(line.slice(SETTINGS_LINE.length));
   return isFields(settings) ? settings : undefined;
 }

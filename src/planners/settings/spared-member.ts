@@ -15,7 +15,7 @@ const sparesKey = clusterKey(
 
 /**
  * Whether the etcd member of this node may restart for a change that the user has not asked for. Writes must go on
- * meanwhile, and no check may stop the run because of that restart. An upgrade restarts the member anyway.
+ * meanwhile, and no check may stop the run because of that restart. An upgrade or a rollback has enough risks of its own.
  */
 export function canSpareMember(planning: Planning, context: NodeContext): boolean {
   const { board } = planning;

@@ -72,6 +72,8 @@ export function makeUnprotected({ machines, cluster }: SimWorld): void {
     machine.write(KUBELET_CONFIG, machine.text(KUBELET_CONFIG), { mode: '644' });
     if (machine.name !== cluster?.members[0]?.name) continue;
     const manifest = manifestPath('etcd');
-    machine.write(manifest, machine.text(manifest).replace(/^.*--initial-cluster-state=.*\n/m, ''), { mode: '600' });
+    machine.write(manifest, machine.text(manifest).replace(/[\s,-]*"?--initial-cluster-state=\w+"?/, ''), {
+      mode: '600',
+    });
   }
 }

@@ -49,7 +49,8 @@ it.each(['kubespray', 'kubeadm'] as const)(
     expect([...(await adopted(world, loaded)), ...(await run(finishOn, world, loaded))]).toEqual([]);
     const larger = await edited(loaded, (file) => file.addIn(['spec', 'nodes'], nodeEntry('cp-4', 14)));
     const grown = copyWorld(world, larger.cluster);
-    expect((await planOn(grown, larger)).json.settings ?? []).toEqual([]);
+    const { settings = [] } = (await planOn(grown, larger)).json;
+    expect(settings.map(({ key }) => key)).toEqual(['spec.backup.everyHours', 'spec.backup.keep']);
     expect(await run(applyOn, grown, larger)).toEqual([]);
     expect(grown.machine('cp-4').text(OWN_DROP_IN)).toContain('root = "/data/containerd"');
     for (const machine of [grown.machine('cp-1'), grown.machine('cp-4')]) {

@@ -116,7 +116,7 @@ async function upgrade(world: SimWorld, loaded: LoadedCluster): Promise<readonly
   ).toEqual([]);
   expect([
     ...leftBehind(world, loaded.cluster.wide.kubernetesVersion),
-    ...(await planOn(world, loaded)).plan.steps.map(({ id }) => id),
+    ...beyondProtections((await planOn(world, loaded)).json),
   ]).toEqual([]);
   return [...seen].slice(size);
 }

@@ -1,4 +1,6 @@
+import { parse } from 'yaml';
 import type { PlanJson, PlanStepJson } from '../../../contract/plan.ts';
+import { manifestPath } from '../../../facts/kubernetes-paths.ts';
 import { EXISTING_CLUSTER } from '../../../model/etcd.ts';
 
 const PROTECTIONS = /etcd-snapshots|snapshot-etcd|certificate-renewal|renew-certificates|^set the mode of /;
@@ -7,8 +9,12 @@ function isProtection({ title, file }: PlanStepJson['actions'][number], { texts 
   if (PROTECTIONS.test(title)) return true;
   if (file?.before === undefined || !Array.isArray(file.content)) return false;
   const text = (file.content as readonly { readonly text?: string }[]).map((part) => texts[part.text ?? '']).join('');
-  const withoutState = (manifest: string): string => manifest.replaceAll(/^.*--initial-cluster-state=.*\n/gm, '');
-  const isFlagged = text.includes(EXISTING_CLUSTER) && withoutState(text) === withoutState(file.before);
+  const withoutState = (manifest: string): string =>
+    JSON.stringify(parse(manifest)).replace(/,"--initial-cluster-state=\w+"/, '');
+  const isFlagged =
+    file.path === manifestPath('etcd') &&
+    text.includes(EXISTING_CLUSTER) &&
+    withoutState(text) === withoutState(file.before);
   return isFlagged || (text === file.before && file.mode === '600');
 }
 
