@@ -2,6 +2,7 @@ import { kindOf } from '../../actions/kinds.ts';
 import { textOfFile } from '../../facts/applied-copy.ts';
 import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
+import { textsOfContent } from '../../plan/texts.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 
 export interface WrittenManifest {
@@ -17,9 +18,11 @@ export function writtenManifests({ steps, texts }: DeployPlan, hosts: Snapshot['
   return steps.flatMap(({ on, actions }) =>
     actions.flatMap(({ action }) => {
       const { file } = kindOf(action).details();
-      if (!('hostId' in on) || !file?.path.startsWith(`${MANIFESTS_DIR}/`) || 'slot' in file.content) return [];
+      if (!('hostId' in on) || !file?.path.startsWith(`${MANIFESTS_DIR}/`)) return [];
       const [{ path, content }, host] = [file, hosts[on.hostId]];
-      const text = content.map((part) => ('text' in part ? (texts[part.text] ?? '') : '')).join('');
+      const text = textsOfContent(content)
+        .map((part) => texts[part.text] ?? '')
+        .join('');
       const before = file.before ?? textOfFile(host?.state === 'known' ? host.value.files[path] : undefined);
       return [{ node: on.hostId, path, text, before }];
     }),
