@@ -18,7 +18,7 @@ import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { isOwnKey } from '../built-ins/part-actions.ts';
 import type { AppliedSettings } from '../documents/applied-settings.ts';
-import { NODE_IPV6_MASK_FLAG, NODE_MASK_FLAG } from '../documents/default-flags.ts';
+import { featuresOfFlags, NODE_IPV6_MASK_FLAG, NODE_MASK_FLAG } from '../documents/default-flags.ts';
 import { settingsTree } from '../documents/shared-text.ts';
 import type { Change, ClusterChange } from './change.ts';
 import {
@@ -29,7 +29,14 @@ import {
   lostDefaults,
   wantedDefaults,
 } from './cluster-record.ts';
-import { nodeSettingChanges, sharedFlagChanges, shownSetting, type Compared } from './component-changes.ts';
+import {
+  heldFlags,
+  nodeSettingChanges,
+  sharedFlagChanges,
+  shownSetting,
+  type Compared,
+  type HeldComponents,
+} from './component-changes.ts';
 import { nodeChanges, nodesOfBeginning } from './node-changes.ts';
 import { sansOfNodes } from './sans-of-nodes.ts';
 import { versionChange } from './version-change.ts';
@@ -133,13 +140,22 @@ function configurationChanges(wide: ClusterWide, board: DraftBoard): readonly Cl
       daysOfPeriod(wide.validityPeriod),
       daysOfPeriod(now.certificateValidityPeriod),
     ],
-    ...sharedFlagChanges(wide, now, defaultsOfCluster(board)),
+    ...sharedFlagChanges(wide, now, defaultsOfFlags(now, board)),
   ];
   return compared.flatMap(([field, wanted, found, why]) => {
     if (canonicalJson(wanted) === canonicalJson(found ?? null)) return [];
     const refusal = why && `the file has ${shownSetting(wanted)}, the cluster has ${shownSetting(found)}: ${why}`;
     return [setting(field, wanted, found, refusal)];
   });
+}
+
+/** A default that only the record has lost still has its flags, and nobody has removed those from the file. */
+function defaultsOfFlags(held: HeldComponents, board: DraftBoard): Features {
+  const shown = featuresOfFlags(heldFlags(held));
+  return withAsked(
+    defaultsOfCluster(board),
+    [...lostDefaults(board)].filter((name) => shown.has(name)),
+  );
 }
 
 /** Compares in both directions: a setting that was removed from the file is a change too. */
