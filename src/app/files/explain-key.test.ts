@@ -65,6 +65,30 @@ it.each([
   expect(lines.map((line) => line.replace(file, 'FILE'))).toEqual(expected);
 });
 
+it.each([
+  ['kubelet.config.seccompDefault', 'true'],
+  ['apiServer.extraArgs.profiling', 'false'],
+  ['controllerManager.extraArgs.node-monitor-grace-period', '30s'],
+  ['kubelet.config.containerLogMaxSize', '10Mi'],
+  ['podSecurity', 'baseline'],
+  ['network.podCIDR', '10.244.0.0/16'],
+])('without a file, %s has the value that a new cluster gets', async (key, value) => {
+  const { values, notes } = await explainKey({ key, signal: new AbortController().signal });
+  expect([values.map((each) => String(each.value)), notes]).toEqual([
+    [value],
+    expect.arrayContaining([expect.stringContaining('only the default is known')]),
+  ]);
+});
+
+it.each(['kubelet', 'nodes[].kubelet', 'controlPlane'])(
+  'the section %s shows no default of Kubernetes that a cluster does not get',
+  async (key) => {
+    const minimal = join(import.meta.dirname, '../../../examples/minimal.yaml');
+    const { values } = await explainKey({ key, file: minimal, signal: new AbortController().signal });
+    expect(values.filter((each) => /seccompDefault|profiling/.test(each.key))).toEqual([]);
+  },
+);
+
 it('describes a key, and names the nodes with another value', async () => {
   expect(await explain('kubeProxy.mode')).toMatchObject({
     key: 'spec.kubeProxy.mode',

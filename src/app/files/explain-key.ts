@@ -1,4 +1,4 @@
-import { presumedRelease } from '../../catalogue/catalogue.ts';
+import { defaultVersion, presumedRelease } from '../../catalogue/catalogue.ts';
 import { components } from '../../catalogue/components.ts';
 import { DEFAULTS_OF, flagDefaults, kubeletDefaults } from '../../catalogue/program-defaults.ts';
 import { keyJson, type KeyJson } from '../../contract/key.ts';
@@ -82,14 +82,27 @@ async function valuesFor(key: FoundKey, { file, node, signal }: ExplainRequest):
     )
       throw cause;
     const tree = key.schema.properties === undefined ? key.schema.default : undefined;
-    // kubewright and kubeadm replace some defaults of flags and fields, and only the file tells which.
-    const isPlain = key.schema.type !== 'object';
-    const implied = isPlain ? impliedDefaults(key.path) : [];
-    return {
-      values: valuesOf(key, [{ tree, sourceOf: () => ({ from: 'default', where: 'kubewright' }) }, ...implied]),
-      notes: [`${cause.message}, so only the default is known`],
-    };
+    const ofSchema: Layer = { tree, sourceOf: () => ({ from: 'default', where: 'kubewright' }) };
+    const values =
+      key.schema.type === 'object' && key.entry === ''
+        ? valuesOf(key, [ofSchema])
+        : withDefaults(key, [ofSchema], await plainCluster(signal), undefined);
+    return { values, notes: [`${cause.message}, so only the default is known`] };
   }
+}
+
+/** The cluster of a file that sets nothing. kubewright and kubeadm replace defaults of Kubernetes there too. */
+async function plainCluster(signal: AbortSignal): Promise<ClusterWide> {
+  const nodes = [{ name: 'cp-1', address: '192.0.2.1', role: 'control-plane' }];
+  const spec = { kubernetes: { version: defaultVersion }, nodes };
+  const text = JSON.stringify({
+    apiVersion: 'kubewright.dev/v1alpha1',
+    kind: 'Cluster',
+    metadata: { name: 'a' },
+    spec,
+  });
+  const { cluster } = await readClusterFile(undefined, signal, { text });
+  return { ...cluster.wide, name: constant('NAME') };
 }
 
 function valuesIn({ text, path, cluster, minor }: LoadedCluster, key: FoundKey, name: string | undefined): Values {
@@ -205,15 +218,18 @@ const byName = (args: readonly ComponentArg<string>[]): object => ({
 });
 
 /**
+ * Below a whole section, the defaults of flags and fields would hide the few values of the file. They come either all
+ * or not at all, because kubewright and kubeadm replace some of those of Kubernetes.
+ */
+const isOfProgram = (path: DocumentPath): boolean =>
+  path.some((part) => part === 'config' || controlPlaneComponents.some((component) => component === part));
+
+/**
  * Flags and fields that a cluster gets although its file does not name them, at a path of the cluster scope.
  * They come from the same functions as the files of the nodes.
  */
 function defaultLayers(path: DocumentPath, given: ClusterWide, node: ClusterNode | undefined): readonly Layer[] {
-  // Below a whole section, they would hide the few values of the file.
-  const isAsked = path.some(
-    (part) => part === 'config' || controlPlaneComponents.some((component) => component === part),
-  );
-  if (!isAsked) return [];
+  if (!isOfProgram(path)) return [];
   const wide = {
     ...given,
     args: eachComponent(() => []),
@@ -245,12 +261,12 @@ function defaultLayers(path: DocumentPath, given: ClusterWide, node: ClusterNode
 }
 
 /** What applies if neither the file nor a document of kubewright or kubeadm has the key. */
-function impliedDefaults(path: DocumentPath, wide?: ClusterWide): readonly Layer[] {
-  const address = wide?.network.dnsAddress;
+function impliedDefaults(path: DocumentPath, wide: ClusterWide): readonly Layer[] {
+  const address = wide.network.dnsAddress;
   const bySource = {
     kubewright: {
       kubeProxy: { mode: 'iptables' },
-      dns: { cache: false, ...(wide?.dns?.cache && { clusterDNS: [DNS_CACHE_ADDRESS, address] }) },
+      dns: { cache: false, ...(wide.dns?.cache && { clusterDNS: [DNS_CACHE_ADDRESS, address] }) },
       kubelet: { dataDir: DATA_DIRS.kubelet },
       containerd: { dataDir: DATA_DIRS.containerd, defaultRuntime: 'runc' },
       ssh: { userFromConfig: false },
@@ -258,8 +274,8 @@ function impliedDefaults(path: DocumentPath, wide?: ClusterWide): readonly Layer
     'kubewright, in new clusters': { containerd: { version: components.containerd, runcVersion: components.runc } },
     'kubewright, in new clusters without an admission file': { podSecurity: 'baseline' },
     'kubewright, in new clusters with flannel': { network: { policy: 'enabled' } },
-    kubeadm: { dns: { ...KUBEADM_DNS, address, clusterDNS: address && [address] } },
-    [`Kubernetes ${DEFAULTS_OF}`]: {
+    kubeadm: { dns: { ...KUBEADM_DNS, address, clusterDNS: [address] } },
+    [`Kubernetes ${DEFAULTS_OF}`]: isOfProgram(path) && {
       controlPlane: eachComponent((component) => ({ extraArgs: flagDefaults[component] })),
       kubelet: { config: kubeletDefaults },
     },
