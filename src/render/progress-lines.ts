@@ -90,12 +90,27 @@ export function lastingLines(event: EventFields, paint: Paint): readonly string[
       ),
       ...failureLines(event),
     ];
-  if (event.type === 'step.skipped') return [line(paint.yellow, 'skipped', event, event.because)];
   if (event.type === 'action.output' && event.line.startsWith(OWN_WARNING))
     return [line(paint.yellow, 'warning', event, event.line.slice(OWN_WARNING.length))];
   if (event.type !== 'run.finished') return [];
   const color = event.result === 'succeeded' ? paint.green : paint.red;
   return [`${color(event.result)}: ${count(event.stepsRun, 'step')} in ${formatDuration(event.durationMs)}`];
+}
+
+/**
+ * Returns a function for the events of a run. It holds skipped steps back until the run ends, and then gives one line
+ * for each reason. One failure can skip a thousand steps, whose lines would push its error off the screen.
+ */
+export function collectSkipped(paint: Paint): (event: EventFields) => readonly string[] {
+  const skipped: Extract<EventFields, { readonly type: 'step.skipped' }>[] = [];
+  return (event) => {
+    if (event.type === 'step.skipped') skipped.push(event);
+    if (event.type !== 'run.finished') return [];
+    return [...Map.groupBy(skipped.splice(0), ({ because }) => because)].map(([because, [first, ...others]]) => {
+      const what = first === undefined || others.length > 0 ? { title: count(others.length + 1, 'step') } : first;
+      return line(paint.yellow, 'skipped', what, because);
+    });
+  };
 }
 
 /** All lines of an event for a log, in which nothing is redrawn. */

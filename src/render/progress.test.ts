@@ -136,6 +136,19 @@ it('writes plain lines without a terminal', () => {
   `);
 });
 
+it.each([false, true])('says in one line for each reason how many steps it has skipped; terminal: %s', (isTTY) => {
+  const { writes, options } = screen({ isTTY });
+  const progress = showProgress(options);
+  const [skipped, finished] = [events.find(({ type }) => type === 'step.skipped')!, events.at(-1)!];
+  for (let index = 0; index < 37; index += 1) progress.accept({ ...skipped, step: `${index}` } as typeof skipped);
+  progress.accept({ ...skipped, because: 'cp-1/prepare failed' } as typeof skipped);
+  progress.accept(finished);
+  expect(writes.join('').match(/skipped.*/g)).toEqual([
+    'skipped 37 steps  worker-1/join failed',
+    'skipped Prove identity  cp-1/prepare failed',
+  ]);
+});
+
 it('names an action in a log once it has been silent for ten seconds', () => {
   const { writes, options, tick } = screen({});
   const progress = showProgress(options);

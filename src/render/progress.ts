@@ -3,7 +3,14 @@ import { visibleJson } from '../util/hidden-characters.ts';
 import { SILENT_SECONDS } from '../util/own-words.ts';
 import { harmless, harmlessValue } from './harmless.ts';
 import { paintFor, wantsColor } from './paint.ts';
-import { lastingLines, liveLines, plainLines, slowActionLine, type ActionStarted } from './progress-lines.ts';
+import {
+  collectSkipped,
+  lastingLines,
+  liveLines,
+  plainLines,
+  slowActionLine,
+  type ActionStarted,
+} from './progress-lines.ts';
 import { initialProgress, reduceProgress } from './progress-state.ts';
 
 /** A stream for progress, such as `process.stdout` or `process.stderr`. */
@@ -55,6 +62,7 @@ export function showProgress(options: ProgressOptions): ProgressDisplay {
 function writeLog({ stream, env, now = Date.now, repeat = everyInterval }: ProgressOptions): ProgressDisplay {
   const paint = paintFor(wantsColor(stream, env));
   const write = (line: string): void => void stream.write(`${line}\n`);
+  const skippedLines = collectSkipped(paint);
   const silent = new Map<string, ActionStarted>();
   const stop = repeat(() => {
     for (const [step, started] of silent) {
@@ -66,7 +74,7 @@ function writeLog({ stream, env, now = Date.now, repeat = everyInterval }: Progr
   return {
     accept: (given) => {
       const event = harmlessValue(given);
-      const lines = plainLines(event, paint);
+      const lines = [...skippedLines(event), ...plainLines(event, paint)];
       if (event.type === 'action.started') silent.set(event.step, event);
       else if ('step' in event && (lines.length > 0 || event.type === 'action.finished')) silent.delete(event.step);
       else if (event.type === 'run.finished') silent.clear();
@@ -79,6 +87,7 @@ function writeLog({ stream, env, now = Date.now, repeat = everyInterval }: Progr
 
 function drawLive({ stream, env, now = Date.now, repeat = everyInterval }: ProgressOptions): ProgressDisplay {
   const paint = paintFor(wantsColor(stream, env));
+  const skippedLines = collectSkipped(paint);
   let state = initialProgress;
   let drawn = 0;
   let isOver = false;
@@ -97,7 +106,7 @@ function drawLive({ stream, env, now = Date.now, repeat = everyInterval }: Progr
       if (isOver) return;
       const event = harmlessValue(given);
       state = reduceProgress(state, event);
-      const lasting = lastingLines(event, paint);
+      const lasting = [...skippedLines(event), ...lastingLines(event, paint)];
       // Output comes fast, so the next frame shows it.
       if (lasting.length > 0 || event.type === 'step.started') draw(lasting);
     },
