@@ -105,10 +105,13 @@ describe('restore', () => {
     expect(calls).toEqual(['check my demo.age with k', 'remove the snapshot']);
   });
 
-  it('with --dry-run shows the whole plan and changes nothing', async () => {
+  it('with --dry-run shows the summary and changes nothing, and its JSON has the whole plan', async () => {
     const { calls, exitCode, stdout } = await run('--dry-run');
     expect(exitCode).toBe(0);
-    expect(stdout).toContain('create the cluster');
+    expect(stdout).not.toContain('1. prepare the machine');
+    expect((await run('--yes', '--allow', 'restore=demo')).stdout).toContain(stdout);
+    expect(stdout).toMatch(/\d steps/);
+    expect((await run('--dry-run', '-o', 'json')).stdout).toContain('create the cluster');
     expect(calls).not.toContain('apply');
   });
 

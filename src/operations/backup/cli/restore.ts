@@ -44,8 +44,12 @@ export async function restore(
     await uploaded.unpack(context);
     return planned;
   };
-  const wording = {
-    ...applyWording(flags, GOAL),
+  const ofApply = applyWording(flags, GOAL);
+  const wording: typeof ofApply = {
+    ...ofApply,
+    // The whole plan has the files of every node, as that of a new cluster has.
+    preview: (planned) =>
+      (planned.json.steps.length > 0 ? ofApply.proposal?.(planned) : undefined) ?? ofApply.preview(planned),
     again,
     unasked: () => ({ command: 'restore', hint: previewFirst(again, confirmingFlags(named)) }),
   };
