@@ -6,6 +6,7 @@ import { FakeRoot } from '../../src/actions/testing/run-compiled.ts';
 import { OWN_WARNING } from '../../src/util/own-words.ts';
 import { sha256 } from '../../src/util/sha256.ts';
 import { packagesShell, parsePackages } from '../../src/facts/probes/packages.ts';
+import { parseOsUpdates, UPDATES_SCRIPTS, type PackageManager } from '../../src/facts/machine/os-updates.ts';
 
 const PACKAGES: readonly TestPackage[] = [
   { name: 'openssl', version: 1 },
@@ -37,6 +38,12 @@ const byApt = (...names: string[]): PackagesAction => ({ kind: 'packages', manag
 const byDnf = (...names: string[]): PackagesAction => ({ ...byApt(...names), manager: 'dnf' });
 const atVersion2 = (query: string): string => inRoot(root, `${query} | sed -n 's/\\t2$//p' | sort | xargs`).trim();
 
+/** Runs the script with the programs of the root. */
+function listUpdates(manager: PackageManager): readonly string[] {
+  const script = UPDATES_SCRIPTS[manager].replace('PATH=', `PATH=${root.at('bin')}:`);
+  return parseOsUpdates(manager, inRoot(root, `set +e\n${script}`)).packages.map(({ name }) => name);
+}
+
 describe('the real apt', () => {
   beforeEach(() => prepareApt(root, PACKAGES));
   const newPackages = (): string => atVersion2('dpkg-query -W');
@@ -46,6 +53,14 @@ describe('the real apt', () => {
     expect(warningsOf(run(byApt('openssl', 'socat')))).toEqual([]);
     expect(run(byApt('openssl', 'socat'))).toEqual([]);
     expect(newPackages()).toBe('socat');
+  });
+
+  it('lists updates only if it has a source', () => {
+    expect(listUpdates('apt')).toContain('openssl');
+    inRoot(root, "sed -i 's/^deb /deb-src /' system/etc/apt/sources.list");
+    expect(() => listUpdates('apt')).toThrow('apt has no package source');
+    inRoot(root, 'rm system/etc/apt/sources.list');
+    expect(() => listUpdates('apt')).toThrow('apt has no package source');
   });
 
   it('takes only missing packages from a bundle', () => {
@@ -91,6 +106,12 @@ describe('the real dnf', () => {
     root.standIn('sshd', `[ "${versions}" != 21 ] || { echo OpenSSL version mismatch >&2; exit 255; }`);
   });
   const newPackages = (): string => atVersion2("rpm -qa --qf '%{NAME}\\t%{VERSION}\\n'");
+
+  it('lists updates only if it has a source', () => {
+    expect(listUpdates('dnf')).toContain('openssl.noarch');
+    inRoot(root, 'echo enabled=0 >> dnf.conf');
+    expect(() => listUpdates('dnf')).toThrow('dnf has no package source');
+  });
 
   it('finds a package by its name with a version, as kernel modules have it', () => {
     const found = inRoot(root, `set +e; ${packagesShell(['ntp-1-1.noarch', 'ntp-2-1.noarch'])}; :`);

@@ -30,6 +30,8 @@ export interface OsUpdates {
 
 const ENVIRONMENT =
   'export LC_ALL=C DEBIAN_FRONTEND=noninteractive PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+/** Without any source, apt finds no update and succeeds. */
+const NO_SOURCE = '#sourceless';
 const KURED = `! grep -qsx kured /proc/[0-9]*/comm || echo '#rebooter kured'`;
 
 /**
@@ -47,6 +49,7 @@ find /var/lib/apt/lists -maxdepth 1 -type f ! -name lock -exec cp -p -t "$lists"
 set -- -o "Dir::State::Lists=$lists" -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=
 said=$(apt-get update -q "$@" -o APT::Update::Error-Mode=any 2>&1) \
 || printf '%s\\n' "$said" | grep '^E: ' | sed 's/^E:/#dead/'
+apt-get indextargets --no-release-info 'Created-By: Packages' | grep -q . || echo '${NO_SOURCE}'
 apt-get upgrade --simulate --with-new-pkgs "$@" 2>&1 && echo '${COMPLETE_MARK}'
 :`;
 
@@ -54,6 +57,7 @@ apt-get upgrade --simulate --with-new-pkgs "$@" 2>&1 && echo '${COMPLETE_MARK}'
 const DNF = `${ENVIRONMENT}
 ${KURED}
 ! grep -qsE '^reboot *= *when' /etc/dnf/automatic.conf || echo '#rebooter dnf-automatic'
+dnf repolist --quiet --enabled | grep -q . || echo '${NO_SOURCE}'
 list() { said=$(dnf upgrade --refresh --assumeno --setopt=install_weak_deps=False \
 "--setopt=*.skip_if_unavailable=$1" 2>&1) || printf '%s\\n' "$said" | grep -q '^Operation aborted'; }
 list False || { printf '%s\\n' "$said" | grep '^Error: Failed to download' | sed 's/^Error:/#dead/'; list True; } \
@@ -67,11 +71,16 @@ export const UPDATES_SCRIPTS: Readonly<Record<PackageManager, string>> = { apt: 
 const NAME = /^[A-Za-z\d][\w+.:-]{0,199}$/;
 const VERSION = /^[A-Za-z\d][\w+.:~^-]{0,199}$/;
 
-/** Throws if the package manager has failed, or if the answer contains something that is not a package. */
+/** Throws if the package manager has failed or has no source, or if the answer contains something that is not a package. */
 export function parseOsUpdates(manager: PackageManager, answer: string): OsUpdates {
   const lines = linesOf(answer);
   const marked = (mark: string): readonly string[] =>
     lines.flatMap((line) => (line.startsWith(`#${mark} `) ? [line.slice(mark.length + 2)] : []));
+  if (lines.includes(NO_SOURCE))
+    throw new AppError(
+      'remote-failed',
+      `${manager} has no package source, so it cannot know of any update. Add a mirror`,
+    );
   if (lines.at(-1) !== COMPLETE_MARK)
     throw new AppError(
       'remote-failed',
