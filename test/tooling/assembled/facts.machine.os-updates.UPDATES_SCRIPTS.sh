@@ -7,5 +7,6 @@ chmod 755 "$lists"; umask 022
 find /var/lib/apt/lists -maxdepth 1 -type f ! -name lock -exec cp -p -t "$lists" {} +
 set -- -o "Dir::State::Lists=$lists" -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=
 said=$(apt-get update -q "$@" -o APT::Update::Error-Mode=any 2>&1) || printf '%s\n' "$said" | grep '^E: ' | sed 's/^E:/#dead/'
+apt-get indextargets --no-release-info 'Created-By: Packages' | grep -q . || echo '#sourceless'
 apt-get upgrade --simulate --with-new-pkgs "$@" 2>&1 && echo '#complete'
 :
