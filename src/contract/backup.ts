@@ -25,6 +25,12 @@ const facts = {
   etcd,
 };
 
+const volumes = z
+  .array(z.strictObject({ name: z.string(), claim: z.string().describe('`NAMESPACE/NAME`') }))
+  .readonly()
+  .optional()
+  .describe('the PersistentVolumes that have or had a claim. The backup lacks their data. Absent if they are unknown');
+
 const file = z.object({
   path: z.string().describe('in the archive'),
   sizeBytes: z.int(),
@@ -44,15 +50,23 @@ export type BackupManifestJson = z.infer<typeof backupManifestSchema>;
 export type BackupFileJson = BackupManifestJson['files'][number];
 
 /** The answer of `backup`. */
-export const backupSchema = z.strictObject({ ...headerOf('Backup'), path: z.string(), sizeBytes: z.int(), ...facts });
+export const backupSchema = z.strictObject({
+  ...headerOf('Backup'),
+  path: z.string(),
+  sizeBytes: z.int(),
+  ...facts,
+  volumes,
+});
 
 export type BackupJson = z.infer<typeof backupSchema>;
+export type LackedVolumeJson = NonNullable<BackupJson['volumes']>[number];
 
 /** The answer of `backup verify`. */
 export const backupCheckSchema = z.strictObject({
   ...headerOf('BackupCheck'),
   path: z.string(),
   ...facts,
+  volumes,
   checked: z.array(z.string()).readonly().describe('what was checked and is right'),
   unchecked: z
     .array(z.strictObject({ what: z.string(), why: z.string() }))

@@ -136,10 +136,12 @@ it('a backup of a running etcd starts a new one with the same keys, and leaves n
     keys: KEYS + 1,
     compactRevision: 5,
   });
+  expect(made.volumes).toEqual([]);
   expect(readdirSync(bench.layout.stateDir)).toEqual([]);
   const checked = await verifyBackup({ path: made.path, identity, signal, onProgress: () => undefined });
   expect(checked).toMatchObject({
     unchecked: [],
+    volumes: [],
     checked: expect.arrayContaining(['the keys in an etcd that started with the snapshot']) as unknown,
   });
   expect(

@@ -19,6 +19,9 @@ import { HOSTNAME, pinnedTo } from '../../src/facts/workloads/testing/api-object
 import { Daemons } from '../lab-support/daemons.ts';
 import { selfSigned } from '../lab-support/openssl.ts';
 import { configurationOf, namespaceOf, serviceOf } from '../lab-support/test-webhook.ts';
+import type { Host } from '../../src/hosts/host.ts';
+import { lackedVolumeLines } from '../../src/operations/backup/run/lacked-volumes.ts';
+import { readVolumes } from '../../src/operations/backup/run/read-members.ts';
 
 const { signal } = new AbortController();
 const NAMES = ['etcd', 'etcdctl', 'etcdutl', 'kube-apiserver', 'kubectl'] as const;
@@ -250,8 +253,17 @@ it('a snapshot of a real API server is restored without the machines of before, 
     '-p',
     '{"status":{"addresses":[{"type":"Hostname","address":"w-1"},{"type":"InternalIP","address":"10.0.0.21"}]}}',
   ]);
+  const unclaimed = { ...disk, claimRef: undefined };
+  kubectl(
+    ['apply', '-f', '-'],
+    JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'spare' }, spec: unclaimed }),
+  );
   const snapshot = join(folder, 'snapshot.db');
   etcdctl('snapshot', 'save', snapshot);
+  // What `backup` asks the running member.
+  const read = async (script: string) => etcdctl(...script.slice(script.indexOf(' -w ') + 1).split(' '));
+  const live = await readVolumes({ read } as unknown as Host, revisionNow(), signal);
+  expect(lackedVolumeLines(live)).toEqual(['the backup lacks the data of 1 PersistentVolume: default/db (db)']);
   const before = objectsOf(KEPT);
   const revision = revisionNow();
   await daemons.stopAll();

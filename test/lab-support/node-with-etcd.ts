@@ -93,6 +93,7 @@ for last; do :; done
 case " $* " in
   *' status '*) echo '${STATUS}' ;;
   *' hashkv '*) echo '${HASH}' ;;
+  *' --prefix '*) echo '{"header":{"revision":6}}' ;;
   *' get '*) echo '"Count" : 5' ;;
   *' snapshot save '*)
     head -c 3000000 /dev/urandom > "$last.part"

@@ -112,7 +112,10 @@ test('a backup holds everything, is encrypted, and can be checked', async () => 
   expect(backupCheckSchema.parse(await verify(made.path))).toMatchObject({
     cluster: 'demo',
     checked: ['the digest of every file', 'the digest of the snapshot', 'the keys of the CAs'],
-    unchecked: [{ what: 'whether etcd starts with the snapshot', why: containing('--source upstream') }],
+    unchecked: [
+      { what: 'whether etcd starts with the snapshot', why: containing('--source upstream') },
+      { what: 'which volumes lack their data' },
+    ],
   });
 });
 

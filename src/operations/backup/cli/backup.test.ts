@@ -45,6 +45,7 @@ function worldOf(asked: unknown[]): FakeVerbs {
         return backupCheckJson({
           path,
           ...facts,
+          volumes: [{ name: 'pvc-1', claim: 'shop/db' }],
           checked: ['the digest of every file'],
           unchecked: [{ what: 'whether etcd starts', why: 'there is none' }],
         });
@@ -81,6 +82,7 @@ it('a check says what it could not check, and needs no cluster file', async () =
     "b/x.tar.age: cluster demo with Kubernetes 1.36.3 at 2026-01-31T12:00:00.000Z, 321 keys of etcd at revision 900
       ok           the digest of every file
       not checked  whether etcd starts: there is none
+    the backup lacks the data of 1 PersistentVolume: shop/db (pvc-1)
     "
   `);
 });

@@ -8,6 +8,7 @@ import { exitCodes } from '../../../errors/codes.ts';
 import { quote } from '../../../shell/quote.ts';
 import { count } from '../../../util/count.ts';
 import { megabytes } from '../../../util/megabytes.ts';
+import { lackedVolumeLines } from '../run/lacked-volumes.ts';
 
 export interface BackupFlags extends CommonFlags, FileFlag, SudoFlags {
   readonly out: string;
@@ -72,9 +73,10 @@ export async function verifyBackupFile(
   );
 }
 
-function renderBackup({ path, sizeBytes, etcd }: BackupJson): string {
+function renderBackup({ path, sizeBytes, etcd, volumes }: BackupJson): string {
   return [
     `${path}: ${megabytes(sizeBytes)}, ${count(etcd.keys, 'key')} of etcd at revision ${etcd.revision}, from ${etcd.node}`,
+    ...lackedVolumeLines(volumes),
     'next:',
     `  kubewright backup verify ${quote(path)} --identity KEYFILE`,
     '',
@@ -89,11 +91,12 @@ function renderList({ snapshots, silent }: SnapshotListJson): string {
     .join('');
 }
 
-function renderCheck({ path, cluster, time, kubernetes, etcd, checked, unchecked }: BackupCheckJson): string {
+function renderCheck({ path, cluster, time, kubernetes, etcd, volumes, checked, unchecked }: BackupCheckJson): string {
   return [
     `${path}: cluster ${cluster} with Kubernetes ${kubernetes} at ${time}, ${count(etcd.keys, 'key')} of etcd at revision ${etcd.revision}`,
     ...checked.map((what) => `  ok           ${what}`),
     ...unchecked.map(({ what, why }) => `  not checked  ${what}: ${why}`),
+    ...lackedVolumeLines(volumes),
     '',
   ].join('\n');
 }

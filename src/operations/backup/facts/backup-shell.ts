@@ -39,6 +39,10 @@ export function revisionShell(revision: number): string {
   ].join('\n');
 }
 
+/** Prints the PersistentVolumes that the member has at this revision. That needs no API server. */
+export const volumesShell = (revision: number): string =>
+  etcdctl('-w', 'json', 'get', '--prefix', `--rev=${revision}`, '/registry/persistentvolumes/');
+
 /**
  * Prints files of a control plane, one line each: its path and its content in base64. The last ones are files with keys
  * that encrypt Secrets: the one that the API server's manifest names, and kubewright's own, in case the manifest is

@@ -30,9 +30,10 @@ import { encrypted } from './age.ts';
 import { backedUpFiles } from './backed-up-files.ts';
 import { chooseMember, evictionWarning, type SeenMember } from './choose-member.ts';
 import { areSameFiles, readKeyFiles, type KeyFile } from './read-key-files.ts';
-import { readMembers, readRevision, type RevisionSeen } from './read-members.ts';
+import { readMembers, readRevision, readVolumes, type RevisionSeen } from './read-members.ts';
 import { isS3Address, s3PlaceOf } from './s3-store.ts';
 import { uploadToS3 } from './s3-upload.ts';
+import { lackedVolumes } from './lacked-volumes.ts';
 
 export const MANIFEST_PATH = 'manifest.json';
 export const SNAPSHOT_PATH = 'etcd/snapshot.db';
@@ -71,6 +72,12 @@ export async function backUpCluster({
   onProgress(`taking a snapshot of etcd on ${member.node}`);
   const keys = await readKeyFiles(host, signal);
   const seen = await readRevision(host, member.revision, signal);
+  // A backup without this list is much better than none.
+  const volumes = await readVolumes(host, member.revision, signal).then(lackedVolumes, (error: unknown) => {
+    if (signal.aborted) throw error;
+    onProgress('the backup lacks the data of all PersistentVolumes, and etcd did not list them', 'warning');
+    return undefined;
+  });
   await using snapshot = await host.download(DOWNLOAD_SNAPSHOT, {
     signal,
     timeoutMs: BACKUP_TIMEOUT_MS,
@@ -99,7 +106,7 @@ export async function backUpCluster({
       ? await writeBackup(path, { content, signal })
       : await uploadToS3(remote, name, content, signal);
   const { apiVersion: _version, kind: _kind, files: _files, ...facts } = manifest;
-  return backupJson({ path, sizeBytes, ...facts });
+  return backupJson({ path, sizeBytes, ...facts, ...(volumes !== undefined && { volumes }) });
 }
 
 async function findSource({

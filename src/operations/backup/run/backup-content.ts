@@ -41,10 +41,9 @@ export interface StoredSnapshot {
 
 /**
  * The files of a backup, as they are decrypted. The small ones stay in memory.
- * The snapshot gets into a file only if the caller wants it.
+ * The snapshot gets into a file.
  */
 export class BackupContent implements AsyncDisposable {
-  readonly #wantsSnapshot: (manifest: BackupManifestJson) => Promise<boolean>;
   readonly #copy: Copy;
   readonly #snapshotHash = new SnapshotHash();
   readonly #small = new Map<string, Buffer>();
@@ -52,8 +51,7 @@ export class BackupContent implements AsyncDisposable {
   #file: FileHandle | undefined;
   snapshot: StoredSnapshot | undefined;
 
-  constructor(wantsSnapshot: (manifest: BackupManifestJson) => Promise<boolean>, copy: Copy = 'compressed') {
-    this.#wantsSnapshot = wantsSnapshot;
+  constructor(copy: Copy = 'compressed') {
     this.#copy = copy;
   }
 
@@ -63,7 +61,6 @@ export class BackupContent implements AsyncDisposable {
   }
 
   async begin(manifest: BackupManifestJson): Promise<void> {
-    if (!(await this.#wantsSnapshot(manifest))) return;
     const sizeBytes = manifest.files.find(({ path }) => path === SNAPSHOT_PATH)?.sizeBytes ?? 0;
     const mostBytes = 2 * sizeBytes;
     this.#scratch = await scratchFolder({ leastBytes: this.#copy === 'whole' ? mostBytes : sizeBytes, mostBytes });

@@ -2,9 +2,11 @@ import { askNode } from '../../../app/fleet/ask-node.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import type { Question } from '../../../facts/question.ts';
 import type { Host } from '../../../hosts/host.ts';
-import { BACKUP_TIMEOUT_MS, MEMBER_SHELL, revisionShell } from '../facts/backup-shell.ts';
+import { BACKUP_TIMEOUT_MS, MEMBER_SHELL, revisionShell, volumesShell } from '../facts/backup-shell.ts';
 import { unseenFact } from '../../../app/look/unseen-fact.ts';
 import type { SeenMember } from './choose-member.ts';
+import type { Volume } from '../../../facts/workloads/workload-facts.ts';
+import { volumeInEntry } from './restore/backup-objects.ts';
 
 /** JSON numbers lose digits of these. */
 const IDS = /"(cluster_id|member_id|leader)":(\d+)/g;
@@ -103,6 +105,18 @@ export async function readRevision(host: Host, revision: number, signal: AbortSi
     readonly [{ readonly HashKV: { readonly hash: number; readonly compact_revision: number } }]
   >(host, hash);
   return { revision, keys: Number(keys), hash: HashKV.hash, compactRevision: HashKV.compact_revision };
+}
+
+const VOLUMES_LIMITS = { timeoutMs: 60_000, limitBytes: 256 * 1024 ** 2 };
+
+/** The volumes with a claim at a revision. Throws if the member does not list them. */
+export async function readVolumes(host: Host, revision: number, signal: AbortSignal): Promise<readonly Volume[]> {
+  const answer = await host.read(volumesShell(revision), { signal, ...VOLUMES_LIMITS });
+  const { kvs = [] } = parsed<{ readonly kvs?: readonly { readonly key: string; readonly value: string }[] }>(
+    host,
+    answer,
+  );
+  return kvs.flatMap(({ key, value }) => volumeInEntry(atob(key), Buffer.from(value, 'base64')) ?? []);
 }
 
 function answersIn(answer: string): ReadonlyMap<string, string> {

@@ -3,7 +3,9 @@ import { readIdentities } from './age.ts';
 import { BackupContent } from './backup-content.ts';
 import { readBackup, unfit } from './read-backup.ts';
 import { findEtcd, type EtcdSearch } from './find-etcd.ts';
-import { trySnapshot, type EtcdPrograms } from './try-snapshot.ts';
+import { trySnapshot } from './try-snapshot.ts';
+import { lackedVolumes } from './lacked-volumes.ts';
+import { readBackupObjects } from './restore/backup-objects.ts';
 
 export interface VerifyBackupRequest extends EtcdSearch {
   readonly path: string;
@@ -24,11 +26,7 @@ export async function verifyBackup({
   findPrograms = findEtcd,
 }: VerifyBackupRequest): Promise<BackupCheckJson> {
   const decrypter = await readIdentities(identity, signal);
-  let programs: EtcdPrograms | undefined;
-  await using content = new BackupContent(
-    async ({ kubernetes }) => (programs = await findPrograms(kubernetes, { source, signal, onProgress })) !== undefined,
-    'whole',
-  );
+  await using content = new BackupContent('whole');
   onProgress(`decrypting ${path}`);
   const manifest = await readBackup({
     path,
@@ -38,18 +36,21 @@ export async function verifyBackup({
     sink: (file, chunk) => content.add(file, chunk),
   });
   const problem = content.problem();
-  if (problem !== undefined) throw unfit(path, problem);
   const { snapshot } = content;
+  if (problem !== undefined || snapshot === undefined) throw unfit(path, problem ?? 'it has no snapshot of etcd');
+  const { unchecked, ...volumes } = await volumesIn(snapshot.path, signal);
+  const programs = await findPrograms(manifest.kubernetes, { source, signal, onProgress });
   const checked = ['the digest of every file', 'the digest of the snapshot', 'the keys of the CAs'];
   const { apiVersion: _version, kind: _kind, files: _files, ...facts } = manifest;
-  if (snapshot === undefined || programs === undefined) {
+  if (programs === undefined) {
     const why =
       'the cache has no etcd for this workstation. Add --source upstream to download it, or --source go to build it';
     return backupCheckJson({
       path,
       ...facts,
+      ...volumes,
       checked,
-      unchecked: [{ what: 'whether etcd starts with the snapshot', why }],
+      unchecked: [{ what: 'whether etcd starts with the snapshot', why }, ...unchecked],
     });
   }
   onProgress('restoring the snapshot into a new etcd on this workstation');
@@ -64,7 +65,23 @@ export async function verifyBackup({
   return backupCheckJson({
     path,
     ...facts,
+    ...volumes,
     checked: [...checked, 'the keys in an etcd that started with the snapshot'],
-    unchecked: [],
+    unchecked,
   });
+}
+
+/** Reads the snapshot itself, so that it works for backups of any version and for uploads of control planes. */
+async function volumesIn(
+  snapshot: string,
+  signal: AbortSignal,
+): Promise<Pick<BackupCheckJson, 'volumes' | 'unchecked'>> {
+  try {
+    return { volumes: lackedVolumes((await readBackupObjects(snapshot, signal)).volumes), unchecked: [] };
+  } catch (error) {
+    if (signal.aborted || !(error instanceof Error)) throw error;
+    return {
+      unchecked: [{ what: 'which volumes lack their data', why: `the snapshot cannot be read: ${error.message}` }],
+    };
+  }
 }

@@ -98,6 +98,12 @@ export async function readBackupObjects(path: string, signal: AbortSignal): Prom
   return objectsOf([...found.values()]);
 }
 
+/** The volume in one entry of etcd. Undefined for other entries, and for a volume that never had a claim. */
+export function volumeInEntry(key: string, value: Buffer): Volume | undefined {
+  const found = foundAt(key.slice(ROOT.length), new Map([[KEY_VALUE.value, [value]]]));
+  return found?.what === 'volume' ? found.volume : undefined;
+}
+
 type Found =
   | { readonly what: 'uid'; readonly uid: string }
   | {

@@ -35,7 +35,7 @@ export interface OpenBackupRequest {
  * Decrypts a backup and checks everything in it. Opens no connection. Throws `backup-unfit` if it cannot be restored.
  */
 export async function openBackup({ path, identity, signal, onProgress }: OpenBackupRequest): Promise<OpenedBackup> {
-  const content = new BackupContent(async () => true);
+  const content = new BackupContent();
   return openContent({ path, signal }, content, async () => {
     const decrypter = await readIdentities(identity, signal);
     onProgress(`decrypting ${path}`);

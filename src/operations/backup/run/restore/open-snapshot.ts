@@ -79,7 +79,7 @@ export async function openSnapshot({
       snapshot,
     ],
   });
-  const content = new BackupContent(async () => true);
+  const content = new BackupContent();
   return await openContent({ path: name, signal }, content, async () => {
     await content.begin(manifest);
     for (const [index, { bytes }] of small.entries()) await content.add(manifest.files[index] ?? snapshot, bytes);

@@ -30,6 +30,7 @@ import { unknownPods } from './unknown-pods.ts';
 import { judgeRestoredWorkloads } from './restored-workloads.ts';
 import { reportOldAddresses } from './report-old-addresses.ts';
 import { withoutHolds } from '../../../../model/cluster.ts';
+import { lackedVolumeLines, lackedVolumes } from '../lacked-volumes.ts';
 
 /** Name of the snapshot among the files that nodes get. */
 const SNAPSHOT_FILE = 'etcd-snapshot';
@@ -151,9 +152,8 @@ const SHOWN = 20;
 /** What the restored cluster will not have, although the backup has it. */
 function lossesOf({ objects }: OpenedBackup): readonly string[] {
   const lost = objects.pods.filter(({ node, hasOwner }) => node !== '' && !hasOwner).map(({ name }) => name);
-  return lost.length === 0
-    ? []
-    : [`pods without a controller do not come back, because their nodes are gone: ${shown(lost)}`];
+  const ofPods = `pods without a controller do not come back, because their nodes are gone: ${shown(lost)}`;
+  return [...lackedVolumeLines(lackedVolumes(objects.volumes)), ...(lost.length === 0 ? [] : [ofPods])];
 }
 
 /** Only nodes of the same name get their labels and taints back. */
