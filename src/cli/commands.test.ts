@@ -212,3 +212,14 @@ describe('lab', () => {
     });
   });
 });
+
+it.each([
+  ['rotate ca', true],
+  ['rotate sa-key', true],
+  ['rotate encryption-key', true],
+  ['etcd defrag', true],
+  ['node drain', false],
+])('%s ends with verify by default: %s', async (command, isVerified) => {
+  const { stdout } = await runOnBench([...command.split(' '), '--help'], {});
+  expect(/--verify\/--no-verify[^[]*\[default =\s+(\w+)/.exec(stdout)?.[1]).toBe(String(isVerified));
+});

@@ -34,6 +34,8 @@ export interface Closing {
   readonly advice?: NextJson | undefined;
   /** The next things to do, one per line. */
   readonly next: readonly string[];
+  /** `next` also follows checks that have failed, because a second run has no steps and would not show it. */
+  readonly keepsNext?: boolean;
 }
 
 /** The last lines after a run: its result, and the next things to do. Ends with a newline. */
@@ -46,6 +48,7 @@ export function renderClosing(closing: Closing, paint: Paint): string {
       `${resultWords(closing, paint)}Total time: ${formatDuration(elapsedMs)}`,
       ...record,
       ...prefixed(table),
+      ...prefixed(closing.keepsNext === true && closing.result === 'succeeded' ? closing.next : []),
       ...prefixed(nextLines(closing)),
     ].join('\n') + '\n'
   );

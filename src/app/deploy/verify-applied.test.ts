@@ -85,3 +85,11 @@ it.each([
     verifyApplied(request, verifying(...before, new AppError('internal', 'a defect')).after),
   ).rejects.toThrow('a defect');
 });
+
+it.each([
+  [finding.code, 0],
+  ['another', 7],
+])('after a run that leaves %s to a later one, the exit code is %d', async (leaves, exitCode) => {
+  const verification = await verifyApplied({ ...request, leaves }, verifying(ill).after);
+  expect(verification).toMatchObject({ exitCode, report: { findings: [{ code: finding.code }] } });
+});

@@ -14,6 +14,8 @@ const LOOK_EVERY_MS = 5000;
 
 export interface AppliedRequest extends Omit<VerifyRequest, 'leftOut'> {
   readonly planned: BeforeRun;
+  /** The code of a finding that only a later run ends. Here it is a warning. */
+  readonly leaves?: string | undefined;
 }
 
 export interface AfterRun {
@@ -27,17 +29,24 @@ export interface AfterRun {
  * Workers that were already down get only a notice.
  */
 export async function verifyApplied(
-  { planned, ...request }: AppliedRequest,
-  after: AfterRun = {},
+  { planned, leaves, ...request }: AppliedRequest,
+  { verify = verifyCluster, ...after }: AfterRun = {},
 ): Promise<Verification> {
   const leftOut = knownDown(request.cluster, planned);
-  const verification = await verifySettled({ ...request, leftOut, isAfterRun: true }, after);
+  const lenient: typeof verify = async (asked) => {
+    const report = await verify(asked);
+    const findings = report.findings.map((each) =>
+      each.code === leaves ? { ...each, severity: 'warning' as const } : each,
+    );
+    return { ...report, findings };
+  };
+  const verification = await verifySettled({ ...request, leftOut, isAfterRun: true }, { ...after, verify: lenient });
   return leftOut.size === 0 ? verification : { ...verification, isPartial: true };
 }
 
 async function verifySettled(
   request: VerifyRequest,
-  { verify = verifyCluster, clock }: AfterRun,
+  { verify, clock }: AfterRun & Required<Pick<AfterRun, 'verify'>>,
 ): Promise<Verification> {
   const looks: Verification[] = [];
   const check = async (): Promise<Verification | undefined> => {

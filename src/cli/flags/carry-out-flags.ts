@@ -20,5 +20,5 @@ export const carryOutFlags = {
   ...yesFlag,
 } as const;
 
-/** For commands whose exit code does not depend on `verify`, unless the user asks for that. */
+/** For commands that leave nodes out of service, or that are one step of a longer repair. */
 export const unverifiedFlags = { ...carryOutFlags, verify: { ...carryOutFlags.verify, default: false } } as const;

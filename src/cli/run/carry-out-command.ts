@@ -24,6 +24,8 @@ export interface PlannedCommand<P extends RunnablePlan = RunnablePlan>
   /** Last lines after a run. A list appears only if the plan had steps. */
   readonly next: readonly string[] | ((planned: P) => readonly string[]);
   readonly plan: (loaded: LoadedCluster, context: SettleContext) => Promise<P>;
+  /** The code of a finding of `verify` that only a later command ends. */
+  readonly leaves?: string | undefined;
   /** Flags of this command alone, as part of a command line. */
   readonly words?: string;
   /** Lines about a plan with steps, before the question. */
@@ -71,6 +73,7 @@ export async function carryOutCommand<P extends RunnablePlan>(
                   cluster,
                   fleet,
                   planned,
+                  leaves: wish.leaves,
                   signal: settle.signal,
                   onProgress,
                 })
@@ -104,6 +107,7 @@ function wordingOf<P extends RunnablePlan>(
       ...(verification !== undefined &&
         verification.exitCode !== 0 && {
           report: verification.report,
+          keepsNext: true,
           advice:
             verification.report.next?.command === undefined
               ? undefined

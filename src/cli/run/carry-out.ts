@@ -35,7 +35,7 @@ export interface Wording<P> {
   readonly closing: (
     planned: P,
     outcome: VerifiedOutcome,
-  ) => Pick<Closing, 'goal' | 'namesResult' | 'next' | 'checkAgain' | 'advice'> & {
+  ) => Pick<Closing, 'goal' | 'namesResult' | 'next' | 'keepsNext' | 'checkAgain' | 'advice'> & {
     readonly report?: ReportJson | undefined;
   };
 }

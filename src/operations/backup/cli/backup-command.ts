@@ -1,6 +1,6 @@
 import { buildRouteMap } from '@stricli/core';
 import type { CliContext } from '../../../cli/context.ts';
-import { unverifiedFlags, type CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
+import { carryOutFlags, type CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import { parseFolder } from '../../../cli/flags/flag-words.ts';
 import {
   commonAliases,
@@ -123,7 +123,7 @@ export const backupCommands = buildRouteMap<string, CliContext>({
 
 const defrag = buildCommand<CarryOutFlags, []>({
   loader: async () => (await import('./etcd.ts')).defragEtcd,
-  parameters: { flags: unverifiedFlags, aliases: { ...fileAliases, y: 'yes' } },
+  parameters: { flags: carryOutFlags, aliases: { ...fileAliases, y: 'yes' } },
   docs: describeCommand({
     brief: 'defragment the etcd database, and disarm the NOSPACE alarm',
     text: [

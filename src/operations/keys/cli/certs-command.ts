@@ -1,7 +1,7 @@
 import { buildRouteMap } from '@stricli/core';
 import type { AllowList } from '../../../app/consents/allow.ts';
 import type { CliContext } from '../../../cli/context.ts';
-import { unverifiedFlags, carryOutFlags, type CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
+import { carryOutFlags, type CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import { allowFlag } from '../../../cli/flags/consent-flags.ts';
 import { commonFlags, fileAliases, fileFlag } from '../../../cli/flags/flags.ts';
 import { sudoFlags } from '../../../cli/flags/login-flags.ts';
@@ -63,7 +63,7 @@ const ca = buildCommand<RotateCaFlags, []>({
   loader: async () => (await import('./rotate-ca.ts')).rotateCa,
   parameters: {
     flags: {
-      ...unverifiedFlags,
+      ...carryOutFlags,
       prepare: wish(
         'only let all nodes trust the new CAs, so that users can get new kubeconfigs before the old ones stop working',
       ),
@@ -92,7 +92,7 @@ const saKey = buildCommand<RotateSaKeyFlags, []>({
   loader: async () => (await import('./rotate-sa-key.ts')).rotateSaKey,
   parameters: {
     flags: {
-      ...unverifiedFlags,
+      ...carryOutFlags,
       prepare: wish('only let API servers accept the new key, so that clients outside the cluster can learn it first'),
       keepOld: wish('stop while old tokens still work, so that users can replace theirs'),
       ...namedClusterFlags('rotate-sa-key', rotateSaKeyAllows),
@@ -128,7 +128,7 @@ export const certsCommands = buildRouteMap<string, CliContext>({
 const encryptionKey = buildCommand<CarryOutFlags, []>({
   loader: async () => (await import('./rotate-encryption-key.ts')).rotateEncryptionKey,
   parameters: {
-    flags: unverifiedFlags,
+    flags: carryOutFlags,
     aliases: { ...fileAliases, y: 'yes' },
   },
   docs: describeCommand({

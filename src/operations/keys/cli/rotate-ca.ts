@@ -21,6 +21,7 @@ export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<
     command: this.command,
     words: `${prepare ? ' --prepare' : ''}${kept}`,
     goal: prepare ? 'every node trusts the old and the new CAs' : 'the cluster has new CAs, and trusts only them',
+    leaves: prepare ? 'ca-expiry' : undefined,
     next: ({ json, needsApply, without }) =>
       json.steps.length === 0
         ? []
