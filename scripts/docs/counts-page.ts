@@ -13,12 +13,13 @@ import { problemCodes } from '../../src/spec/problem-codes.ts';
 import { clusterFileSchema } from '../../src/spec/schema.ts';
 import { clusterFileKeys } from './cluster-file-keys.ts';
 import { commandNames } from './command-names.ts';
+import { notChecked } from '../../src/rules/not-checked.ts';
 
 const RULES = {
   audit: auditRules,
   cause: causeRules,
   preflight: preflightRules,
-  verify: [...verifyRules, ...damageCodes, nodeHeld, nodeLeftOut],
+  verify: [...verifyRules, ...damageCodes, nodeHeld, nodeLeftOut, notChecked],
 };
 
 /** How much users and contributors must learn. Each new name changes this page, so a review sees it. */

@@ -46,13 +46,11 @@ export const renewalMarkKey = fileKey(RENEWAL_MARK);
 export const AUTHORITIES = ['ca', 'etcd/ca', 'front-proxy-ca'].map((name) => `${PKI_DIR}/${name}.crt`);
 export const authorityProbes: readonly ProbeRequest[] = AUTHORITIES.map((path) => ({ probe: 'certificate', path }));
 /** The file of a CA that has expired; empty if all are valid. Nobody accepts certificates of such a CA. */
-export const expiredAuthorityKey = platformKey(
-  'CA that has expired',
-  ({ certificates, lookedAt }) =>
-    AUTHORITIES.find(
-      (path) => lookedAt !== undefined && Date.parse(certificates[path]?.notAfter ?? '') < lookedAt.untilMs,
-    ) ?? '',
-);
+export const expiredAuthorityOn = ({ certificates, lookedAt }: HostFacts): string =>
+  AUTHORITIES.find(
+    (path) => lookedAt !== undefined && Date.parse(certificates[path]?.notAfter ?? '') < lookedAt.untilMs,
+  ) ?? '';
+export const expiredAuthorityKey = platformKey('CA that has expired', expiredAuthorityOn);
 
 function firstExpiry({ certificates, kubeconfigs, lookedAt }: HostFacts, days: number): string {
   if (lookedAt === undefined) return '';

@@ -22,3 +22,16 @@ export const KEY_TYPES = ['RSA-2048', 'RSA-3072', 'RSA-4096', 'ECDSA-P256', 'ECD
 export type KeyType = (typeof KEY_TYPES)[number];
 
 export const USUAL_KEY_TYPE = 'RSA-2048';
+
+/** People need this time to get a new intermediate, and to hand out new kubeconfigs. */
+const CA_NOTICE_MS = 90 * 86_400_000;
+
+/** How long before its end a CA is due for rotation: 90 days, or a quarter of its life if that is less. */
+export const caNoticeMs = (lifeMs = Infinity): number => Math.min(CA_NOTICE_MS, lifeMs / 4);
+
+export const isCaDue = (notAfter: string, lifeMs: number | undefined, nowMs: number): boolean =>
+  Date.parse(notAfter) - nowMs < caNoticeMs(lifeMs);
+
+/** A rotation needs the API and etcd, and their clients reject every certificate of an expired CA. */
+export const EXPIRED_CA_ADVICE =
+  'replace the CA by hand, because kubewright cannot rotate a CA that has expired. See https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/';

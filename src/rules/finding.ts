@@ -19,6 +19,8 @@ export interface Finding {
   readonly command?: string;
   /** Codes of the findings that follow from this one, and are not listed. */
   readonly consequences?: readonly string[];
+  /** It can explain any other finding, so `verify` lists it first. Reports do not have this field. */
+  readonly isRootCause?: true;
   /** Set if `audit --fix` can repair the problem. */
   readonly repair?: Repair;
 }

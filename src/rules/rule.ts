@@ -2,7 +2,7 @@ import type { Observed } from '../facts/observed.ts';
 import type { ProbeRequest } from '../facts/probe-request.ts';
 import type { Finding, RuleResult, Severity, Unseen } from './finding.ts';
 import type { Repair } from './repair.ts';
-import type { Subject } from './subjects.ts';
+import type { Place, Subject } from './subjects.ts';
 
 /** One condition that must hold. `I` is what the rule judges, `T` is the target of its probes. Pure. */
 export interface Rule<I, T = unknown> {
@@ -22,6 +22,8 @@ export interface Rule<I, T = unknown> {
   readonly command?: string;
   /** Whether `audit --fix` repairs all or most of what the rule finds. */
   readonly isRepaired?: true;
+  /** Set if its findings in `verify` explain others, or follow from others. */
+  readonly place?: Place;
   /** Set if a condition of preflight must keep holding after the join. */
   readonly onMembers?: OnMembers;
   /** The probes that the rule needs from a host, besides those that its command always sends. */
@@ -60,6 +62,8 @@ export interface Complaint extends Effect {
   readonly severity?: Severity;
   readonly fix?: string;
   readonly command?: string;
+  /** As in `Finding`. */
+  readonly isRootCause?: true;
   /** Set if `audit --fix` can repair the problem. */
   readonly repair?: Repair;
 }
@@ -101,6 +105,7 @@ export function findingOf(rule: RuleWords, complaint: Complaint): Finding {
     fix,
     ...(command !== undefined && { command }),
     ...(repair !== undefined && { repair }),
+    ...(complaint.isRootCause && { isRootCause: true }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { whyFileDiffers } from '../../planners/repair/file-fits.ts';
 import { planRepairs, type RepairInput, withContentCosts, type Repairs } from '../../planners/repair/plan-repairs.ts';
 import { faultsOf } from '../../rules/damage/damage-findings.ts';
@@ -116,6 +117,10 @@ async function withRepairs(
     : { next: 'repair', repair: costly };
 }
 
+/** One rule advises new pods of these workloads for one kind of damage only. */
+const needSamePods = (a: Damage, b: Damage): boolean =>
+  a.code === b.code && a.cure.by === 'pods' && isDeepStrictEqual(a.cure, b.cure);
+
 function leftOf(
   damages: readonly Damage[],
   tried: readonly Attempt[],
@@ -125,7 +130,7 @@ function leftOf(
   // Pods need some time after a repair. The usual plan waits for them.
   const left = damages
     .filter(({ code }) => code !== 'addon-down' || tried.length === 0)
-    .filter(({ title }) => !tried.some(({ damage }) => damage.cure.by === 'pods' && damage.title === title))
+    .filter((each) => !tried.some(({ damage }) => needSamePods(damage, each)))
     .map((each) => (isUnasked(each, context) || awaitsApi(each, input) ? each : beyondRepair(each, input)));
   const withheld = left.filter((each) => isWithheld(each, isUnasked(each, context)));
   return { damages: left, withheld };

@@ -8,6 +8,7 @@ import type { SlotId } from '../../plan/plan.ts';
 import { CA_FIELD, COMPANY_CA_SLOTS } from '../../planners/nodes/company-ca.ts';
 import type { OnProgress } from '../../util/progress.ts';
 import { secretOf, whyMissing } from './operator-secrets.ts';
+import { caNoticeMs, EXPIRED_CA_ADVICE, isCaDue } from '../../model/certificates.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -30,9 +31,22 @@ function intermediateOf(cluster: Cluster): X509Certificate {
 const endsWithin = (days: number, { validTo }: X509Certificate, nowMs: number): boolean =>
   Date.parse(validTo) < nowMs + days * DAY_MS;
 
+const lifeMsOf = ({ validFrom, validTo }: X509Certificate): number => Date.parse(validTo) - Date.parse(validFrom);
+
+/** The same rule as that of `verify`. */
+function dueWords(intermediate: X509Certificate, nowMs: number): string | undefined {
+  const [name, { validTo }] = [nameOf(intermediate), intermediate];
+  if (!isCaDue(validTo, lifeMsOf(intermediate), nowMs)) return undefined;
+  return endsWithin(0, intermediate, nowMs)
+    ? `${name} has expired on ${validTo}. A new cluster needs another one. In a running cluster, ${EXPIRED_CA_ADVICE}`
+    : `${name} expires on ${validTo}, so verify fails. Write the next intermediate there, and run kubewright rotate ca --prepare`;
+}
+
 /** Why the chain cannot become that of a cluster now, and what to do. */
 function flawOfDates(cluster: Cluster, nowMs: number): readonly [string, string] | undefined {
-  const leastDays = cluster.wide.renewalDays ?? RENEWAL_DAYS;
+  // Otherwise `verify` would fail right after the run.
+  const noticeDays = Math.ceil(caNoticeMs(lifeMsOf(intermediateOf(cluster))) / DAY_MS);
+  const leastDays = Math.max(cluster.wide.renewalDays ?? RENEWAL_DAYS, noticeDays);
   for (const each of readCertificates(companyChain(cluster))) {
     if (Date.parse(each.validFrom) > nowMs)
       return [`${nameOf(each)} is not valid before ${each.validFrom}`, 'wait, or correct your clock'];
@@ -69,8 +83,9 @@ export function validateCompanyCa(
 ): { readonly warnings: readonly string[]; readonly unchecked: readonly string[] } {
   if (cluster.wide.companyCa === undefined) return { warnings: [], unchecked: [] };
   const flaw = flawOfDates(cluster, nowMs);
-  const warnings =
-    flaw === undefined ? [] : [`warning: ${CA_FIELD}: ${flaw[0]}. For a new cluster or rotate ca, ${flaw[1]}`];
+  const words =
+    dueWords(intermediateOf(cluster), nowMs) ?? (flaw && `${flaw[0]}. For a new cluster or rotate ca, ${flaw[1]}`);
+  const warnings = words === undefined ? [] : [`warning: ${CA_FIELD}: ${words}`];
   if (!readsSecrets) return { warnings, unchecked: [] };
   const why = cluster.caKey === undefined ? 'the file names none' : whyMissing(cluster.caKey, 'any text');
   if (why === undefined) keyOf(cluster);

@@ -1,10 +1,9 @@
 import { reportJson, withNext, type ReportJson } from '../../contract/report.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { symptomsOf } from '../../rules/subjects.ts';
 import { afterDamage } from '../../rules/verify/causes.ts';
 import type { VerifyInput } from '../../rules/verify/verify-input.ts';
-import { verifyFindings } from '../../rules/verify/verify-rules.ts';
+import { verifyFindings, verifyPlaces } from '../../rules/verify/verify-rules.ts';
 import type { Diagnosis } from '../damage/diagnose-damage.ts';
 import { hintsAbout, type SurveyRequest } from '../damage/survey-members.ts';
 import type { Fleet } from '../fleet/fleet.ts';
@@ -56,7 +55,8 @@ export async function finalReport(
   const [first] = errors;
   const damage = diagnosis.damages.find(({ code, node }) => code === first?.code && node === first.node);
   const isOpen =
-    first !== undefined && (damage === undefined ? symptomsOf(first).length > 0 : damage.fails !== undefined);
+    first !== undefined &&
+    (damage === undefined ? verifyPlaces.symptomsOf(first).length > 0 : damage.fails !== undefined);
   const nodesOf = (some: typeof errors): readonly string[] => some.flatMap(({ node }) => node ?? []);
   const nodes = { failing: nodesOf(errors.filter(({ code }) => code === first?.code)), ill: nodesOf(errors) };
   const unexplained = isOpen ? nodes.failing : undefined;

@@ -19,7 +19,7 @@ import { controlPlanesOf, expectedOf, type ExpectedCluster } from '../../rules/v
 import { stoppedServices } from '../../rules/machine/machines.ts';
 import { nodeSettingsProbes } from '../../rules/machine/settings.ts';
 import type { VerifyInput } from '../../rules/verify/verify-input.ts';
-import { verifyProbes } from '../../rules/verify/verify-rules.ts';
+import { verifyPlaces, verifyProbes } from '../../rules/verify/verify-rules.ts';
 import { ChannelOf } from '../../util/channel.ts';
 import { count } from '../../util/count.ts';
 import { plainVersion } from '../../util/plain-version.ts';
@@ -34,7 +34,6 @@ import { observeReach } from '../look/observe-reach.ts';
 import { partListsOf } from '../look/part-lists-of.ts';
 import { observeAddons } from './observe-addons.ts';
 import { heldAndDown } from '../../facts/decisions/held-nodes.ts';
-import { symptomsOf } from '../../rules/subjects.ts';
 import { mayBeSymptom } from '../../rules/verify/causes.ts';
 import { symptomsOfChecks } from '../../rules/verify/symptoms-of-checks.ts';
 import { surveyMembers } from '../damage/survey-members.ts';
@@ -183,7 +182,7 @@ function diagnose(
 
 /** Nodes with errors that a second look may explain. Undefined if it would explain nothing. */
 function blamedNodes({ findings }: ReportJson, { seen }: Diagnosis): readonly string[] | undefined {
-  const symptoms = findings.filter((each) => each.severity === 'error' && symptomsOf(each).length > 0);
+  const symptoms = findings.filter((each) => each.severity === 'error' && verifyPlaces.symptomsOf(each).length > 0);
   const isReached = ({ node }: FindingJson): boolean =>
     node === undefined || hostOfNode(seen.snapshot, node).state === 'known';
   return symptoms.some(isReached) && memberNodesOf(seen).length > 0

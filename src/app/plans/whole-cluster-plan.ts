@@ -5,7 +5,7 @@ import { plainLine } from '../../facts/diagnosis/plain-line.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Question } from '../../facts/question.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
+import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { RotationObstacle } from '../../planners/encryption/rotation-obstacle.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
@@ -25,6 +25,8 @@ import { checkConsentedNodes } from '../consents/check-consents.ts';
 import { allowFlags, wordsOfConsent } from '../consents/consent-words.ts';
 import { allowedIn } from '../consents/consents.ts';
 import { refuseHeld } from '../refusals/refuse-held.ts';
+import { authorityProbes, expiredAuthorityOn } from '../../facts/expiring-certificates.ts';
+import { EXPIRED_CA_ADVICE } from '../../model/certificates.ts';
 
 const UNREACHABLE = 'unreachable';
 
@@ -65,7 +67,10 @@ export async function lookAtWholeCluster(
     ({ name, role }) => role === 'worker' && allowed.some(({ node }) => node === name),
   );
   onProgress(`inspecting ${count(fleet.size, 'machine')}`);
-  const snapshot = await observeStarted(probes, { ...context, controlPlanes: controlPlaneIds(cluster.nodes) });
+  const snapshot = await observeStarted([...probes, ...authorityProbes], {
+    ...context,
+    controlPlanes: controlPlaneIds(cluster.nodes),
+  });
   const nodes = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   // A worker that is Ready serves pods, and would lose the cluster.
   const without: readonly string[] = named.flatMap(({ name }) => (nodes[name]?.isReady === true ? [] : name));
@@ -90,7 +95,9 @@ export async function lookAtWholeCluster(
     throw new AppError(
       'cluster-unreachable',
       `no API server answers, so kubewright cannot ${deed}: ${snapshot.cluster.why}`,
-      { retry: 'safe' },
+      knownHosts(snapshot).some(([, host]) => expiredAuthorityOn(host) !== '')
+        ? { hint: EXPIRED_CA_ADVICE }
+        : { retry: 'safe' },
     );
   const { via } = snapshot.cluster.value;
   const asked = fleet.get(via);

@@ -69,6 +69,8 @@ export interface CertificateFact {
   readonly startsAt?: string;
   /** It is a kubelet's, and was signed for at most a day, as a repair does. */
   readonly isShortLived?: true;
+  /** Only of a CA whose life is so short that it is due for rotation later than others. */
+  readonly caLifeMs?: number;
   readonly fingerprint: string;
 }
 

@@ -5,6 +5,7 @@ import type { CertificateFact } from '../machine/machine-facts.ts';
 import { blocksOf } from '../observe/sections.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
 import { awkForEach } from './awk-program.ts';
+import { caNoticeMs } from '../../model/certificates.ts';
 
 /** `certificates(FILE)` for awk returns the certificates in a file. A key in the same file stays on the machine. */
 export const AWK_CERTIFICATES = String.raw`
@@ -89,6 +90,7 @@ export function certificateFact(
     notAfter: new Date(validTo).toISOString(),
     ...(startsLater(validFrom, nowMs) && { startsAt: new Date(validFrom).toISOString() }),
     ...(isShortLived && { isShortLived }),
+    ...(certificate.ca && caNoticeMs(lifeMs) < caNoticeMs() && { caLifeMs: lifeMs }),
     fingerprint,
   };
 }

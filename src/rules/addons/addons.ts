@@ -21,6 +21,7 @@ import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 /** CoreDNS and kube-proxy exist. Each may be missing if the user owns it. */
 export const addonMissing: VerifyRule = defineRule({
   code: 'addon-missing',
+  place: { subject: 'services', role: 'cause' },
   severity: 'error',
   title: 'CoreDNS or kube-proxy is missing',
   why: 'without CoreDNS, pods do not find each other by name. Without kube-proxy, services do not work on new nodes and for new pods',
@@ -52,6 +53,7 @@ function workloadEvidence(name: string, workload: WorkloadFact | undefined): rea
 /** Every workload that kubewright installs runs, unless another rule requires more of it. */
 export const addonDown: VerifyRule = defineRule({
   code: 'addon-down',
+  place: { subject: 'pod network', role: 'symptom' },
   severity: 'error',
   grades: 'a warning for a DNS cache, and for a plugin that kubewright does not install',
   title: 'the CNI plugin or an add-on does not run',
@@ -91,6 +93,7 @@ const SHOWN = 10;
 /** Every chart and set of manifests of the file is installed, and its workloads are ready. */
 export const addonUnhealthy: VerifyRule = defineRule({
   code: 'addon-unhealthy',
+  place: { subject: 'add-ons', role: 'symptom' },
   severity: 'error',
   title: 'a chart or a set of manifests does not work',
   why: 'the cluster lacks something that its file asks for',
@@ -131,6 +134,7 @@ function judgeProof(key: string, why: string): readonly Verdict[] {
 /** Each preset works when an application uses it. */
 export const presetBroken: VerifyRule = defineRule({
   code: 'preset-broken',
+  place: { subject: 'add-ons', role: 'symptom' },
   severity: 'error',
   title: 'a preset does not serve applications',
   why: 'applications get no address, no route or no volume',
@@ -146,6 +150,7 @@ export const presetBroken: VerifyRule = defineRule({
 /** The cluster accepts new pods. If a policy denies only kubewright's, the rules that need them say so. */
 export const podsRejected: VerifyRule = defineRule({
   code: 'pods-rejected',
+  place: { subject: 'pod network', role: 'link' },
   severity: 'error',
   title: 'the cluster rejects new pods',
   why: 'running pods stay, but new ones probably fail in the same way, on any node',
@@ -161,6 +166,7 @@ export const podsRejected: VerifyRule = defineRule({
 /** Every aggregated API answers. The rule `node-metrics` reports that of kubewright's own metrics-server. */
 export const apiDown: VerifyRule = defineRule({
   ...apiUnservedTexts,
+  place: { subject: 'add-ons', role: 'symptom' },
   judge: ({ podView, parts }: VerifyInput) =>
     judgeSeen(podView, { what: 'aggregated APIs' }, ({ unservedApis = [] }) =>
       unservedApis.flatMap((api) =>
@@ -190,6 +196,7 @@ function namespaceEvidence({ endingNamespaces = [] }: PodViewFacts, now: Date): 
 /** Deleted namespaces go away. */
 export const namespaceStuck: VerifyRule = defineRule({
   code: 'namespace-stuck',
+  place: { subject: 'add-ons', role: 'symptom' },
   severity: 'warning',
   title: 'a namespace stays Terminating',
   why: 'its name cannot be used again, and tools that wait for its deletion hang',
@@ -235,6 +242,7 @@ function judgeWorkload(
 /** If any one node fails, CoreDNS and metrics-server still run. */
 export const replicasSpread: VerifyRule = defineRule({
   code: 'replicas-spread',
+  place: { subject: 'add-ons', role: 'symptom' },
   severity: 'error',
   title: 'a service that every node needs depends on one node',
   why: 'without a ready pod of it, the whole cluster has no names or metrics',

@@ -19,6 +19,7 @@ function judgeMetrics({ nodes, complaint }: MetricsFact, { expected, podView }: 
 /** If the cluster file has metrics-server, `kubectl top nodes` shows every node. */
 export const nodeMetrics: VerifyRule = defineRule({
   code: 'node-metrics',
+  place: { subject: 'add-ons', role: 'symptom' },
   severity: 'error',
   title: 'there are no metrics of a node',
   why: 'kubectl top and horizontal autoscaling do not work, for that node or at all',

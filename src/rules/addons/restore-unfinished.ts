@@ -5,6 +5,7 @@ import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 /** No restore has left its changes of the admission webhooks. */
 export const restoreUnfinished: VerifyRule = defineRule({
   code: 'restore-unfinished',
+  place: { subject: 'pod network', role: 'cause' },
   severity: 'error',
   title: 'a restore has not put the webhooks back in force',
   why: 'new pods may be rejected, and the webhooks do not see the requests of system components',

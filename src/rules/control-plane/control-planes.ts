@@ -124,6 +124,7 @@ export function downServers(input: VerifyInput): readonly string[] {
  */
 export const apiReadyz: VerifyRule = defineRule({
   code: 'api-not-ready',
+  place: { subject: 'control plane', role: 'link' },
   severity: 'error',
   grades: 'it is a warning if the server tells only some nodes that it is not ready',
   title: 'the API server of a control plane does not answer at its own address',

@@ -79,6 +79,7 @@ function judgeProxy(
 /** The API proxy of every node sees every control plane as up. */
 export const proxyUpstreams: VerifyRule = defineRule({
   code: 'proxy-upstreams',
+  place: { subject: 'control plane', role: 'symptom' },
   severity: 'error',
   title: 'the API proxy of the node does not see every control plane',
   why: 'the node reaches the API only through control planes that its proxy sees. If they fail, it loses the API although others run',
@@ -154,6 +155,7 @@ function judgeCandidates(input: VerifyInput): readonly Verdict[] {
 /** Exactly one control plane holds the virtual IP, and every other one could take it. */
 export const virtualAddress: VerifyRule = defineRule({
   code: 'virtual-address',
+  place: { subject: 'control plane', role: 'symptom' },
   severity: 'error',
   title: 'no control plane holds the virtual IP',
   why: 'external clients reach the API at this address. Their connections break unless exactly one control plane holds it, and another one can take over',

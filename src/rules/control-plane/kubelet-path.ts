@@ -17,6 +17,7 @@ function workingNodes({ expected, snapshot }: VerifyInput): readonly string[] {
 
 export const kubeletUnreachable: VerifyRule = defineRule({
   code: 'kubelet-unreachable',
+  place: { subject: 'control plane', role: 'symptom' },
   severity: 'error',
   title: 'the API server does not reach a kubelet',
   why: 'kubectl logs fails for the pods of that node, whenever this API server gets the request',

@@ -46,6 +46,7 @@ function judgeManifest(
 /** Manifests of static pods: see Kubespray 11423, kubeadm 3175. */
 export const manifestIdentity = defineIdentityRule({
   code: 'manifest-identity',
+  place: { subject: 'control plane', role: 'early' },
   severity: 'error',
   title: "a static pod manifest does not have the node's identity",
   why: "the component does not start, or it starts with another node's address or name, so clients do not reach its API server or etcd member. If that other node is removed, clients of this one fail",
@@ -89,6 +90,7 @@ function judgeComponent(
 /** Judges the running processes, whatever the manifests contain. */
 export const processIdentity = defineIdentityRule({
   code: 'process-identity',
+  place: { subject: 'control plane', role: 'symptom' },
   severity: 'error',
   title: "a control plane process does not run with the node's own identity",
   why: 'the running process counts, not its manifest. It uses the address of another node, or does not run at all',
@@ -190,6 +192,7 @@ export const nodeAddress = defineIdentityRule({
 /** Each control plane is an endpoint of the service `kubernetes`, with its own address. */
 export const apiEndpointOfNode = defineIdentityRule({
   code: 'api-endpoint-missing',
+  place: { subject: 'control plane', role: 'symptom' },
   severity: 'error',
   title: 'the API server of the node is not an endpoint of the service kubernetes',
   why: 'pods reach the API through that service. A missing control plane does not serve them, also when all others fail',

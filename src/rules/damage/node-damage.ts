@@ -1,6 +1,6 @@
 import type { Inspection } from '../../facts/damage/inspection.ts';
 import { FLAW_WORDS, type Flaws } from '../../facts/damage/flaws.ts';
-import { expiredKey, kubeletExpiredKey } from '../../facts/expiring-certificates.ts';
+import { expiredAuthorityOn, expiredKey, kubeletExpiredKey } from '../../facts/expiring-certificates.ts';
 import { KUBELET_CONFIG, manifestPath, HOSTS_FILE, STATIC_PODS, MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { parseManifest } from '../../facts/probes/manifests.ts';
@@ -19,6 +19,7 @@ import { byFiles, remediesOf } from './node-remedies.ts';
 import { priced } from './costs.ts';
 import type { Subject } from '../subjects.ts';
 import { alteredFlags, alteredLines } from './altered-flags.ts';
+import { EXPIRED_CA_ADVICE } from '../../model/certificates.ts';
 
 /** Causes in the surroundings of Kubernetes. No file and no rebuild cures them. */
 const OUTSIDE = ['disk-full', 'port-taken', 'kubelet-flags', 'swap-on', 'cgroup-v1', 'clock-wrong', 'disk-slow'];
@@ -173,6 +174,8 @@ export function expiryOn({ host }: Examined): string | undefined {
 
 function byOutsideCause(memberNode: Examined, { trouble }: Inspection): OutsideCause | undefined {
   const [{ name: node }, expired] = [memberNode, expiryOn(memberNode)];
+  const ca = expiredAuthorityOn(memberNode.host);
+  if (ca !== '') return { evidence: [`the CA in ${ca} has expired`], fix: { text: EXPIRED_CA_ADVICE }, cure: NO_CURE };
   if (expired !== undefined)
     return {
       evidence: [`a certificate of the node is not valid now, but only until or from ${expired}`],

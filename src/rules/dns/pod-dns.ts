@@ -58,6 +58,7 @@ function isolationOf({ podView }: VerifyInput): Pick<Complaint, 'title' | 'fix'>
  */
 export const podDns: VerifyRule = defineRule({
   code: 'pod-dns',
+  place: { subject: 'dns', role: 'symptom' },
   severity: 'error',
   grades: 'a failed DNS cache is a warning if pods still resolve names',
   title: 'names do not resolve from pods on the node',

@@ -6,6 +6,7 @@ import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 
 export const etcdAlarm: VerifyRule = defineRule({
   ...ALARM_WORDS,
+  place: { subject: 'etcd', role: 'cause' },
   judge: ({ snapshot }) => judgeSeenMembers(snapshot, judgeAlarms),
 });
 
@@ -49,6 +50,7 @@ function judgeMember(member: EtcdMemberFact, names: readonly string[]): readonly
  */
 export const etcdHealth: VerifyRule = defineRule({
   code: 'etcd-health',
+  place: { subject: 'etcd', role: 'symptom' },
   severity: 'error',
   title: 'etcd is not healthy',
   why: 'if a member does not vote, is not healthy or belongs to no node, fewer control planes may fail than it seems',

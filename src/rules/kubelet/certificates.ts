@@ -1,7 +1,7 @@
 import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
-import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import { KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { nearExpiry } from '../evidence/near-expiry.ts';
 import { EARLY_CERTIFICATE, FIX_REQUEST, openRequest, WHY_CERTIFICATE } from '../evidence/shared-texts.ts';
@@ -10,6 +10,7 @@ import type { ExpectedNode } from '../verify/expected-cluster.ts';
 import { onHost } from '../verify/identity-rule.ts';
 import { kubeconfigsOf } from '../control-plane/node-credentials.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
+import { AUTHORITIES } from '../../facts/expiring-certificates.ts';
 
 const DAY_MS = 86_400_000;
 /** Kubelets renew their certificates at the latest when a tenth of the year is left. */
@@ -67,6 +68,7 @@ function judgeServingCertificate(node: ExpectedNode, cluster: ClusterFacts, inpu
 
 export const kubeletCertificate: VerifyRule = defineRule({
   code: 'kubelet-certificate',
+  place: { subject: 'control plane', role: 'symptom' },
   severity: 'error',
   title: 'a kubelet did not get its serving certificate',
   why: WHY_CERTIFICATE,
@@ -135,33 +137,18 @@ export function certificatesOn(
   ];
 }
 
-/** Unlike one that expires soon, it explains other findings. */
-export const EXPIRED = 'a certificate has expired';
-
-const NEXT_INTERMEDIATE = {
-  fix: 'write the next intermediate into spec.controlPlane.ca, and run kubewright rotate ca before this one expires',
-  command: 'kubewright rotate ca',
-};
-
-function judgeExpiry(
-  host: HostFacts,
-  { name, role }: ExpectedNode,
-  { now, expected }: VerifyInput,
-): readonly Verdict[] {
+function judgeExpiry(host: HostFacts, { name, role }: ExpectedNode, { now }: VerifyInput): readonly Verdict[] {
   return certificatesOn(host, role).flatMap(([path, certificate]): readonly Verdict[] => {
     if (certificate === undefined) return [{ node: name, what: `certificate in ${path}`, why: 'none was found there' }];
-    const near = nearExpiry(path, certificate, now);
-    const hasExpired = Date.parse(certificate.notAfter) < now.getTime();
-    const advice = path === CLUSTER_CA && expected.hasCompanyCa === true && NEXT_INTERMEDIATE;
+    const near = AUTHORITIES.includes(path) ? undefined : nearExpiry(path, certificate, now);
     return complainOf(near === undefined ? [] : [near.line], {
       node: name,
-      ...(hasExpired && { title: EXPIRED }),
-      ...advice,
+      ...(near?.severity === 'error' && { title: 'a certificate has expired', isRootCause: true }),
     });
   });
 }
 
-/** Every certificate of kubeadm and the kubelet is valid for at least 30 days. */
+/** Every certificate of kubeadm and the kubelet is valid for at least 30 days. The CAs have their own rule. */
 export const certificateExpiry: VerifyRule = defineRule({
   code: 'certificate-expiry',
   severity: 'error',
@@ -182,6 +169,7 @@ export const certificateExpiry: VerifyRule = defineRule({
 /** The rules about expiry ask for these files. */
 export const certificateNotYetValid: VerifyRule = defineRule({
   ...EARLY_CERTIFICATE,
+  place: { subject: 'machine', role: 'cause' },
   fix: 'check the clocks of the control planes. Then run kubewright apply. It does not replace a CA',
   judge: (input: VerifyInput) =>
     input.expected.nodes.flatMap((node) =>

@@ -84,6 +84,7 @@ function complaintOf(node: string, cluster: ClusterFacts, input: VerifyInput): C
 /** Every node of the cluster is Ready. The rule `node-set` reports missing nodes. */
 export const nodeReady: VerifyRule = defineRule({
   code: 'node-not-ready',
+  place: { subject: 'pod network', role: 'link' },
   severity: 'error',
   title: 'the node is not Ready',
   why: 'it gets no new pods, and after five minutes Kubernetes moves its pods to other nodes',
@@ -116,6 +117,7 @@ export const nodeCordoned: VerifyRule = defineRule({
 
 export const nodeUninitialized: VerifyRule = defineRule({
   code: 'node-uninitialized',
+  place: { subject: 'dns', role: 'cause' },
   severity: 'error',
   title: 'no cloud controller has initialised the node',
   why: 'it takes no ordinary pods, even if it is Ready',

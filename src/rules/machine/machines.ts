@@ -53,6 +53,7 @@ function complaintOf(node: string, isSilent: boolean): Complaint {
 /** The machine of each node is the one that joined. */
 export const machineBare = defineRule({
   code: 'machine-bare',
+  place: { subject: 'machine', role: 'cause' },
   severity: 'error',
   title: 'a bare machine has the name of a node',
   why: 'the machine was reinstalled or replaced, or its address is wrong. kubewright does not let it join while the cluster has the old node',
@@ -90,6 +91,7 @@ function judgeServices({ name: node }: ExpectedNode, host: HostFacts): readonly 
 /** containerd, the kubelet and the API proxy run on every node. */
 export const serviceStopped: VerifyRule = defineRule({
   code: 'service-stopped',
+  place: { subject: 'runtime', role: 'cause' },
   severity: 'error',
   title: 'a service of the node does not run',
   why: 'no pod starts on the node, and after some time Kubernetes moves its pods to other nodes',
@@ -145,6 +147,7 @@ function judgePressure(pressure: NodePressure, nodes: readonly NodeFact[]): read
 /** No node has a condition that keeps pods away. A node with such a condition can still be Ready. */
 export const nodePressure: VerifyRule = defineRule({
   code: 'node-pressure',
+  place: { subject: 'machine', role: 'cause' },
   severity: 'error',
   title: 'the node accepts no pods',
   why: 'the node gets no ordinary pods, although it is Ready. If it lacks a resource, the kubelet also ends pods there',
@@ -164,6 +167,7 @@ function lineOf({ mountPoint, paths, sizeBytes, freeBytes, lacks }: DiskFact): s
 /** The kubelet watches only its own disk and that of the images (kubernetes 103032). */
 export const neededDiskFull: VerifyRule = defineRule({
   code: 'disk-full',
+  place: { subject: 'machine', role: 'symptom' },
   severity: 'warning',
   title: 'a disk that the node needs is full, or nearly so',
   why: 'logs and audit events are lost, new containers may not start, and etcd stops if it cannot write',

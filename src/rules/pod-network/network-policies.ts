@@ -25,6 +25,7 @@ function judgeController(
 /** If the cluster enforces NetworkPolicies, their controller runs on every node. */
 export const networkPolicies: VerifyRule = defineRule({
   code: 'network-policies',
+  place: { subject: 'add-ons', role: 'symptom' },
   severity: 'error',
   title: 'network policies are not enforced everywhere',
   ...POLICIES_NOT_ENFORCED,

@@ -10,6 +10,7 @@ import { heldAndDown } from '../../facts/decisions/held-nodes.ts';
 /** A pod that is only late has no obstacle. The rules that ask it report that as unknown. */
 export const podNotStarted: VerifyRule = defineRule({
   code: 'pod-not-started',
+  place: { subject: 'pod network', role: 'link' },
   severity: 'error',
   title: 'a new pod cannot start on the node',
   why: 'running pods stay, but new ones probably fail there in the same way',
@@ -44,6 +45,7 @@ function lostFullPackets({ podView }: VerifyInput): readonly Verdict[] {
 /** Pods reach pods on other nodes. */
 export const podNetwork: VerifyRule = defineRule({
   code: 'pod-network',
+  place: { subject: 'pod network', role: 'link' },
   severity: 'error',
   grades: 'the loss of one full packet is a warning, unless the nodes confirm it',
   title: 'pods on the node do not reach pods on another node',

@@ -11,6 +11,7 @@ const serviceWords = ({ question }: PodAnswer): string =>
 /** A ClusterIP answers from a pod on every node. */
 export const podService: VerifyRule = defineRule({
   code: 'pod-service',
+  place: { subject: 'services', role: 'link' },
   severity: 'error',
   title: 'a ClusterIP does not answer from pods on the node',
   why: 'pods on this node cannot reach any service by its ClusterIP, not even the API',

@@ -353,6 +353,13 @@ export const clusterCases: readonly BrokenCase[] = [
     'expires in 29 days',
   ],
   [
+    'a CA that expires in two months',
+    broken.withCertificate('cp-1', '/etc/kubernetes/pki/etcd/ca.crt', { notAfter: '2026-08-01T12:00:00.000Z' }),
+    'ca-expiry',
+    'cp-1',
+    'expires in 61 days',
+  ],
+  [
     'an expired certificate',
     broken.withCertificate('cp-1', '/etc/kubernetes/pki/front-proxy-client.crt', {
       notAfter: '2026-05-30T00:00:00.000Z',

@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
 import { clusterCases } from '../testing/cluster-cases.ts';
-import { withoutSymptoms, afterDamage } from './causes.ts';
-import { verifyRules } from './verify-rules.ts';
-import { EXPIRED } from '../kubelet/certificates.ts';
+import { afterDamage } from './causes.ts';
+import { verifyFindings, verifyPlaces, verifyRules } from './verify-rules.ts';
+import { withCertificate } from '../testing/broken-inputs.ts';
+import { healthyInput } from '../testing/healthy-snapshot.ts';
+import { withoutSymptoms } from './without-symptoms.ts';
 
 it.each(clusterCases.filter(([, , code]) => ['addon-missing', 'pods-rejected', 'service-stopped'].includes(code)))(
   'recognises what follows from a cause by its rule, in whatever words: %s',
@@ -15,17 +17,22 @@ it.each(clusterCases.filter(([, , code]) => ['addon-missing', 'pods-rejected', '
         unknown: unknown.map((unseen) => ({ ...unseen, what: 'the same in other words' })),
       };
     });
-    const left = withoutSymptoms(results);
+    const left = withoutSymptoms(results, verifyPlaces);
     expect(left.flatMap(({ findings }) => findings.map((finding) => finding.code))).toEqual([code]);
     expect(left.flatMap(({ unknown }) => unknown)).toEqual([]);
   },
 );
 
 it('puts a certificate before an API server that does not answer only if it has expired', () => {
-  const { rank } = afterDamage({ findings: [], unknown: [] }, [], []);
-  const isFirst = (title: string) =>
-    rank({ code: 'certificate-expiry', title }) < rank({ code: 'api-not-ready', title: '' });
-  expect([isFirst(EXPIRED), isFirst('a certificate expires within 30 days')]).toEqual([true, false]);
+  const isFirst = (days: number): boolean => {
+    const notAfter = new Date(healthyInput.now.getTime() + days * 86_400_000).toISOString();
+    const found = verifyFindings(withCertificate('cp-1', '/etc/kubernetes/pki/apiserver.crt', { notAfter })).findings;
+    const reworded = found.map((finding) => ({ ...finding, title: 'other words' }));
+    const { rank, findings } = afterDamage({ findings: reworded, unknown: [] }, [], []);
+    expect(findings[0]).not.toHaveProperty('isRootCause');
+    return rank(findings[0]!) < rank({ code: 'api-not-ready' });
+  };
+  expect([isFirst(-1), isFirst(10)]).toEqual([true, false]);
 });
 
 it.each([
@@ -53,4 +60,17 @@ it('a broken Corefile explains the pods of CoreDNS and their lookups, but not a 
   const found = ['addon-down', 'node-not-ready', 'pod-dns'].map((code) => ({ code, severity: 'error', node: 'w-1' }));
   const { findings } = afterDamage({ findings: found, unknown: [] } as never, [cause as never], []);
   expect(findings).toMatchObject([{ consequences: ['addon-down', 'pod-dns'] }, { code: 'node-not-ready' }]);
+});
+
+it.each([
+  ['pod-network', ['pod-network']],
+  ['node-cordoned', ['node-cordoned', 'api-unserved']],
+])('after %s, an API that does not answer is only listed if that is not its cause', (cause, codes) => {
+  const results = [cause, 'api-unserved'].map((code) => ({
+    code,
+    findings: [{ code, severity: 'error' }],
+    unknown: [],
+  }));
+  const left = withoutSymptoms(results as never, verifyPlaces);
+  expect(left.flatMap(({ findings }) => findings.map(({ code }) => code))).toEqual(codes);
 });

@@ -9,9 +9,9 @@ import {
   healthyReach,
   withCluster,
 } from '../testing/healthy-snapshot.ts';
-import { withoutSymptoms } from './causes.ts';
+import { withoutSymptoms } from './without-symptoms.ts';
 import type { VerifyInput } from './verify-input.ts';
-import { verifyFindings } from './verify-rules.ts';
+import { verifyFindings, verifyPlaces } from './verify-rules.ts';
 
 const OFF = { state: 'unreachable', why: 'No route to host' } as const;
 const factsOf = ({ snapshot: { cluster } }: VerifyInput) =>
@@ -86,10 +86,9 @@ it('an alarm of etcd does not hide a lost machine', () => {
       unknown: [],
     },
   ];
-  expect(withoutSymptoms(results as never, { lost: ['cp-2'] }).flatMap(({ findings }) => findings)).toEqual([
-    { code: 'etcd-alarm' },
-    { code: 'node-not-ready', node: 'cp-2' },
-  ]);
+  expect(
+    withoutSymptoms(results as never, verifyPlaces, { lost: ['cp-2'] }).flatMap(({ findings }) => findings),
+  ).toEqual([{ code: 'etcd-alarm' }, { code: 'node-not-ready', node: 'cp-2' }]);
 });
 
 it('a lost machine does not explain a replica that is not ready elsewhere', () =>

@@ -1,7 +1,8 @@
 import type { Finding } from '../finding.ts';
-import { symptomsOf, type Symptom } from '../subjects.ts';
+import type { Symptom } from '../subjects.ts';
 import { hostsSeen } from './evidence/reach-of-hosts.ts';
 import type { VerifyInput } from './verify-input.ts';
+import { verifyPlaces } from './verify-rules.ts';
 
 type Reported = Pick<Finding, 'code' | 'severity'> & Pick<Symptom, 'node'>;
 
@@ -16,11 +17,13 @@ export function symptomsOfChecks(findings: readonly Reported[], input: VerifyInp
     ]),
   ];
   const doubtful: readonly Symptom[] = [
-    ...findings.filter(({ severity, code }) => severity === 'warning' && code === 'pod-network').flatMap(symptomsOf),
+    ...findings
+      .filter(({ severity, code }) => severity === 'warning' && code === 'pod-network')
+      .flatMap(verifyPlaces.symptomsOf),
     ...[...new Set(silent)].map((node) => ({ subject: 'kubelet', node }) as const),
   ];
   return [
-    ...findings.filter(({ severity }) => severity === 'error').flatMap(symptomsOf),
+    ...findings.filter(({ severity }) => severity === 'error').flatMap(verifyPlaces.symptomsOf),
     ...doubtful.map((symptom) => ({ ...symptom, isDoubtful: true }) as const),
   ];
 }

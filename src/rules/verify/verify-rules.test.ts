@@ -52,7 +52,7 @@ it('advises a rotation, and no renewal, if an intermediate expires', () => {
   });
   const expected = { ...healthyInput.expected, hasCompanyCa: true } as const;
   expect(verifyFindings({ ...healthyInput, snapshot, expected }).findings).toMatchObject([
-    { code: 'certificate-expiry', command: 'kubewright rotate ca' },
+    { code: 'ca-expiry', command: 'kubewright rotate ca --prepare', fix: expect.stringContaining('next intermediate') },
   ]);
 });
 

@@ -13,7 +13,8 @@ import {
   replicasSpread,
 } from '../addons/addons.ts';
 import { restoreUnfinished } from '../addons/restore-unfinished.ts';
-import { withoutSymptoms } from './causes.ts';
+import { placesOf } from './places.ts';
+import { withoutSymptoms } from './without-symptoms.ts';
 import { lostNodes } from './lost-nodes.ts';
 import {
   certificateExpiry,
@@ -54,6 +55,7 @@ import { kubeProxyMode } from '../services/kube-proxy-mode.ts';
 import type { IdentityInput, VerifyInput, VerifyRule, VerifyTarget } from './verify-input.ts';
 import { afterHolds } from './after-holds.ts';
 import { kubeletUnreachable } from '../control-plane/kubelet-path.ts';
+import { caExpiry } from '../control-plane/ca-expiry.ts';
 
 /** Rules for the identity proof of a node. Each judges one node. */
 export const identityRules: readonly IdentityRule[] = [
@@ -68,21 +70,21 @@ export const identityRules: readonly IdentityRule[] = [
   superAdmin,
 ];
 
-/** All rules of `verify`. */
+/** All rules of `verify`. Of two rules with the same subject, only the earlier one can explain the other. */
 export const verifyRules: readonly VerifyRule[] = [
   controlPlaneAuthority,
-  apiReadyz,
   etcdAlarm,
   addonMissing,
   addonDown,
+  nodeReady,
+  apiDown,
   addonUnhealthy,
-  presetBroken,
   imageNotBundled,
   restoreUnfinished,
   podsRejected,
-  apiDown,
   namespaceStuck,
   machineBare,
+  certificateNotYetValid,
   serviceStopped,
   nodePressure,
   neededDiskFull,
@@ -91,9 +93,9 @@ export const verifyRules: readonly VerifyRule[] = [
   nodeSettings,
   oldDefault,
   nodeSet,
-  nodeReady,
   nodeUninitialized,
   ...identityRules,
+  apiReadyz,
   sharedConfig,
   apiEndpoints,
   etcdHealth,
@@ -103,7 +105,6 @@ export const verifyRules: readonly VerifyRule[] = [
   virtualAddress,
   endpointCertified,
   controlPlaneFiles,
-  replicasSpread,
   networkPolicies,
   kubeProxyMode,
   controlPlaneTainted,
@@ -113,12 +114,16 @@ export const verifyRules: readonly VerifyRule[] = [
   podService,
   podNetwork,
   nodeMetrics,
+  presetBroken,
+  replicasSpread,
   kubeletCertificate,
   kubeletUnreachable,
   kubeletLogin,
   certificateExpiry,
-  certificateNotYetValid,
+  caExpiry,
 ];
+
+export const verifyPlaces = placesOf(verifyRules);
 
 /** The probes that `verify` needs from a host of this role. */
 export function verifyProbes(target: VerifyTarget): readonly ProbeRequest[] {
@@ -132,6 +137,7 @@ export function verifyFindings(input: VerifyInput): RuleResult {
   const result = mergeResults([
     ...withoutSymptoms(
       verifyRules.map((rule) => ({ code: rule.code, ...rule.check(input) })),
+      verifyPlaces,
       {
         all: input.expected.nodes.map(({ name }) => name),
         lost: lostNodes(input),

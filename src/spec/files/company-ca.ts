@@ -66,7 +66,7 @@ function flawOfOrder(chain: readonly X509Certificate[], all: readonly X509Certif
 const USAGES = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;
 const LEAST_RSA_BITS = 2048;
 const CURVES: ReadonlySet<string | undefined> = new Set(['prime256v1', 'secp384r1', 'secp521r1']);
-/** All warnings of an expiry count from the intermediate, and start 30 days before it. */
+/** All warnings of an expiry count from the intermediate, and start at least two weeks before it. */
 const EARLIER_ISSUER_MS = 7 * 86_400_000;
 const SHOWN_NAMES = 8;
 

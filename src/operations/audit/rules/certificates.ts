@@ -3,7 +3,7 @@ import { addressInAnyRange, hostOfServer, isAddress, isNeutralHost } from '../..
 import { settingOf, valueOf } from '../../../facts/machine/components.ts';
 import { startsLater } from '../../../facts/probes/certificates.ts';
 import { KUBEADM } from '../../../facts/shared-names.ts';
-import { nearExpiry } from '../../../rules/evidence/near-expiry.ts';
+import { nearCaExpiry, nearExpiry } from '../../../rules/evidence/near-expiry.ts';
 import { isOrdinaryInCertificates } from '../../../rules/evidence/ordinary-words.ts';
 import { EARLY_CERTIFICATE } from '../../../rules/evidence/shared-texts.ts';
 import { complainBySeverity, complainOf } from '../../../rules/rule.ts';
@@ -14,6 +14,12 @@ import { certificateOf, certificatesInUse, SHOWN_CERTIFICATES } from './evidence
 import { apiServerAddress, componentOn, seenMachines, type Machine } from './evidence/machine.ts';
 import { namesOfMachines, wordIn } from './evidence/names-in-text.ts';
 import { sharedValueAt } from './evidence/shared-documents.ts';
+import { EXPIRED_CA_ADVICE } from '../../../model/certificates.ts';
+
+const DUE_CA = {
+  title: 'a CA expires soon',
+  fix: 'run kubewright rotate ca --prepare, and then kubewright rotate ca. In clusters of other tools, replace the CA with that tool. A renewal of certificates renews no CA',
+};
 
 export const auditedCertificateExpiry = defineAuditRule({
   code: 'certificate-expiry',
@@ -21,17 +27,28 @@ export const auditedCertificateExpiry = defineAuditRule({
   title: 'a certificate in use expires within 30 days',
   why: 'nobody accepts an expired certificate, so the control plane, etcd or the node stops working. On machines that were set up together, this happens at the same time',
   fix: 'run kubewright certs renew. In clusters of other tools, run kubeadm certs renew all on the machine, and restart its static pods. The kubelet renews its own certificate: if it does not, read journalctl -u kubelet',
-  grades: 'an error if it has expired',
+  grades: 'an error if it has expired. A CA is reported 90 days before its end, or when a quarter of its life is left',
   judge: (view) =>
     seenMachines(view).flatMap((machine) => {
-      const near = certificatesInUse(machine).flatMap(
-        ({ path, certificate }) => nearExpiry(path, certificate, view.now) ?? [],
+      const used = certificatesInUse(machine);
+      const near = used.flatMap(({ path, certificate }) =>
+        certificate.isCA ? [] : (nearExpiry(path, certificate, view.now) ?? []),
       );
-      return complainBySeverity(near, (some, severity) => ({
-        evidence: some.map(({ line }) => line),
-        node: machine.name,
-        ...(severity === 'error' && { title: 'a certificate in use has expired' }),
-      }));
+      const due = used.flatMap(({ path, certificate }) =>
+        certificate.isCA ? (nearCaExpiry(path, certificate, view.now) ?? []) : [],
+      );
+      return [
+        ...complainBySeverity(due, (some, severity) => ({
+          evidence: some.map(({ line }) => line),
+          node: machine.name,
+          ...(severity === 'error' ? { title: 'a CA has expired', fix: EXPIRED_CA_ADVICE } : DUE_CA),
+        })),
+        ...complainBySeverity(near, (some, severity) => ({
+          evidence: some.map(({ line }) => line),
+          node: machine.name,
+          ...(severity === 'error' && { title: 'a certificate in use has expired' }),
+        })),
+      ];
     }),
 });
 

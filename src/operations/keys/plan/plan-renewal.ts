@@ -31,6 +31,7 @@ import { CONTROL_PLANES, goal, means, type DeployPlan } from '../../../planners/
 import { renewableNodes, renewableProbes } from './renewable-nodes.ts';
 import { signerProbe, planKubeletLogin } from '../../../planners/nodes/kubelet-login.ts';
 import { termsOf } from '../../../actions/kinds/issue-shell.ts';
+import { EXPIRED_CA_ADVICE } from '../../../model/certificates.ts';
 
 export interface RenewalInput {
   readonly cluster: Cluster;
@@ -110,13 +111,10 @@ function expiredAuthority(board: DraftBoard, controlPlanes: readonly NodeContext
   return (
     found && {
       why: `the CA in ${found.path} on ${found.name} has expired, so nobody would accept certificates that it signs`,
-      hint: NEW_CA_HINT,
+      hint: EXPIRED_CA_ADVICE,
     }
   );
 }
-
-const NEW_CA_HINT =
-  'kubewright cannot replace a CA that has expired. See https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/';
 
 interface Members {
   readonly controlPlanes: readonly NodeContext[];

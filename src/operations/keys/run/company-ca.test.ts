@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { caSetting, issue, type Issued } from '../../../../test/lab-support/company-ca.ts';
 import { readClusterFile, type LoadedCluster } from '../../../app/files/cluster-file.ts';
-import { companyCaSecrets } from '../../../app/files/company-ca-key.ts';
+import { companyCaSecrets, validateCompanyCa } from '../../../app/files/company-ca-key.ts';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import { CLUSTER_CA, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { CA_CHAIN } from '../../../model/ca-chain.ts';
@@ -92,6 +92,17 @@ describe('a new cluster', () => {
     ['CN=short is valid only until', () => issue(folder, 'short', { issuer: root, days: 59 })],
   ])('is rejected if %s', async (words, ca) => {
     await expect(planOn(bare(), await fileWith(ca()))).rejects.toThrow(words);
+  });
+
+  it('is rejected, and validate advises a rotation, as soon as verify would fail', () => {
+    const at = (daysLeft: number): number => Date.now() + (1000 - daysLeft) * 86_400_000;
+    const warningsAt = (daysLeft: number) => validateCompanyCa(loaded.cluster, false, at(daysLeft)).warnings;
+    expect(warningsAt(91)).toEqual([]);
+    expect(warningsAt(89)).toEqual([expect.stringContaining('run kubewright rotate ca --prepare')]);
+    expect(warningsAt(-1)).toEqual([expect.stringContaining('cannot rotate a CA that has expired')]);
+    const how = { withIssuers: false, onProgress: () => undefined };
+    expect(() => companyCaSecrets(loaded.cluster, how, at(89))).toThrow('is valid only until');
+    expect(() => companyCaSecrets(loaded.cluster, how, at(91))).not.toThrow();
   });
 
   it('is rejected before the intermediate is valid, and warned if its certificates outlive it', () => {
