@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ROOT, start } from './kubewright.ts';
 
 /** A shallow clone does not have these commits. */
-const COMMITS = { '0.1.0': '5601b6c', '0.5.0': 'b5d599df', 'before-default-snapshots': '7b00bf59' } as const;
+const COMMITS = { '0.1.0': '5601b6c', '0.5.0': 'b5d599df', '0.6.0': '7b00bf59' } as const;
 
 export interface EarlierRelease {
   /** Runs that kubewright and returns its output. Throws if it does not end with 0. */

@@ -35,7 +35,7 @@ describe('a cluster from a file with only nodes and a version, made before snaps
     // The key for SSH is no setting of the cluster.
     const { nodes, ssh } = ofLab.spec as typeof ofLab.spec & { readonly ssh: unknown };
     await writeFile(file, stringify({ ...ofLab, spec: { kubernetes: { version: defaultVersion }, ssh, nodes } }));
-    const old = await checkOutRelease('before-default-snapshots', join(directory, 'old'));
+    const old = await checkOutRelease('0.6.0', join(directory, 'old'));
     try {
       await old.run('apply', '-f', file, '--yes', '--no-verify', '--source', 'go');
       await old.run('kubeconfig', '-f', file, '--out', join(directory, 'kubeconfig'));
