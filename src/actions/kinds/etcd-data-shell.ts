@@ -61,3 +61,15 @@ export const askEtcd = (...words: readonly string[]): string =>
 /** Stops that etcd, and moves its data to where the static pod finds it. */
 export const PLACE_DATA_SHELL = `kill "$etcd"; wait "$etcd" 2> /dev/null || :; etcd=
 mv data/member ${ETCD_DATA}/member; sync ${ETCD_DATA}`;
+
+/**
+ * `kw_keep_member FOLDER`: copies the data of the stopped member there, next to the copy of an earlier recovery.
+ * On the same disk it links the files, so the caller must then remove the original.
+ */
+export const KEEP_MEMBER_SHELL = `kw_keep_member() {
+  (umask 077; mkdir -p "$1"); part=$1/member.part; rm -rf "$part"
+  cp -al ${ETCD_DATA}/member "$part" 2> /dev/null ||
+    { rm -rf "$part"; cp -a ${ETCD_DATA}/member "$part"; } || { rm -rf "$part"; exit 1; }
+  whole=$1/member; [ ! -e "$whole" ] || whole=$whole-$(date -u +%Y-%m-%dT%H%M%SZ)
+  sync; mv -T "$part" "$whole"; sync "$1"
+}`;

@@ -11,6 +11,7 @@ import { withHost } from '../predict.ts';
 import {
   askEtcd,
   imageProgram,
+  KEEP_MEMBER_SHELL,
   memberFlags,
   openWorkShell,
   PLACE_DATA_SHELL,
@@ -172,7 +173,7 @@ export interface EtcdSetAsideAction {
 const MANIFESTS = CONTROL_PLANE_COMPONENTS.map(manifestPath);
 const hasDataKey = platformKey('data of an etcd member', ({ hasEtcdData }) => hasEtcdData);
 
-/** `mv` copies if etcd has a disk of its own. It must not run out of space halfway. */
+/** The data is copied if etcd has a disk of its own. That must not run out of space halfway. */
 export const expectSpace = (directory: string): string => `if [ -d ${ETCD_DATA}/member ] \
 && [ "$(stat -c %d ${ETCD_DATA}/member)" != "$(stat -c %d ${quote(directory)})" ]; then
   needed=$(du -sk ${ETCD_DATA}/member | cut -f1); free=$(df -Pk ${quote(directory)} | awk 'END { print $4 }')
@@ -208,9 +209,8 @@ export const etcdSetAsideKind: Kind<EtcdSetAsideAction> = {
       'kw_still',
       `for file in ${command(...MANIFESTS)}; do ` +
         `[ ! -e "$file" ] || mv -f "$file" ${command(`${directory}/manifests/`)}; done`,
-      // A copy that a power failure cut short is worth nothing. The original is still there then.
-      `[ ! -d ${ETCD_DATA}/member ] || ` +
-        `{ rm -rf ${quote(`${directory}/member`)}; mv ${ETCD_DATA}/member ${quote(`${directory}/`)}; }`,
+      KEEP_MEMBER_SHELL,
+      `[ ! -d ${ETCD_DATA}/member ] || { ${command('kw_keep_member', directory)}; rm -rf ${ETCD_DATA}/member; }`,
       'sync',
     ].join('\n'),
   }),

@@ -1,5 +1,6 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { compareAuthorities, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
+import { survivorsOf } from '../../facts/decisions/replaced-etcd.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import type { Host } from '../../hosts/host.ts';
 import { StallWatch } from '../../hosts/stall-watch.ts';
@@ -94,8 +95,8 @@ function askFirst<V extends View>(
 }
 
 /**
- * Returns the first answer, unless the CA of its control plane is not the trusted one.
- * That is known only after all machines have answered.
+ * Returns the first answer, unless the CA of its control plane is not the trusted one, or a recovery has
+ * replaced its etcd cluster. That is known only after all machines have answered.
  */
 async function fromTrusted<V extends View>(
   first: Fact<V>,
@@ -105,7 +106,10 @@ async function fromTrusted<V extends View>(
 ): Promise<Fact<V>> {
   const { trusted, split } = compareAuthorities(hosts, look.controlPlanes);
   if (split.length > 0) return unknown(splitWords(split));
-  if (first.state !== 'known' || trusted.includes(first.value.via)) return first;
+  if (first.state !== 'known') return first;
+  const survivors = survivorsOf(first.value.etcdMembers, hosts, trusted);
+  if (survivors.length > 0) return askFirst(look, inTime, survivors);
+  if (trusted.includes(first.value.via)) return first;
   const others = trusted.filter((hostId) => {
     const fact = hosts[hostId];
     return fact?.state === 'known' && hasControlPlaneFiles(fact.value);

@@ -5,13 +5,16 @@ import {
   hasControlPlaneFiles,
   type ListedNode,
 } from '../../facts/decisions/control-plane-authorities.ts';
+import { hasReplacedEtcd } from '../../facts/decisions/replaced-etcd.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { doubtsAbout, pretendersAmong, splitWords } from '../../rules/evidence/control-plane-doubts.ts';
 
 /**
  * Throws `refused` if it is unclear which machine has the real cluster. Either equally many control planes have
- * different CAs, or only machines that the file lists as workers look like control planes.
+ * different CAs, only machines that the file lists as workers look like control planes,
+ * or lost control planes have returned with the etcd cluster that a recovery has replaced.
  */
 export function refuseDisputed(nodes: readonly ListedNode[], snapshot: Snapshot): void {
   const listed = controlPlaneIds(nodes);
@@ -20,6 +23,7 @@ export function refuseDisputed(nodes: readonly ListedNode[], snapshot: Snapshot)
     throw new AppError('refused', `${splitWords(split)}; nothing was changed`, {
       hint: `compare the file with that of a worker (sha256sum ${CLUSTER_CA}), and find out who changed the one that differs`,
     });
+  refuseReturned(listed, snapshot);
   const pretenders = pretendersAmong(nodes, snapshot);
   const seen = knownHosts(snapshot).filter(([hostId]) => listed.includes(hostId));
   // A control plane that was not reached may have the cluster. Another check rejects that with a better message.
@@ -32,6 +36,28 @@ export function refuseDisputed(nodes: readonly ListedNode[], snapshot: Snapshot)
     {
       details: [`none of the control planes in the file (${listed.join(', ')}) is in a cluster`],
       hint: 'if the cluster runs there, give the node the role control-plane in the file. If not, find out who created /etc/kubernetes/admin.conf',
+    },
+  );
+}
+
+/**
+ * Together they may have a quorum, and API servers with the cluster's certificates but with old objects.
+ * A run would add these to the API proxies of all nodes. One alone has no quorum, and joins again as usual.
+ */
+function refuseReturned(listed: readonly HostId[], snapshot: Snapshot): void {
+  const members = snapshot.cluster.state === 'known' ? snapshot.cluster.value.etcdMembers : undefined;
+  const planes = knownHosts(snapshot).filter(([hostId]) => listed.includes(hostId));
+  if (members?.state !== 'known' || !planes.some(([, host]) => hasReplacedEtcd(host))) return;
+  const returned = planes
+    .filter(([, host]) => host.hasEtcdData && hasControlPlaneFiles(host))
+    .map(([hostId]) => hostId)
+    .filter((hostId) => members.value.every(({ name }) => name !== hostId));
+  if (returned.length < 2) return;
+  throw new AppError(
+    'refused',
+    `${returned.join(', ')} have returned with the etcd cluster that a recovery has replaced; nothing was changed`,
+    {
+      hint: `delete their old data, and run the command again: kubewright reset ${returned.map((name) => `--node ${name}`).join(' ')}`,
     },
   );
 }

@@ -5,6 +5,7 @@ import type { HostFacts } from '../host-facts.ts';
 import { ADMIN_CONF, CLUSTER_CA, manifestPath } from '../kubernetes-paths.ts';
 import type { ProbeRequest } from '../probe-request.ts';
 import { certificateDigests, compareVotes, type AuthorityResult, type AuthorityVote } from './authority-votes.ts';
+import { FORMER_IDS_FILE } from './replaced-etcd.ts';
 
 export type Hosts = Readonly<Record<HostId, Fact<HostFacts>>>;
 
@@ -24,6 +25,7 @@ export const CONTROL_PLANE_TRACES: readonly ProbeRequest[] = [
   { probe: 'file', path: ADMIN_CONF, text: false },
   { probe: 'file', path: manifestPath('kube-apiserver'), text: false },
   { probe: 'file', path: CLUSTER_CA, text: true },
+  { probe: 'file', path: FORMER_IDS_FILE, text: true },
 ];
 
 /**

@@ -5,8 +5,8 @@ import { ETCD_DATA } from '../kubernetes-paths.ts';
 import { programText } from '../../shell/shell-file.ts';
 
 const LOG_READER = programText('facts/own-etcd/log-reader.pl');
-/** A file of the log has 64 MB, and the last one may be new and almost empty. */
-const READ_LOG = `perl -e ${quote(LOG_READER)} $(ls ${ETCD_DATA}/member/wal/*.wal | tail -n 2)`;
+/** Runs `log-reader.pl`. A file of the log has 64 MB, and the last one may be new and almost empty. */
+export const READ_LOG = `perl -e ${quote(LOG_READER)} $(ls ${ETCD_DATA}/member/wal/*.wal | tail -n 2)`;
 
 /** How recent the data of an etcd member is. */
 export interface EtcdLog {
