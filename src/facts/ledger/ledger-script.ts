@@ -38,7 +38,7 @@ kw_states() { while IFS='|' read -r what path; do printf '%s\\t' "$path"; kw_now
   kw_places -aE | kw_files
 } | { states=$(kw_places -avE | kw_states); cat; printf '%s\\n' "$states"; }
 printf '##uploads %s\\n' "$uploads"
-{ kw_kept_copies; kw_snapshot_folders; kw_admin_copies; } | sed 's/^/##copy /'
+{ kw_kept_copies; kw_snapshot_folders; kw_kubespray_backups; kw_admin_copies; } | sed 's/^/##copy /'
 }`;
 
 /**

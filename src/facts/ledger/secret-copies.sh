@@ -1,6 +1,7 @@
 # Functions that print the paths of copies of the cluster's keys or etcd data. No ledger has them.
 # - `kw_kept_copies`: from restores, recoveries, repairs and rollbacks. The files next to them are the user's originals.
 # - `kw_snapshot_folders`: unless they are empty, or links to a place of the user.
+# - `kw_kubespray_backups`: Kubespray saves etcd before it restarts a member.
 # - `kw_admin_copies`: kubeadm and Kubespray copy `admin.conf` to a home directory. A kubeconfig with another cluster
 #   or user is the user's own. A home directory on a file server also belongs to other machines.
 
@@ -9,6 +10,7 @@ SNAPSHOT_DIR=
 OLD_SNAPSHOT_DIR=
 KUBELET_CONF=
 ADMIN_CONF=
+KUBESPRAY_BACKUPS=
 
 kw_kept_copies() {
   for copy in "$KEPT_DIR"/before-restore-* "$KEPT_DIR"/etcd-* "$KEPT_DIR"/damaged-* "$KEPT_DIR"/way-back-*; do
@@ -19,6 +21,9 @@ kw_snapshot_folders() {
   for copy in "$SNAPSHOT_DIR" "$OLD_SNAPSHOT_DIR"; do
     [ -z "$(find "$copy" -mindepth 1 -maxdepth 1 2> /dev/null | head -n 1)" ] || printf '%s\n' "$copy"
   done
+}
+kw_kubespray_backups() {
+  [ ! -f /etc/ssl/etcd/ssl/ca.pem ] || find /var/backups -maxdepth 1 -type d -path "$KUBESPRAY_BACKUPS" 2> /dev/null
 }
 kw_admin_copies() {
   {

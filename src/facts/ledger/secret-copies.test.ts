@@ -16,7 +16,7 @@ vi.setConfig({ testTimeout: 30_000 });
 let root: FakeRoot;
 beforeEach(() => {
   root = hostForTest();
-  root.moves(KUBERNETES_DIR, '/root/.kube', '/home');
+  root.moves(KUBERNETES_DIR, '/root/.kube', '/home', '/var/backups', '/etc/ssl/etcd');
   root.standIn('sync');
   root.run([write(root.at('etc', 'a'))], values);
 });
@@ -51,6 +51,14 @@ it('lists no folder for snapshots that is empty or leads to a place of the user'
   symlinkSync(root.at('nas'), at(SNAPSHOT_DIR));
   mkdirSync(root.at('state', 'etcd-snapshots'));
   expect(found()).toEqual([]);
+});
+
+it("finds Kubespray's backups of etcd on its machines, and no backups of the user", () => {
+  const backup = '/var/backups/etcd-2025-03-01_10:20:30';
+  for (const folder of [backup, '/var/backups/etcd-mine']) put(at(`${folder}/snapshot.db`), 'data');
+  expect(found()).toEqual([]);
+  put(at('/etc/ssl/etcd/ssl/ca.pem'), 'ca');
+  expect(found()).toEqual([backup]);
 });
 
 it.each([[undefined], [true as const]])('the end of a reset keeps snapshots: %s', (keepsSnapshots) => {

@@ -2,14 +2,18 @@ import { KEPT_DIR, OLD_SNAPSHOT_DIR, SNAPSHOT_DIR } from '../../shell/remote-pat
 import { shellFile } from '../../shell/shell-file.ts';
 import { ADMIN_CONF, KUBELET_CONF } from '../kubernetes-paths.ts';
 
+/** A pattern of the shell, from Kubespray's `roles/etcd/handlers/backup.yml`. */
+export const KUBESPRAY_BACKUPS = '/var/backups/etcd-????-??-??_??:??:??';
+
 export const SECRET_COPIES_SHELL = shellFile('facts/ledger/secret-copies.sh', {
-  values: { KEPT_DIR, SNAPSHOT_DIR, OLD_SNAPSHOT_DIR, KUBELET_CONF, ADMIN_CONF },
+  values: { KEPT_DIR, SNAPSHOT_DIR, OLD_SNAPSHOT_DIR, KUBELET_CONF, ADMIN_CONF, KUBESPRAY_BACKUPS },
 });
 
 const PLACES = [
   `${KEPT_DIR}/(before-restore|etcd|damaged|way-back)-[\\w.:-]+`,
   SNAPSHOT_DIR,
   OLD_SNAPSHOT_DIR,
+  KUBESPRAY_BACKUPS.replaceAll('?', '\\d'),
   '/(root|home/\\w[\\w.@-]*)/\\.kube/config',
 ];
 const PLACE = new RegExp(`^(${PLACES.join('|')})$`);

@@ -4,13 +4,18 @@ import { expect, it, onTestFinished } from 'vitest';
 import { ADMIN_CONF, KUBERNETES_DIR } from '../../../facts/kubernetes-paths.ts';
 import { ROOTS_KUBECONFIG } from '../../../facts/machine/machine-paths.ts';
 import { FakeRoot } from '../../../actions/testing/run-compiled.ts';
+import type { AdoptionClosedAction } from './adoption-closed.ts';
 
 const kubeconfig = (server: string, user = 'admin'): string =>
   `clusters:\n- cluster:\n    server: ${server}\nusers:\n- name: ${user}\n`;
 const OWN = kubeconfig('https://api.demo.kubewright.internal:7443');
 
 /** A node with these files after `adopt --finish`. */
-function finished(files: Readonly<Record<string, string>>, otherDns: readonly string[] = []): FakeRoot {
+function finished(
+  files: Readonly<Record<string, string>>,
+  otherDns: readonly string[] = [],
+  leftEtcd: Pick<AdoptionClosedAction, 'hasLeftEtcd' | 'node'> = {},
+): FakeRoot {
   const root = new FakeRoot();
   onTestFinished(() => root.remove());
   root.moves(
@@ -22,6 +27,8 @@ function finished(files: Readonly<Record<string, string>>, otherDns: readonly st
     '/etc/cni',
     '/etc/ssl/etcd',
     '/run/docker.sock',
+    '/var/lib/etcd',
+    '/var/backups',
     ...['/var/lib/kubelet', '/etc/resolv.conf', '/etc/resolvconf', '/etc/dhclient.conf', '/etc/dhcp'],
     ...['/etc/systemd/resolved.conf', '/etc/systemd/resolved.conf.d', '/etc/NetworkManager'],
   );
@@ -31,7 +38,12 @@ function finished(files: Readonly<Record<string, string>>, otherDns: readonly st
     writeFileSync(root.at(path), text);
   }
   expect(
-    root.run([{ role: 'means', action: { kind: 'adoption-closed', how: 'finished', hadEtcdUnit: false, otherDns } }]),
+    root.run([
+      {
+        role: 'means',
+        action: { kind: 'adoption-closed', how: 'finished', hadEtcdUnit: false, otherDns, ...leftEtcd },
+      },
+    ]),
   ).toMatchObject({ exitCode: 0 });
   return root;
 }
@@ -46,6 +58,29 @@ it("deletes the files of Kubespray's joins", () => {
     ),
   );
   expect(readdirSync(root.at(KUBERNETES_DIR))).toEqual(['kubelet.conf']);
+});
+
+it('deletes the keys and backups of etcd only on a worker whose member has moved', () => {
+  const pki = [
+    'admin-w-1-key.pem',
+    'ca-key.pem',
+    'ca.pem',
+    'member-w-1-key.pem',
+    'node-cp-1-key.pem',
+    'node-w-1-key.pem',
+  ];
+  const backups = ['etcd-2025-03-01_10:20:30', 'etcd-mine'];
+  const paths = [
+    ...pki.map((name) => `/etc/ssl/etcd/ssl/${name}`),
+    ...backups.map((name) => `/var/backups/${name}/db`),
+  ];
+  const files = Object.fromEntries(paths.map((path) => [path, 'secret']));
+  const leftOn = (root: FakeRoot) => ['/etc/ssl/etcd/ssl', '/var/backups'].map((path) => readdirSync(root.at(path)));
+  expect(leftOn(finished(files, [], { hasLeftEtcd: true, node: 'w-1' }))).toEqual([
+    ['ca.pem', 'node-w-1-key.pem'],
+    ['etcd-mine'],
+  ]);
+  expect(leftOn(finished(files))).toEqual([pki, backups]);
 });
 
 it("updates root's copy of admin.conf, and makes no link through which kubectl could change that file", () => {

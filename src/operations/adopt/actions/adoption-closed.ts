@@ -6,6 +6,7 @@ import {
   KUBERNETES_DIR,
   MANIFESTS_DIR,
 } from '../../../facts/kubernetes-paths.ts';
+import { KUBESPRAY_BACKUPS } from '../../../facts/ledger/secret-copies.ts';
 import { ROOTS_KUBECONFIG } from '../../../facts/machine/machine-paths.ts';
 import {
   ADOPTION_DIR,
@@ -33,8 +34,10 @@ export interface AdoptionClosedAction {
   readonly how: 'finished' | 'undone';
   /** etcd ran as a unit, whose files go. */
   readonly hadEtcdUnit: boolean;
-  /** A worker whose member was removed. Its copy of all Secrets and the key of etcd's CA go too. */
+  /** A worker whose member was removed. Its copies of all Secrets and its keys for etcd go too. */
   readonly hasLeftEtcd?: true;
+  /** The name of that worker. */
+  readonly node?: string;
   /** DNS servers of pods that are no part of the cluster. The machine keeps them when it leaves. */
   readonly otherDns?: readonly string[];
 }
@@ -61,7 +64,12 @@ const OF_ETCD_UNIT = [`${UNITS}/${ETCD_UNIT}`, '/etc/etcd.env', '/usr/local/bin/
 /** Kubespray's certificates for etcd. Pods may mount them, so they stay until the node leaves. */
 const OLD_ETCD_PKI = '/etc/ssl/etcd';
 
-const OF_MEMBER = [`${ETCD_DATA}/member`, `${OLD_ETCD_PKI}/ssl/ca-key.pem`];
+/**
+ * Kubespray gives each member the keys of the CA and of all members and clients. The node's own client key stays,
+ * because Kubespray also gives that to other workers, for their CNI plugin.
+ */
+const removeMember = (node = ''): string => `rm -rf ${ETCD_DATA}/member ${KUBESPRAY_BACKUPS}
+[ ! -d ${OLD_ETCD_PKI}/ssl ] || ${command('find', `${OLD_ETCD_PKI}/ssl/`, '-name', '*-key.pem', '!', '-name', `node-${node}-key.pem`, '-delete')}`;
 
 /** The switch goes last, because it keeps the unit from starting. */
 const REMOVE_ETCD_UNIT = `systemctl disable -q ${ETCD_UNIT} 2> /dev/null || :
@@ -99,14 +107,14 @@ const UPDATE_ROOTS_KUBECONFIG = `login() { grep -v '^ *server: ' "$1"; }
 if [ -f ${ADMIN_CONF} ] && [ -f ${ROOTS_KUBECONFIG} ] && [ ! -L ${ROOTS_KUBECONFIG} ] && [ "$(login ${ADMIN_CONF})" \
 = "$(login ${ROOTS_KUBECONFIG})" ]; then install -m 600 ${ADMIN_CONF} ${ROOTS_KUBECONFIG}; fi`;
 
-function finishShell({ hadEtcdUnit, hasLeftEtcd, otherDns = [] }: AdoptionClosedAction): readonly string[] {
+function finishShell({ hadEtcdUnit, hasLeftEtcd, node, otherDns = [] }: AdoptionClosedAction): readonly string[] {
   return [
     'umask 077',
     `systemctl disable -q --now ${RENEWAL}.timer 2> /dev/null || :`,
     command('rm', '-f', ...OF_KUBESPRAY),
     UPDATE_ROOTS_KUBECONFIG,
     ...(hadEtcdUnit ? [REMOVE_ETCD_UNIT] : []),
-    ...(hasLeftEtcd === true ? [command('rm', '-rf', ...OF_MEMBER)] : []),
+    ...(hasLeftEtcd === true ? [removeMember(node)] : []),
     'systemctl daemon-reload',
     // Kubespray gives them to the user kube, who could then start any static pod.
     `for owned in ${KUBERNETES_DIR} ${MANIFESTS_DIR} /opt/cni /etc/cni; do [ ! -d "$owned" ] || ` +
@@ -132,16 +140,11 @@ export const adoptionClosedKind: Kind<AdoptionClosedAction> = {
     how === 'finished'
       ? `delete the old units and the copies for --undo, give the old directories to the cluster, and update a copy of admin.conf in ${ROOTS_KUBECONFIG}`
       : 'delete the record of the adoption',
-  details: ({ how, hadEtcdUnit, hasLeftEtcd }) => ({
-    command: command(
-      'rm',
-      '-rf',
-      ...(how === 'finished'
-        ? [...OF_KUBESPRAY, ...(hadEtcdUnit ? OF_ETCD_UNIT : []), ...(hasLeftEtcd === true ? OF_MEMBER : [])]
-        : []),
-      ADOPTION_DIR,
-    ),
-  }),
+  details: ({ how, hadEtcdUnit, hasLeftEtcd, node }) => {
+    const files = how === 'finished' ? [...OF_KUBESPRAY, ...(hadEtcdUnit ? OF_ETCD_UNIT : [])] : [];
+    const ofMember = hasLeftEtcd === true ? [removeMember(node)] : [];
+    return { command: [...ofMember, command('rm', '-rf', ...files, ADOPTION_DIR)].join('\n') };
+  },
   probes: () => [{ probe: 'file', path: ADOPTION_RECORD, text: true }],
   progress: (_action, reading) => doneIf(reading.read(fileKey(ADOPTION_RECORD)), (value) => value.type === 'absent'),
   script: (action) => ({

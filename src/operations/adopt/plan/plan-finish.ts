@@ -36,7 +36,7 @@ export function planFinish(snapshot: Snapshot, wide: ClusterWide, desired: strin
           kind: 'adoption-closed',
           how: 'finished',
           hadEtcdUnit: recordOn(host)?.hadEtcdUnit === true,
-          ...(recordOn(host)?.etcd === 'leaves' && { hasLeftEtcd: true as const }),
+          ...(recordOn(host)?.etcd === 'leaves' && { hasLeftEtcd: true as const, node: hostId }),
           ...(otherDns.length > 0 && { otherDns }),
         }),
       ],
