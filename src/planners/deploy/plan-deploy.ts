@@ -9,6 +9,7 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import { contextOf, type Cluster, type ClusterWide, type ClusterNode, type NodeContext } from '../../model/cluster.ts';
 import { ALL_FEATURES, NO_FEATURES, type Features } from '../../model/features.ts';
+import { keysToRotate } from '../../model/keys-left.ts';
 import { partsOf, type Parts } from '../../parts/parts-of.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { AddonWork } from '../planning/addon-work.ts';
@@ -326,7 +327,11 @@ function departureWarnings(
   removals: readonly Removal[],
   nodes: readonly ClusterNode[],
 ): readonly string[] {
-  return removals.flatMap((removal) => ofKubeconfigs(board, removal, nodes));
+  return removals.flatMap((removal) => [...ofKubeconfigs(board, removal, nodes), ...ofKeys(removal)]);
+}
+
+function ofKeys({ node, role, consent, abandoned }: Removal): readonly string[] {
+  return consent === 'dead' || abandoned !== undefined ? [keysToRotate(`the old machine of ${node}`, role)] : [];
 }
 
 function ofKubeconfigs(board: DraftBoard, { node, role }: Removal, nodes: readonly ClusterNode[]): readonly string[] {

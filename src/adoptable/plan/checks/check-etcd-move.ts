@@ -53,7 +53,7 @@ export function moveWarnings(found: FoundCluster): readonly Finding[] {
     ...outsidersOf(found).map((member) => `the member ${wordsOf(member)} is removed`),
     ...unreachedMembers(found).map(
       (member) =>
-        `kubewright does not log in to the machine of ${member}. Stop etcd there afterwards, and delete its data and keys`,
+        `kubewright does not log in to the machine of ${member}. Stop etcd there afterwards, and delete its data and keys. It has all Secrets, and keys that etcd accepts until kubewright rotate ca`,
     ),
   ];
   return [

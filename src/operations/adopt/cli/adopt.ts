@@ -183,7 +183,10 @@ function wordingOf(flags: AdoptFlags): Wording<PlannedAdoption> {
       next: [
         `kubewright adopt --finish${own}, when your workloads are healthy${canUndo ? `. Until then, kubewright adopt --undo${own} rolls back` : ''}`,
         ...(laterKeys.length === 0 ? [] : [`kubewright apply${own} after that, for ${laterKeys.join(', ')}`]),
-        ...unreachedMembers.map((member) => `stop etcd on the machine of ${member}, and delete its data and keys`),
+        ...unreachedMembers.map(
+          (member) =>
+            `stop etcd on the machine of ${member}, and delete its data and keys. Otherwise run kubewright rotate ca, because etcd accepts these keys`,
+        ),
         'do not run Kubespray or kubeadm upgrade on this cluster any more',
       ],
       ...(verification !== undefined &&

@@ -38,6 +38,7 @@ it.each<readonly [string, (world: SimWorld) => Promise<{ readonly outcome?: unkn
   expect((await command(world)).outcome).toMatchObject({ result: 'succeeded' });
   expect(copiesOn(world, 'cp-3')).toEqual([]);
   expect(world.said).toContain(LISTED);
+  expect(world.said.join('\n')).not.toContain('still has');
 });
 
 it('a reset deletes the copies that an earlier reset has left', async () => {
@@ -54,9 +55,22 @@ it('control planes that return after a recovery keep their copies', async () => 
   for (const name of world.dead) world.machine(name).cut();
   settleWorld(world);
   await recoverOn(world, loaded);
+  expect(world.said.join('\n')).toMatch(/cp-3 still has the CA keys.* rotate ca, rotate sa-key and rotate encryption/);
   world.dead = [];
   powerUp(world);
   await goOn(world, loaded);
   expect(world.cluster?.members).toHaveLength(3);
   expect([copiesOn(world, 'cp-1').length, copiesOn(world, 'cp-3')]).toEqual([2, [KEPT]]);
+});
+
+it.each([
+  ['cp-3', /cp-3 still has the CA keys.* run kubewright rotate ca, rotate sa-key and rotate encryption-key/],
+  ['w-1', /w-1 still has the key of its kubelet.* run kubewright rotate ca$/m],
+])('the removal of the dead node %s names its keys and their rotation', async (dead, line) => {
+  const world = copyWorld(restored, cluster);
+  world.machine(dead).cut();
+  world.dead = [dead];
+  settleWorld(world);
+  await applyOn(world, withNodes(...plainEntry.nodes.filter(({ name }) => name !== dead)));
+  expect(world.said.join('\n')).toMatch(line);
 });

@@ -4,6 +4,7 @@ import type { Snapshot } from '../../../facts/snapshot.ts';
 import { scaled } from '../../../hosts/timeout-factor.ts';
 import { toHostId } from '../../../plan/plan.ts';
 import type { Cluster } from '../../../model/cluster.ts';
+import { keysToRotate } from '../../../model/keys-left.ts';
 import type { Advice } from '../../../rules/damage/damage.ts';
 import { damageProbes } from '../../../rules/damage/suspects.ts';
 import { diagnoseDamage } from '../../../app/damage/diagnose-damage.ts';
@@ -68,6 +69,7 @@ export async function planClusterRecovery(
       ...members,
       ...missedLines(cluster, snapshot),
       ...rejoinLines(survival),
+      ...keyLines(survival, snapshot),
     ])
       context.onProgress(line);
   checkWellFormed(plan);
@@ -101,6 +103,13 @@ function hintOf({ hint, dead, needsRestore }: RecoveryObstacle, { restore }: Dam
 function rejoinLines({ others }: Survival): readonly string[] {
   const loss = 'with new Node objects. Labels, taints and cordons that are not in the cluster file are lost';
   return others.length === 0 ? [] : [`the next kubewright apply joins ${nameRanges(others)} again, ${loss}`];
+}
+
+/** A lost machine that answers was installed again. */
+function keyLines({ lost }: Survival, { hosts }: Snapshot): readonly string[] {
+  return lost
+    .filter((name) => hosts[toHostId(name)]?.state !== 'known')
+    .map((name) => keysToRotate(name, 'control-plane'));
 }
 
 /** Workers that keep their list of control planes. */

@@ -28,7 +28,7 @@ import type { OpenedBackup } from './open-backup.ts';
 import type { JudgedRestoration } from '../../../../app/deploy/restoring.ts';
 import { unknownPods } from './unknown-pods.ts';
 import { judgeRestoredWorkloads } from './restored-workloads.ts';
-import { reportOldAddresses } from './report-old-addresses.ts';
+import { oldKeyLines, reportOldAddresses } from './report-old-addresses.ts';
 import { withoutHolds } from '../../../../model/cluster.ts';
 import { lackedVolumeLines, lackedVolumes } from '../lacked-volumes.ts';
 
@@ -54,6 +54,7 @@ export async function planRestore(
 ): Promise<PlannedCluster> {
   const { defaults } = fitToFile(loaded, backup);
   for (const line of [...lossesOf(backup), ...lostSettings(loaded, backup)]) context.onProgress(line);
+  for (const line of oldKeyLines(loaded.cluster, backup.objects.nodes)) context.onProgress(line);
   const withWorkloads = judgeRestoredWorkloads(loaded.cluster, backup.objects, context.purpose);
   const addons = awaitedAddons(loaded.cluster.addonSpecs ?? [], backup.objects);
   const webhooks = webhooksOf(loaded, backup, context);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readingHost } from '../../../../app/testing/reading-host.ts';
-import { reportOldAddresses } from './report-old-addresses.ts';
+import { oldKeyLines, reportOldAddresses } from './report-old-addresses.ts';
 import { toHostId } from '../../../../plan/plan.ts';
 import { clusterOf, plainEntry } from '../../../../planners/testing/any-cluster.ts';
 
@@ -16,4 +16,12 @@ it.each([
   const context = { fleet, signal: new AbortController().signal, onProgress: (text: string) => said.push(text) };
   await reportOldAddresses(clusterOf(plainEntry), { moved: '10.7.7.7', [name]: address }, context);
   expect(said).toEqual([line]);
+});
+
+it('names the keys on the machines that a restore leaves behind, and none if it uses all', () => {
+  const cluster = clusterOf(plainEntry);
+  expect(oldKeyLines(cluster, { moved: '10.7.7.7', [name]: address })).toEqual([
+    expect.stringMatching(/machines of moved\. .* still has the CA keys.* rotate ca/),
+  ]);
+  expect(oldKeyLines(cluster, { [name]: address })).toEqual([]);
 });
