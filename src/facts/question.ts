@@ -14,6 +14,7 @@ type PlainId =
   | 'audit-files'
   | 'backup-member'
   | 'backup-revision'
+  | 'backup-volumes'
   | 'boot-age'
   | 'client-certificate'
   | 'cluster'

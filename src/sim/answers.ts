@@ -62,6 +62,7 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   'audit-files': nothing,
   'backup-member': nothing,
   'backup-revision': nothing,
+  'backup-volumes': nothing,
   // Simulated pods need no time to start after a boot.
   'boot-age': () => '86400\n',
   'client-certificate': nothing,

@@ -10,7 +10,12 @@ import { mergeProbes, type ProbeRequest } from '../../src/facts/probe-request.ts
 import { runsShell } from '../../src/facts/probes/runs.ts';
 import { paths } from '../../src/facts/surroundings/survey.ts';
 import { WORKLOAD_LISTS } from '../../src/facts/workloads/parse-workloads.ts';
-import { keyFilesShell, MEMBER_SHELL, revisionShell } from '../../src/operations/backup/facts/backup-shell.ts';
+import {
+  keyFilesShell,
+  MEMBER_SHELL,
+  revisionShell,
+  volumesShell,
+} from '../../src/operations/backup/facts/backup-shell.ts';
 import { PODS_SHELL } from '../../src/operations/backup/run/restore/unknown-pods.ts';
 import { watchedObjects } from '../../src/parts/lists-of.ts';
 import { hostLayout } from '../../src/shell/remote-paths.ts';
@@ -150,6 +155,7 @@ const scripts: Record<string, string> = {
   revision: revisionShell(7),
   snapshotKeys: snapshotKeysShell(PATH, ['ca.key']),
   snapshots: LIST_SNAPSHOTS,
+  volumes: volumesShell(7),
 };
 
 const sourcePaths = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' }).filter(
@@ -178,7 +184,7 @@ it('has each constant or piece of shell that the source gives to a host by its n
   const names = sourcePaths.flatMap((path) => readFileSync(join(SOURCES, path), 'utf8').match(SENT_BY_NAME) ?? []);
   const found = Object.keys(scripts).map((key) => key.split('.').at(-2));
   const imports = readFileSync(import.meta.filename, 'utf8')
-    .match(/^import .*/gm)!
+    .match(/^import [^;]*/gm)!
     .join();
   expect(names).toContain('MEMBER_SHELL');
   expect(names.filter((name) => !found.includes(name) && !imports.includes(` ${name}`))).toEqual([]);

@@ -107,16 +107,23 @@ export async function readRevision(host: Host, revision: number, signal: AbortSi
   return { revision, keys: Number(keys), hash: HashKV.hash, compactRevision: HashKV.compact_revision };
 }
 
-const VOLUMES_LIMITS = { timeoutMs: 60_000, limitBytes: 256 * 1024 ** 2 };
+interface EntriesJson {
+  readonly kvs?: readonly { readonly key: string; readonly value: string }[];
+}
 
 /** The volumes with a claim at a revision. Throws if the member does not list them. */
-export async function readVolumes(host: Host, revision: number, signal: AbortSignal): Promise<readonly Volume[]> {
-  const answer = await host.read(volumesShell(revision), { signal, ...VOLUMES_LIMITS });
-  const { kvs = [] } = parsed<{ readonly kvs?: readonly { readonly key: string; readonly value: string }[] }>(
-    host,
-    answer,
-  );
-  return kvs.flatMap(({ key, value }) => volumeInEntry(atob(key), Buffer.from(value, 'base64')) ?? []);
+export function readVolumes(host: Host, revision: number, signal: AbortSignal): Promise<readonly Volume[]> {
+  const question: Question<readonly Volume[]> = {
+    id: 'backup-volumes',
+    script: volumesShell(revision),
+    parse: (answer) =>
+      (parsed<EntriesJson>(host, answer).kvs ?? []).flatMap(
+        ({ key, value }) => volumeInEntry(atob(key), Buffer.from(value, 'base64')) ?? [],
+      ),
+    timeoutMs: 60_000,
+    limitBytes: 256 * 1024 ** 2,
+  };
+  return askNode(host, question, signal);
 }
 
 function answersIn(answer: string): ReadonlyMap<string, string> {
