@@ -3,7 +3,6 @@
 package main
 
 import (
-	"flag"
 	"os"
 	"os/signal"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"github.com/cloudnativelabs/kube-router/v2/pkg/controllers/netpol"
 	"github.com/cloudnativelabs/kube-router/v2/pkg/healthcheck"
 	"github.com/cloudnativelabs/kube-router/v2/pkg/options"
+	"github.com/cloudnativelabs/kube-router/v2/pkg/svcip"
 	"github.com/spf13/pflag"
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -27,8 +27,8 @@ func main() {
 	config := options.NewKubeRouterConfig()
 	config.AddFlags(pflag.CommandLine)
 	pflag.Parse()
-	klog.InitFlags(nil)
-	must("set the log level", flag.Set("v", config.VLevel))
+	var level klog.Level
+	must("set the log level", level.Set(config.VLevel))
 
 	stop := make(chan struct{})
 	go func() {
@@ -68,16 +68,15 @@ func run(config *options.KubeRouterConfig, stop <-chan struct{}) {
 
 	tables, sets, err := netpol.NewIPTablesHandlers(config)
 	must("use iptables and ipset", err)
-	controller, err := netpol.NewNetworkPolicyController(client, config, pods, policies, namespaces, &sync.Mutex{}, tables, sets)
+	ranges, err := svcip.NewValidator(svcip.Config{
+		ClusterIPCIDRs: config.ClusterIPCIDRs,
+		EnableIPv4:     config.EnableIPv4,
+		EnableIPv6:     config.EnableIPv6,
+	})
+	must("read the service CIDRs", err)
+	watched := sources{filtered{pods, affectsRules(os.Getenv("NODE_NAME"), policies.GetStore())}, namespaces, policies}
+	controller, err := netpol.NewNetworkPolicyController(client, config, watched, &sync.Mutex{}, nil, tables, sets, ranges, nil)
 	must("make the controller", err)
-	for informer, handler := range map[cache.SharedIndexInformer]cache.ResourceEventHandler{
-		pods:       cache.FilteringResourceEventHandler{FilterFunc: affectsRules(os.Getenv("NODE_NAME"), policies.GetStore()), Handler: controller.PodEventHandler},
-		namespaces: controller.NamespaceEventHandler,
-		policies:   controller.NetworkPolicyEventHandler,
-	} {
-		_, err := informer.AddEventHandler(handler)
-		must("watch the cluster", err)
-	}
 
 	var running sync.WaitGroup
 	running.Add(1)
@@ -88,6 +87,22 @@ func run(config *options.KubeRouterConfig, stop <-chan struct{}) {
 	}()
 	controller.Run(heartbeats, stop, &running)
 	running.Wait()
+}
+
+type sources struct{ pods, namespaces, policies cache.SharedIndexInformer }
+
+func (s sources) Pods() cache.SharedIndexInformer            { return s.pods }
+func (s sources) Namespaces() cache.SharedIndexInformer      { return s.namespaces }
+func (s sources) NetworkPolicies() cache.SharedIndexInformer { return s.policies }
+
+// An informer whose handlers get only some events. Its store still has all objects.
+type filtered struct {
+	cache.SharedIndexInformer
+	passes func(any) bool
+}
+
+func (f filtered) AddEventHandler(handler cache.ResourceEventHandler) (cache.ResourceEventHandlerRegistration, error) {
+	return f.SharedIndexInformer.AddEventHandler(cache.FilteringResourceEventHandler{FilterFunc: f.passes, Handler: handler})
 }
 
 // After each change of a pod, the controller writes all rules again and starts about forty programs for that, on every node.

@@ -8,7 +8,7 @@ import { RegistryClient } from '../../src/artifacts/upstream/registry-client.ts'
 import { addressAt, publicSites, type UpstreamSites } from '../../src/artifacts/upstream/sites.ts';
 import { architectures } from '../../src/catalogue/architectures.ts';
 import { defaultVersion, everyRelease, release } from '../../src/catalogue/catalogue.ts';
-import { etcdPatches, upstreamPolicy } from '../../src/catalogue/components.ts';
+import { etcdPatches } from '../../src/catalogue/components.ts';
 import { isEtcdPatch, withEtcdPatch } from '../../src/catalogue/etcd-patches.ts';
 import { withKept, type KeptComponent } from '../../src/catalogue/kept-components.ts';
 import type { PublishedName } from '../../src/catalogue/published-digests.ts';
@@ -63,7 +63,7 @@ export const defaults: readonly Default[] = [
   kept('metrics-server', modules.metricsServerModule, { program: 'metrics-server', image: 'metrics-server' }),
   kept('helm', modules.helmModule, { program: 'helm', file: 'helm' }),
   kept('age', modules.ageModule, { program: 'age', file: 'age' }),
-  { name: 'kube-router', version: upstreamPolicy.version, module: 'github.com/cloudnativelabs/kube-router/v2' },
+  { name: 'kube-router', version: usual.versions['kube-router'], module: 'github.com/cloudnativelabs/kube-router/v2' },
 ];
 
 export interface Later {

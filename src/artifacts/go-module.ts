@@ -1,4 +1,5 @@
 import { firstComponents } from '../catalogue/components.ts';
+import { FIRST_POLICY } from '../catalogue/policy-controller.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { BinaryName } from './artifact.ts';
 import { readAsset } from './read-asset.ts';
@@ -233,22 +234,47 @@ const JSON_REFERENCE = 'github.com/go-openapi/jsonreference';
 
 /**
  * Only the network policy controller, started by kubewright's own program. It uses the libraries of Kubernetes 1.36.3
- * instead of the older ones that it requires. They have fewer known vulnerabilities, and Go has already compiled them
- * for Kubernetes. So only 13 of 503 packages need compiling.
- * One different library (JSON_REFERENCE) would make that 201.
+ * instead of those that it requires, because Go has already compiled them for Kubernetes.
+ * One different library below the client would compile hundreds of packages again.
  */
 export function kubeRouterModule({ versions }: Release): GoModule {
+  const version = versions['kube-router'];
+  const isFirst = version === FIRST_POLICY;
   return {
     requires: [
       { path: 'k8s.io/client-go', version: 'v0.36.3' },
       { path: 'k8s.io/component-base', version: 'v0.36.3' },
-      { path: 'github.com/cloudnativelabs/kube-router/v2', version: `v${versions['kube-router']}` },
+      { path: 'github.com/cloudnativelabs/kube-router/v2', version: `v${version}` },
     ],
-    replaces: { [JSON_REFERENCE]: { path: JSON_REFERENCE, version: 'v0.20.2' } },
-    ownProgram: readAsset('kube-router/main.go'),
+    replaces: pinned(isFirst ? { [JSON_REFERENCE]: 'v0.20.2' } : { ...BELOW_CLIENT, ...NEWER_IN_KUBE_ROUTER }),
+    ownProgram: readAsset(isFirst ? 'kube-router-2.1/main.go' : 'kube-router/main.go'),
     packages: { 'kube-router': './program' },
   };
 }
+
+const pinned = (versions: Readonly<Record<string, string>>): Readonly<Record<string, ModuleVersion>> =>
+  Object.fromEntries(Object.entries(versions).map(([path, version]) => [path, { path, version }]));
+
+/** The versions that Kubernetes 1.36.3 has of further libraries, of which kube-router requires newer ones. */
+const NEWER_IN_KUBE_ROUTER = {
+  'github.com/fxamacker/cbor/v2': 'v2.9.0',
+  'github.com/go-logr/logr': 'v1.4.3',
+  'github.com/google/gnostic-models': 'v0.7.0',
+  'github.com/prometheus/client_golang': 'v1.23.2',
+  'github.com/prometheus/client_model': 'v0.6.2',
+  'github.com/prometheus/common': 'v0.67.5',
+  'github.com/prometheus/procfs': 'v0.19.2',
+  'go.yaml.in/yaml/v2': 'v2.4.3',
+  'go.yaml.in/yaml/v3': 'v3.0.4',
+  'google.golang.org/protobuf': 'v1.36.12-0.20260120151049-f2248ac996af',
+  'k8s.io/api': 'v0.36.3',
+  'k8s.io/apimachinery': 'v0.36.3',
+  'k8s.io/client-go': 'v0.36.3',
+  'k8s.io/kube-openapi': 'v0.0.0-20260317180543-43fb72c5454a',
+  'k8s.io/utils': 'v0.0.0-20260210185600-b8788abfbbc2',
+  'sigs.k8s.io/json': 'v0.0.0-20250730193827-2d320260d730',
+  'sigs.k8s.io/structured-merge-diff/v6': 'v6.3.3',
+};
 
 /** The versions that Kubernetes 1.36.3 has of libraries below its client. */
 const BELOW_CLIENT = {
@@ -286,9 +312,7 @@ export function helmModule({ versions }: Release): GoModule {
       ...one(path, versions.helm),
       ...libraries.map((name) => ({ path: `k8s.io/${name}`, version: 'v0.36.3' })),
     ],
-    replaces: Object.fromEntries(
-      Object.entries(BELOW_CLIENT).map(([library, version]) => [library, { path: library, version }]),
-    ),
+    replaces: pinned(BELOW_CLIENT),
     packages: { helm: `${path}/cmd/helm` },
     stamps: { [`${path}/internal/version.version`]: `v${versions.helm}` },
   };

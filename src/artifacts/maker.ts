@@ -1,13 +1,13 @@
-import {
-  firstComponents,
-  firstUpstreamPolicy,
-  lastDefaults,
-  recentComponents,
-  upstreamImages,
-  upstreamPolicy,
-} from '../catalogue/components.ts';
+import { firstComponents, lastDefaults, recentComponents, upstreamImages } from '../catalogue/components.ts';
 import { firstGo, toolchainsWith } from '../catalogue/go-toolchains.ts';
 import { withKept } from '../catalogue/kept-components.ts';
+import {
+  FIRST_POLICY,
+  keepingPolicy,
+  policyBuiltBy,
+  withEarlierPolicy,
+  withPolicy,
+} from '../catalogue/policy-controller.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
 import type { PollClock } from '../util/poll.ts';
@@ -123,11 +123,13 @@ export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtif
   // The lock of a cluster without network policies tells nothing about the images, but has containerd.
   const third = withKept({ ...current, imageSet: recent.imageSet }, kept);
   const earlier = [first, second, third].find((made) => keeps(telling, made));
-  const images = withKept(earlier ?? current, kept);
+  const [policy] = held.artifacts.find(({ name }) => name === 'images-policy')?.version.split('+') ?? [];
+  const images = keepingPolicy(withKept(earlier ?? current, kept), policy);
   return maker === 'go' ? images : { ...images, hasDynamicContainerd: keeps('containerd') };
 }
 
-const withGo = (release: Release, go: string): Release => ({ ...release, ...toolchainsWith(go, release.oldestGo) });
+const withGo = (release: Release, go: string): Release =>
+  withPolicy({ ...release, ...toolchainsWith(go, release.oldestGo) }, policyBuiltBy(go));
 
 /**
  * The release with the images that this source has today, and with those that it had before, the newest first.
@@ -148,7 +150,7 @@ export function releasesFrom(
 }> {
   const earlier = (made: Release): Release => withKept(made, firstComponents);
   const last = (made: Release): Release =>
-    withEtcdPatch(withKept(made, lastDefaults.kept), latestEtcd(made, ...lastDefaults.etcd));
+    withEtcdPatch(withKept(withEarlierPolicy(made), lastDefaults.kept), latestEtcd(made, ...lastDefaults.etcd));
   const withFirstGo = withGo(release, firstGo);
   if (maker === 'go')
     return {
@@ -160,18 +162,16 @@ export function releasesFrom(
       second: { ...earlier(withFirstGo), imageSet: 'assembled-2' },
       first: { ...earlier(withFirstGo), imageSet: 'assembled-1' },
     };
-  const published = ({ version, image }: typeof upstreamPolicy | typeof firstUpstreamPolicy): Release => ({
-    ...release,
-    versions: { ...release.versions, 'kube-router': version },
-    images: { ...release.images, ...upstreamImages, 'kube-router': image },
-    imageSet: 'published',
-  });
+  const current = withPolicy(
+    { ...release, images: { ...release.images, ...upstreamImages }, imageSet: 'published' },
+    release.versions['kube-router'],
+  );
   return {
-    current: published(upstreamPolicy),
-    mirrored: forMirror(published(upstreamPolicy), mirrorSites('')),
-    last: last(published(upstreamPolicy)),
-    recent: withKept(published(upstreamPolicy), recentComponents),
-    previous: earlier(published(upstreamPolicy)),
-    first: { ...earlier(published(firstUpstreamPolicy)), hasDynamicContainerd: true },
+    current,
+    mirrored: forMirror(current, mirrorSites('')),
+    last: last(current),
+    recent: withKept(withEarlierPolicy(current), recentComponents),
+    previous: earlier(withEarlierPolicy(current)),
+    first: { ...earlier(withPolicy(current, FIRST_POLICY)), hasDynamicContainerd: true },
   };
 }

@@ -14,8 +14,7 @@ export const components = {
   helm: '4.2.4',
   flannel: '0.28.11',
   'flannel-cni-plugin': '0.9.1',
-  // For source `go`. Source `upstream` has a newer one (`upstreamPolicy`).
-  'kube-router': '2.1.0',
+  'kube-router': '2.12.1',
   'metrics-server': '0.9.0',
 } as const;
 
@@ -59,6 +58,12 @@ export const etcdPatches: readonly string[] = ['3.5.33', '3.6.18', '3.7.5'];
 /** The newest minor version of etcd that kubewright can run, and upgrade to (`needs-etcd-bridge.ts`). */
 export const newestEtcd = '3.7';
 
+/** Upstream's program also has a router and a service proxy. The assembled image has only its policy controller. */
+export const policyRepositories = {
+  published: constant('docker.io/cloudnativelabs/kube-router'),
+  assembled: constant('kubewright.dev/kube-router-netpol'),
+} as const;
+
 export const componentImages = {
   'etcd-bridge': constant('registry.k8s.io/etcd:3.6.16-0'),
   flannel: text`${keptRepositories.flannel}:v${constant(components.flannel)}`,
@@ -66,8 +71,7 @@ export const componentImages = {
   // available as a Go module. This image has the plugin from its former home, containernetworking/plugins 0.9.1, and
   // its name says so.
   'flannel-cni-plugin': constant('kubewright.dev/flannel-cni-plugin:v0.9.1'),
-  // Upstream's program also has a router and a service proxy. This image has only its network policy controller.
-  'kube-router': constant('kubewright.dev/kube-router-netpol:v2.1.0'),
+  'kube-router': text`${policyRepositories.assembled}:v${constant(components['kube-router'])}`,
   'metrics-server': text`${keptRepositories['metrics-server']}:v${constant(components['metrics-server'])}`,
 } as const;
 
@@ -82,19 +86,4 @@ export const dnsCacheImage = {
 
 export const upstreamImages = {
   'flannel-cni-plugin': constant('ghcr.io/flannel-io/flannel-cni-plugin:v1.9.1-flannel1'),
-} as const;
-
-/** Upstream's image of the policy controller. It is based on Alpine 3.24. */
-export const upstreamPolicy = {
-  version: '2.11.1',
-  image: constant('docker.io/cloudnativelabs/kube-router:v2.11.1'),
-} as const;
-
-/**
- * The one in locks and bundles of kubewright 0.1.0.
- * Its iptables 1.8.10 does not find existing rules (kube-router issue 1676).
- */
-export const firstUpstreamPolicy = {
-  version: '2.1.0',
-  image: constant('docker.io/cloudnativelabs/kube-router:v2.1.0'),
 } as const;

@@ -1,19 +1,21 @@
 import { compareVersions } from '../model/kubernetes-version.ts';
 import { runtimeVersionsBy } from '../model/runtime-versions.ts';
 import { components, firstComponents, keptRepositories } from './components.ts';
+import { keepingPolicy, policyInImages } from './policy-controller.ts';
 import { taggedWith } from './release-of.ts';
 import type { Release } from './release.ts';
 import { withRuntime } from './runtime-patches.ts';
 
 /** A component whose version a lock or a bundle keeps, whatever the default is. */
 export type KeptComponent = keyof typeof firstComponents;
-export type KeptVersions = Readonly<Partial<Record<KeptComponent, string>>>;
+export type KeptVersions = Readonly<Partial<Record<KeptComponent | 'kube-router', string>>>;
 
 /** Those that are images in the archive of all nodes. */
 export const keptImages = Object.keys(keptRepositories) as readonly (keyof typeof keptRepositories)[];
 
 /** The release with these versions, and with their images. */
-export function withKept(release: Release, kept: KeptVersions): Release {
+export function withKept(made: Release, { 'kube-router': policy, ...kept }: KeptVersions): Release {
+  const release = keepingPolicy(made, policy);
   const runtime = runtimeVersionsBy((component) => kept[component]);
   const versions = { ...release.versions, ...kept };
   const images = keptImages.map((name) => [name, taggedWith(keptRepositories[name], versions[name])]);
@@ -36,7 +38,8 @@ export function keptInImages(images: readonly string[]): KeptVersions {
       return isChosen ? [[name, version] as const] : [];
     }),
   );
-  return Object.fromEntries(found);
+  const policy = policyInImages(images);
+  return { ...Object.fromEntries(found), ...(policy !== undefined && { 'kube-router': policy }) };
 }
 
 /** The newest of these versions that is not newer than `most`. */

@@ -24,7 +24,7 @@ const lockOf = (source: MakerName, archives: Archives) =>
 
 describe.each([
   ['go', 'kubewright.dev/kube-router-netpol:v2.1.0', '2.1.0+2'],
-  ['upstream', 'docker.io/cloudnativelabs/kube-router:v2.1.0', '2.11.1'],
+  ['upstream', 'docker.io/cloudnativelabs/kube-router:v2.1.0', '2.12.1'],
 ] as const)('a lock of source %s from kubewright 0.1.0', (maker, image, current) => {
   const lock = lockOf(maker, recorded[maker]);
 
@@ -50,5 +50,23 @@ describe.each([
 it('a lock without the policy controller gets the current one from upstream', async () => {
   const lock = lockOf('upstream', recorded.upstream.slice(0, 2));
   const source = await chooseSource(release('1.36.3'), undefined, { signal, lock });
-  expect(source.release.images['kube-router']).toBe('docker.io/cloudnativelabs/kube-router:v2.11.1');
+  expect(source.release.images['kube-router']).toBe('docker.io/cloudnativelabs/kube-router:v2.12.1');
+});
+
+describe.each([
+  ['go', '1.36.3+4+flannel-0.28.10+go-1.27.5', '2.1.0+2', '2.12.1+2'],
+  ['upstream', '1.36.3+flannel-0.28.10', '2.11.1', '2.12.1'],
+] as const)('a lock of source %s with the controller before 2.12', (maker, node, held, current) => {
+  const lock = lockOf(maker, [
+    { name: 'images-node', version: node, recipe: '0'.repeat(12) },
+    { name: 'images-policy', version: held, recipe: '0'.repeat(12) },
+  ]);
+
+  it.each([
+    ['1.36.3', held],
+    ['1.37.2', current],
+  ] as const)('has for Kubernetes %s the controller %s', async (kubernetes, version) => {
+    const source = await chooseSource(release(kubernetes), undefined, { signal, lock });
+    expect(source.versionOf('images-policy')).toBe(version);
+  });
 });

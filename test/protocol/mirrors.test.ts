@@ -155,9 +155,9 @@ describe.each(['servers', 'path'] as const)("Debian's docker-registry in the lay
   }, 300_000);
 
   it('cannot change a layer, or an image whose digest comes with kubewright', async () => {
-    listDigests((name) => name !== KNOWN.images['kube-router']);
-    expect((await failureOf(obtain('images-policy'))).details).toEqual([
-      expect.stringContaining(`instead of ${imageDigests[KNOWN.images['kube-router']]}`),
+    listDigests((name) => name !== KNOWN.images['flannel-cni-plugin']);
+    expect((await failureOf(obtain('images-node'))).details).toEqual([
+      expect.stringContaining(`instead of ${imageDigests[KNOWN.images['flannel-cni-plugin']]}`),
     ]);
     const layer = Buffer.from(`a layer of ${KNOWN.images['kube-apiserver']}`);
     mirrors.put(`/registry.k8s.io/v2/kube-apiserver/blobs/${digestOf(layer)}`, Buffer.alloc(layer.length));

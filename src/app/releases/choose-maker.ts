@@ -17,7 +17,8 @@ import { mirrorHere, sitesHere, type UpstreamSites } from '../../artifacts/upstr
 import { trustHere } from '../../artifacts/upstream/trust.ts';
 import { restingOnTls } from '../../artifacts/upstream/resting-on-tls.ts';
 import { architectures } from '../../catalogue/architectures.ts';
-import { firstUpstreamPolicy, upstreamPolicy } from '../../catalogue/components.ts';
+import { components } from '../../catalogue/components.ts';
+import { FIRST_POLICY } from '../../catalogue/policy-controller.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { withRuntime } from '../../catalogue/runtime-patches.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -91,7 +92,7 @@ function defaultsAt(maker: MakerName, release: Release, { sites, trust }: Upstre
   return forMirror(release, here, (trust ?? trustHere(here)).digests);
 }
 
-const OLD_POLICY = `. The cluster keeps kube-router ${firstUpstreamPolicy.version} until the next upgrade. To get ${upstreamPolicy.version} now, run kubewright artifacts lock --update --source upstream: the next apply then also restarts containerd on all nodes`;
+const OLD_POLICY = `. The cluster keeps kube-router ${FIRST_POLICY} until the next upgrade. To get ${components['kube-router']} now, run kubewright artifacts lock --update --source upstream: the next apply then also restarts containerd on all nodes`;
 
 /**
  * Describes the source, the reason for it, and downloads that have neither a known digest nor a signature.
@@ -105,7 +106,7 @@ export function makerWords({ maker, why }: ChosenMaker, release: Release, sites?
   const proof = 'kubewright checks digests and signatures';
   return (
     `source upstream: ${why}${from}; ${proof}${resting.length === 0 ? '' : `, except for ${resting.join(', ')}, which only TLS protects`}` +
-    (release.versions['kube-router'] === firstUpstreamPolicy.version ? OLD_POLICY : '')
+    (release.versions['kube-router'] === FIRST_POLICY ? OLD_POLICY : '')
   );
 }
 

@@ -1,5 +1,7 @@
+import { policyRepositories } from '../../catalogue/components.ts';
 import { imageDigests } from '../../catalogue/image-digests.ts';
 import { keptImages, newestUpTo, withKept, type KeptComponent } from '../../catalogue/kept-components.ts';
+import { withPolicy } from '../../catalogue/policy-controller.ts';
 import { versionsWithDigests } from '../../catalogue/published-digests.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { usualArchitecture } from '../architecture.ts';
@@ -30,12 +32,19 @@ export function forMirror(release: Release, sites: UpstreamSites, digests: Trust
     const isListed = files.some((file) => program in file.programs && digests.has(urlWithoutScheme(file)));
     return isListed ? [] : newest(component, versionsWithDigests(published));
   });
-  const ofImages = keptImages.flatMap((component) => {
-    const image = release.images[component];
-    if (digests.has(image) || !endpointsOf(sites, image).every(({ isMirror }) => isMirror)) return [];
-    const start = image.slice(0, -release.versions[component].length);
+  const lowered = (image: string, version: string): string | undefined => {
+    if (digests.has(image) || !endpointsOf(sites, image).every(({ isMirror }) => isMirror)) return undefined;
+    const start = image.slice(0, -version.length);
     const known = Object.keys(imageDigests).flatMap((name) => (name.startsWith(start) ? name.slice(start.length) : []));
-    return newest(component, known);
+    return newestUpTo(known, version);
+  };
+  const ofImages = keptImages.flatMap((component) => {
+    const version = lowered(release.images[component], release.versions[component]);
+    return version === undefined ? [] : [[component, version] as const];
   });
-  return withKept(release, Object.fromEntries([...ofFiles, ...ofImages]));
+  const policy = release.versions['kube-router'];
+  return withPolicy(
+    withKept(release, Object.fromEntries([...ofFiles, ...ofImages])),
+    lowered(`${policyRepositories.published}:v${policy}`, policy) ?? policy,
+  );
 }

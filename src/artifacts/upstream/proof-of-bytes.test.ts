@@ -289,7 +289,7 @@ describe('images', () => {
   });
 
   it('of a single platform pass only for that architecture', async () => {
-    const tag = pathEnding(mirror, '/kube-router/manifests/v2.11.1');
+    const tag = pathEnding(mirror, `/kube-router/manifests/v${known.versions['kube-router']}`);
     const { manifests } = JSON.parse(String(mirror.files.get(tag))) as {
       manifests: { digest: string; platform: Record<string, string> }[];
     };
