@@ -31,6 +31,7 @@ const SINCE = {
   'proportional-rollouts': 11,
   'synced-images': 12,
   'pod-security': 12,
+  'closed-pod-network': 12,
 } as const;
 
 export type Feature = keyof typeof SINCE;
@@ -69,6 +70,7 @@ const ONE_WAY: readonly Feature[] = [
   'certificate-timer',
   'hubble-renewal',
   'proportional-rollouts',
+  'closed-pod-network',
 ];
 
 export const canBeTried = (name: Feature): boolean => !ONE_WAY.includes(name);

@@ -103,7 +103,7 @@ it('after a trial of all defaults, only those stay that cannot be undone', async
   await apply(
     direct,
     fileWith(
-      'defaults: [encrypted-secrets, kube-proxy-cpu-request, certificate-timer, hubble-renewal, proportional-rollouts]',
+      'defaults: [encrypted-secrets, kube-proxy-cpu-request, certificate-timer, hubble-renewal, proportional-rollouts, closed-pod-network]',
     ),
   );
   expect(stateOf(world)).toEqual(stateOf(direct));

@@ -1,3 +1,4 @@
+import { wantsPolicies } from '../../../model/network-policies.ts';
 import { objectRefs } from '../../object-refs.ts';
 import type { BuiltInAddon } from '../../part.ts';
 import { POLICY_WORKLOAD, policyObjects, policyRemovalObjects } from './policy-objects.ts';
@@ -10,10 +11,7 @@ export const policies: BuiltInAddon = {
   owner: 'kubewright',
   title: 'the network policy controller',
   steps: { install: 'enforce network policies', remove: 'stop enforcing network policies' },
-  // Older clusters may have policies that never had an effect, so they enforce them only if the file asks for it.
-  isWanted: ({ wide: { network }, defaults }, plugin) =>
-    plugin.lacksPolicies &&
-    (network.policy === undefined ? defaults.has('network-policies') : network.policy === 'enabled'),
+  isWanted: ({ wide, defaults }, plugin) => plugin.lacksPolicies && wantsPolicies(wide.network, defaults),
   artifacts: {
     nodeImages: ['kube-router'],
     archive: {
@@ -29,7 +27,7 @@ export const policies: BuiltInAddon = {
   workloads: [{ name: POLICY_WORKLOAD, check: 'policies', isOfNetwork: true }],
   kernelFeatures: { ip_set: 'network policies', xt_set: 'network policies' },
   leftovers: { chains: ['KUBE-ROUTER-FORWARD', 'KUBE-ROUTER-INPUT', 'KUBE-ROUTER-OUTPUT'] },
-  documents: ({ wide, release }) => policyObjects(wide, release),
+  documents: ({ wide, release, defaults }) => policyObjects(wide, release, defaults),
   // Without the controller, its rules would remain on the nodes.
   cleanup: {
     title: 'pods that remove the rules of network policies',

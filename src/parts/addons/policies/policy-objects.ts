@@ -1,13 +1,9 @@
 import type { Release } from '../../../catalogue/release.ts';
 import type { ClusterWide } from '../../../model/cluster.ts';
+import type { Features } from '../../../model/features.ts';
+import { isBefore } from '../../../model/kubernetes-version.ts';
 import { sharedDocument, text, type SharedDocument } from '../../../model/scope.ts';
-import {
-  AWAIT_FILE,
-  DUAL_STACK_PROGRAMS,
-  DUAL_STACK_REMOVAL,
-  POLICY_PROGRAMS,
-  POLICY_REMOVAL,
-} from './policy-programs.ts';
+import { AWAIT_FILE, DUAL_STACK_REMOVAL, POLICY_REMOVAL, policyPrograms } from './policy-programs.ts';
 
 const NAMESPACE = 'kube-system';
 const NAME = 'kube-router-netpol';
@@ -21,7 +17,11 @@ export const POLICY_WORKLOAD = `${NAMESPACE}/DaemonSet/${NAME}`;
  * Runs kube-router's policy controller on every node. It enforces NetworkPolicies next to flannel.
  * The last document is the DaemonSet.
  */
-export function policyObjects(wide: ClusterWide, release: Release): readonly SharedDocument[] {
+export function policyObjects(wide: ClusterWide, release: Release, defaults: Features): readonly SharedDocument[] {
+  const programs = policyPrograms({
+    isClosed: defaults.has('closed-pod-network'),
+    deletesChains: !isBefore(release.versions['kube-router'], '2.12'),
+  });
   return [
     sharedDocument({ apiVersion: 'v1', kind: 'ServiceAccount', metadata: METADATA }),
     sharedDocument({
@@ -41,7 +41,7 @@ export function policyObjects(wide: ClusterWide, release: Release): readonly Sha
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: METADATA,
-      data: wide.network.ipv6 === undefined ? POLICY_PROGRAMS : DUAL_STACK_PROGRAMS,
+      data: wide.network.ipv6 === undefined ? programs.ipv4 : programs.dualStack,
     }),
     daemonSet(controller(wide, release)),
   ];

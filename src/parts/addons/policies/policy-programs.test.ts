@@ -3,7 +3,12 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { DUAL_STACK_PROGRAMS, POLICY_PROGRAMS, POLICY_REMOVAL } from './policy-programs.ts';
+import { POLICY_REMOVAL, policyPrograms } from './policy-programs.ts';
+
+const { ipv4: POLICY_PROGRAMS, dualStack: DUAL_STACK_PROGRAMS } = policyPrograms({
+  isClosed: true,
+  deletesChains: true,
+});
 
 const KERNEL = [
   ...[
@@ -78,6 +83,22 @@ it('gives IPv6 rules the names that their sets have, and lets pods find their ne
     ...neighbors,
     'COMMIT',
   ]);
+});
+
+it('adds no rule to an IPv6 chain that the controller deletes', () => {
+  const lines = ['*filter', ':KUBE-POD-FW-A - [0:0]', '-X KUBE-POD-FW-A', 'COMMIT'];
+  run('ip6tables-restore', [], [...lines, ''].join('\n'));
+  expect(readFileSync(join(root, 'restored6'), 'utf8').trim().split('\n')).toEqual(lines);
+});
+
+it.each([
+  ['echo-request', '8', false],
+  ['destination-unreachable', '3', true],
+])('lets ICMP %s (%s) pass all policies: %s', (name, number, passes) => {
+  const rule = (type: string): string => `-A KUBE-NWPLCY-COMMON -p icmp -m icmp --icmp-type ${type} -j ACCEPT`;
+  expect(run('iptables', rule(name).split(' ')).includes(name)).toBe(passes);
+  run('iptables-restore', [], ['*filter', rule(number), 'COMMIT', ''].join('\n'));
+  expect(readFileSync(join(root, 'restored'), 'utf8').includes(rule(number))).toBe(passes);
 });
 
 it(

@@ -1,4 +1,13 @@
 import { constant, text, type ClusterScoped } from '../../../model/scope.ts';
+import { RELEASE_SHELL } from '../../network/flannel/held-pods.ts';
+
+const NOTHING = constant('');
+
+/** kube-router 2.11 and newer let every pod send and get pings, whatever its policies say. */
+const WITHOUT_PINGS = {
+  command: constant(`case " $* " in *' KUBE-NWPLCY-COMMON '*'-type echo-'*) exit 0 ;; esac\n`),
+  rules: constant('  /^-A KUBE-NWPLCY-COMMON .*-type (8|128|129) -j ACCEPT/ { next }\n'),
+};
 
 /**
  * Programs that come before those of the same name in the PATH of kube-router. kube-router saves the whole filter table
@@ -9,14 +18,14 @@ import { constant, text, type ClusterScoped } from '../../../model/scope.ts';
  * They call `xtables-nft-multi` directly. In the image, each iptables command is a wrapper that must change links at
  * its first call, and fails on a read-only root.
  */
-const programsOf = (tool: ClusterScoped<string>, further: ClusterScoped<string>) => ({
+const programsOf = (tool: ClusterScoped<string>, further: ClusterScoped<string>, isClosed: boolean) => ({
   // kube-router 2.11 adds its rule that accepts packets (see below) with this command.
   // It warns if that chain is empty, so the rule stays and decides nothing.
   plain: text`#!/bin/sh
 case " $* " in *' --mark 0x20000/0x20000 -j ACCEPT '*)
   for word; do shift; [ "$word" != ACCEPT ] || word=RETURN; set -- "$@" "$word"; done ;;
 esac
-exec xtables-nft-multi ${tool} "$@"
+${isClosed ? WITHOUT_PINGS.command : NOTHING}exec xtables-nft-multi ${tool} "$@"
 `,
   save: text`#!/bin/sh
 saved=$(xtables-nft-multi ${tool}-save "$@") || exit
@@ -39,10 +48,10 @@ before=$(xtables-nft-multi ${tool}-save -t filter) || exit
   /^-A KUBE-ROUTER-/ && seen[$0]++ { next }
   match($0, /--comment "[^"]*"/) \
 && RLENGTH > 212 { $0 = substr($0, 1, RSTART + 210) "\\"" substr($0, RSTART + RLENGTH) }
-${further}  /^COMMIT/ { for (chain in gone) print ":" chain " - [0:0]"; for (chain in gone) print "-X " chain }
+${isClosed ? WITHOUT_PINGS.rules : NOTHING}${further}  /^COMMIT/ { for (chain in gone) print ":" chain " - [0:0]"; for (chain in gone) print "-X " chain }
   { print }
 ' > /run/policies/rules && xtables-nft-multi ${tool}-restore --noflush "$@" < /run/policies/rules \
-&& touch /run/policies/applied
+&& touch /run/policies/applied${isClosed ? text` || exit\n${RELEASE_SHELL}\nrelease ${tool}` : NOTHING}
 `,
 });
 
@@ -65,7 +74,6 @@ for set in $(ipset list -terse | awk '$1 == "Name:" { name = $2 } $1 == "Referen
 `);
 
 const [IPV4_SETS, ALL_SETS] = [constant('KUBE-(SRC|DST)-'), constant('(inet6:)?KUBE-(SRC|DST)-')];
-const IPV4 = programsOf(constant('iptables'), constant(''));
 
 /**
  * Corrects two faults of kube-router 2.1. Its IPv6 sets have a prefix that its rules lack.
@@ -77,21 +85,23 @@ const FOR_IPV6 = constant(`  { gsub(/--match-set KUBE-/, "--match-set inet6:KUBE
   /^COMMIT/ { for (chain in pods) for (type = 135; type <= 136; \
 type++) print "-I " chain " 1 -p ipv6-icmp -m icmp6 --icmpv6-type " type " -j RETURN" }
 `);
-const IPV6 = programsOf(constant('ip6tables'), FOR_IPV6);
+/** No rule may go into a chain that the same transaction has deleted. */
+const NOT_IN_DELETED = constant('  $1 == "-X" { delete pods[$2] }\n');
 
-export const POLICY_PROGRAMS = {
-  iptables: IPV4.plain,
-  'iptables-save': IPV4.save,
-  'iptables-restore': IPV4.restore,
-  ipset: IPSET,
-};
-export const DUAL_STACK_PROGRAMS = {
-  ...POLICY_PROGRAMS,
-  ip6tables: IPV6.plain,
-  'ip6tables-save': IPV6.save,
-  'ip6tables-restore': IPV6.restore,
-  ipset: DUAL_STACK_IPSET,
-};
+interface Variant {
+  /** The cluster has the default `closed-pod-network`, so each pass releases the held pods that now have rules. */
+  readonly isClosed: boolean;
+  /** The controller deletes its old chains in its input, as it does since 2.12. */
+  readonly deletesChains: boolean;
+}
+
+export function policyPrograms({ isClosed, deletesChains }: Variant) {
+  const four = programsOf(constant('iptables'), NOTHING, isClosed);
+  const six = programsOf(constant('ip6tables'), text`${deletesChains ? NOT_IN_DELETED : NOTHING}${FOR_IPV6}`, isClosed);
+  const ipv4 = { iptables: four.plain, 'iptables-save': four.save, 'iptables-restore': four.restore, ipset: IPSET };
+  const ipv6 = { ip6tables: six.plain, 'ip6tables-save': six.save, 'ip6tables-restore': six.restore };
+  return { ipv4, dualStack: { ...ipv4, ...ipv6, ipset: DUAL_STACK_IPSET } };
+}
 
 const chainRemoval = (tool: ClusterScoped<string>) => text`xtables-nft-multi ${tool}-save -t filter | awk '
   function ours(name) { return name ~ /^KUBE-(ROUTER|POD-FW|NWPLCY)-/ }

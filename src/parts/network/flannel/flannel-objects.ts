@@ -1,20 +1,31 @@
 import type { Release } from '../../../catalogue/release.ts';
 import type { ClusterWide } from '../../../model/cluster.ts';
 import type { Features } from '../../../model/features.ts';
+import { wantsPolicies } from '../../../model/network-policies.ts';
 import { PROPORTIONAL_ROLLOUT } from '../../../model/rollout.ts';
-import { sharedDocument, sharedJson, text, type SharedDocument } from '../../../model/scope.ts';
+import { constant, sharedDocument, sharedJson, text, type SharedDocument } from '../../../model/scope.ts';
+import { flannelStart } from './flannel-start.ts';
+import { HOLD_PLUGIN, holdPlugin } from './held-pods.ts';
 
 const NAMESPACE = 'kube-flannel';
 export const FLANNEL_WORKLOAD = 'kube-flannel/DaemonSet/kube-flannel-ds';
 
-const CNI_CONFIG = sharedDocument({
-  name: 'cbr0',
-  cniVersion: '0.3.1',
-  plugins: [
-    { type: 'flannel', delegate: { hairpinMode: true, isDefaultGateway: true } },
-    { type: 'portmap', capabilities: { portMappings: true } },
-  ],
-});
+const cniConfig = (holdsPods: boolean): SharedDocument =>
+  sharedDocument({
+    name: 'cbr0',
+    cniVersion: '0.3.1',
+    plugins: [
+      sharedDocument({ type: 'flannel', delegate: { hairpinMode: true, isDefaultGateway: true } }),
+      sharedDocument({ type: 'portmap', capabilities: { portMappings: true } }),
+      ...(holdsPods ? [sharedDocument({ type: HOLD_PLUGIN })] : []),
+    ],
+  });
+
+/** The plugin that holds new pods asks with flannel's token which policies select them. */
+const RULES_OF_HOLDS = [
+  { apiGroups: [''], resources: ['pods'], verbs: ['list'] },
+  { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['list'] },
+] as const;
 
 /** flannel with vxlan, as in its own documentation for Kubernetes. The last document is the DaemonSet. */
 export function flannelObjects(
@@ -24,6 +35,8 @@ export function flannelObjects(
 ): readonly SharedDocument[] {
   const metadata = { name: 'flannel', namespace: NAMESPACE } as const;
   const rbac = 'rbac.authorization.k8s.io';
+  const isClosed = defaults.has('closed-pod-network');
+  const holdsPods = isClosed && wantsPolicies(network, defaults);
   const ipv6 = network.ipv6 && ({ EnableIPv6: true, IPv6Network: network.ipv6.podCIDR } as const);
   return [
     sharedDocument({
@@ -40,6 +53,7 @@ export function flannelObjects(
         { apiGroups: [''], resources: ['pods'], verbs: ['get'] },
         { apiGroups: [''], resources: ['nodes'], verbs: ['get', 'list', 'watch'] },
         { apiGroups: [''], resources: ['nodes/status'], verbs: ['patch'] },
+        ...(holdsPods ? RULES_OF_HOLDS : []),
       ],
     }),
     sharedDocument({
@@ -54,7 +68,9 @@ export function flannelObjects(
       kind: 'ConfigMap',
       metadata: { name: 'kube-flannel-cfg', namespace: NAMESPACE },
       data: {
-        'cni-conf.json': sharedJson(CNI_CONFIG),
+        'cni-conf.json': sharedJson(cniConfig(holdsPods)),
+        ...(isClosed && { start: flannelStart(holdsPods) }),
+        ...(holdsPods && { hold: holdPlugin(text`https://${endpoint.host}:${endpoint.port}`) }),
         'net-conf.json': sharedJson(
           sharedDocument({
             Network: network.podCIDR,
@@ -65,7 +81,7 @@ export function flannelObjects(
         ),
       },
     }),
-    daemonSet(images, { network, endpoint }, defaults),
+    daemonSet(images, { network, endpoint }, defaults, holdsPods),
   ];
 }
 
@@ -110,12 +126,16 @@ function initContainers(images: Release['images']) {
   ] as const;
 }
 
+/** The runtime may run the plugin at this moment, so it changes in one step. */
+const INSTALL_HOLD = text`plugin=/opt/cni/bin/${HOLD_PLUGIN}; cp -f /etc/kube-flannel/hold $plugin.new; \
+chmod 755 $plugin.new; mv -f $plugin.new $plugin; `;
+
 /**
  * Does the work of the init containers, right after flanneld has started. The kubelet needs over a second to continue
  * after each init container. The configuration also makes the node Ready, and pods that start before flanneld fail
  * their first try. A container of a DaemonSet may not end, so it then sleeps.
  */
-function installer(images: Release['images']) {
+function installer(images: Release['images'], holdsPods: boolean) {
   return {
     name: 'install-cni',
     image: images['flannel-cni-plugin'],
@@ -123,7 +143,7 @@ function installer(images: Release['images']) {
     command: [
       'sh',
       '-ec',
-      `cp -f /flannel /opt/cni/bin/flannel; cp -f /etc/kube-flannel/cni-conf.json /etc/cni/net.d/10-flannel.conflist; \
+      text`${holdsPods ? INSTALL_HOLD : constant('')}cp -f /flannel /opt/cni/bin/flannel; cp -f /etc/kube-flannel/cni-conf.json /etc/cni/net.d/10-flannel.conflist; \
 trap 'exit 0' TERM; sleep 2147483647 & wait`,
     ],
     resources: { requests: { cpu: '50m' } },
@@ -141,6 +161,7 @@ trap 'exit 0' TERM; sleep 2147483647 & wait`,
  */
 const RARER_CHECKS = '--iptables-resync=30';
 
+const START = ['sh', '/etc/kube-flannel/start'] as const;
 const FLANNELD = ['/opt/bin/flanneld'] as const;
 /**
  * flanneld would announce any IPv6 address of the interface, such as a temporary one.
@@ -153,8 +174,10 @@ function daemonSet(
   images: Release['images'],
   { network: { ipv6 }, endpoint }: Pick<ClusterWide, 'network' | 'endpoint'>,
   defaults: Features,
+  holdsPods: boolean,
 ): SharedDocument {
-  const isQuick = defaults.has('quick-flannel-start');
+  const isClosed = defaults.has('closed-pod-network');
+  const isQuick = isClosed || defaults.has('quick-flannel-start');
   const labels = { app: 'flannel' } as const;
   const hostPath = <const N extends string, const P extends string>(name: N, path: P) =>
     ({ name, hostPath: { path } }) as const;
@@ -178,7 +201,7 @@ function daemonSet(
               name: 'kube-flannel',
               image: images.flannel,
               imagePullPolicy: 'IfNotPresent',
-              command: ipv6 === undefined ? FLANNELD : WITH_OWN_IPV6,
+              command: [...(isClosed ? START : []), ...(ipv6 === undefined ? FLANNELD : WITH_OWN_IPV6)],
               // The node's own address, not that of its default route.
               // Machines with several networks would announce the wrong one.
               args: [
@@ -196,7 +219,7 @@ function daemonSet(
                 { name: 'xtables-lock', mountPath: '/run/xtables.lock' },
               ],
             },
-            ...(isQuick ? [installer(images)] : []),
+            ...(isQuick ? [installer(images, holdsPods)] : []),
           ],
           volumes: [
             hostPath('run', '/run/flannel'),

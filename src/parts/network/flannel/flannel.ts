@@ -2,14 +2,14 @@ import { flannelRestart } from '../../../model/network-agent.ts';
 import { objectRefs } from '../../object-refs.ts';
 import type { NetworkPlugin } from '../../part.ts';
 import { FLANNEL_WORKLOAD, flannelObjects } from './flannel-objects.ts';
+import { OVERLAY_PORT } from './flannel-start.ts';
 
 export const flannel: NetworkPlugin = {
   name: 'flannel',
   owner: 'kubewright',
   title: 'flannel',
   artifacts: { nodeImages: ['flannel-cni-plugin', 'flannel'] },
-  // The port of VXLAN on Linux.
-  ports: [{ port: 8472, protocol: 'udp', owner: 'vxlan of flannel', on: 'all', from: 'all' }],
+  ports: [{ port: OVERLAY_PORT, protocol: 'udp', owner: 'vxlan of flannel', on: 'all', from: 'all' }],
   objects: objectRefs('kube-flannel', [
     ['Namespace', 'kube-flannel'],
     ['ServiceAccount', 'flannel'],
