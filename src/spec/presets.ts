@@ -131,6 +131,12 @@ export function calicoPool(cidr: string, family: 4 | 6): Values {
   };
 }
 
+/** By default, a pod starts before Felix has its rules, and Felix sends usage reports to upstream. */
+const CLOSED_CALICO = {
+  installation: { calicoNetwork: { linuxPolicySetupTimeoutSeconds: 30 } },
+  defaultFelixConfiguration: { enabled: true, usageReportingEnabled: false },
+};
+
 /** Without kube-proxy, Calico's eBPF data plane implements services. */
 function calico(spec: Spec, { network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset {
   const dataplane = kubeProxyMode === 'none' ? 'BPF' : kubeProxyMode === 'nftables' ? 'Nftables' : 'Iptables';
@@ -160,6 +166,7 @@ function calico(spec: Spec, { network, endpoint, kubeProxyMode }: ClusterWide): 
   const needs = calicoCrds(spec) === undefined ? [] : [CALICO_CRDS];
   const newerValues = [
     ['proportional-rollouts', { installation: { nodeUpdateStrategy: PROPORTIONAL_ROLLOUT.updateStrategy } }],
+    ['closed-pod-network', CLOSED_CALICO],
   ] as const;
   return { ...presetCharts.calico, isNetwork: true, needs, images: calicoImages(calicoTag(spec)), values, newerValues };
 }
@@ -176,6 +183,8 @@ function traefik({ addons: { gateway, loadBalancer } }: Spec): ChartPreset {
     ...presetCharts.traefik,
     needs: ['gateway-api', ...(loadBalancer === undefined ? [] : ['metallb-addresses'])],
     values,
+    // Traefik's daily check for a new release tells upstream its version.
+    newerValues: [['closed-pod-network', { global: { checkNewVersion: false, sendAnonymousUsage: false } }]],
   };
 }
 

@@ -3,7 +3,7 @@ import { ALL_FEATURES, featuresOfVersion, withAsked } from '../../model/features
 import { valueAt } from '../../spec/document-path.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
-import { readInputs } from './addon-inputs.ts';
+import { chartValues, readInputs } from './addon-inputs.ts';
 
 async function calicoWith(values: string): Promise<unknown> {
   const spec = `network: { plugin: calico }\naddons: { charts: { calico: { values: ${values} } } }`;
@@ -47,4 +47,16 @@ it.each([
   const at = (path: string): unknown => valueAt(values, path.split('.'));
   expect([at('cni.chainingMode'), at('hubble.tls.auto.method')]).toEqual(expected);
   expect(at('hubble.peerService.clusterDomain')).toBe('cluster.local');
+});
+
+it.each([
+  ['network: { plugin: calico }', 'defaultFelixConfiguration.usageReportingEnabled', false],
+  ['network: { plugin: calico }', 'installation.calicoNetwork.linuxPolicySetupTimeoutSeconds', 30],
+  ['addons: { gateway: {} }', 'global.checkNewVersion', false],
+])('with %s, only a new cluster has %s: %s', async (spec, path, value) => {
+  const result = loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions);
+  if (!result.ok) throw new Error(JSON.stringify(result.problems));
+  const valueWith = async (defaults: typeof RELEASED): Promise<unknown> =>
+    valueAt(await chartValues(result.cluster.addonSpecs!.at(-1)!, defaults), path.split('.'));
+  expect([await valueWith(ALL_FEATURES), await valueWith(featuresOfVersion(11))]).toEqual([value, undefined]);
 });

@@ -43,9 +43,7 @@ export async function readInputs(
 ): Promise<AddonInputs> {
   const { name, type, namespace, from, ignored, isPrivileged } = entry;
   const files = await sourceFiles(entry);
-  const written = [...(await valuesFiles(entry))].map(([file, bytes]) => valuesIn(name, file, bytes));
-  const values =
-    type === 'chart' ? overPreset(presetFor(entry, defaults), [...written, entry.values].reduce(mergeTrees)) : {};
+  const values = await chartValues(entry, defaults);
   if (hasRoundedNumber(values))
     throw invalidAddon(name, 'a number in its values has more than 15 digits', { hint: 'write it in quotes' });
   const secrets = (type === 'chart' ? entry.secretValues : []).map(({ path, source }) => ({
@@ -85,6 +83,13 @@ export async function readInputs(
     digest: digestOf(files),
     ...(whole && { earlierDigest: digestOf(whole) }),
   };
+}
+
+/** The values of a chart without its secrets: the user's files and values over those of its preset. */
+export async function chartValues(entry: AddonSpec, defaults = ALL_FEATURES): Promise<Values> {
+  if (entry.type !== 'chart') return {};
+  const written = [...(await valuesFiles(entry))].map(([file, bytes]) => valuesIn(entry.name, file, bytes));
+  return overPreset(presetFor(entry, defaults), [...written, entry.values].reduce(mergeTrees));
 }
 
 function presetFor({ presetValues, newerValues = [] }: ChartSpec, defaults: Features): Values {
