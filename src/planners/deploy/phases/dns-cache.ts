@@ -1,4 +1,5 @@
 import { dnsCacheImage } from '../../../catalogue/components.ts';
+import { foundNetworkOf } from '../../../facts/found-network.ts';
 import { clusterKey, dnsCacheUsersKey } from '../../../facts/keys.ts';
 import { KUBELET_CONFIG } from '../../../facts/kubernetes-paths.ts';
 import { readYaml } from '../../../facts/read-yaml.ts';
@@ -56,7 +57,7 @@ export function startDnsCache(
   );
   if (switching.length > 0)
     notes.risks.push(
-      `new pods ask ${DNS_CACHE_ADDRESS} for names. NetworkPolicies that limit their egress must allow port 53 of that address`,
+      `new pods ask ${DNS_CACHE_ADDRESS} for names. NetworkPolicies that limit their egress must allow port 53 ${allowedTargetOf(planning)}`,
     );
   const name = `kubernetes.default.svc.${wide.network.dnsDomain}`;
   const checks = switching.map((context) => {
@@ -158,4 +159,12 @@ function whyItStays(planning: Planning, nodes: readonly NodeContext[]): string |
   if (unsure.length > 0)
     return `until a run includes ${nameRanges(unsure.map(({ node }) => node.name))}, Ready and without a hold`;
   return board.refused().length > 0 ? 'until a run skips no step' : undefined;
+}
+
+/** Cilium counts the cache's address as the node's own, and `ipBlock` never matches those. */
+function allowedTargetOf({ board, parts }: Planning): string {
+  const agents = foundNetworkOf(board.peek())?.agents ?? [];
+  return parts.network.name === 'cilium' || agents.some(({ product }) => product === 'cilium')
+    ? 'in a rule without `to`, or with `toEntities: [host]`, because ipBlock does not match that address with Cilium'
+    : 'of that address';
 }
