@@ -147,7 +147,11 @@ Releases and sizes:
 Network:
   - what: flannel, NetworkPolicies, kube-proxy with iptables
     every: [test/e2e/03-network-policies.test.ts]
-    note: With kube-router 2.1.0. Source `upstream` installs 2.11.1, which no test runs.
+    note: With the policy controller of kube-router 2.12.1, built from source.
+  - what: NetworkPolicies from a pod's first packet, and flannel's closed overlay
+    long: [network/closed]
+  - what: The policy controller next to an adopted flannel
+    simulated: [src/planners/built-ins/plan-policies.test.ts]
   - what: kube-proxy with nftables
     long: [lives/machines]
   - what: A new cluster with ipvs, or no kube-proxy

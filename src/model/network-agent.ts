@@ -55,3 +55,12 @@ export const isPortNumber = (port: number): boolean => Number.isInteger(port) &&
 export function flannelRestart(node: string): string {
   return `restart the flannel pod of the node, which installs the plugin again: kubectl -n kube-flannel delete pod --field-selector spec.nodeName=${node}. If that does not help, read the log of the new pod`;
 }
+
+/** What the values of the chart of Cilium or Calico mean for the nodes. */
+export interface PluginTraits {
+  /** Where it reaches the API, and the value that says so. */
+  readonly api?: { readonly key: string; readonly host: string };
+  readonly usesEbpf: boolean;
+  /** Its agent has a node selector or a node affinity of the user. */
+  readonly choosesNodes: boolean;
+}

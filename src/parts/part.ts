@@ -75,7 +75,7 @@ export interface AppliedPart extends Part {
 }
 
 export interface NetworkPlugin extends AppliedPart, NetworkTraits {
-  /** It does not enforce NetworkPolicies, so an add-on may do that. */
+  /** It does not enforce NetworkPolicies, so an add-on does that by default. */
   readonly lacksPolicies: boolean;
   /** An entry of `spec.addons` installs it. */
   readonly isEntry?: true;

@@ -27,6 +27,21 @@ export const addonProblemCodes = {
     'upstream tests each release with a few minor versions',
     'give a new cluster the tested Kubernetes, or write a newer version of the plugin under spec.addons.charts',
   ),
+  'plugin-api-one-node': warning(
+    'the CNI plugin reaches the API through one node',
+    'if that node fails, the plugin loses the API on all nodes. kubewright creates no such cluster with several control planes',
+    "remove the host and the port, so that the plugin uses each node's own proxy. Calico without kube-proxy needs the address of a load balancer",
+  ),
+  'plugin-api-virtual': notice(
+    'the CNI plugin reaches the API through the virtual IP',
+    'otherwise only outside clients use the virtual IP. With this value, its failure can stop the pod network',
+    "remove the host and the port, so that the plugin uses each node's own proxy. Calico without kube-proxy needs this value",
+  ),
+  'plugin-value-contradicts': warning(
+    'a value of the CNI plugin contradicts another key of the file',
+    'the preset derives this value from that key, and the rest of the cluster follows the key',
+    'remove the value, or change the key',
+  ),
   'addon-network': error(
     'the file does not have exactly one CNI plugin',
     'nodes become Ready only with one',

@@ -30,7 +30,7 @@ export const network = z.strictObject({
     .enum(['enabled', 'disabled'])
     .optional()
     .describe(
-      'with flannel: whether nodes enforce NetworkPolicies. It can change later. The default is enabled. Clusters made by kubewright 0.1.0 do not enforce them until you write enabled',
+      'with flannel: whether nodes enforce NetworkPolicies. It can change later. The default is enabled. An adopted flannel, and clusters made by kubewright 0.1.0, enforce them only after you write enabled',
     ),
   podCIDR: form('range-invalid', isRange)
     .default(DEFAULT_RANGES.podCIDR)

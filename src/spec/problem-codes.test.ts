@@ -192,6 +192,18 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'ipv6-address-unused': [nodes(controlPlane(1, '¦ipv6Address: "2001:db8::1"'))],
   'kube-proxy-needed': [clusterText({ spec: 'kubeProxy: { mode: ¦none }' })],
   'calico-endpoint-local': [spec('network: { plugin: calico }\nkubeProxy: { mode: ¦none }')],
+  'plugin-api-one-node': [
+    spec('network: { plugin: cilium }\naddons: { charts: { cilium: { values: { k8sServiceHost: ¦10.0.0.11 } } } }'),
+  ],
+  'plugin-api-virtual': [
+    spec(
+      'network: { plugin: cilium }\nendpoint: { virtualAddress: 10.0.0.100 }\n' +
+        'addons: { charts: { cilium: { values: { k8sServiceHost: ¦10.0.0.100 } } } }',
+    ),
+  ],
+  'plugin-value-contradicts': [
+    spec('network: { plugin: cilium, mtu: 1400 }\naddons: { charts: { cilium: { values: { MTU: ¦1500 } } } }'),
+  ],
   'plugin-untested': [clusterText({ version: '¦1.37.2', spec: 'network: { plugin: cilium }' })],
   'ipvs-deprecated': [spec('kubeProxy: { mode: ¦ipvs }')],
   'kube-proxy-config-unused': [

@@ -5,12 +5,16 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
+import { sectionsOf } from '../../src/facts/observe/sections.ts';
+import { parseSickness, SICKNESS_SECTIONS } from '../../src/facts/pod-view/sickness.ts';
+import { sectionScript } from '../../src/facts/section-script.ts';
 import { ALL_FEATURES } from '../../src/model/features.ts';
 import { flannelObjects } from '../../src/parts/network/flannel/flannel-objects.ts';
 import { flannelStart } from '../../src/parts/network/flannel/flannel-start.ts';
 import { RELEASE_SHELL } from '../../src/parts/network/flannel/held-pods.ts';
 import { clusterOf, plainEntry } from '../../src/planners/testing/any-cluster.ts';
-import { serveAsControlPlane } from './local-control-plane.ts';
+import { API_ACCESS } from '../../src/shell/api-requests.ts';
+import { readOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 
 const local = new LocalPrograms();
@@ -138,6 +142,11 @@ it('keeps holds when flannel restarts, and ends them when policies are turned of
   start(false);
   callPlugin('ADD', 'shop', 'db');
   expect(held()).toEqual([]);
+});
+
+it('shows verify that the cluster has policies', () => {
+  const { somePolicy } = parseSickness(sectionsOf(readOn(local, sectionScript(SICKNESS_SECTIONS, API_ACCESS))));
+  expect(somePolicy).toBe('bank/all');
 });
 
 it('moves the overlay to the new address of a node', () => {

@@ -8,7 +8,7 @@ import { BASE_SPEC, KUBELET_DROP_INS } from '../facts/survey.ts';
  * They stay in the file, and the adoption works without them.
  */
 const LATER = new RegExp(
-  String.raw`^spec\.(podSecurity|monitoring|backup|addons\.(gateway|charts|manifests)|` +
+  String.raw`^spec\.(podSecurity|monitoring|network\.policy|backup|addons\.(gateway|charts|manifests)|` +
     String.raw`machines\.(swap|kernelModules|firewall|nodeNetworks|apiClients)|` +
     String.raw`(nodes\.|pools\.[^.]+\.)?os\.(packages|modules|files\.(?<file>.+)))$`,
 );

@@ -44,6 +44,7 @@ import { tryNetwork } from '../look/try-network.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 import { fromMirror } from '../releases/artifact-source.ts';
 import { kubeletSettingsOf } from './kubelet-settings-of.ts';
+import { readPluginTraits } from './plugin-traits.ts';
 import { requireFlags } from '../consents/missing-consents.ts';
 import { heldNodes } from '../../facts/decisions/held-nodes.ts';
 import type { Unseen } from '../../rules/finding.ts';
@@ -101,6 +102,7 @@ export async function judgePreflight(
     packages,
     kubeletFlags: minor.settings.flags.kubelet,
     kubeletSettings: kubeletSettingsOf(cluster),
+    plugin: await readPluginTraits(cluster),
     snapshot,
     network: undefined,
   };

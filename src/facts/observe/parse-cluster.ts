@@ -1,3 +1,4 @@
+import { mayEnforcePolicies } from '../../model/network-policies.ts';
 import type { Watched } from '../../model/part-lists.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { foreignObjects, type ForeignObjects } from '../../model/foreign.ts';
@@ -118,7 +119,9 @@ function workloadsOf(
     const { namespace, name } = workload.metadata;
     const fact = workloadFact(workload, pods);
     const isOfUsers = workload.kind === 'DaemonSet' && !namespaces.has(namespace) && fact.agent === undefined;
-    return isOfUsers ? [] : [[`${namespace}/${workload.kind}/${name}`, fact] as const];
+    return isOfUsers && !mayEnforcePolicies(name, fact.images)
+      ? []
+      : [[`${namespace}/${workload.kind}/${name}`, fact] as const];
   });
   return Object.fromEntries(entries);
 }

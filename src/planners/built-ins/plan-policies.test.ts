@@ -52,6 +52,20 @@ describe('network policies are enforced', () => {
     expect(plannedParts({ cluster: fileWith(policy), snapshot }).addons.includes(policies)).toBe(isEnforced);
   });
 
+  it.each([
+    ['enabled', ['objects']],
+    [undefined, []],
+  ] as const)("next to the user's own flannel with policy: %s", (policy, kinds) => {
+    const withOwnPlugin = ({ wide, ...rest }: ReturnType<typeof fileWith>) => ({
+      ...rest,
+      wide: { ...wide, network: { ...wide.network, plugin: 'none' as const } },
+    });
+    const running = runningSnapshot(withOwnPlugin(fileWith()));
+    const { plan } = planDeploy(inputFor(withOwnPlugin(fileWith(policy)), running));
+    const actions = plan.steps.find(({ id }) => id === POLICY_STEP)?.actions ?? [];
+    expect(actions.map(({ action }) => action.kind)).toEqual(kinds);
+  });
+
   it.each(['w-1', 'cp-3'])('on %s before the run ends in which it joins', (node) => {
     const { plan } = planDeploy(inputFor(fileWith('enabled'), neverJoined(enforced, fileWith('enabled'), node)));
     const awaited = plan.steps

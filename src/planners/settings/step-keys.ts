@@ -90,7 +90,7 @@ function nodeKeys(action: Extract<Action, { kind: 'node-settings' }>, { nodes }:
 function sharedKeys({ wide }: Planning, { configMaps, workloads }: ClusterFacts): Keys {
   const applied = readYaml(configMaps[APPLIED_SETTINGS]?.[APPLIED_ENTRY] ?? '');
   if (!isFields(applied)) return [];
-  const { mtu, policy, plugin } = wide.network;
+  const { mtu, policy } = wide.network;
   const kubelet = readYaml(configMaps['kube-system/kubelet-config']?.['kubelet'] ?? '');
   const listed = isFields(kubelet) ? kubelet['clusterDNS'] : undefined;
   const servers = Array.isArray(listed) ? listed.filter((each) => typeof each === 'string') : undefined;
@@ -98,7 +98,7 @@ function sharedKeys({ wide }: Planning, { configMaps, workloads }: ClusterFacts)
   const missing = builtInAddons.flatMap((addon) => (mainWorkloadOf(addon) in workloads ? [] : (addon.key ?? [])));
   return [
     ...differenceOf('spec.network.mtu', Number.isInteger(applied['mtu']) ? applied['mtu'] : undefined, mtu),
-    ...(plugin === 'flannel' ? differenceOf('spec.network.policy', enforced, policy ?? enforced) : []),
+    ...differenceOf('spec.network.policy', enforced, policy ?? enforced),
     ...(servers === undefined ? [] : nameServerKeys(wide, servers, DNS_CACHE_WORKLOAD in workloads)),
     ...missing.flatMap((key) => differenceOf(`spec.addons.${key}.enabled`, false, wide.addons[key] === true)),
   ];

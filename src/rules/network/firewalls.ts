@@ -133,7 +133,7 @@ export const publicAddressOpen = defineMachineRule({
   code: 'public-address-open',
   severity: 'notice',
   title: 'the machine has a public address and no firewall',
-  why: 'the kubelet, the API server and node ports listen on all addresses. So does vxlan, which has no authentication: everyone who reaches its port can send packets to pods',
+  why: 'the kubelet, the API server and node ports listen on all addresses. So does vxlan, except that of flannel with the default closed-pod-network. Everyone who reaches its port can send packets to pods',
   fix: "limit that address to SSH and your own services in your provider's firewall, which kubewright cannot see. Or enable ufw or firewalld, and set spec.machines.firewall: open",
   judgeMachine: ({ host: { addresses }, preflight: { firewalls } }) => {
     // Docker drops forwarded packets, which protects no port of the machine.

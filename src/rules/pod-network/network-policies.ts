@@ -1,4 +1,7 @@
-import type { WorkloadFact } from '../../facts/cluster-facts.ts';
+import type { ClusterFacts, WorkloadFact } from '../../facts/cluster-facts.ts';
+import { networkAgentsOf } from '../../facts/network-agents.ts';
+import { mainPluginOf } from '../../model/network-agent.ts';
+import { mayEnforcePolicies } from '../../model/network-policies.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import { nodesWithoutPods } from '../verify/lost-nodes.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
@@ -22,24 +25,30 @@ function judgeController(
   ];
 }
 
-/** If the cluster enforces NetworkPolicies, their controller runs on every node. */
+/** Only flannel is known to ignore policies, and another DaemonSet may enforce them next to it. */
+function judgeUnenforced(cluster: ClusterFacts, { expected, podView }: VerifyInput): readonly Verdict[] {
+  const policy = podView.state === 'known' ? podView.value.somePolicy : undefined;
+  const main = mainPluginOf(networkAgentsOf(cluster));
+  if (expected.ignoresPolicies === true || policy === undefined || main?.product !== 'flannel') return [];
+  if (Object.entries(cluster.workloads).some(([name, { images }]) => mayEnforcePolicies(name, images))) return [];
+  return complainOf([`the cluster has NetworkPolicies, such as ${policy}, and ${main.workload} ignores them`], {
+    title: 'nothing enforces the NetworkPolicies of the cluster',
+    fix: 'review kubectl get networkpolicies --all-namespaces, because they will cut traffic. Then set spec.network.policy: enabled, and run kubewright apply. To keep ignoring them, set it to disabled',
+  });
+}
+
+/** NetworkPolicies have an effect on every node, unless the file turns them off. */
 export const networkPolicies: VerifyRule = defineRule({
   code: 'network-policies',
   place: { subject: 'add-ons', role: 'symptom' },
   severity: 'error',
   title: 'network policies are not enforced everywhere',
   ...POLICIES_NOT_ENFORCED,
-  judge: ({ snapshot, expected, parts, leftOut }: VerifyInput) =>
-    judgeSeen(snapshot.cluster, { what: 'the controller of network policies' }, (cluster) =>
-      parts.workloads.flatMap(({ name, check }) =>
-        check === 'policies'
-          ? judgeController(
-              name,
-              cluster.workloads[name],
-              expected.nodes,
-              nodesWithoutPods({ snapshot, expected, leftOut }),
-            )
-          : [],
-      ),
-    ),
+  judge: (input: VerifyInput) =>
+    judgeSeen(input.snapshot.cluster, { what: 'the controller of network policies' }, (cluster) => {
+      const name = input.parts.workloads.find(({ check }) => check === 'policies')?.name;
+      return name === undefined
+        ? judgeUnenforced(cluster, input)
+        : judgeController(name, cluster.workloads[name], input.expected.nodes, nodesWithoutPods(input));
+    }),
 });

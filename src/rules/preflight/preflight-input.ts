@@ -7,6 +7,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { standingOf } from '../../facts/standing.ts';
 import type { UpgradeFacts } from '../../facts/upgrade/upgrade-facts.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
+import type { PluginTraits } from '../../model/network-agent.ts';
 import type { PartLists } from '../../model/part-lists.ts';
 import type { ExpectedNode } from '../verify/expected-cluster.ts';
 import type { Survey } from '../../facts/surroundings/survey.ts';
@@ -54,6 +55,8 @@ export interface PreflightInput {
     readonly network: Ranges & { readonly ipv6?: Ranges; readonly mtu?: number; readonly dnsDomain?: string };
   };
   readonly parts: PartLists;
+  /** Only with the preset of Cilium or Calico. */
+  readonly plugin?: PluginTraits | undefined;
   readonly nodes: readonly ExpectedNode[];
   /** The source has artifacts for these. */
   readonly architectures: readonly Architecture[];

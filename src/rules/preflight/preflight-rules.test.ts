@@ -27,6 +27,7 @@ import type { PreflightInput } from './preflight-input.ts';
 import { preflightFindings, preflightProbes, preflightRules } from './preflight-rules.ts';
 import { ipv6Cases } from '../testing/preflight-ipv6-cases.ts';
 import { systemPreflightCases } from '../testing/system-cases.ts';
+import { pluginCases } from '../testing/plugin-cases.ts';
 import { addressCases } from '../testing/access-cases.ts';
 
 const nothing = { findings: [], unknown: [] };
@@ -162,6 +163,7 @@ describe('one wrong thing', () => {
         ...ipv6Cases,
         ...upgradeCases,
         ...systemPreflightCases,
+        ...pluginCases,
       ].map(([, , code]) => code),
     ).add('cluster-unhealthy');
     expect(preflightRules.map(({ code }) => code).filter((code) => !fired.has(code))).toEqual([]);

@@ -87,6 +87,12 @@ import {
 } from '../machine/twins.ts';
 import { secondManifest } from '../control-plane/second-manifest.ts';
 import { upstreamLost } from '../dns/upstream.ts';
+import {
+  overlayPublic,
+  pluginHarmsHost,
+  pluginNeedsOneNode,
+  policyOfOtherPlugin,
+} from '../pod-network/plugin-choice.ts';
 import { overlayGone } from '../pod-network/overlay.ts';
 import { proxyNftCrashes } from '../services/proxy-nft.ts';
 import { serviceRulesGone } from '../services/service-rules.ts';
@@ -162,6 +168,10 @@ const CONDITIONS: readonly PreflightRule[] = [
   firewallActive,
   proxyNftCrashes,
   publicAddressOpen,
+  overlayPublic,
+  pluginHarmsHost,
+  pluginNeedsOneNode,
+  policyOfOtherPlugin,
   selinuxEnforcing,
   swapOn,
   removedApisUsed,

@@ -47,6 +47,8 @@ export interface ExpectedCluster {
   readonly isSchedulable?: true;
   readonly hasCompanyCa?: true;
   readonly exposesMetrics?: true;
+  /** The file has `policy: disabled`. */
+  readonly ignoresPolicies?: true;
   /** Absent if the user runs the DNS servers, or if the file has no settings for CoreDNS. */
   readonly dns?: { readonly address: string; readonly settings: DnsSettings };
   /** By the name of the registry. Absent if there are none. */
@@ -82,6 +84,7 @@ export function expectedOf({ wide, nodes, fileSources }: Cluster): ExpectedClust
     ...(wide.isSchedulable === true && { isSchedulable: true }),
     ...(wide.companyCa !== undefined && { hasCompanyCa: true }),
     ...(wide.exposesMetrics === true && { exposesMetrics: true }),
+    ...(wide.network.policy === 'disabled' && { ignoresPolicies: true }),
   };
 }
 

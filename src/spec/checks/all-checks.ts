@@ -31,6 +31,7 @@ import {
   checkPools,
   checkRoles,
 } from './nodes.ts';
+import { checkPluginValues } from './plugin-values.ts';
 import { checkResources, checkVariables } from './pod-settings.ts';
 import { checkMaxPods, checkOverlaps, checkPodRange, checkRanges } from './ranges.ts';
 import { checkSecrets } from './secrets.ts';
@@ -88,6 +89,7 @@ export const allChecks: readonly Check[] = [
   checkUploadSchedule,
   checkAddons,
   checkPluginVersion,
+  checkPluginValues,
   checkCloudController,
   checkExtraAddresses,
   checkLoadBalancer,

@@ -49,10 +49,10 @@ export const checkPluginVersion: Check = ({ spec }, { minor }) => {
   ];
 };
 
-/** Network policies need flannel. Another network plugin enforces them itself, or not at all. */
+/** Cilium and Calico enforce policies themselves. Preflight finds out whether the user's own plugin is flannel. */
 export const checkPolicy: Check = (file) => {
   const network = file.spec?.network;
-  if (network?.plugin === undefined || network.plugin === 'flannel' || network.policy !== 'enabled') return [];
+  if ((network?.plugin !== 'cilium' && network?.plugin !== 'calico') || network.policy !== 'enabled') return [];
   return [
     {
       code: 'policy-without-flannel',

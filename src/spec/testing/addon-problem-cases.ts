@@ -57,7 +57,7 @@ export const addonCases = {
   ),
   'storage-path-invalid': [addons('storage: { path: ¦volumes }')],
 
-  'policy-without-flannel': [network('plugin: none, policy: ¦enabled'), network('plugin: cilium, policy: ¦enabled')],
+  'policy-without-flannel': [network('plugin: calico, policy: ¦enabled'), network('plugin: cilium, policy: ¦enabled')],
 
   'dns-domain-invalid': [
     dns('domain: ¦Corp_Example'),

@@ -11,7 +11,9 @@ export const policies: BuiltInAddon = {
   owner: 'kubewright',
   title: 'the network policy controller',
   steps: { install: 'enforce network policies', remove: 'stop enforcing network policies' },
-  isWanted: ({ wide, defaults }, plugin) => plugin.lacksPolicies && wantsPolicies(wide.network, defaults),
+  // The user's own plugin gets the controller only if the file asks for it. Preflight checks that it is flannel.
+  isWanted: ({ wide: { network }, defaults }, plugin) =>
+    plugin.lacksPolicies ? wantsPolicies(network, defaults) : network.policy === 'enabled',
   artifacts: {
     nodeImages: ['kube-router'],
     archive: {

@@ -18,8 +18,9 @@ export const POLICY_WORKLOAD = `${NAMESPACE}/DaemonSet/${NAME}`;
  * The last document is the DaemonSet.
  */
 export function policyObjects(wide: ClusterWide, release: Release, defaults: Features): readonly SharedDocument[] {
+  const isClosed = defaults.has('closed-pod-network');
   const programs = policyPrograms({
-    isClosed: defaults.has('closed-pod-network'),
+    isClosed,
     deletesChains: !isBefore(release.versions['kube-router'], '2.12'),
   });
   return [
@@ -43,7 +44,7 @@ export function policyObjects(wide: ClusterWide, release: Release, defaults: Fea
       metadata: METADATA,
       data: wide.network.ipv6 === undefined ? programs.ipv4 : programs.dualStack,
     }),
-    daemonSet(controller(wide, release)),
+    daemonSet(controller(wide, release), isClosed),
   ];
 }
 
@@ -136,7 +137,8 @@ function controller({ network, endpoint }: ClusterWide, { images }: Release): Sh
   });
 }
 
-function daemonSet(container: SharedDocument): SharedDocument {
+/** The annotation restarts the pods when a cluster gets the default. They would otherwise release held pods late. */
+function daemonSet(container: SharedDocument, isClosed = false): SharedDocument {
   return sharedDocument({
     apiVersion: 'apps/v1',
     kind: 'DaemonSet',
@@ -146,7 +148,7 @@ function daemonSet(container: SharedDocument): SharedDocument {
       // Rules stay in force while a pod is replaced.
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: '25%' } },
       template: {
-        metadata: { labels: LABELS },
+        metadata: { labels: LABELS, ...(isClosed && { annotations: { 'kubewright.dev/releases-held-pods': 'true' } }) },
         spec: {
           hostNetwork: true,
           priorityClassName: 'system-node-critical',
