@@ -3,6 +3,7 @@ import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
 import { sectionsOf } from '../../src/facts/observe/sections.ts';
@@ -58,7 +59,11 @@ beforeAll(async () => {
   await serveAsControlPlane(local);
   node = spawn('unshare', ['--map-root-user', '--net', 'sh', '-c', 'echo; read -r _']);
   await once(node.stdout!, 'data');
-  const enter = `exec nsenter --target ${node.pid} --user --net --preserve-credentials /usr/sbin/xtables-nft-multi`;
+  const made = await ensureArtifacts(release(defaultVersion), ['image-base'], { signal: new AbortController().signal });
+  mkdirSync(root.at('image'));
+  execFileSync('tar', ['-xf', made.get('image-base')!.path, '--no-same-owner', '-C', root.at('image')]);
+  const enter = `exec nsenter --target ${node.pid} --user --net --preserve-credentials \
+/usr/sbin/chroot ${root.at('image')} /usr/sbin/xtables-nft-multi`;
   root.standIn('xtables-nft-multi', `${enter} "$@"`);
   for (const name of ['iptables', 'ip6tables', 'iptables-restore', 'ip6tables-restore'])
     root.standIn(name, `${enter} ${name} "$@"`);
