@@ -698,6 +698,7 @@ SNAPSHOT_DIR=/var/lib/kubewright/snapshots
 OLD_SNAPSHOT_DIR=/var/lib/kubewright/etcd-snapshots
 KUBELET_CONF=/etc/kubernetes/kubelet.conf
 ADMIN_CONF=/etc/kubernetes/admin.conf
+KUBESPRAY_BACKUPS='/var/backups/etcd-????-??-??_??:??:??'
 
 kw_kept_copies() {
   for copy in "$KEPT_DIR"/before-restore-* "$KEPT_DIR"/etcd-* "$KEPT_DIR"/damaged-* "$KEPT_DIR"/way-back-*; do
@@ -708,6 +709,9 @@ kw_snapshot_folders() {
   for copy in "$SNAPSHOT_DIR" "$OLD_SNAPSHOT_DIR"; do
     [ -z "$(find "$copy" -mindepth 1 -maxdepth 1 2> /dev/null | head -n 1)" ] || printf '%s\n' "$copy"
   done
+}
+kw_kubespray_backups() {
+  [ ! -f /etc/ssl/etcd/ssl/ca.pem ] || find /var/backups -maxdepth 1 -type d -path "$KUBESPRAY_BACKUPS" 2> /dev/null
 }
 kw_admin_copies() {
   {
@@ -839,7 +843,7 @@ kw_states() { while IFS='|' read -r what path; do printf '%s\t' "$path"; kw_now 
   kw_places -aE | kw_files
 } | { states=$(kw_places -avE | kw_states); cat; printf '%s\n' "$states"; }
 printf '##uploads %s\n' "$uploads"
-{ kw_kept_copies; kw_snapshot_folders; kw_admin_copies; } | sed 's/^/##copy /'
+{ kw_kept_copies; kw_snapshot_folders; kw_kubespray_backups; kw_admin_copies; } | sed 's/^/##copy /'
 }
 )
 printf '\n%s %s\n' "$kw_mark" ledger
