@@ -55,7 +55,7 @@ describe.each([
 });
 
 describe.each([
-  ['etcd', 'etcd', '64Mi', { etcd: { resources: { limits: { memory: '64Mi' } } } }, ['cp-2', 'cp-3']],
+  ['etcd', 'etcd', '128Mi', { etcd: { resources: { limits: { memory: '128Mi' } } } }, ['cp-2', 'cp-3']],
   ['the API server', 'kube-apiserver', 'event-ttl', { extraArgs: { 'event-ttl': '2h' } }, PLANES],
 ] as const)('a setting of %s that takes the API down after its rollout', async (_what, pod, text, change, names) => {
   const changed = await applied(THREE, { ...THREE, ...change });

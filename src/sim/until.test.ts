@@ -53,6 +53,7 @@ it.each(['kubelet: { config: { maxPods: 50 } }', 'os: { sysctls: { vm.swappiness
     const nodes = [controlPlane(1), workerLine(1), workerLine(2), workerLine(3)];
     const [larger, reverted] = [fileWith(spec, nodes), fileWith(undefined, nodes)];
     const world = untilW2(larger);
+    world.machine('w-3').set({ 'vm.swappiness': '60' });
     await applyOn(world, fileWith(spec));
     world.until = undefined;
     const joins = async (loaded: typeof larger): Promise<boolean> =>
