@@ -13,6 +13,7 @@ export const SLOW_TESTS: readonly string[] = [
   'src/sim/{canary,large-cluster,late-crashes,limits,next-start,other-kubewrights,tried-defaults,upgrade-again}',
   'src/sim/{batches,etcd-image,reservations,rollback,rollback-crashes,small-clusters,trust-and-names,until}',
   'src/sim/pod-settings',
+  'src/{sim/drift,operations/adopt/run/adopted-drift,operations/keys/run/verify-between-rounds}',
   'src/app/deploy/choose-{etcd,runtime}',
   'src/operations/adopt/cli/adopt',
   'src/operations/adopt/run/{adoption,adoption-variants,etcd-move,file-settings,hardened-life,held-worker,older-releases}',

@@ -31,6 +31,7 @@ export const verbs = {
   status: () => import('./inspect/status.ts'),
   certs: () => import('./inspect/list-certificates.ts'),
   advice: () => import('./deploy/advise-from-plan.ts'),
+  compare: () => import('./deploy/compare-with-file.ts'),
   verify: () => import('./inspect/verify.ts'),
   verifyApplied: () => import('./deploy/verify-applied.ts'),
   reset: () => import('./reset/plan-cluster-reset.ts'),

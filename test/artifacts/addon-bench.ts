@@ -24,9 +24,12 @@ import { API_ACCESS } from '../../src/shell/api-requests.ts';
 import { ALL_FEATURES } from '../../src/model/features.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { EC_KEY, openssl } from '../lab-support/openssl.ts';
+import { addonDrift } from '../../src/addons/run/addon-drift.ts';
+import type { Drift } from '../../src/facts/drift.ts';
 
 const NEVER = new AbortController().signal;
 
+type Changes = Partial<AddonRequest> & { readonly leaving?: readonly string[] };
 type KillWhen = (output: string) => boolean | Promise<boolean>;
 
 export interface StepResult {
@@ -198,10 +201,20 @@ export class AddonBench {
   }
 
   /** Plans only these entries. Those of other tests stay as they are, unless `leaving` names them. */
-  async plan(
+  plan(spec: object, changes?: Changes): Promise<AddonPlan> {
+    return this.#ask(planAddons, spec, changes);
+  }
+
+  /** What `verify` finds for these entries. */
+  drift(spec: object, changes?: Changes): Promise<Drift> {
+    return this.#ask(addonDrift, spec, changes);
+  }
+
+  async #ask<T>(
+    ask: (request: AddonRequest) => Promise<T>,
     spec: object,
-    { leaving = [], ...changes }: Partial<AddonRequest> & { readonly leaving?: readonly string[] } = {},
-  ): Promise<AddonPlan> {
+    { leaving = [], ...changes }: Changes = {},
+  ): Promise<T> {
     const { addonSpecs: entries = [] } = await this.cluster(spec);
     const names = new Set([...leaving, ...entries.map(({ name }) => name)]);
     const records = Object.fromEntries(Object.entries(await this.records()).filter(([name]) => names.has(name)));
@@ -217,7 +230,7 @@ export class AddonBench {
       registries: [],
       locked: [],
     } as const;
-    return await planAddons({
+    return await ask({
       ...usual,
       entries,
       records,

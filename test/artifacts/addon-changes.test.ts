@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { builtInChange } from '../../src/addons/run/built-in-changes.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import type { ApiObject } from '../../src/model/api-object.ts';
@@ -224,5 +224,68 @@ it.each(['coredns', 'metrics-server'])('the plan shows that %s restarts if only 
   expect(change?.fields).toContainEqual({
     path: 'spec.template.spec.topologySpreadConstraints[0].minDomains',
     from: '2',
+  });
+});
+
+describe('verify', () => {
+  const NOTHING = { edits: [], pending: [] };
+  const subjects = (...names: readonly string[]) => names.map((name) => ({ apiGroup: RBAC, kind: 'User', name }));
+  const RBAC = 'rbac.authorization.k8s.io';
+  const binding = (...names: readonly string[]) => ({
+    apiVersion: `${RBAC}/v1`,
+    kind: 'RoleBinding',
+    metadata: { name: 'readers' },
+    roleRef: { apiGroup: RBAC, kind: 'ClusterRole', name: 'view' },
+    subjects: subjects(...names),
+  });
+  const bindTo = (addon: ChangingAddon, ...names: readonly string[]): string =>
+    addon.kubectl(
+      'patch',
+      'rolebinding/readers',
+      '--type=merge',
+      '-p',
+      JSON.stringify({ subjects: subjects(...names) }),
+    );
+
+  it.each(['chart', 'manifests'])(
+    'finds a user that was added to a binding of %s, until that is undone',
+    async (type) => {
+      const addon = new ChangingAddon(bench, 'drift', type);
+      const file = [binding('ann'), workload({}, { replicas: 2 })];
+      await addon.apply(file);
+      addon.kubectl('label', 'deployment/web', 'team=a');
+      expect([await bench.drift(addon.spec(file)), bench.used]).toEqual([NOTHING, { roundTrips: 1, programs: 0 }]);
+      expect(await bench.drift(addon.spec([binding('bob')]))).toEqual({
+        edits: [],
+        pending: [{ what: `add-on ${addon.name}` }],
+      });
+      bindTo(addon, 'ann', 'eve');
+      expect((await bench.drift(addon.spec(file))).edits).toEqual([
+        { line: expect.stringMatching(/RoleBinding.*readers differs/) as string },
+      ]);
+      bindTo(addon, 'ann');
+      expect(await bench.drift(addon.spec(file))).toEqual(NOTHING);
+      addon.kubectl('scale', 'deployment/web', '--replicas=5');
+      expect(await bench.drift(addon.spec(file))).toMatchObject({
+        edits: [],
+        pending: [{ what: expect.stringContaining('replicas') as string }],
+      });
+    },
+  );
+
+  it('needs neither secrets nor Helm, and then doubts an edit', async () => {
+    const addon = new ChangingAddon(bench, 'sealed');
+    vi.stubEnv('WORD', 'hunter2');
+    const entry = { secretValues: { word: { fromEnv: 'WORD' } } };
+    await addon.apply([binding('ann')], entry);
+    const spec = addon.spec([binding('ann')], entry);
+    const { addonSpecs: entries = [] } = await bench.cluster(spec);
+    const records = { [addon.name]: (await bench.records())[addon.name]! };
+    vi.unstubAllEnvs();
+    expect([await bench.drift({}, { entries, records }), bench.used.programs]).toEqual([NOTHING, 0]);
+    bindTo(addon, 'eve');
+    expect((await bench.drift({}, { entries, records })).edits).toMatchObject([
+      { doubt: expect.stringContaining('WORD') as string },
+    ]);
   });
 });

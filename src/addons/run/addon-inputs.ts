@@ -26,6 +26,8 @@ export interface AddonInputs {
   readonly dnsImage?: string | undefined;
   readonly values: Values;
   readonly secrets: readonly (Pick<SecretValue, 'path'> & { readonly value: string })[];
+  /** The values of `secrets` were not read, so they can neither be compared nor rendered. */
+  readonly lacksSecrets?: true;
   /**
    * The same on every workstation. It leaves out the secret values, because anybody could try to guess them from it.
    */
@@ -40,6 +42,7 @@ export async function readInputs(
   remote: Remote | undefined,
   release?: ReleaseImages,
   defaults = ALL_FEATURES,
+  { lacksSecrets }: Pick<AddonInputs, 'lacksSecrets'> = {},
 ): Promise<AddonInputs> {
   const { name, type, namespace, from, ignored, isPrivileged } = entry;
   const files = await sourceFiles(entry);
@@ -48,7 +51,7 @@ export async function readInputs(
     throw invalidAddon(name, 'a number in its values has more than 15 digits', { hint: 'write it in quotes' });
   const secrets = (type === 'chart' ? entry.secretValues : []).map(({ path, source }) => ({
     path,
-    value: secretOf(source, `the value ${dottedPath(path)} of ${name}`, 'any text'),
+    value: lacksSecrets ? '' : secretOf(source, `the value ${dottedPath(path)} of ${name}`, 'any text'),
   }));
   const dnsImage = release && releaseDnsImage(entry, release);
   const contentOf = (counted: Files): unknown =>
@@ -80,6 +83,7 @@ export async function readInputs(
     dnsImage,
     values,
     secrets,
+    ...(lacksSecrets && { lacksSecrets }),
     digest: digestOf(files),
     ...(whole && { earlierDigest: digestOf(whole) }),
   };

@@ -22,6 +22,8 @@ export interface SupplyContext {
   readonly upstream?: UpstreamOptions | undefined;
   readonly locked: readonly LockedAddonJson[];
   readonly isUpdate?: boolean | undefined;
+  /** Nothing may be downloaded. */
+  readonly onlyCached?: boolean | undefined;
   readonly onProgress: OnProgress;
 }
 

@@ -17,7 +17,7 @@ import type { OnProgress } from '../../util/progress.ts';
 import { readBundledAddons } from './addon-bundle.ts';
 import { withKeptPlugin } from './kept-plugin.ts';
 import { LocalTools } from './local-tools.ts';
-import { planAddons, type AddonPlan } from './plan-addons.ts';
+import { planAddons, type AddonPlan, type AddonRequest } from './plan-addons.ts';
 import { workstationPrograms } from './workstation-programs.ts';
 
 export interface AddonPlanContext extends Pick<SourceContext, 'signal' | 'onArtifact'> {
@@ -36,18 +36,38 @@ export async function addonsForPlan(
   input: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>,
   context: AddonPlanContext,
 ): Promise<AddonPlan & { readonly snapshot: Snapshot }> {
+  const { snapshot, restoration } = input;
+  const { source, obtained, signal } = context;
+  const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
+  const held = seen?.addonRecords ?? {};
+  await using localTools = new LocalTools(workstationPrograms(source, obtained, context), signal, {
+    isOffline: source.bundle !== undefined,
+  });
+  const plan = await planAddons(await addonRequest(input, context, localTools));
+  // A backup has the add-ons already. Its nodes only need their images.
+  if (seen === undefined)
+    return restoration === undefined ? { ...plan, snapshot } : { ...plan, work: [], changes: [], snapshot };
+  const records = Object.entries(held).map(
+    ([name, record]) =>
+      [name, plan.work.some((work) => work.name === name) ? { ...record, isStale: true as const } : record] as const,
+  );
+  return { ...plan, snapshot: { ...snapshot, cluster: known({ ...seen, addonRecords: Object.fromEntries(records) }) } };
+}
+
+export async function addonRequest(
+  input: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>,
+  context: AddonPlanContext,
+  localTools: LocalTools,
+): Promise<AddonRequest> {
   const { cluster, snapshot, restoration } = input;
-  const { source, obtained, fleet, signal, onProgress, lockedAddons = [], lastVersion } = context;
+  const { source, obtained, fleet, onProgress, lockedAddons = [], lastVersion } = context;
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const held = seen?.addonRecords ?? {};
   const kubernetes: string = cluster.wide.kubernetesVersion;
   const defaults = plannedDefaults(input);
   const parts = partsOf({ wide: cluster.wide, defaults });
-  await using localTools = new LocalTools(workstationPrograms(source, obtained, context), signal, {
-    isOffline: source.bundle !== undefined,
-  });
   const pins = [...lockedAddons, ...(await readBundledAddons(source.bundle))];
-  const plan = await planAddons({
+  return {
     entries: withKeptPlugin(cluster, held, pins),
     records: held,
     host: seen && fleet.get(seen.via),
@@ -76,13 +96,5 @@ export async function addonsForPlan(
     comparisons: join(cacheRoot(), 'addons', 'compared'),
     localTools,
     onProgress,
-  });
-  // A backup has the add-ons already. Its nodes only need their images.
-  if (seen === undefined)
-    return restoration === undefined ? { ...plan, snapshot } : { ...plan, work: [], changes: [], snapshot };
-  const records = Object.entries(held).map(
-    ([name, record]) =>
-      [name, plan.work.some((work) => work.name === name) ? { ...record, isStale: true as const } : record] as const,
-  );
-  return { ...plan, snapshot: { ...snapshot, cluster: known({ ...seen, addonRecords: Object.fromEntries(records) }) } };
+  };
 }

@@ -38,6 +38,8 @@ export interface Fetching {
   readonly pinned: string | undefined;
   /** Whether to download it also if the cache has it. */
   readonly isUpdate?: boolean | undefined;
+  /** Nothing may be downloaded. */
+  readonly onlyCached?: boolean | undefined;
   readonly onProgress: OnProgress;
 }
 
@@ -47,12 +49,13 @@ export interface Fetching {
  */
 export async function fetchRemote(
   entry: AddonSpec,
-  { localTools, upstream, pinned, isUpdate, onProgress }: Fetching,
+  { localTools, upstream, pinned, isUpdate, onlyCached, onProgress }: Fetching,
 ): Promise<Buffer> {
   const name = remoteName(entry) ?? '';
   const path = cachePath(name);
   const cached = isUpdate === true ? undefined : await readFile(path).catch(allowMissing);
   if (cached !== undefined && (pinned === undefined || sha256(cached) === pinned)) return cached;
+  if (onlyCached === true) throw new AppError('artifact-failed', `${name} is not in the cache`);
   onProgress(`downloading ${name}`);
   const fetching = { ...fetchingFrom(upstream, localTools.signal), ...(pinned !== undefined && PROVEN_LATER) };
   const bytes =

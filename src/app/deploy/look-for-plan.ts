@@ -86,7 +86,7 @@ export async function firstLook(
   return lookAgain({ input, published, secrets, looked, fleet: looked }, context);
 }
 
-function ofSource({ wide }: Cluster, source: ArtifactSource) {
+export function ofSource({ wide }: Cluster, source: ArtifactSource) {
   const { release, names } = source;
   // Old bundles lack the optional artifacts. Only the first look shows whether the cluster needs them.
   const artifacts = predictedArtifactRefs(release, [...names, ...optionalArtifacts, ...moreCniArtifacts]);
@@ -99,13 +99,19 @@ export function withSource(look: Look, source: ArtifactSource): Look {
   return { ...look, published, input: { ...look.input, ...rest } };
 }
 
+/** What a plan asks every machine. */
+export function planProbes(input: BeforeLook['input']): readonly ProbeRequest[] {
+  const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes, ...repairProbes];
+  if (input.cluster.wide.runtimeVersions?.runc !== undefined)
+    probes.push({ probe: 'file', path: PREFERRED_RUNC, text: false });
+  return probes;
+}
+
 /** Looks at the same machines. If the change turns out to concern others too, looks at all. */
 export async function lookAgain(before: BeforeLook, context: PlanContext): Promise<Look> {
   const { input, looked, fleet } = before;
   const { cluster } = input;
-  const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes, ...repairProbes];
-  if (cluster.wide.runtimeVersions?.runc !== undefined)
-    probes.push({ probe: 'file', path: PREFERRED_RUNC, text: false });
+  const probes = planProbes(input);
   const isBroken = async (snapshot: Snapshot): Promise<boolean> =>
     context.diagnosis !== undefined ||
     isMajorityBroken({ snapshot, release: input.release }, { cluster, fleet: looked, signal: context.signal });

@@ -47,7 +47,7 @@ import { DNS_CACHE_ADDRESS } from '../../model/dns-cache.ts';
 const PATIENCE: PodViewPatience = { seconds: 60, secondsUnready: 15 };
 
 /** A request for checks from pods. */
-interface PodsRequest extends Required<Omit<VerifyRequest, 'withPods' | 'onEarlyFindings' | 'advise'>> {
+interface PodsRequest extends Required<Omit<VerifyRequest, 'withPods' | 'onEarlyFindings' | 'advise' | 'compare'>> {
   /** Nodes that cannot start containers. */
   readonly unable: ReadonlySet<string>;
   /**
@@ -56,6 +56,11 @@ interface PodsRequest extends Required<Omit<VerifyRequest, 'withPods' | 'onEarly
    */
   readonly versions: ReadonlyMap<HostId, string>;
   readonly needless?: AbortSignal;
+}
+
+export interface FileComparison extends Pick<VerifyRequest, 'fleet' | 'signal'> {
+  /** The first look of `verify`. */
+  readonly snapshot: Snapshot;
 }
 
 export interface VerifyRequest {
@@ -72,6 +77,8 @@ export interface VerifyRequest {
   /** Receives what the machines and the API show, if the probe pods have not answered by then. */
   readonly onEarlyFindings?: (findings: ReportJson['findings']) => void;
   readonly advise?: Advise;
+  /** Finds manual and pending changes. The checks after a run have none, because its plan has shown what it leaves. */
+  readonly compare?: (request: FileComparison) => Promise<VerifyInput['drift']>;
   /** Workers that were down before a run, each with the evidence. No check contacts them or waits for them. */
   readonly leftOut?: ReadonlyMap<string, string>;
   readonly isAfterRun?: boolean;
@@ -79,7 +86,7 @@ export interface VerifyRequest {
 
 /**
  * Compares the cluster with the cluster file: on every host, through the API of a healthy control plane, and from
- * inside the cluster. Uses nothing that a planner made. Throws `cluster-unreachable` if no machine that answers is in a
+ * inside the cluster. Only `compare` uses what a planner makes. Throws `cluster-unreachable` if no machine that answers is in a
  * cluster. Throws `locked` while another run holds the control plane that is asked. Throws `interrupted` on abort.
  */
 export async function verifyCluster(request: VerifyRequest): Promise<ReportJson> {
@@ -94,6 +101,7 @@ async function checkCluster({
   onProgress = () => undefined,
   withPods = true,
   onEarlyFindings,
+  compare,
   leftOut = new Map(),
   isAfterRun = false,
 }: VerifyRequest): Promise<Checked> {
@@ -128,10 +136,15 @@ async function checkCluster({
   if (early !== undefined && versions.size > 0)
     onEarlyFindings?.(reportOf({ ...outside, podView: unknown(NO_PODS), now: new Date() }, diagnosis, fleet).findings);
   const { snapshot } = outside;
-  const pods = (await fromPods) ?? (withPods ? await observeFromPods(request, expected, controlPlanes) : undefined);
+  // It runs while the probe pods start. A damage has its own finding, with the repair.
+  const [drift, seenByPods] = await Promise.all([
+    damages.length === 0 ? compare?.({ snapshot, fleet, signal }) : undefined,
+    fromPods,
+  ]);
+  const pods = seenByPods ?? (withPods ? await observeFromPods(request, expected, controlPlanes) : undefined);
   const podView = pods === undefined ? unknown(NO_PODS) : await fromTrusted(pods, snapshot, { request, expected });
   const addons = await addonFacts(request, snapshot, podView.state === 'known');
-  const input = { ...addons, ...outside, podView, now: new Date() };
+  const input = { ...addons, ...outside, podView, drift, now: new Date() };
   return withSecondLook(reportOf(input, diagnosis, fleet), input, diagnosis, request);
 }
 

@@ -273,6 +273,15 @@ function planningOf(input: DeployInput, board: DraftBoard, start: Start, ca: Pla
   };
 }
 
+/** What planners get for a running cluster, before any draft. Undefined if there is none. */
+export function planningOfRunning(given: DeployInput): Planning | undefined {
+  const input = { ...given, cluster: withRemainingCa(given) };
+  const contexts = input.cluster.nodes.map((node) => contextOf(input.cluster, node));
+  const { board, snapshot } = beginBoard(input, contexts);
+  const start = decideStart(board, contexts, { ...input, snapshot });
+  return 'running' in start ? planningOf(input, board, start, undefined) : undefined;
+}
+
 /** A cluster that cannot be observed gets no new defaults, because nothing runs there. */
 function defaultsFrom(board: DraftBoard, start: Start, wide: ClusterWide): Features {
   if ('running' in start) return wantedDefaults(board, wide);

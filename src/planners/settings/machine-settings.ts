@@ -180,7 +180,8 @@ export function flagKeys(flagsOf: (component: ControlPlaneComponent) => readonly
   return Object.fromEntries(controlPlaneComponents.map((component) => [`${component}.extraArgs`, flagsOf(component)]));
 }
 
-function flagsIn(patch: unknown): readonly string[] {
+/** The flags that a JSON patch adds, without their dashes. */
+export function flagsIn(patch: unknown): readonly string[] {
   const operations = Array.isArray(patch) ? patch.filter(isFields) : [];
   return operations.flatMap(({ path, value }) =>
     path === COMMAND_END && typeof value === 'string' ? [value.replace(/^--/, '')] : [],

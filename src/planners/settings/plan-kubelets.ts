@@ -179,6 +179,12 @@ export function joinSettingsOf(planning: Planning, context: NodeContext): readon
   return fields.map((subject) => ({ subject, to: meaningText(wanted, subject, kubeletZeros) }));
 }
 
+/** The fields in which the configuration of a kubelet differs from the file. */
+export function differingFieldsReader(planning: Planning): (context: NodeContext) => readonly string[] {
+  const changeOf = changeReader(planning);
+  return (context) => changeOf(context)?.fields ?? [];
+}
+
 /** The action that gives a kubelet its settings, if it has others. */
 export function settingsReader(planning: Planning): (context: NodeContext) => readonly Planned<Action>[] {
   const changeOf = changeReader(planning, { isUpgraded: true });

@@ -20,6 +20,7 @@ import { HOSTS_FILE } from '../../facts/kubernetes-paths.ts';
 import { namesIn } from '../../facts/machine/host-names.ts';
 import { shownCa } from '../../facts/machine/trusted-ca-list.ts';
 import { anchorPaths } from '../../shell/trust-store.ts';
+import { isPendingOn } from '../../facts/drift.ts';
 
 /** The probes of this rule follow from the cluster file. */
 export function nodeSettingsProbes({ nodes, registryCas = {} }: ExpectedCluster): readonly ProbeRequest[] {
@@ -140,9 +141,14 @@ function missingCas({ registryCas = {} }: ExpectedCluster, { files }: HostFacts)
   });
 }
 
+/** The node's own records show the settings of the file, so somebody has changed the node since. */
+const wasApplied = (node: string, { drift }: VerifyInput): boolean =>
+  drift?.state === 'known' && !isPendingOn(drift.value, node);
+
 export const nodeSettings: VerifyRule = defineRule({
   code: 'node-settings',
   severity: 'warning',
+  grades: 'an error if no change of the cluster file waits for the node',
   title: 'the node differs from its settings in the cluster file',
   why: 'pods that rely on a package, a kernel setting, a runtime or a registry fail on this node',
   fix: 'run kubewright apply. If the difference comes back, find the program that changes it, such as tuned',
@@ -160,7 +166,7 @@ export const nodeSettings: VerifyRule = defineRule({
               ...(node.system === undefined ? [] : systemDifferences(node.system, host)),
               ...missingCas(input.expected, host),
             ],
-            { node: node.name },
+            { node: node.name, ...(wasApplied(node.name, input) && { severity: 'error' }) },
           ),
         ]),
       ),

@@ -6,6 +6,7 @@ import type { VerifyInput } from '../verify/verify-input.ts';
 import type { BrokenCase } from './broken-case.ts';
 import { withNode } from './broken-inputs.ts';
 import { healthyClusterFacts, healthyInput, withCluster, withHost } from './healthy-snapshot.ts';
+import { known } from '../../plan/fact.ts';
 
 const asking = (settings: Partial<ExpectedCluster>, input: VerifyInput): VerifyInput => ({
   ...input,
@@ -37,6 +38,20 @@ const openControlPlanes = {
 
 /** Clusters that lack a setting of their file. */
 export const settingCases: readonly BrokenCase[] = [
+  [
+    'a manual change',
+    { ...healthyInput, drift: known({ edits: [{ node: 'w-1', line: 'a file differs' }], pending: [] }) },
+    'drift',
+    'w-1',
+    'a file differs',
+  ],
+  [
+    'a change that is not applied',
+    { ...healthyInput, drift: known({ edits: [], pending: [{ what: 'labels.a', nodes: ['w-1'] }] }) },
+    'change-pending',
+    undefined,
+    'labels.a on w-1',
+  ],
   [
     'kube-proxy in another mode',
     asking({ kubeProxyMode: 'nftables' }, healthyInput),

@@ -8,6 +8,7 @@ import type { PartLists } from '../../model/part-lists.ts';
 import type { Rule } from '../rule.ts';
 import type { ExpectedCluster, ExpectedNode } from './expected-cluster.ts';
 import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
+import type { Drift } from '../../facts/drift.ts';
 
 /** Input for the identity proof of a node. */
 export interface IdentityInput {
@@ -26,6 +27,8 @@ export interface VerifyInput extends IdentityInput {
   readonly addons?: Observed<{ readonly health: readonly AddonHealth[]; readonly unbundled: readonly string[] }>;
   /** Absent if the file has no presets, or if no pods may be started. */
   readonly presetProofs?: Observed<PresetProofs>;
+  /** Absent if nobody has asked for the comparison, or if something is damaged. */
+  readonly drift?: Observed<Drift> | undefined;
   /** Workers that were down before a run, each with the evidence. They count as unreachable. */
   readonly leftOut?: ReadonlyMap<string, string> | undefined;
   /** The checks end a run, and decide whether it has succeeded. */

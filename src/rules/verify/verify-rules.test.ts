@@ -134,6 +134,7 @@ describe('what could not be seen', () => {
     podView: lost,
     addons: lost,
     presetProofs: lost,
+    drift: lost,
   };
 
   // `proxy-upstreams` reports the hosts that these two could not ask.

@@ -56,6 +56,7 @@ import type { IdentityInput, VerifyInput, VerifyRule, VerifyTarget } from './ver
 import { afterHolds } from './after-holds.ts';
 import { kubeletUnreachable } from '../control-plane/kubelet-path.ts';
 import { caExpiry } from '../control-plane/ca-expiry.ts';
+import { changePending, manualChange } from './drift.ts';
 
 /** Rules for the identity proof of a node. Each judges one node. */
 export const identityRules: readonly IdentityRule[] = [
@@ -121,6 +122,8 @@ export const verifyRules: readonly VerifyRule[] = [
   kubeletLogin,
   certificateExpiry,
   caExpiry,
+  manualChange,
+  changePending,
 ];
 
 export const verifyPlaces = placesOf(verifyRules);
