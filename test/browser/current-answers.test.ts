@@ -269,7 +269,8 @@ describe('a run', () => {
 
   it('that was killed has a next step', async () => {
     const [start, ...rest] = halfOfRun();
-    site.journal(600_000)([{ ...start!, owner: undefined } as RunEvent, ...rest]);
+    const withoutProcess: object = { ...start, owner: undefined };
+    site.journal(600_000)([withoutProcess as RunEvent, ...rest]);
     await using ui = await site.ui();
     await using timed = await timePage(browser, `${ui.url}#runs`);
     const { page } = timed;

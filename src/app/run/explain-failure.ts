@@ -12,7 +12,7 @@ import { NOT_WRITABLE } from '../../hosts/upload-host.ts';
 import { systemOf, type Cluster, type ComponentArgs } from '../../model/cluster.ts';
 import { controlPlaneComponents } from '../../model/control-plane-components.ts';
 import type { ControlPlaneFileKey } from '../../model/control-plane-files.ts';
-import type { HostId } from '../../plan/plan.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
 import { findCause } from '../../rules/diagnosis/cause-rules.ts';
 import { troubleLines, type Cause, type FailureEvidence } from '../../rules/diagnosis/cause.ts';
 import { askNode } from '../fleet/ask-node.ts';
@@ -235,7 +235,7 @@ function packagesIn(details: readonly string[], hostId: HostId, { nodes }: Clust
   const lines = details.flatMap((text) => text.split('\n'));
   if (lines.some((line) => SOURCE_FAILS.test(line))) return [];
   const missing = new Set(lines.flatMap((line) => NO_PACKAGE.exec(line)?.[1]?.split(' ') ?? []));
-  const wanted = nodes.flatMap((node) => (node.name === hostId ? systemOf(node).packages : []));
+  const wanted = nodes.flatMap((node) => (toHostId(node.name) === hostId ? systemOf(node).packages : []));
   const named = wanted.filter((name) => missing.has(name));
   return named.length === 0 ? [] : [`${named.join(', ')} in os.packages, or add a package source that has it`];
 }
