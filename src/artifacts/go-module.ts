@@ -234,8 +234,8 @@ const JSON_REFERENCE = 'github.com/go-openapi/jsonreference';
 
 /**
  * Only the network policy controller, started by kubewright's own program. It uses the libraries of Kubernetes 1.36.3
- * instead of those that it requires, because Go has already compiled them for Kubernetes.
- * One different library below the client would compile hundreds of packages again.
+ * instead of those that it requires. For 2.1.0, Go has already compiled them for Kubernetes. For a later release it
+ * compiles them again, because its cache knows a replaced module by the version that was required.
  */
 export function kubeRouterModule({ versions }: Release): GoModule {
   const version = versions['kube-router'];
