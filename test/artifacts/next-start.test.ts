@@ -31,7 +31,7 @@ beforeAll(async () => {
   const { cluster } = fileWith();
   const files = [
     ...runtimeFiles('pause', {}, { platform: { hasCapSysResource: true, openFilesHardLimit: 1024 } }, ALL_FEATURES),
-    ...kubeletFiles(contextOf(cluster, cluster.nodes[0]!), { kubeletEnvironment: FLAGS }, ALL_FEATURES),
+    ...kubeletFiles(contextOf(cluster, cluster.nodes[0]!), { kubeletEnvironment: FLAGS }),
   ];
   healthy = {
     ...Object.fromEntries(files.map(({ path, text }) => [path, text])),

@@ -86,7 +86,7 @@ function lostLabels(members: readonly NodeContext[], { nodes }: ClusterFacts) {
   return members.flatMap(({ node: { name, labels: wanted } }) => {
     const { labels = {}, record } = nodes[name] ?? {};
     return Object.keys(wanted.openFor(name))
-      .filter((label) => record?.labels.includes(label) === true && !Object.hasOwn(labels, label))
+      .filter((label) => record?.labels.some((set) => set === label) === true && !Object.hasOwn(labels, label))
       .map((label) => ({ node: name, label, key: `labels.${label}` }));
   });
 }

@@ -226,7 +226,7 @@ export function manifestWithSettings(
   if (found === undefined) return undefined;
   const command = wantedCommand(component, context, { found, defaults, etcdVersion: etcdVersionIn(program, text) });
   const edit = (now: string): string => withPodSettings(now, component, podSettingsOf(context.node, component));
-  return changedText(text, edit, defaults, {
+  return changedText(text, edit, () => false, {
     component,
     command,
     volumes: volumesOf(component, context.wide, defaults),

@@ -137,7 +137,9 @@ function controller({ network, endpoint }: ClusterWide, { images }: Release): Sh
   });
 }
 
-/** The annotation restarts the pods when a cluster gets the default. They would otherwise release held pods late. */
+/** It restarts the pods when a cluster gets the default. They would otherwise release held pods late. */
+const RELEASES = { 'kubewright.dev/releases-held-pods': 'true' } as const;
+
 function daemonSet(container: SharedDocument, isClosed = false): SharedDocument {
   return sharedDocument({
     apiVersion: 'apps/v1',
@@ -148,7 +150,7 @@ function daemonSet(container: SharedDocument, isClosed = false): SharedDocument 
       // Rules stay in force while a pod is replaced.
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: '25%' } },
       template: {
-        metadata: { labels: LABELS, ...(isClosed && { annotations: { 'kubewright.dev/releases-held-pods': 'true' } }) },
+        metadata: isClosed ? sharedDocument({ labels: LABELS, annotations: RELEASES }) : { labels: LABELS },
         spec: {
           hostNetwork: true,
           priorityClassName: 'system-node-critical',
