@@ -207,6 +207,15 @@ describe('default snapshots', () => {
     expect(databases()).toEqual(wanted);
   });
 
+  it.each([
+    [0, ['new']],
+    [2, ['2', 'new']],
+  ])('of a small database use the reserve, and do not become more than %s or one', async (snapshots, wanted) => {
+    diskWith(snapshots, 18, 1 / 64);
+    expect(await runOnRoot(root, DEFAULT_SCRIPT, ['once', '7'])).toEqual({ exitCode: 0, said: '' });
+    expect(databases().toSorted()).toEqual(wanted);
+  });
+
   it('are not those of spec.backup, which may use the reserve', async () => {
     diskWith(1, 20);
     expect(await take()).toEqual({ exitCode: 0, said: '' });

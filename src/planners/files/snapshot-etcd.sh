@@ -60,11 +60,17 @@ give_back() { make_room "$floor" || make_room "$least" || :; }
 make_room_for_next() {
   bytes=$(kw_database_bytes); next=$((${bytes:-0} / 1024)); newest=$(kw_snapshots | tail -n 1 | kibibytes)
   measure
-  make_room "$((floor + next))" || make_room "$(($(larger "$((floor - newest))" "$least") + next))" || {
+  make_room "$((floor + next))" || make_room "$(($(larger "$((floor - newest))" "$least") + next))" || is_slight || {
     echo "no snapshot fits: it needs $((next / 1024)) MiB in $dir, where $((free / 1024)) MiB are free." \
       "$((floor / 1024)) MiB must stay free, which is $RESERVE_PERCENT% of the disk above the eviction threshold"
     return 1
   }
+}
+# The reserve of a large disk has room for thousands of small snapshots. One that needs at most 1% of the space above
+# the threshold is taken, and replaces the oldest.
+is_slight() {
+  [ "$free" -gt "$((least + 100 * next))" ] || return 1
+  keep=$(larger 1 "$(kw_snapshots | wc -l)")
 }
 # Other files grow between two snapshots too. A member without the data of the cluster deletes nothing.
 keep_reserve() {
