@@ -23,7 +23,7 @@ export function verify(verbs: Verbs, cluster: Cluster, options: Options = {}): P
       signal: running.signal,
       onProgress: running.onProgress,
       advise: async (found, request) => (await verbs.advice()).adviseFromPlan(found, open.loaded, request),
-      compare: async (request) => (await verbs.compare()).compareWithFile(open.loaded, request),
+      compare: async (request) => (await verbs.advice()).compareWithFile(open.loaded, request),
     });
   });
 }

@@ -138,7 +138,7 @@ async function checkCluster({
   const { snapshot } = outside;
   // It runs while the probe pods start. A damage has its own finding, with the repair.
   const [drift, seenByPods] = await Promise.all([
-    damages.length === 0 ? compare?.({ snapshot, fleet, signal }) : undefined,
+    damages.length === 0 && snapshot.cluster.state === 'known' ? compare?.({ snapshot, fleet, signal }) : undefined,
     fromPods,
   ]);
   const pods = seenByPods ?? (withPods ? await observeFromPods(request, expected, controlPlanes) : undefined);

@@ -21,7 +21,7 @@ export async function verify(this: CliContext, { file, failOn, ...sudo }: Verify
       signal: this.interruption.signal,
       onProgress,
       advise: async (found, request) => (await this.verbs.advice()).adviseFromPlan(found, loaded, request),
-      compare: async (request) => (await this.verbs.compare()).compareWithFile(loaded, request),
+      compare: async (request) => (await this.verbs.advice()).compareWithFile(loaded, request),
       onEarlyFindings: (findings) => {
         for (const line of briefFindings(findings)) onProgress(`found so far: ${line}`);
       },
