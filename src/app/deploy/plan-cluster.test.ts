@@ -116,7 +116,7 @@ describe('a first plan, with an empty cache', () => {
     const looks = demoCluster.nodes.map(({ name }) => `look at ${name}`);
     expect(log).toEqual([...looks, 'build', ...looks]);
     expect(lines).toContainEqual(
-      expect.stringMatching(/ 18 artifacts .*a quarter of an hour.*kubewright artifacts ensure/),
+      expect.stringMatching(/ 18 artifacts .*a quarter of an hour.*kubewright artifacts lock/),
     );
   });
 
