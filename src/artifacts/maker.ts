@@ -108,15 +108,11 @@ export interface HeldArtifacts {
  * kubewright changes nothing in a cluster. Its versions of containerd, flannel, Go and the like stay in an upgrade too.
  */
 export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtifacts): Release {
+  const artifacts = held?.artifacts ?? [];
   const built = maker === 'go' && held?.source === 'go' ? withGo(release, goIn(held.artifacts)) : release;
-  const {
-    current,
-    recent,
-    first,
-    second = first,
-  } = releasesFrom(maker, withEtcdPatch(built, etcdPatchIn(held?.artifacts ?? [])));
+  const { current, recent, first, second = first } = releasesFrom(maker, withEtcdPatch(built, etcdPatchIn(artifacts)));
   const telling = maker === 'go' ? 'images-node' : 'images-policy';
-  const kept = keptIn(held?.artifacts ?? []);
+  const kept = keptIn(artifacts);
   if (held?.source !== maker || held.kubernetes !== release.kubernetes) return withKept(current, kept);
   const keeps = (wanted: ArtifactName, made = first): boolean =>
     held.artifacts.some(({ name, version }) => name === wanted && version === artifactVersion(made, wanted));

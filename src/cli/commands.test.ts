@@ -76,7 +76,7 @@ describe('verify', () => {
   ])('%s of %j exits with %d', async (line, report, exitCode) => {
     const run = await runOnBench([...line.split(' '), '-o', 'json'], { verbs: reporting(report) });
     expect(run.exitCode).toBe(exitCode);
-    expect(JSON.parse(run.stdout)).toEqual(report);
+    expect(JSON.parse(run.stdout)).toEqual({ ...report, ok: exitCode === 0 });
   });
 });
 
@@ -221,5 +221,5 @@ it.each([
   ['node drain', false],
 ])('%s ends with verify by default: %s', async (command, isVerified) => {
   const { stdout } = await runOnBench([...command.split(' '), '--help'], {});
-  expect(/--verify\/--no-verify[^[]*\[default =\s+(\w+)/.exec(stdout)?.[1]).toBe(String(isVerified));
+  expect(/--verify[^[]*\[default =\s+(\w+)/.exec(stdout)?.[1]).toBe(String(isVerified));
 });

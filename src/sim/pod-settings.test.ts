@@ -253,7 +253,7 @@ it.each([
   });
   await expect(world.clock.drive(run)).rejects.toMatchObject({
     code: 'refused',
-    details: PLANES.map((node, index) => expect.stringContaining(`${node}: pod shop/db-${index}`)),
+    details: PLANES.map((node, index) => expect.stringContaining(`${node}: pod shop/db-${index}`) as string),
   });
 });
 

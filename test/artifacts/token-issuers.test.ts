@@ -42,7 +42,7 @@ it('API servers accept the tokens of each other as kubewright predicts', async (
     try {
       return ask(server, `--token=${token}`, 'get', '--raw', '/api').includes('APIVersions');
     } catch (error) {
-      expect(String(error)).toContain('You must be logged in');
+      if (!String(error).includes('You must be logged in')) throw error;
       return false;
     }
   };

@@ -265,6 +265,7 @@ describe('a run', () => {
     await timed.shows(heading(page, 'No such run'), 4);
     await page.getByRole('link', { name: /apply succeeded/ }).click();
     await heading(page, 'apply succeeded').waitFor();
+    expect(await heading(page, 'No such run').count()).toBe(0);
   });
 
   it('that was killed has a next step', async () => {
@@ -276,6 +277,7 @@ describe('a run', () => {
     const { page } = timed;
     await timed.shows(card(page, 'Unfinished run').getByText(`kubewright apply -f ${site.file}`), 4);
     await page.locator('.legend .unfinished').waitFor();
+    expect(await heading(page, 'apply succeeded').count()).toBe(0);
     await timed.picture('killed');
   });
 });

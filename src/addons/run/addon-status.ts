@@ -58,6 +58,9 @@ function touchedOf(addon: string, { objects }: AddonRecord, live: LiveAddons): r
   });
 }
 
+const hasOtherSecrets = (inputs: AddonInputs, digest: string | undefined): boolean =>
+  inputs.lacksSecrets !== true && digest !== secretsFile(inputs).digest;
+
 function stateOf(
   { inputs, record, release }: Omit<AddonStatus, 'state' | 'why'>,
   live: LiveAddons,
@@ -76,8 +79,7 @@ function stateOf(
     if (release === undefined) return ['repair', 'somebody has uninstalled its release'];
     if (!release.isOwn) return ['repair', `somebody else has made revision ${release.revision} of its release`];
     if (release.status !== 'deployed') return ['repair', `its release is ${release.status}`];
-    if (inputs.lacksSecrets !== true && release.secretsDigest !== secretsFile(inputs).digest)
-      return ['upgrade', 'a secret value has changed'];
+    if (hasOtherSecrets(inputs, release.secretsDigest)) return ['upgrade', 'a secret value has changed'];
   }
   const isTouched = touchedOf(entry.name, record, live).length > 0;
   return isTouched ? ['suspect', 'somebody has changed its objects in the cluster'] : ['current', ONLY_SETTINGS];

@@ -78,8 +78,8 @@ it.each([
     const [parts, podView] = [partListsOf(cluster), unknownFact(NO_PODS)];
     const input = { expected: expectedOf(cluster), snapshot, parts, reach: {}, podView, now: new Date() };
     const notices = reportOf(input, diagnosis, new Map()).findings.filter(({ code }) => code === 'not-checked');
-    expect(notices).toMatchObject(
-      size === 0 ? [{ severity: 'notice', evidence: [expect.stringContaining('100 MB')] }] : [],
-    );
+    expect(
+      notices.map(({ severity, evidence }) => [severity, evidence.map((line) => line.includes('100 MB'))]),
+    ).toEqual(size === 0 ? [['notice', [true]]] : []);
   },
 );

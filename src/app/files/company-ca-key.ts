@@ -1,14 +1,13 @@
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { AppError } from '../../errors/app-error.ts';
 import { nameOf, readCertificates } from '../../model/ca-chain.ts';
-import { daysOfPeriod, RENEWAL_DAYS } from '../../model/certificates.ts';
+import { caNoticeMs, daysOfPeriod, EXPIRED_CA_ADVICE, isCaDue, RENEWAL_DAYS } from '../../model/certificates.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { privateKeyIn } from '../../model/pem.ts';
 import type { SlotId } from '../../plan/plan.ts';
 import { CA_FIELD, COMPANY_CA_SLOTS } from '../../planners/nodes/company-ca.ts';
 import type { OnProgress } from '../../util/progress.ts';
 import { secretOf, whyMissing } from './operator-secrets.ts';
-import { caNoticeMs, EXPIRED_CA_ADVICE, isCaDue } from '../../model/certificates.ts';
 
 const DAY_MS = 86_400_000;
 

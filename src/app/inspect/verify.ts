@@ -94,17 +94,36 @@ export async function verifyCluster(request: VerifyRequest): Promise<ReportJson>
   return finalReport(await checkCluster({ ...request, fleet }), { ...request, fleet });
 }
 
-async function checkCluster({
+/** A damage has its own finding, with the repair. */
+async function driftIn(
+  { look: { snapshot }, damages }: Checked['diagnosis'],
+  compare: VerifyRequest['compare'],
+  { fleet, signal }: PodsRequest,
+): Promise<VerifyInput['drift']> {
+  return damages.length === 0 && snapshot.cluster.state === 'known'
+    ? compare?.({ snapshot, fleet, signal })
+    : undefined;
+}
+
+const withDefaults = ({
   cluster,
   fleet,
   signal,
   onProgress = () => undefined,
-  withPods = true,
-  onEarlyFindings,
-  compare,
   leftOut = new Map(),
   isAfterRun = false,
-}: VerifyRequest): Promise<Checked> {
+}: VerifyRequest): Omit<PodsRequest, 'unable' | 'versions'> => ({
+  cluster,
+  fleet,
+  signal,
+  onProgress,
+  leftOut,
+  isAfterRun,
+});
+
+async function checkCluster({ withPods = true, onEarlyFindings, compare, ...given }: VerifyRequest): Promise<Checked> {
+  const common = withDefaults(given);
+  const { cluster, fleet, onProgress } = common;
   const expected = expectedOf(cluster);
   onProgress(`inspecting ${count(fleet.size, 'machine')} and the cluster`);
   const controlPlanes = controlPlaneIds(expected.nodes);
@@ -118,7 +137,7 @@ async function checkCluster({
     versions.set(hostId, versionIn(fact.value));
     apiServers.push(hostId);
   };
-  const request = { cluster, fleet, signal, onProgress, unable, versions, leftOut, isAfterRun };
+  const request = { ...common, unable, versions };
   const fromOutside = observeFromOutside(request, expected, { onHost, onHostsSeen: () => apiServers.end() });
   const needless = new AbortController();
   const fromPods = withPods ? observeUnlessNeedless(request, apiServers, needless.signal) : Promise.resolve(undefined);
@@ -136,11 +155,8 @@ async function checkCluster({
   if (early !== undefined && versions.size > 0)
     onEarlyFindings?.(reportOf({ ...outside, podView: unknown(NO_PODS), now: new Date() }, diagnosis, fleet).findings);
   const { snapshot } = outside;
-  // It runs while the probe pods start. A damage has its own finding, with the repair.
-  const [drift, seenByPods] = await Promise.all([
-    damages.length === 0 && snapshot.cluster.state === 'known' ? compare?.({ snapshot, fleet, signal }) : undefined,
-    fromPods,
-  ]);
+  // It runs while the probe pods start.
+  const [drift, seenByPods] = await Promise.all([driftIn(diagnosis, compare, request), fromPods]);
   const pods = seenByPods ?? (withPods ? await observeFromPods(request, expected, controlPlanes) : undefined);
   const podView = pods === undefined ? unknown(NO_PODS) : await fromTrusted(pods, snapshot, { request, expected });
   const addons = await addonFacts(request, snapshot, podView.state === 'known');

@@ -55,6 +55,11 @@ export function nodeStatuses(
   return [...expected.nodes.map((node) => ofFile(node, seen[node.name], snapshot, now)), ...others.map(ofClusterAlone)];
 }
 
+function rebootOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'rebootFor'> {
+  const reasons = host?.reboot?.reasons ?? [];
+  return reasons.length > 0 ? { rebootFor: reasons } : {};
+}
+
 function ofFile(
   { name, role, address, isHeld }: ExpectedNode,
   node: NodeFact | undefined,
@@ -74,7 +79,7 @@ function ofFile(
     ...standingOf(node),
     reached: host !== undefined,
     ...(fact.state !== 'known' && fact.code === 'slow' && { slow: true }),
-    ...(host?.reboot !== undefined && host.reboot.reasons.length > 0 && { rebootFor: host.reboot.reasons }),
+    ...rebootOf(host),
     components: [...(role === 'worker' || host === undefined ? [] : staticPods(host)), ...ofEveryNode(host, node)],
     ...resourcesOf(host),
     ...(lastSnapshot !== undefined && { lastSnapshot }),

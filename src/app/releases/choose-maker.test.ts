@@ -101,7 +101,7 @@ it.each(['go', 'upstream'] as const)(
     await fill(maker, clusterArtifacts, 'previous');
     expect(await chooseImages(maker, known, { root })).toMatchObject({
       imageSet: previous.imageSet,
-      versions: { ...current.versions, ...firstComponents },
+      versions: { ...current.versions, ...firstComponents, 'kube-router': previous.versions['kube-router'] },
     });
     await fill(maker);
     expect(await chooseImages(maker, known, { root })).toEqual(current);

@@ -121,6 +121,9 @@ function writeOf(verb: 'create' | 'evict', pod: Pod): ApiWrite {
   return { verb, object: coreRef('Pod', idOf(pod)), body: { metadata: { labels: pod.labels } } };
 }
 
+const endOfOutage = ({ controller }: Pod, node: string, { leaving }: Moment): string =>
+  leaving.has(node) || controller === undefined ? 'it runs again' : `${node} takes pods again`;
+
 function judgeBackend(backend: ApiBackend, pods: readonly Pod[], moment: Moment): readonly Outage[] {
   const { drains, emptied, leaving, places, closed, nodeOf } = moment;
   const { index } = places;
@@ -145,10 +148,8 @@ function judgeBackend(backend: ApiBackend, pods: readonly Pod[], moment: Moment)
   if (!blocksItself && pods.some(hasPlace))
     return goOneByOne ? [] : [outage('delays', `so ${failingWords(backend)} until its replacement is ready`)];
   const need = blocksItself ? 'create its own next pod' : neededFor(backend, pods, moment);
-  if (need === undefined) {
-    const until = leaving.has(node) || last.controller === undefined ? 'it runs again' : `${node} takes pods again`;
-    return [outage('nowhere-to-go', `so ${failingWords(backend)} until ${until}`)];
-  }
+  if (need === undefined)
+    return [outage('nowhere-to-go', `so ${failingWords(backend)} until ${endOfOutage(last, node, moment)}`)];
   const needed = `which must answer to ${need}`;
   const keeps = canStay(node, moment) ? labelToKeep(backend, { ...last, node }, index) : undefined;
   if (keeps === undefined)

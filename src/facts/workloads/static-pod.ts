@@ -7,10 +7,8 @@ import type { Pod } from './workload-facts.ts';
 /** The pod that the kubelet of a node starts for a manifest. Undefined if the text is no pod. */
 export function staticPodIn(text: string, node: string): Pod | undefined {
   const manifest = readYaml(text);
-  if (!isFields(manifest) || !isFields(manifest['metadata']) || !isFields(manifest['spec'])) return undefined;
-  const { containers, initContainers = [] } = manifest['spec'];
-  if (![containers, initContainers].every((list) => Array.isArray(list) && isListOf(list, isFields))) return undefined;
-  const { metadata: { name = '', namespace = 'default' } = {}, spec } = manifest as PodJson;
+  if (!isPod(manifest)) return undefined;
+  const { metadata: { name = '', namespace = 'default' } = {}, spec } = manifest;
   const pod = parsePod({
     metadata: { name: `${name}-${node}`, namespace },
     spec: {
@@ -21,6 +19,12 @@ export function staticPodIn(text: string, node: string): Pod | undefined {
     },
   });
   return { ...pod, sort: 'static' };
+}
+
+function isPod(manifest: unknown): manifest is PodJson {
+  if (!isFields(manifest) || !isFields(manifest['metadata']) || !isFields(manifest['spec'])) return false;
+  const { containers, initContainers = [] } = manifest['spec'];
+  return [containers, initContainers].every((list) => Array.isArray(list) && isListOf(list, isFields));
 }
 
 /** A limit without a request is also the request. */

@@ -52,7 +52,7 @@ export function planMachineReset(
   const { items: all, stays, keeps, others, copies } = decideWhatGoes(keepsCopies ? { ...ledger, copies: [] } : ledger);
   // Only the digest is known of a file that is restored. This file is edited again later, so its text must be known.
   const items = rejoins ? all.filter(({ path }) => path !== HOSTS_FILE) : all;
-  const givenBack = goal({ kind: 'given-back', items, ...(copies.length > 0 && { copies }) });
+  const givenBack = givingBack(items, copies);
   const closed = goal({ kind: 'ledger-closed', stays, keeps, ...(keepsCopies && { keepsSnapshots: true as const }) });
   if (!isBegun(ledger)) {
     // No script of kubewright ran here, so everything that runs is somebody else's.
@@ -146,3 +146,8 @@ function hostsActions(
     ),
   ];
 }
+
+type Going = ReturnType<typeof decideWhatGoes>;
+
+const givingBack = (items: Going['items'], copies: Going['copies']): ReturnType<typeof goal> =>
+  goal({ kind: 'given-back', items, ...(copies.length > 0 && { copies }) });

@@ -27,7 +27,7 @@ it.each<readonly [string, boolean, ClusterFacts['workloads'], { policy?: string;
     parts: { ...input.parts, workloads: [] },
     podView: known({ ...healthyPodView, ...(policy !== undefined && { somePolicy: policy }) }),
   });
-  expect(findings.map(({ severity, evidence }) => [severity, evidence[0]])).toEqual(
-    fails ? [['error', expect.stringContaining('shop/deny')]] : [],
+  expect(findings.map(({ severity, evidence }) => [severity, evidence[0]?.includes('shop/deny')])).toEqual(
+    fails ? [['error', true]] : [],
   );
 });

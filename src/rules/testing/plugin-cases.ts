@@ -5,7 +5,7 @@ import { healthyClusterFacts } from './healthy-snapshot.ts';
 import { readyInput, withMachine } from './preflight-bare.ts';
 import type { PreflightCase } from './preflight-case.ts';
 
-export const PLAIN: PluginTraits = { usesEbpf: false, choosesNodes: false };
+const PLAIN: PluginTraits = { usesEbpf: false, choosesNodes: false };
 
 /** The file has these values for w-1. No test sends a packet. */
 export const withWorker = (values: object, input = readyInput): PreflightInput => ({
@@ -26,7 +26,11 @@ export const withApiAt = (host: string): PreflightInput => ({
 /** The workloads of a cluster whose only one is the user's own CNI plugin. */
 export const usersPlugin = (product: AgentProduct) => ({
   [`kube-system/DaemonSet/${product}`]: {
-    ...{ annotations: {}, desired: 4, ready: 4, isRolledOut: true, podNodes: [] },
+    annotations: {},
+    desired: 4,
+    ready: 4,
+    isRolledOut: true,
+    podNodes: [],
     agent: { role: 'plugin', product, image: product, hostPaths: [], ports: [] } as const,
   },
 });

@@ -69,7 +69,7 @@ describe('a control plane after a restore, a recovery and a rotation', () => {
     );
     const allowed = ['--allow', `restore=${LAB.name}`, '--allow', `replace=${LAB.name}`];
     await run('restore', (JSON.parse(stdout) as BackupJson).path, '--identity', identity, ...allowed, ...UNVERIFIED);
-    await read(leaving, `ls ${KEPT}/before-restore-*/kubernetes/pki/ca.key`);
+    expect(await read(leaving, `ls ${KEPT}/before-restore-*/kubernetes/pki/ca.key`)).toContain('ca.key');
   });
 
   it('continues alone with a database that is ahead of its log', async () => {

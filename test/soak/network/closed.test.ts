@@ -93,7 +93,7 @@ beforeAll(async () => {
     ...[...IN_NAMESPACE, 'get', 'pods', '--sort-by=.spec.nodeName'],
   );
   [far, near] = items.map(({ status }) => status.podIPs.map(({ ip }) => ip));
-  expect(targets()).toHaveLength(6);
+  if (targets().length !== 6) throw new Error(`the probe pods have too few addresses: ${targets().join(' ')}`);
   const forRole = (role: string) => ({ podSelector: { matchLabels: { role } }, policyTypes: ['Egress'] });
   await applyPolicy(operator, 'denied', forRole('denied'));
   await applyPolicy(operator, 'allowed', { ...forRole('allowed'), egress: [{ ports: [{ port: PROBE_PORT }] }] });

@@ -142,7 +142,9 @@ it('checks a cluster with etcd on other machines, moves it only with consent, fi
     read: async (script, options) => (script === installedNamesScript() ? noObjects : host.read(script, options)),
   });
   for (const flag of ['--yes', '--write-only'])
-    expect(ended(await adopt(world, '-f', file, '--hand-over', flag))).toMatch(/stays yours: the network[^]*exit 0$/);
+    expect(ended(await adopt(world, '-f', file, '--hand-over', '--no-verify', flag))).toMatch(
+      /stays yours: the network[^]*exit 0$/,
+    );
   world.cluster!.plugin = { startsPodsEarly: true };
   expect(ended(await adopt(world, '-f', file, '--hand-over', '--yes'))).toMatch(
     /"policy_setup_timeout_seconds": 30,.*\n.*lameduck 15s[^]*exit 0$/,

@@ -12,6 +12,8 @@ it.each(['kubeadm', 'kubespray'] as const)(
     expect(await run(adoptOn, world, loaded)).toEqual([]);
     expect((await driftOn(world, loaded)).edits).toEqual([]);
     expect(await run(finishOn, world, loaded)).toEqual([]);
-    expect(await driftOn(world, loaded)).toEqual({ edits: [], pending: [], unseen: [] });
+    // The first apply starts the snapshots.
+    const pending = [{ what: 'spec.backup.everyHours' }, { what: 'spec.backup.keep' }];
+    expect(await driftOn(world, loaded)).toMatchObject({ edits: [], pending, unseen: [] });
   },
 );

@@ -80,10 +80,10 @@ describe('etcd defrag', () => {
     const node = world.cluster!.nodes['cp-3']!;
     world.machine('cp-3').cut();
     world.dead = ['cp-3'];
-    const { clusterVia } = SimWorld.prototype;
+    const clusterVia = world.clusterVia.bind(world);
     // Nobody can write that the kubelet is silent.
     world.clusterVia = (machine) => {
-      const seen = clusterVia.call(world, machine);
+      const seen = clusterVia(machine);
       if (seen.state !== 'known' || !world.cluster!.members.some(({ alarms }) => alarms)) return seen;
       return { ...seen, value: { ...seen.value, nodes: { ...seen.value.nodes, 'cp-3': { ...node, isReady: true } } } };
     };
