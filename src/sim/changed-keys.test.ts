@@ -90,9 +90,9 @@ const CASES: readonly (readonly [lines: readonly string[], after: string, before
     'backup: { everyHours: 1, keep: 2 }',
   ],
   [['spec.backup.keep: 2 -> 7'], '', 'backup: { keep: 2 }'],
-  [['spec.backup.everyHours: 24 -> 0'], 'backup: { everyHours: 0 }'],
+  [['spec.backup.everyHours: (not shown) -> 0'], 'backup: { everyHours: 0 }'],
   [['spec.backup.everyHours: not set -> 24', 'spec.backup.keep: not set -> 7'], '', 'backup: { everyHours: 0 }'],
-  [['spec.backup.upload: (not shown) -> not set'], '', upload('one', 'OLD')],
+  [['spec.backup.upload: (not shown) -> not set', 'spec.backup.upload.credentials: (not shown) -> not set'], '', upload('one', 'OLD')],
   [
     [
       'spec.backup.upload.region: one -> two',
@@ -241,7 +241,7 @@ it('has a case for every key of the cluster file, or a reason against one', () =
     shortKey(line.replaceAll(/\[.*?\]|(?<=runtimes)\.a|(:| changes).*/g, '')),
   );
   // These show a whole section, and say nothing about a new key in it.
-  const exact = shown.filter((key) => !['os.files', 'registries', 'backup'].includes(key));
+  const exact = shown.filter((key) => !['os.files', 'registries', 'backup.upload'].includes(key));
   const excused = Object.values(WITHOUT_CASE).flatMap((words) => words.split(/\s+/));
   const hasCase = (key: string): boolean => exact.some((each) => isWithin(key, each) || isWithin(each, key));
   expect(keys.filter((key) => !hasCase(key) && !excused.some((each) => isWithin(key, each)))).toEqual([]);

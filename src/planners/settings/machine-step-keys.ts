@@ -113,18 +113,20 @@ function accessKeys(machine: Machine, key: string, wanted: Registry): Keys {
 }
 
 function backupKeys(machine: Machine): Keys {
-  const { everyHours = 0, keep, upload } = scheduleOf(machine.wide) ?? {};
+  const { everyHours, keep, upload } = scheduleOf(machine.wide) ?? {};
   const isRemoved = (unit: string): boolean =>
     machine.actions.some((action) => action.kind === 'unit-absent' && action.unit === unit);
   const ofUnit = (key: string, unit: string, wanted: Readonly<Record<string, unknown>>): Keys => {
     const path = `/etc/systemd/system/${unit}`;
     const found = exists(machine, path) ? settingsInUnit(textAt(machine, path)) : {};
-    if (found === undefined || (actionAt(machine, path) === undefined && !isRemoved(unit))) return [];
+    if (found === undefined || actionAt(machine, path) === undefined) return [];
     const compared = Object.fromEntries(Object.keys(wanted).map((name) => [name, found[name]]));
     return differences(below(key, compared), below(key, wanted));
   };
   return [
-    ...ofUnit('spec.backup', ETCD_SNAPSHOTS_UNIT, { everyHours, ...(keep !== undefined && { keep }) }),
+    ...ofUnit('spec.backup', ETCD_SNAPSHOTS_UNIT, { everyHours, keep }),
+    // Nobody reads the text of a unit that goes.
+    ...(isRemoved(ETCD_SNAPSHOTS_UNIT) ? [{ ...hiddenChange('spec.backup.everyHours', true, false), to: '0' }] : []),
     ...(upload === undefined ? [] : ofUnit('spec.backup.upload', SNAPSHOT_UPLOADS_UNIT, uploadSettings(upload))),
     ...(isRemoved(SNAPSHOT_UPLOADS_UNIT) ? [hiddenChange('spec.backup.upload', true, false)] : []),
   ];

@@ -157,8 +157,8 @@ describe('what could not be seen', () => {
       {
         node: 'w-1',
         what:
-          'services, disks, arguments of the kubelet, kubeconfigs, ' +
-          'hosts files, /etc/kubernetes/super-admin.conf, certificates',
+          'certificates, services, disks, arguments of the kubelet, kubeconfigs, ' +
+          'hosts files, /etc/kubernetes/super-admin.conf',
         why: 'nobody answered',
       },
     ]);

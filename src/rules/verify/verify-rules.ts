@@ -95,8 +95,8 @@ export const verifyRules: readonly VerifyRule[] = [
   oldDefault,
   nodeSet,
   nodeUninitialized,
-  ...identityRules,
-  apiReadyz,
+  // An API server that is not ready explains its missing endpoint, so it must come first.
+  ...identityRules.flatMap((rule) => (rule === apiEndpointOfNode ? [apiReadyz, rule] : [rule])),
   sharedConfig,
   apiEndpoints,
   etcdHealth,

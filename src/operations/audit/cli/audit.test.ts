@@ -81,7 +81,7 @@ describe('audit', () => {
     const { verbs } = auditing(report);
     const run = await runOnBench([...line.split(' '), '-o', 'json'], { verbs });
     expect(run.exitCode).toBe(exitCode);
-    expect(JSON.parse(run.stdout)).toEqual(withNext(report));
+    expect(JSON.parse(run.stdout)).toEqual({ ...withNext(report), ok: exitCode === 0 });
     expect(run.stderr).toBe('looking\n');
   });
 
@@ -154,15 +154,8 @@ describe('audit', () => {
   });
 
   it('shows what hurts first as it came', async () => {
-    const { verbs } = auditing(
-      reportJson(
-        [
-          { ...finding('error'), code: 'z' },
-          { ...finding('error'), code: 'a' },
-        ],
-        [],
-      ),
-    );
+    const findings = ['z', 'a'].map((code) => ({ ...finding('error'), code }));
+    const { verbs } = auditing({ ...reportJson(findings, []), findings });
     const { stdout } = await runOnBench(['audit'], { verbs });
     expect(stdout.match(/^error {2}\w+/gm)).toEqual(['error  z', 'error  a']);
   });

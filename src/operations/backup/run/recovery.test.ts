@@ -177,7 +177,7 @@ it('says first that an unreachable member has more recent data', async () => {
     'cp-2 has more recent data than cp-1: its API server worked for 10 minutes after the one of cp-1 had stopped';
   const { outcome } = await recoverOn(world, loaded);
   expect(outcome).toMatchObject({ exitCode: 0 });
-  expect(world.said.slice(-5)[0]).toBe(first);
+  expect(world.said.find((line) => / data (of|than) /.test(line))).toBe(first);
   expect(world.cluster!.configMaps).not.toHaveProperty('default/later');
   world.dead = [];
 });

@@ -28,7 +28,8 @@ it.each<readonly [Partial<UpgradeView>, readonly string[]]>([
   [{ audit: { ...clear.audit, shared: [sharedDocumentOf(KUBE_PROXY, 'mode: ipvs')] } }, ['notice ipvs-deprecated']],
   [{ adoption: known([]) }, ['notice adoption']],
   [{ adoption: known([{ code: 'a', severity: 'error', title: 'b', evidence: [], fix: '' }]) }, ['warning adoption']],
-  [{ audit: auditView(ourCluster(1, 0), new Date('2200-01-01')) }, ['error certificate-expiry']],
+  // The CAs have their own finding, because they need a rotation.
+  [{ audit: auditView(ourCluster(1, 0), new Date('2200-01-01')) }, ['error certificate-expiry', 'error certificate-expiry']],
   [{ rejectedGates: known(['kubelet has the feature gate A=true']) }, ['error feature-gates-removed']],
   [{ rejectedGates: unknown('no programs') }, ['no programs']],
   [{ drains: unknown('late') }, ['late']],
