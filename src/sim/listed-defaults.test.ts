@@ -5,6 +5,7 @@ import { featureNames } from '../model/features.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { judgeWorld } from './judge-world.ts';
+import { settleWorld } from './sim-controllers.ts';
 import { SimWorld } from './sim-world.ts';
 import { makeOlder } from './testing/older-world.ts';
 
@@ -15,6 +16,7 @@ it('a cluster of an earlier version keeps its defaults until its file asks for n
   const world = new SimWorld(cluster, new VirtualClock());
   await applyOn(world, loadedOf(cluster));
   makeOlder(world, cluster);
+  settleWorld(world);
   await applyOn(world, loadedOf(cluster));
   const flags = (): readonly string[] =>
     world
@@ -55,6 +57,7 @@ it('turns on one default after another by its name, and ends like a new cluster'
     expect.arrayContaining(['--shutdown-delay-duration=5s', '--shutdown-send-retry-after=true']),
   );
   makeOlder(world, cluster);
+  settleWorld(world);
   await applyOn(world, loadedOf(cluster));
   for (const name of featureNames.toReversed()) {
     const { planned, outcome } = await applyOn(

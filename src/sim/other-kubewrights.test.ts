@@ -86,6 +86,7 @@ describe('after kubewright 0.4.0 has applied its plan', () => {
 describe('a cluster with the first defaults', async () => {
   const older = copyWorld(deployed, cluster);
   makeOlder(older, cluster);
+  settleWorld(older);
   await applyOn(older, loaded);
 
   it.each([
