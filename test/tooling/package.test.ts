@@ -110,7 +110,7 @@ it('the packed file serves the page, with the licences of the packages in it', a
     () => ui.kill('SIGINT'),
   );
   expect(page).toMatch(/Critical path[^]*preact\nThe MIT License/);
-  expect(runs).toBe('{"value":{"cluster":"demo","runs":[]}}\n');
+  expect(runs).toBe('{"value":{"cluster":"demo","runs":[],"fileStamp":"","options":" -f -"}}\n');
   expect(await ended).toEqual([130, null]);
 });
 
