@@ -92,7 +92,11 @@ const CASES: readonly (readonly [lines: readonly string[], after: string, before
   [['spec.backup.keep: 2 -> 7'], '', 'backup: { keep: 2 }'],
   [['spec.backup.everyHours: (not shown) -> 0'], 'backup: { everyHours: 0 }'],
   [['spec.backup.everyHours: not set -> 24', 'spec.backup.keep: not set -> 7'], '', 'backup: { everyHours: 0 }'],
-  [['spec.backup.upload: (not shown) -> not set', 'spec.backup.upload.credentials: (not shown) -> not set'], '', upload('one', 'OLD')],
+  [
+    ['spec.backup.upload: (not shown) -> not set', 'spec.backup.upload.credentials: (not shown) -> not set'],
+    '',
+    upload('one', 'OLD'),
+  ],
   [
     [
       'spec.backup.upload.region: one -> two',

@@ -22,7 +22,7 @@ const APPLIED = [
   'os: { sysctls: { vm.max_map_count: 262144 } }',
   'registries: { r.io: { credentials: { username: ops, password: { fromEnv: PASSWORD } } } }',
 ];
-const fileOf = (more = '', version?: string) => fileWith([...APPLIED, more].join('\n  '), NODES, version, false);
+const fileOf = (more = '', version?: string) => fileWith([...APPLIED, more].join('\n'), NODES, version, false);
 const plain = fileOf();
 const deployed = new SimWorld(plain.cluster, new VirtualClock());
 beforeAll(async () => {
@@ -112,8 +112,7 @@ describe('a manual change', () => {
   it.each([
     [
       'other settings',
-      () =>
-        fileOf('kubelet: { config: { podPidsLimit: 99 } }\n  controlPlane: { apiServer: { extraArgs: { v: "3" } } }'),
+      () => fileOf('kubelet: { config: { podPidsLimit: 99 } }\ncontrolPlane: { apiServer: { extraArgs: { v: "3" } } }'),
     ],
     ['a later version', () => fileOf('', '1.36.8')],
   ])('fails verify also while the file has %s', async (_, file) => {

@@ -76,26 +76,29 @@ class Pods {
 
 const IN_TURN = ['cp-1/kube-apiserver', 'cp-2/kube-apiserver', 'cp-3/kube-apiserver'];
 
-async function expectSettled({ world, rejected }: Pods, file: File, issuers: readonly string[]): Promise<void> {
+/** What is left to do or went wrong, and the issuers on which all API servers agree. */
+async function stateOf({ world, rejected }: Pods, file: File) {
   const { plan, json } = await planOn(world, file);
-  expect([[...rejected], world.violations, plan.steps, json.settings]).toEqual([[], [], [], undefined]);
-  for (const server of serversOf(world)) expect(server.issuers).toEqual(issuers);
+  const issuers = new Set(serversOf(world).map((server) => server.issuers.join(' ')));
+  return [[...rejected], world.violations, plan.steps, json.settings, [...issuers]];
 }
+
+const settledWith = (issuers: readonly string[]) => [[], [], [], undefined, [issuers.join(' ')]];
 
 it('all API servers accept a new issuer before one signs with it, and the old one stays accepted', async () => {
   const pods = new Pods();
   const steps = await pods.apply(withIssuer);
-  await expectSettled(pods, withIssuer, [NEW, USUAL]);
+  expect(await stateOf(pods, withIssuer)).toEqual(settledWith([NEW, USUAL]));
   expect(steps).toEqual(['cp-2/accept-issuer', 'cp-3/accept-issuer', ...IN_TURN]);
   expect(await pods.apply(plain)).toEqual(IN_TURN);
-  await expectSettled(pods, plain, [USUAL, NEW]);
+  expect(await stateOf(pods, plain)).toEqual(settledWith([USUAL, NEW]));
 });
 
 it('a control plane that joins in the same run accepts both', async () => {
   const file = fileOf(`service-account-issuer: ${NEW}`, { planes: 4 });
   const pods = new Pods(copyWorld(deployed, file.cluster));
   await pods.apply(file);
-  await expectSettled(pods, file, [NEW, USUAL]);
+  expect(await stateOf(pods, file)).toEqual(settledWith([NEW, USUAL]));
 });
 
 it('the old file keeps the tokens of an interrupted change valid', async () => {
@@ -104,7 +107,7 @@ it('the old file keeps the tokens of an interrupted change valid', async () => {
     if (serversOf(pods.world)[0]?.issuers[0] === NEW) operator.kill();
   });
   await pods.apply(plain);
-  await expectSettled(pods, plain, [USUAL, NEW]);
+  expect(await stateOf(pods, plain)).toEqual(settledWith([USUAL, NEW]));
 });
 
 it('no API server signs with the new issuer while a control plane is down', async () => {
@@ -115,25 +118,25 @@ it('no API server signs with the new issuer while a control plane is down', asyn
   await pods.apply(withIssuer);
   powerUp(pods.world);
   await pods.apply(withIssuer);
-  await expectSettled(pods, withIssuer, [NEW, USUAL]);
+  expect(await stateOf(pods, withIssuer)).toEqual(settledWith([NEW, USUAL]));
 });
 
 it('the issuer stays an audience next to those of the file', async () => {
   const [pods, file] = [new Pods(), fileOf('api-audiences: sts.example.com')];
   expect(await pods.apply(file)).toEqual(IN_TURN);
-  await expectSettled(pods, file, [USUAL]);
+  expect(await stateOf(pods, file)).toEqual(settledWith([USUAL]));
 });
 
 it('a new cluster gets only the values of its file, and other audiences replace them only with an overlap', async () => {
   const of = (audiences: string) =>
     fileOf(`service-account-issuer: ${NEW}, api-audiences: '${audiences}'`, { planes: 1 });
   const pods = new Pods(await deploy(of('a')));
-  await expectSettled(pods, of('a'), [NEW]);
+  expect(await stateOf(pods, of('a'))).toEqual(settledWith([NEW]));
   await expect(planOn(pods.world, of('b'))).rejects.toMatchObject({
     details: [expect.stringContaining('First apply api-audiences: b,a')],
   });
   await pods.apply(of('b,a'));
-  await expectSettled(pods, of('b,a'), [NEW]);
+  expect(await stateOf(pods, of('b,a'))).toEqual(settledWith([NEW]));
   await pods.apply(of('b'));
   expect(serversOf(pods.world)).toEqual([{ issuers: [NEW], audiences: ['b'] }]);
 });

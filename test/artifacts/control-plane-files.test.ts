@@ -151,7 +151,7 @@ it('takes a short-lived login with any name, without a controller manager', asyn
     new AbortController().signal,
   );
   writeFileSync(at('login.pem'), certificate + key);
-  expect(await whoIs('--cert', at('login.pem'))).toMatch(/"Zoë O'Hara"[^]*"a\/b"[^]*"ops"/);
+  expect(await whoIs('--cert', at('login.pem'))).toMatch(/"Zoë O'Hara"(?=[^]*"a\/b")(?=[^]*"ops")/);
   expect(Math.abs(expires.getTime() - Date.now() - 3_600_000)).toBeLessThan(120_000);
 });
 

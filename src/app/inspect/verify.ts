@@ -96,7 +96,7 @@ export async function verifyCluster(request: VerifyRequest): Promise<ReportJson>
 
 /** A damage has its own finding, with the repair. */
 async function driftIn(
-  { look: { snapshot }, damages }: Checked['diagnosis'],
+  { look: { snapshot }, damages }: Diagnosis & { readonly look: Outside },
   compare: VerifyRequest['compare'],
   { fleet, signal }: PodsRequest,
 ): Promise<VerifyInput['drift']> {

@@ -29,7 +29,10 @@ it.each<readonly [Partial<UpgradeView>, readonly string[]]>([
   [{ adoption: known([]) }, ['notice adoption']],
   [{ adoption: known([{ code: 'a', severity: 'error', title: 'b', evidence: [], fix: '' }]) }, ['warning adoption']],
   // The CAs have their own finding, because they need a rotation.
-  [{ audit: auditView(ourCluster(1, 0), new Date('2200-01-01')) }, ['error certificate-expiry', 'error certificate-expiry']],
+  [
+    { audit: auditView(ourCluster(1, 0), new Date('2200-01-01')) },
+    ['error certificate-expiry', 'error certificate-expiry'],
+  ],
   [{ rejectedGates: known(['kubelet has the feature gate A=true']) }, ['error feature-gates-removed']],
   [{ rejectedGates: unknown('no programs') }, ['no programs']],
   [{ drains: unknown('late') }, ['late']],
