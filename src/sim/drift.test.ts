@@ -19,13 +19,14 @@ vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
 const NODES = [controlPlane(1), workerLine(1, 'labels: { disk: ssd }'), workerLine(2)];
 const APPLIED = [
-  'os: { sysctls: { vm.max_map_count: 262144 } }',
+  'os: { sysctls: { vm.swappiness: 10 } }',
   'registries: { r.io: { credentials: { username: ops, password: { fromEnv: PASSWORD } } } }',
 ];
 const fileOf = (more = '', version?: string) => fileWith([...APPLIED, more].join('\n'), NODES, version, false);
 const plain = fileOf();
 const deployed = new SimWorld(plain.cluster, new VirtualClock());
 beforeAll(async () => {
+  for (const machine of deployed.machines.values()) machine.set({ 'vm.swappiness': '60' });
   vi.stubEnv('PASSWORD', 'hunter2');
   await applyOn(deployed, plain);
   // No test has the secret from here on.
@@ -128,9 +129,9 @@ describe('a manual change', () => {
 
   it('of a kernel setting is an error, and a new value in the file is none', async () => {
     const world = copy();
-    world.machine('w-1').set({ 'vm.max_map_count': '1' });
+    world.machine('w-1').set({ 'vm.swappiness': '1' });
     expect(await verify(world)).toEqual(['error node-settings w-1']);
-    const changed = fileWith('os: { sysctls: { vm.max_map_count: 300000 } }', NODES);
+    const changed = fileWith('os: { sysctls: { vm.swappiness: 20 } }', NODES);
     expect((await verify(copy(), changed)).filter((line) => line.startsWith('error'))).toEqual([]);
   });
 

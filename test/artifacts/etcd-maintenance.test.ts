@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -28,6 +28,8 @@ interface Member {
 }
 
 const folder = mkdtempSync('/dev/shm/kw-etcd-');
+/** Exists while a member is down. Each question to all members then takes its whole limit. */
+const LOST = join(folder, 'lost');
 const daemons = new Daemons();
 const running = new Map<string, Daemon>();
 let members: readonly Member[];
@@ -113,14 +115,16 @@ function rootOf(client: string): FakeRoot {
   root.standIn(
     'etcdctl',
     `for word; do shift; ${own}; done\n` +
-      `exec '${program}' --endpoints=${client} --dial-timeout=30s --command-timeout=60s "$@"`,
+      `limit=60s; [ ! -e ${LOST} ] || case "$*" in *'endpoint '*) limit=3s ;; esac\n` +
+      `exec '${program}' --endpoints=${client} --dial-timeout=$limit --command-timeout=$limit "$@"`,
   );
   return root;
 }
 
 function ctl(...words: readonly string[]): { readonly exitCode: number; readonly output: string } {
+  const limit = `--command-timeout=${existsSync(LOST) && words.includes('endpoint') ? 3 : 30}s`;
   try {
-    const output = execFileSync(program, [`--endpoints=${members[0]!.client}`, '--command-timeout=30s', ...words], {
+    const output = execFileSync(program, [`--endpoints=${members[0]!.client}`, limit, ...words], {
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'pipe'],
     });
@@ -260,6 +264,7 @@ it('a full etcd that has lost a member accepts changes again, but only after a d
   fill(() => 'counter');
   run(lost.name, { kind: 'etcd-handed-over', node: lost.name });
   await running.get(lost.name)!.stop();
+  writeFileSync(LOST, '');
   const left = seen().filter(({ isHealthy }) => isHealthy);
   expect(left.map(({ name }) => name).sort()).toEqual(['cp-1', 'cp-2']);
   expect(run('cp-1', { kind: 'etcd-compacted' })).toMatchObject({ exitCode: 0 });
@@ -276,6 +281,7 @@ it('a full etcd that has lost a member accepts changes again, but only after a d
 
   // The member returns with its large file.
   start(lost, QUOTA_BYTES);
+  rmSync(LOST);
   await allHealthy();
   run(lost.name, { kind: 'etcd-compacted' });
   expect(run(lost.name, { kind: 'etcd-defragmented', node: lost.name })).toMatchObject({ exitCode: 0 });
