@@ -167,7 +167,7 @@ describe('no alarm', () => {
     ['spec.kubelet.config.maxPods', 'kubelet: { config: { maxPods: 20 } }'],
     ['spec.controlPlane.apiServer.extraArgs', 'controlPlane: { apiServer: { extraArgs: { profiling: "true" } } }'],
     [
-      'spec.kubeProxy.config.iptables.localhostNodePorts',
+      'spec.kubeProxy.config.iptables',
       'kubeProxy: { config: { iptables: { localhostNodePorts: false } } }',
     ],
     ['spec.dns.replicas', 'dns: { replicas: 3 }'],

@@ -17,6 +17,7 @@ import { apiServerFiles } from '../../src/planners/files/api-server.ts';
 import { findCause } from '../../src/rules/diagnosis/cause-rules.ts';
 import { ADMISSION_CONFIG } from '../../src/shell/remote-paths.ts';
 import { readRepository, runnableLines } from '../docs/documents.ts';
+import { loadedOf } from '../../src/sim/deployment.ts';
 import { readOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 
@@ -68,6 +69,7 @@ function controlPlaneWith(defaults: Features) {
   const fleet = { fleet: new Map([[toHostId('cp-1'), host]]), reach: () => new Map() };
   const verbs: FakeVerbs = {
     ...plannedWorld().verbs,
+    clusterFile: async () => ({ readClusterFile: async () => loadedOf(demoCluster) }),
     kubeconfig: realVerbs.kubeconfig,
     openFleet: async () => ({ openFleet: () => ({ ...fleet, [Symbol.asyncDispose]: async () => undefined }) }),
   };
@@ -162,7 +164,10 @@ describe('a new cluster', () => {
   ])('the plan finds the reasons of the API server: %j', (pod) => {
     const answer = create(pod, 'default');
     const [, said = ''] = answer.split('violates PodSecurity "baseline:latest": ');
-    const reasons = [...said.matchAll(/(?:^|, )([\w -]+) \([^()]*\)/g)].map(([, reason]) => reason!);
+    // The API server copies an annotation of AppArmor into a field, and then counts two profiles.
+    const reasons = [...said.matchAll(/(?:^|, )([\w -]+) \([^()]*\)/g)].map(([, reason]) =>
+      reason!.replace(/profiles$/, 'profile'),
+    );
     expect(baselineViolations(pod).toSorted()).toEqual(reasons.toSorted());
     expect(answer === 'created', answer).toBe(reasons.length === 0);
   });
