@@ -166,10 +166,7 @@ describe('no alarm', () => {
   it.each([
     ['spec.kubelet.config.maxPods', 'kubelet: { config: { maxPods: 20 } }'],
     ['spec.controlPlane.apiServer.extraArgs', 'controlPlane: { apiServer: { extraArgs: { profiling: "true" } } }'],
-    [
-      'spec.kubeProxy.config.iptables',
-      'kubeProxy: { config: { iptables: { localhostNodePorts: false } } }',
-    ],
+    ['spec.kubeProxy.config.iptables', 'kubeProxy: { config: { iptables: { localhostNodePorts: false } } }'],
     ['spec.dns.replicas', 'dns: { replicas: 3 }'],
     ['spec.network.podCIDR', 'network: { podCIDR: 10.200.0.0/16 }'],
   ])('for a change of %s in the file, which is pending', async (what, line) => {
