@@ -36,8 +36,8 @@ const flagsIn = (command: readonly string[]): readonly ComponentArg<string>[] =>
 const issuersIn = (command: readonly string[] = []): readonly string[] => valuesOfFlag(flagsIn(command), ISSUER_FLAG);
 
 /**
- * What the tokens of running pods may have. A value counts if kubeadm's configuration and one API server have it, or if
- * all API servers do. The latter is so in the middle of a change, and no single node decides for the others.
+ * The issuers and audiences of the pods' tokens. A value counts if kubeadm's configuration and one API server
+ * have it. It also counts if all API servers have it, as in the middle of a change. No node decides for the others.
  */
 function tokensInUse({ cluster, snapshot }: Observed): AcceptedTokens {
   const held = heldConfiguration(new DraftBoard(snapshot));
