@@ -24,6 +24,7 @@ export function isCandidate(version: string): boolean {
 
 /** Below zero if `a` is older than `b`. Other texts than releases are older than all releases. */
 export function compareVersions(a: string, b: string): number {
+  if (a === b) return 0;
   const [left, right] = [numbersOf(a) ?? [0, 0, 0, FINAL], numbersOf(b) ?? [0, 0, 0, FINAL]];
   return left[0] - right[0] || left[1] - right[1] || left[2] - right[2] || left[3] - right[3];
 }

@@ -29,7 +29,7 @@ const API_CLIENTS = {
 };
 
 const ofCluster: Answer = (world, machine) => {
-  useSecrets(world);
+  useSecrets(world, world.servers());
   const seen = world.clusterVia(machine);
   return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);
 };
@@ -75,7 +75,7 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   evidence: nothing,
   'first-boot': nothing,
   host: (world, machine, { probes }) => {
-    useSecrets(world);
+    useSecrets(world, world.servers());
     const facts = { ...machine.observed(world.clock.now()), ownEtcd: ownEtcdOf(world, machine) };
     return encodeHost(facts, probes, probes.ledger ? ledgerAnswer(machine) : '');
   },

@@ -18,12 +18,9 @@ function signingKeyOn(machine: SimMachine): string {
   return found;
 }
 
-const serversIn = (world: SimWorld): readonly SimMachine[] =>
-  [...world.machines.values()].filter((machine) => world.isServing(machine));
-
 /** The keys with which API servers sign at this moment. Clients may ask any of them for a token. */
 export const signingKeysIn = (world: SimWorld): readonly string[] => [
-  ...new Set(serversIn(world).flatMap((server) => tokensOn(server).apiServer?.signs ?? [])),
+  ...new Set(world.servers().flatMap((server) => tokensOn(server).apiServer?.signs ?? [])),
 ];
 
 /** Starts the controller manager. It gets its own tokens from any API server. */
@@ -39,7 +36,7 @@ export function startControllers(world: SimWorld, machine: SimMachine): void {
 export function watchTokens(world: SimWorld): void {
   if (world.cluster === undefined || [...world.machines.values()].every((machine) => !machine.has(NEW_SA_PUBLIC_KEY)))
     return;
-  const servers = serversIn(world);
+  const servers = world.servers();
   for (const server of servers)
     if (tokensOn(server).apiServer === undefined)
       setTokens(server, {

@@ -16,8 +16,8 @@ const idOf = ({ name, secret }: EncryptionKey): string => `${name} ${secret}`;
 /** The simulation asks for the keys of each API server at every moment. */
 const recent = keepRecent<readonly string[]>(20);
 
-const hasFlag = (server: SimMachine): boolean =>
-  server.text(manifestPath('kube-apiserver')).includes(`--${ENCRYPTION_FLAG}=${ENCRYPTION_CONFIG}`);
+const OWN_FLAG = `--${ENCRYPTION_FLAG}=${ENCRYPTION_CONFIG}`;
+const hasFlag = (server: SimMachine): boolean => server.text(manifestPath('kube-apiserver')).includes(OWN_FLAG);
 
 /** The keys that the API server on this machine has loaded. */
 export function keysInUse(server: SimMachine): readonly string[] {
@@ -31,21 +31,17 @@ export function keysInUse(server: SimMachine): readonly string[] {
  * Simulates clients that constantly write a Secret through each API server, and read all Secrets through each one.
  * An unreadable Secret is a violation.
  */
-export function useSecrets(world: SimWorld): void {
+export function useSecrets(world: SimWorld, serving: readonly SimMachine[]): void {
   const { cluster } = world;
-  const servers = [...world.machines.values()].filter(
-    (machine) => world.isServing(machine) && (machine.has(ENCRYPTION_CONFIG) || !hasFlag(machine)),
-  );
+  const servers = serving.filter((machine) => machine.has(ENCRYPTION_CONFIG) || !hasFlag(machine));
   if (cluster === undefined || servers.length === 0) return;
   for (const server of servers.filter(hasFlag)) readConfiguration(server, world.clock.now());
-  const written = servers.flatMap((server) =>
-    keysInUse(server)
-      .slice(0, 1)
-      .map((key) => [`default/by-${server.name}`, key] as const),
-  );
-  cluster.secrets = { ...cluster.secrets, ...Object.fromEntries(written) };
-  for (const server of servers) {
-    const keys = keysInUse(server);
+  const loaded = servers.map((server) => [server, keysInUse(server)] as const);
+  for (const [server, [key]] of loaded) {
+    const name = `default/by-${server.name}`;
+    if (key !== undefined && cluster.secrets[name] !== key) cluster.secrets = { ...cluster.secrets, [name]: key };
+  }
+  for (const [server, keys] of loaded) {
     const unreadable = Object.entries(cluster.secrets).find(([, key]) => !keys.includes(key));
     if (unreadable !== undefined)
       world.violations.push(

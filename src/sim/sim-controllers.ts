@@ -31,12 +31,13 @@ export function settleWorld(world: SimWorld): void {
     initializeNode(world, machine);
     certifyKubelet(world, machine);
   }
-  useSecrets(world);
-  watchVersions(world);
+  const servers = world.servers();
+  useSecrets(world, servers);
+  watchVersions(world, servers);
   watchEtcdVersion(world);
   watchTrust(world);
   watchTokens(world);
-  replicate(world);
+  replicate(world, servers);
 }
 
 const flag = (machine: SimMachine, name: string): string =>
@@ -109,16 +110,14 @@ function register(world: SimWorld, machine: SimMachine): void {
  * This needs a control plane that approves requests, and the kubelet's address in the list.
  */
 function certifyKubelet(world: SimWorld, machine: SimMachine): void {
-  const wants = machine.text(KUBELET_CONFIG).includes('serverTLSBootstrap: true');
   const isValid = machine.has(KUBELET_SERVING_CERTIFICATE) && !machine.hasExpired(KUBELET_SERVING_CERTIFICATE);
   const { internalIPs: addresses = [], otherAddresses: others = [] } = world.cluster?.nodes[machine.name] ?? {};
   const isComplete = others.every((other) =>
     machine.facts.certificates[KUBELET_SERVING_CERTIFICATE]?.addresses.includes(other),
   );
-  if (!machine.hasRegistered || !wants || (isValid && isComplete)) return;
-  const isApproved = [...world.machines.values()].some(
-    (other) => other.isRunning(KUBELET_APPROVER_UNIT) && world.isServing(other),
-  );
+  if (!machine.hasRegistered || (isValid && isComplete)) return;
+  if (!machine.text(KUBELET_CONFIG).includes('serverTLSBootstrap: true')) return;
+  const isApproved = world.servers().some((server) => server.isRunning(KUBELET_APPROVER_UNIT));
   if (isApproved && isListed(world, machine, addresses, others))
     machine.certify(KUBELET_SERVING_CERTIFICATE, {
       ...clientCertificate(`system:node:${machine.name}`),

@@ -45,6 +45,9 @@ interface FileKind {
   readonly owner?: string;
 }
 
+/** The simulation asks for the end of several certificates at every moment. */
+const ends = new WeakMap<CertificateFact, number>();
+
 /** A simulated machine: its disk as facts, its processes, and whether it has power. */
 export class SimMachine {
   readonly name: string;
@@ -297,8 +300,11 @@ export class SimMachine {
 
   /** Whether the certificate in this file has expired. */
   hasExpired(path: string): boolean {
-    const notAfter = this.facts.certificates[path]?.notAfter;
-    return notAfter !== undefined && Date.parse(notAfter) < Date.now();
+    const certificate = this.facts.certificates[path];
+    return (
+      certificate !== undefined &&
+      ends.getOrInsertComputed(certificate, ({ notAfter }) => Date.parse(notAfter)) < Date.now()
+    );
   }
 
   goBack(): void {

@@ -11,15 +11,15 @@ const SECOND_MS = 1000;
 /**
  * Brings every running member up to date while etcd has a quorum, and notes since when API servers are ready or not.
  */
-export function replicate(world: SimWorld): void {
+export function replicate(world: SimWorld, servers: readonly SimMachine[]): void {
   const { cluster, machines } = world;
   const index = Math.max(0, ...[...machines.values()].map(({ replica }) => replica?.index ?? 0)) + 1;
+  const copy = world.hasQuorum() ? cluster?.copy() : undefined;
   for (const machine of machines.values()) {
-    const isReady = world.isServing(machine);
+    const isReady = servers.includes(machine);
     if (isReady !== machine.served.isReady) machine.served = { isReady, sinceMs: world.clock.now() };
     const member = world.memberOf(machine);
-    if (cluster !== undefined && member !== undefined && world.isAlive(member) && world.hasQuorum())
-      machine.replica = { cluster: cluster.copy(), index };
+    if (copy !== undefined && member !== undefined && world.isAlive(member)) machine.replica = { cluster: copy, index };
     if (machine.etcdMemberId === undefined) machine.replica = undefined;
   }
 }

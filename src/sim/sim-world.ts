@@ -12,6 +12,7 @@ import { toHostId, type HostId } from '../plan/plan.ts';
 import type { DeployStep } from '../planners/board/step-types.ts';
 import { API_PROXY_UNIT } from '../planners/files/api-proxy.ts';
 import { ETCD_UNIT } from '../shell/adoption-paths.ts';
+import { keepRecent } from '../util/keep-results.ts';
 import type { BeforeUpgrade } from './encode-upgrade.ts';
 import type { Admission } from './encode-answers.ts';
 import type { ListedWorkloads } from './encode-workloads.ts';
@@ -165,16 +166,18 @@ export class SimWorld {
 
   isAlive(member: SimMember): boolean {
     if (member.elsewhere !== undefined) return member.elsewhere === 'up';
-    const address = new URL(member.peerURL).hostname;
-    return [...this.machines.values()].some(
-      (machine) =>
-        machine.etcdMemberId === member.id &&
-        this.#restarting.get(machine) !== 'etcd' &&
-        (machine.has(manifestPath('etcd')) ? machine.hasKubelet : machine.isRunning(ETCD_UNIT)) &&
-        !machine.hasExpired(ETCD_PEER) &&
-        !machine.crashes('etcd') &&
-        machine.hasAddress(address),
-    );
+    const address = hostOf(member.peerURL);
+    return this.machines
+      .values()
+      .some(
+        (machine) =>
+          machine.etcdMemberId === member.id &&
+          this.#restarting.get(machine) !== 'etcd' &&
+          (machine.has(manifestPath('etcd')) ? machine.hasKubelet : machine.isRunning(ETCD_UNIT)) &&
+          !machine.hasExpired(ETCD_PEER) &&
+          !machine.crashes('etcd') &&
+          machine.hasAddress(address),
+      );
   }
 
   memberOf(machine: SimMachine): SimMember | undefined {
@@ -192,12 +195,19 @@ export class SimWorld {
    * Only before an adoption may that be on another machine.
    */
   isServing(machine: SimMachine): boolean {
-    if (this.#restarting.has(machine)) return false;
+    return this.#runsApiServer(machine) && this.hasQuorum();
+  }
+
+  /** The machines whose API server is ready. */
+  servers(): readonly SimMachine[] {
+    return this.hasQuorum() ? [...this.machines.values().filter((machine) => this.#runsApiServer(machine))] : [];
+  }
+
+  #runsApiServer(machine: SimMachine): boolean {
+    if (this.#restarting.has(machine) || machine.command('kube-apiserver').length === 0) return false;
     const servers = etcdServersOf(machine);
     const hasVoter = servers === undefined ? this.#hasOwnVoter(machine) : machine.hasKubelet && this.answersAt(servers);
-    return (
-      hasVoter && machine.command('kube-apiserver').length > 0 && !machine.hasExpired(API_SERVER) && this.hasQuorum()
-    );
+    return hasVoter && !machine.hasExpired(API_SERVER);
   }
 
   /** Whether a running voter has one of these client URLs. */
@@ -228,7 +238,7 @@ export class SimWorld {
       OUTER_BALANCER.test(server) ||
       machine.isRunning(API_PROXY_UNIT) ||
       LOCAL_BALANCERS.some((path) => machine.has(path));
-    return hasBalancer && [...this.machines.values()].some((other) => this.isServing(other));
+    return hasBalancer && this.servers().length > 0;
   }
 
   /** The cluster as the API server on this machine shows it. */
@@ -269,8 +279,7 @@ export class SimWorld {
 
   /** Each running API server adds the address in its flags, even if that is wrong. */
   #endpoints(): readonly string[] {
-    const serving = [...this.machines.values()].filter((machine) => this.isServing(machine));
-    return serving
+    return this.servers()
       .flatMap((machine) =>
         machine
           .command('kube-apiserver')
@@ -321,6 +330,10 @@ export class SimWorld {
     );
   }
 }
+
+const recentHosts = keepRecent<string>(100);
+/** The simulation asks for the address of each member at every moment. */
+const hostOf = (url: string): string => recentHosts(url, () => new URL(url).hostname);
 
 /** The members that the API server on this machine uses. Undefined if it uses the one next to it. */
 export function etcdServersOf(machine: SimMachine): readonly string[] | undefined {

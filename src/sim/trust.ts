@@ -50,7 +50,7 @@ export function wrongChains({ machines }: SimWorld): readonly string[] {
 /** Connections that fail because one side does not know the CA of the other. */
 export function distrustIn(world: SimWorld): readonly string[] {
   const nodes = [...world.machines.values()].filter(({ hasKubelet }) => hasKubelet);
-  const servers = nodes.filter((machine) => world.isServing(machine));
+  const servers = world.servers().filter(({ hasKubelet }) => hasKubelet);
   const check = (from: SimMachine, file: string, to: SimMachine, path: string): readonly string[] => {
     const issuer = to.facts.certificates[path]?.issuer;
     return issuer === undefined || issuersIn(from.text(file)).includes(issuer)
