@@ -1,7 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { resourceOfKind, type ApiWrite } from '../facts/writes/api-write.ts';
+import { below } from '../model/api-object.ts';
 import type { Action } from './action.ts';
+import { editExamples } from './edits/testing/edit-examples.ts';
 import type { MeansKind, WriteContext } from './kind.ts';
 import { actionKinds } from './kinds.ts';
 import { predictedNode } from './predict.ts';
@@ -74,4 +76,12 @@ it('fails for a kind that declares only one of its objects', () => {
   const action = actionExamples.find((each) => each.kind === 'node-settings')!;
   const onlyRecord: typeof kind = { ...kind, writes: (...given) => kind.writes!(...given).slice(1) };
   expect(undeclared(onlyRecord, action)).toContainEqual(expect.stringContaining(' label node w-1 '));
+});
+
+it.each(actionKinds.filter((name) => 'writes' in registry[name]))('the dry run of %s has its taints', (name) => {
+  const kind = registry[name] as MeansKind<Action>;
+  for (const action of [...actionExamples, ...editExamples].filter((each) => each.kind === name)) {
+    const isTried = kind.writes!(action, context).some(({ body }) => below(body, 'spec', 'taints') !== undefined);
+    expect(isTried || !kind.script(action).shell.includes(' taint node ')).toBe(true);
+  }
 });

@@ -3,10 +3,9 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { quote, type Word } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
+import { sending } from '../edits/editing.ts';
 import type { MeansKind } from '../kind.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
-import { nodeAnnotation } from '../../facts/writes/api-write.ts';
-import { ADMITTED } from './admitted-shell.ts';
 
 /**
  * Writes an attempt to the Node, if that is Ready. A node that is not was broken before the change.
@@ -55,9 +54,9 @@ kw_pause=1 kw_until ${NOTED_SECONDS} 'the API' note > /dev/null ||
 
 export const attemptsClosedKind: MeansKind<AttemptsClosedAction> = {
   words: ({ topic }) => `delete the annotation ${attemptAnnotation(topic)} from the nodes`,
-  details: () => ({}),
-  writes: ({ topic, nodes }) => nodes.map((node) => nodeAnnotation(node, attemptAnnotation(topic), null)),
-  script: ({ topic, nodes }) => ({
-    shell: `${ADMITTED}\nadmitted ${kubectl('annotate', 'node', ...nodes, `${attemptAnnotation(topic)}-`)}`,
+  ...sending({
+    edits: ({ topic, nodes }) => [{ edit: 'unannotate', nodes, keys: [attemptAnnotation(topic)] }],
+    awaitsWebhooks: true,
   }),
+  details: () => ({}),
 };

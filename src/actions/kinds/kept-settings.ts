@@ -1,13 +1,7 @@
-import type { ClusterFacts } from '../../facts/cluster-facts.ts';
-import { KEPT_SETTINGS, KEPT_SETTINGS_NAME, keptTextOf, type KeptSettings } from '../../facts/kept-settings.ts';
-import { clusterKey } from '../../facts/keys.ts';
-import { foreign } from '../../model/foreign.ts';
-import { kubectl } from '../../shell/kubectl.ts';
-import { doneIf, type Kind } from '../kind.ts';
-import { withCluster } from '../predict.ts';
-import { taintId, taintWord } from './node-settings.ts';
-import { recordWith } from '../../util/record-with.ts';
-import { entriesApply, entriesPatch, nodePatch } from '../../facts/writes/api-write.ts';
+import { KEPT_SETTINGS_NAME, type KeptSettings } from '../../facts/kept-settings.ts';
+import { type Edit, taintWord } from '../edits/edit.ts';
+import { editing, detailsOf } from '../edits/editing.ts';
+import type { Kind } from '../kind.ts';
 
 /**
  * The cluster records these labels and taints for a node that will join under this name.
@@ -24,20 +18,6 @@ export interface SettingsBackAction extends KeptSettings {
   readonly node: string;
 }
 
-const { namespace, name } = KEPT_SETTINGS;
-const found = kubectl('-n', namespace, 'get', 'configmap', name, '--ignore-not-found', '-o', 'name');
-const patch = (node: string, text: string | null): string =>
-  kubectl(
-    '-n',
-    namespace,
-    'patch',
-    'configmap',
-    name,
-    '--type=merge',
-    '-p',
-    JSON.stringify({ data: { [node]: text } }),
-  );
-
 const textOf = ({ labels, taints }: KeptSettings): string => JSON.stringify({ labels, taints });
 const labelWords = ({ labels }: KeptSettings): readonly string[] =>
   Object.entries(labels).map(([key, value]) => `${key}=${value}`);
@@ -48,83 +28,28 @@ const wordsOf = (kept: KeptSettings): string =>
 
 export const settingsKeptKind: Kind<SettingsKeptAction> = {
   words: (action) => `keep for ${action.node}: ${wordsOf(action)}`,
-  details: (action) => ({ command: patch(action.node, textOf(action)) }),
-  progress: (action, reading) =>
-    doneIf(
-      reading.read(
-        clusterKey(
-          `labels and taints are kept for ${action.node}`,
-          (cluster) => keptTextOf(cluster, action.node) === textOf(action),
-          String,
-        ),
-      ),
-    ),
-  writes: (action) => [entriesApply(KEPT_SETTINGS_NAME, { [action.node]: textOf(action) })],
-  script: (action) => ({
-    shell:
-      `found=$(${found})\n[ -n "$found" ] || ${kubectl('-n', namespace, 'create', 'configmap', name)}\n` +
-      patch(action.node, textOf(action)),
+  ...editing({
+    goal: ({ node }) => `labels and taints are kept for ${node}`,
+    edits: (action) => [
+      { edit: 'entries', configMap: KEPT_SETTINGS_NAME, data: { [action.node]: textOf(action) }, ifMissing: 'create' },
+    ],
   }),
-  predict: (action, view) =>
-    withCluster(view, ({ configMaps }) => ({
-      configMaps: {
-        ...configMaps,
-        [KEPT_SETTINGS_NAME]: { ...configMaps[KEPT_SETTINGS_NAME], [action.node]: foreign(textOf(action)) },
-      },
-    })),
 };
 
-function backCommands(action: SettingsBackAction): readonly string[] {
-  const [labels, taints] = [labelWords(action), action.taints.map(taintWord)];
-  // Taints first: the labels may attract pods.
-  return [
-    ...(taints.length === 0 ? [] : [kubectl('taint', 'node', action.node, '--overwrite', ...taints)]),
-    ...(labels.length === 0 ? [] : [kubectl('label', 'node', action.node, '--overwrite', ...labels)]),
-  ];
-}
-
-function isBack({ node, labels, taints }: SettingsBackAction, cluster: ClusterFacts): boolean {
-  const now = cluster.nodes[node];
-  if (now === undefined || keptTextOf(cluster, node) !== undefined) return false;
-  return (
-    Object.entries(labels).every(([key, value]) => now.labels[key] === value) &&
-    taints.every((taint) => now.taints.map(taintWord).includes(taintWord(taint)))
-  );
-}
+/** Taints first: the labels may attract pods. */
+const nodeEdits = ({ node, labels, taints }: SettingsBackAction): readonly Edit[] => [
+  { edit: 'taints', node, taints },
+  { edit: 'labels', node, labels },
+];
 
 export const settingsBackKind: Kind<SettingsBackAction> = {
   words: (action) => `give ${action.node} back: ${wordsOf(action)}`,
-  details: (action) => ({ command: backCommands(action).join('\n') }),
-  progress: (action, reading) =>
-    doneIf(
-      reading.read(
-        clusterKey(`${action.node} has its labels and taints back`, (cluster) => isBack(action, cluster), String),
-      ),
-    ),
-  writes: ({ node, labels }) => [
-    nodePatch(node, { metadata: { labels } }),
-    entriesPatch(KEPT_SETTINGS_NAME, { [node]: null }),
-  ],
-  script: (action) => ({
-    shell: [...backCommands(action), `found=$(${found})`, `[ -z "$found" ] || ${patch(action.node, null)}`].join('\n'),
+  ...editing({
+    goal: ({ node }) => `${node} has its labels and taints back`,
+    edits: (action) => [
+      ...nodeEdits(action),
+      { edit: 'entries', configMap: KEPT_SETTINGS_NAME, data: { [action.node]: null }, ifMissing: 'skip' },
+    ],
   }),
-  predict: ({ node, labels, taints }, view) =>
-    withCluster(view, ({ nodes, configMaps }) => {
-      const [now, kept] = [nodes[node], configMaps[KEPT_SETTINGS_NAME]];
-      if (now === undefined) return {};
-      const others = now.taints.filter((taint) => !taints.map(taintId).includes(taintId(taint)));
-      return {
-        nodes: recordWith(nodes, node, {
-          ...now,
-          labels: { ...now.labels, ...labels },
-          taints: [...others, ...taints],
-        }),
-        ...(kept !== undefined && {
-          configMaps: {
-            ...configMaps,
-            [KEPT_SETTINGS_NAME]: Object.fromEntries(Object.entries(kept).filter(([key]) => key !== node)),
-          },
-        }),
-      };
-    }),
+  details: (action) => detailsOf(nodeEdits(action)),
 };

@@ -1,6 +1,4 @@
-import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
-import { clusterKey } from '../../facts/keys.ts';
-import { isSwitchDue, SWITCH_DUE_ANNOTATION } from '../../facts/kube-proxy-state.ts';
+import { SWITCH_DUE_ANNOTATION } from '../../facts/kube-proxy-state.ts';
 import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
@@ -8,10 +6,10 @@ import { IPVS_LINK, IPVS_SETS_AWAY } from '../../shell/ipvs-shell.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import { doneIf, doneUnless, type Kind, type MeansKind } from '../kind.ts';
-import { withCluster, withNode } from '../predict.ts';
-import { coreRef, deletionOf, MANY, newPodOf, nodeAnnotation } from '../../facts/writes/api-write.ts';
-import { ADMITTED } from './admitted-shell.ts';
+import { ALL_NODES } from '../edits/edit.ts';
+import { editing } from '../edits/editing.ts';
+import type { Kind, MeansKind } from '../kind.ts';
+import { coreRef, deletionOf, MANY, newPodOf } from '../../facts/writes/api-write.ts';
 
 /** Deletes the pod of kube-proxy on one node. The next one starts with the current configuration. */
 export interface KubeProxyReplacedAction {
@@ -179,57 +177,19 @@ export interface KubeProxySwitchedAction {
   readonly node: string;
 }
 
-const mark = ({ mode }: KubeProxyDueAction): string =>
-  kubectl('annotate', 'nodes', '--all', '--overwrite', `${SWITCH_DUE_ANNOTATION}=${mode}`);
-const unmark = ({ node }: KubeProxySwitchedAction): string =>
-  kubectl('annotate', 'node', node, `${SWITCH_DUE_ANNOTATION}-`);
-
-const areMarked = ({ nodes }: ClusterFacts, mode: string): boolean =>
-  Object.values(nodes).every(({ annotations }) => annotations[SWITCH_DUE_ANNOTATION] === mode);
-const marked = (node: NodeFact, mode: string): NodeFact => ({
-  ...node,
-  annotations: { ...node.annotations, [SWITCH_DUE_ANNOTATION]: mode },
-});
-
 export const kubeProxyDueKind: Kind<KubeProxyDueAction> = {
   words: ({ mode }) => `mark all nodes for the kube-proxy mode ${mode}`,
-  details: (action) => ({ command: mark(action) }),
-  progress: ({ mode }, reading) =>
-    doneIf(
-      reading.read(
-        clusterKey(
-          `all nodes are marked for the kube-proxy mode ${mode}`,
-          (cluster) => areMarked(cluster, mode),
-          String,
-        ),
-      ),
-    ),
-  writes: ({ mode }, { nodes }) => Object.keys(nodes).map((node) => nodeAnnotation(node, SWITCH_DUE_ANNOTATION, mode)),
-  script: (action) => ({ shell: `${mark(action)} > /dev/null` }),
-  predict: ({ mode }, view) =>
-    withCluster(view, ({ nodes }) => ({
-      nodes: Object.fromEntries(Object.entries(nodes).map(([name, node]) => [name, marked(node, mode)])),
-    })),
+  ...editing({
+    goal: ({ mode }) => `all nodes are marked for the kube-proxy mode ${mode}`,
+    edits: ({ mode }) => [{ edit: 'annotations', node: ALL_NODES, annotations: { [SWITCH_DUE_ANNOTATION]: mode } }],
+  }),
 };
 
 export const kubeProxySwitchedKind: Kind<KubeProxySwitchedAction> = {
   words: ({ node }) => `record that ${node} has the new mode of kube-proxy`,
-  details: (action) => ({ command: unmark(action) }),
-  progress: ({ node }, reading) =>
-    doneUnless(
-      reading.read(
-        clusterKey(
-          `${node} is marked for another kube-proxy mode`,
-          ({ nodes }) => isSwitchDue(nodes[node] ?? { annotations: {} }),
-          String,
-        ),
-      ),
-    ),
-  writes: ({ node }) => [nodeAnnotation(node, SWITCH_DUE_ANNOTATION, null)],
-  script: (action) => ({ shell: `${ADMITTED}\nadmitted ${unmark(action)}` }),
-  predict: ({ node }, view) =>
-    withNode(view, node, (now) => {
-      const { [SWITCH_DUE_ANNOTATION]: _mark, ...annotations } = now.annotations;
-      return { ...now, annotations };
-    }),
+  ...editing({
+    goal: ({ node }) => `${node} has no mark for another kube-proxy mode`,
+    edits: ({ node }) => [{ edit: 'unannotate', nodes: [node], keys: [SWITCH_DUE_ANNOTATION] }],
+    awaitsWebhooks: true,
+  }),
 };

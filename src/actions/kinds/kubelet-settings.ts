@@ -1,18 +1,15 @@
-import { clusterKey, fileKey } from '../../facts/keys.ts';
+import { fileKey } from '../../facts/keys.ts';
 import { KUBELET_ADDRESSES } from '../../facts/kubelet-addresses.ts';
 import { STARTED_LATER } from '../../facts/unit-inputs.ts';
-import { foreignObjects } from '../../model/foreign.ts';
 import type { TextRef } from '../../plan/plan.ts';
-import { kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { KUBELET_DATA_SHELL, KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
-import { canonicalJson } from '../../util/canonical-json.ts';
 import { count } from '../../util/count.ts';
+import { editing } from '../edits/editing.ts';
 import { doneIf, rewriteShell, type Kind } from '../kind.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
-import { withCluster, withHost } from '../predict.ts';
+import { withHost } from '../predict.ts';
 import { shellFile } from '../../shell/shell-file.ts';
-import { entriesApply } from '../../facts/writes/api-write.ts';
 
 /** A file in which the kubelet records what it has assigned to pods. */
 export type KubeletState = 'cpu_manager_state' | 'memory_manager_state';
@@ -116,37 +113,17 @@ export interface KubeletAddressesAction {
 const { namespace, name } = KUBELET_ADDRESSES;
 const FULL_NAME = `${namespace}/${name}`;
 
+const listing = editing<KubeletAddressesAction>({
+  goal: () => `${FULL_NAME} lists these nodes`,
+  edits: ({ addresses }) => [{ edit: 'all-entries', configMap: FULL_NAME, data: addresses }],
+});
+
 export const kubeletAddressesKind: Kind<KubeletAddressesAction> = {
   words: ({ addresses }) =>
     `list the addresses of ${count(Object.keys(addresses).length, 'node')} for the serving certificates of their kubelets`,
-  details: () => ({ command: kubectl('-n', namespace, 'replace', 'configmap', name) }),
-  progress: ({ addresses }, reading) =>
-    doneIf(
-      reading.read(
-        clusterKey(
-          `${FULL_NAME} lists these nodes`,
-          ({ configMaps }) => canonicalJson(configMaps[FULL_NAME] ?? {}) === canonicalJson(addresses),
-          String,
-        ),
-      ),
-    ),
-  writes: ({ addresses }) => [entriesApply(FULL_NAME, addresses)],
-  script: ({ addresses, approver }) => {
-    const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: addresses };
-    return {
-      shell: [
-        `${command('printf', '%s', JSON.stringify(map))} > "$KW_IN/addresses.json"`,
-        // Does not use `kubectl apply`, which would keep entries that somebody has added.
-        `write() { ${kubectl()} "$1" --validate=false -f "$KW_IN/addresses.json"; }`,
-        "said=$(write replace 2>&1) || case $said in *'(NotFound)'*) write create ;; " +
-          `*) printf '%s\\n' "$said"; exit 1 ;; esac`,
-        // The approver looks rarely at requests that stay pending, and often after a start.
-        command('systemctl', 'try-restart', approver),
-      ].join('\n'),
-    };
-  },
-  predict: ({ addresses }, view) =>
-    withCluster(view, ({ configMaps }) => ({
-      configMaps: { ...configMaps, ...foreignObjects({ [FULL_NAME]: addresses }) },
-    })),
+  ...listing,
+  // The approver looks rarely at requests that stay pending, and often after a start.
+  script: (action) => ({
+    shell: `${listing.script(action).shell}\n${command('systemctl', 'try-restart', action.approver)}`,
+  }),
 };

@@ -1,12 +1,11 @@
 import { clusterKey } from '../../facts/keys.ts';
-import { etcdctl, kubectl } from '../../shell/kubectl.ts';
+import { etcdctl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import { recordWithout } from '../../util/record-with.ts';
-import { deleting, FINALIZER_SECONDS } from '../deleting.ts';
-import { doneUnless, DRIFTED_EXIT, type Kind } from '../kind.ts';
+import { FINALIZER_SECONDS } from '../deleting.ts';
+import { editing } from '../edits/editing.ts';
+import { DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
-import { coreRef, deletionOf } from '../../facts/writes/api-write.ts';
-import { ADMITTED, WEBHOOK_SECONDS } from './admitted-shell.ts';
+import { WEBHOOK_SECONDS } from './admitted-shell.ts';
 
 /** Removes this node's etcd member through another member, and checks that it is gone. */
 export interface MemberAbsentAction {
@@ -77,18 +76,14 @@ export const registeredKey = (node: string) => clusterKey(`Node object ${node}`,
 
 export const nodeAbsentKind: Kind<NodeAbsentAction> = {
   words: ({ node }) => `delete the Node object of ${node}`,
-  details: ({ node }) => ({ command: kubectl('delete', 'node', node, '--ignore-not-found') }),
-  progress: ({ node }, reading) => doneUnless(reading.read(registeredKey(node))),
-  writes: ({ node }) => [deletionOf(coreRef('Node', node))],
+  ...editing({
+    goal: ({ node }) => `${node} has no Node object`,
+    edits: ({ node }) => [{ edit: 'delete', kind: 'Node', names: [node] }],
+    // A webhook for the deletion may have had its pod on the node.
+    awaitsWebhooks: true,
+  }),
   lasts: () => ({ mostSeconds: WEBHOOK_SECONDS + FINALIZER_SECONDS }),
   advice: () =>
     'if a finalizer keeps the Node, start its controller. If that software is gone, remove the finalizer with kubectl edit node. ' +
     'If a webhook does not answer, give its pod a node, or set its failurePolicy to Ignore',
-  script: ({ node }) => ({
-    // A webhook for the deletion may have had its pod on the node.
-    shell: `${ADMITTED}
-admitted ${kubectl('delete', 'node', node, '--dry-run=server')} > /dev/null || :
-${deleting(kubectl('delete', 'node', node, '--ignore-not-found'))}`,
-  }),
-  predict: ({ node }, view) => withCluster(view, ({ nodes }) => ({ nodes: recordWithout(nodes, node) })),
 };

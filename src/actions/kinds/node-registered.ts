@@ -1,11 +1,12 @@
 import { clusterKey } from '../../facts/keys.ts';
-import { kubectl } from '../../shell/kubectl.ts';
+import { CONTROL_PLANE_LABEL } from '../../facts/probes/cluster-overview.ts';
+import { CONTROL_PLANE_TAINT, NO_BALANCER_LABEL } from '../../facts/schedulable.ts';
 import { quote } from '../../shell/quote.ts';
 import { recordWith } from '../../util/record-with.ts';
+import { editing } from '../edits/editing.ts';
 import { doneIf, type Kind } from '../kind.ts';
-import { predictedNode, withCluster, withNode } from '../predict.ts';
+import { predictedNode, withCluster } from '../predict.ts';
 import { kubeletKubectl } from '../kubelet-kubectl.ts';
-import { nodePatch } from '../../facts/writes/api-write.ts';
 
 /** The node has its Node object again. A kubelet registers only when it starts (kubernetes 71398). */
 export interface NodeRegisteredAction {
@@ -83,33 +84,15 @@ export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
     })),
 };
 
-const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
-const NO_BALANCER = 'node.kubernetes.io/exclude-from-external-load-balancers';
-
-const markCommands = (node: string): string =>
-  [
-    kubectl('label', 'node', node, '--overwrite', `${CONTROL_PLANE}=`, `${NO_BALANCER}=`),
-    kubectl('taint', 'node', node, '--overwrite', `${CONTROL_PLANE}:NoSchedule`),
-  ].join('\n');
-
 export const controlPlaneMarkedKind: Kind<ControlPlaneMarkedAction> = {
   words: ({ node }) => `mark ${node} as a control plane`,
-  details: ({ node }) => ({ command: markCommands(node) }),
-  progress: ({ node }, reading) =>
-    doneIf(
-      reading.read(
-        clusterKey(`${node} is marked as a control plane`, ({ nodes }) => nodes[node]?.isControlPlane ?? false, String),
-      ),
-    ),
-  writes: ({ node }) => [nodePatch(node, { metadata: { labels: { [CONTROL_PLANE]: '', [NO_BALANCER]: '' } } })],
-  script: ({ node }) => ({ shell: markCommands(node) }),
-  predict: ({ node }, view) =>
-    withNode(view, node, (now) => {
-      if (now.isControlPlane) return now;
-      const taints = [
-        ...now.taints.filter(({ key }) => key !== CONTROL_PLANE),
-        { key: CONTROL_PLANE, value: '', effect: 'NoSchedule' },
-      ];
-      return { ...now, isControlPlane: true, taints };
-    }),
+  ...editing({
+    goal: ({ node }) => `${node} is marked as a control plane`,
+    edits: ({ node }) => [
+      { edit: 'labels', node, labels: { [CONTROL_PLANE_LABEL]: '', [NO_BALANCER_LABEL]: '' } },
+      { edit: 'taints', node, taints: [{ key: CONTROL_PLANE_TAINT, value: '', effect: 'NoSchedule' }] },
+    ],
+    // Users may remove the taint and the other label.
+    isMet: ({ node }, { nodes }) => nodes[node]?.isControlPlane ?? false,
+  }),
 };

@@ -5,11 +5,11 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
+import { writesOf } from '../edits/edit-writes.ts';
 import { doneIf, doneUnless, type Kind, type MeansKind } from '../kind.ts';
 import { withNode } from '../predict.ts';
 import { markShell, readMarkShell } from './node-drained.ts';
 import { nodeWorksShell, podsOn } from './node-works-shell.ts';
-import { nodePatch } from '../../facts/writes/api-write.ts';
 import { ADMITTED } from './admitted-shell.ts';
 
 /** The cloud controller has initialised the Node. Until then, it is Ready, but takes no ordinary pods. */
@@ -104,9 +104,16 @@ export const nodeReturnedKind: Kind<NodeReturnedAction> = {
         ),
       ),
     ),
-  writes: ({ node }) => [
-    nodePatch(node, { metadata: { annotations: { [DRAINED_ANNOTATION]: null } }, spec: { unschedulable: null } }),
-  ],
+  // The script decides by the mark that it finds, so it does not follow from these.
+  writes: ({ node }, context) =>
+    writesOf(
+      [
+        { edit: 'cordon', node, isCordoned: false },
+        { edit: 'untaint', node, id: `${OUT_OF_SERVICE}:NoExecute` },
+        { edit: 'unannotate', nodes: [node], keys: [DRAINED_ANNOTATION] },
+      ],
+      context,
+    ),
   cures: ({ node }, { nodes }) => (nodes[node]?.isCordoned === true ? ['no-answer'] : []),
   script: ({ node }) => ({
     shell: [

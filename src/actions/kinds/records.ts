@@ -1,15 +1,12 @@
 import { OWN_CONFIG_MAP } from '../../facts/adoption/adoption-state.ts';
 import { DEPARTED_NODES, departedOf } from '../../facts/departed-nodes.ts';
-import { clusterKey } from '../../facts/keys.ts';
-import { foreign, foreignObjects } from '../../model/foreign.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import { command, quote } from '../../shell/quote.ts';
+import { quote } from '../../shell/quote.ts';
 import { RUN_LOCK } from '../../shell/remote-paths.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
-import { doneIf, type Kind, type MeansKind } from '../kind.ts';
-import { withCluster } from '../predict.ts';
-import { entriesPatch, entriesApply } from '../../facts/writes/api-write.ts';
+import { editing } from '../edits/editing.ts';
+import type { Kind, MeansKind } from '../kind.ts';
 
 /** Records who applies these settings, and when. The host knows both, so the plan is the same for everybody. */
 export interface AuthorsRecordedAction {
@@ -49,24 +46,11 @@ export interface EntryRecordedAction {
 export const entryRecordedKind: Kind<EntryRecordedAction> = {
   words: ({ entry, text }) =>
     `${text === '' ? `delete ${entry} from` : `set ${entry} to ${text} in`} ConfigMap ${OWN_CONFIG_MAP}`,
-  details: () => ({}),
-  progress: ({ entry, text }, reading) =>
-    doneIf(
-      reading.read(
-        clusterKey(`entry ${entry}`, ({ configMaps }): string => configMaps[OWN_CONFIG_MAP]?.[entry] ?? '', String),
-      ),
-      (found) => found === text,
-    ),
-  writes: ({ entry, text }) => [entriesPatch(OWN_CONFIG_MAP, { [entry]: text === '' ? null : text })],
-  script: ({ entry, text }) => ({
-    shell: `${PATCH} -p ${quote(JSON.stringify({ data: { [entry]: text === '' ? null : text } }))}`,
+  ...editing({
+    goal: ({ entry, text }) => `entry ${entry} is ${text || 'deleted'}`,
+    edits: ({ entry, text }) => [{ edit: 'entries', configMap: OWN_CONFIG_MAP, data: { [entry]: text || null } }],
   }),
-  predict: ({ entry, text }, view) =>
-    withCluster(view, ({ configMaps }) => {
-      const { [entry]: _old, ...others } = configMaps[OWN_CONFIG_MAP] ?? {};
-      const own = text === '' ? others : { ...others, [entry]: foreign(text) };
-      return { configMaps: { ...configMaps, [OWN_CONFIG_MAP]: own } };
-    }),
+  details: () => ({}),
 };
 
 /** The cluster records which machines were left unchanged when their nodes were removed. */
@@ -81,31 +65,10 @@ const FULL_NAME = `${namespace}/${name}`;
 
 export const departedNodesKind: Kind<DepartedNodesAction> = {
   words: ({ nodes }) => `record machines that stay as they are: ${Object.keys(nodes).sort().join(', ') || 'none'}`,
-  details: () => ({ command: kubectl('-n', namespace, 'replace', 'configmap', name) }),
-  progress: ({ nodes }, reading) =>
-    doneIf(
-      reading.read(
-        clusterKey(
-          `${FULL_NAME} lists these nodes`,
-          (cluster) => canonicalJson(departedOf(cluster)) === canonicalJson(nodes),
-          String,
-        ),
-      ),
-    ),
-  writes: ({ nodes }) => [entriesApply(FULL_NAME, nodes)],
-  script: ({ nodes }) => {
-    const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: nodes };
-    return {
-      shell: [
-        `${command('printf', '%s', JSON.stringify(map))} > "$KW_IN/departed.json"`,
-        `found=$(${kubectl('-n', namespace, 'get', 'configmap', name, '--ignore-not-found', '-o', 'name')})`,
-        `if [ -n "$found" ]; then verb=replace; else verb=create; fi`,
-        `${kubectl()} "$verb" -f "$KW_IN/departed.json"`,
-      ].join('\n'),
-    };
-  },
-  predict: ({ nodes }, view) =>
-    withCluster(view, ({ configMaps }) => ({
-      configMaps: { ...configMaps, ...foreignObjects({ [FULL_NAME]: nodes }) },
-    })),
+  ...editing({
+    goal: () => `${FULL_NAME} lists these nodes`,
+    edits: ({ nodes }) => [{ edit: 'all-entries', configMap: FULL_NAME, data: nodes }],
+    // Invalid entries do not count.
+    isMet: ({ nodes }, cluster) => canonicalJson(departedOf(cluster)) === canonicalJson(nodes),
+  }),
 };

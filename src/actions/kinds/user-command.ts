@@ -3,13 +3,11 @@ import { clusterKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
 import { COMMANDS_DUE_ANNOTATION, type RolloutCommand } from '../../model/rollout.ts';
 import type { FactKey } from '../../plan/fact.ts';
-import { ADMIN_KUBECONFIG, kubectl, KUBECTL_CACHE } from '../../shell/kubectl.ts';
+import { ADMIN_KUBECONFIG, KUBECTL_CACHE } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import { doneIf, type MeansKind, type Kind } from '../kind.ts';
-import { withNode } from '../predict.ts';
-import { nodeAnnotation } from '../../facts/writes/api-write.ts';
-import { ADMITTED } from './admitted-shell.ts';
+import { editing } from '../edits/editing.ts';
+import type { MeansKind, Kind } from '../kind.ts';
 
 /** A command of `spec.rollout` for the turn of a node. */
 export interface UserCommandAction extends RolloutCommand {
@@ -53,15 +51,9 @@ export const userCommandKind: MeansKind<UserCommandAction> = {
 
 const PARTLY = 'control-plane';
 
-function valueOf({ isDue, isPartly }: CommandsDueAction): string | undefined {
-  if (!isDue) return undefined;
+function valueOf({ isDue, isPartly }: CommandsDueAction): string | null {
+  if (!isDue) return null;
   return isPartly ? PARTLY : 'true';
-}
-
-function annotate(action: CommandsDueAction): string {
-  const value = valueOf(action);
-  const change = value === undefined ? '-' : `=${value}`;
-  return kubectl('annotate', 'node', action.node, '--overwrite', `${COMMANDS_DUE_ANNOTATION}${change}`);
 }
 
 /** Whether the commands on the node itself have run, and only those on a control plane are due. */
@@ -75,28 +67,16 @@ export const commandsDueKey = (node: string): FactKey<View, boolean> =>
     String,
   );
 
-const partlyDueKey = (node: string): FactKey<View, boolean> =>
-  clusterKey(
-    `commands on ${node} have run`,
-    ({ nodes }) => nodes[node] !== undefined && isPartlyDue(nodes[node]),
-    String,
-  );
-
 export const commandsDueKind: Kind<CommandsDueAction> = {
   words: ({ node, isDue, isPartly }) =>
     isPartly
       ? `note that the commands on ${node} itself have run`
       : `note that the commands after the return of ${node} ${isDue ? 'are due' : 'have run'}`,
-  details: (action) => ({ command: annotate(action) }),
-  progress: ({ node, isDue, isPartly = false }, reading) => {
-    const due = doneIf(reading.read(commandsDueKey(node)), (value) => value === isDue);
-    return due === 'done' && isDue ? doneIf(reading.read(partlyDueKey(node)), (value) => value === isPartly) : due;
-  },
-  writes: (action) => [nodeAnnotation(action.node, COMMANDS_DUE_ANNOTATION, valueOf(action) ?? null)],
-  script: (action) => ({ shell: `${ADMITTED}\nadmitted ${annotate(action)}` }),
-  predict: (action, view) =>
-    withNode(view, action.node, (now) => {
-      const [{ [COMMANDS_DUE_ANNOTATION]: _mark, ...others }, value] = [now.annotations, valueOf(action)];
-      return { ...now, annotations: value === undefined ? others : { ...others, [COMMANDS_DUE_ANNOTATION]: value } };
-    }),
+  ...editing({
+    goal: (action) => `${COMMANDS_DUE_ANNOTATION} of ${action.node} is ${valueOf(action) ?? 'deleted'}`,
+    edits: (action) => [
+      { edit: 'annotations', node: action.node, annotations: { [COMMANDS_DUE_ANNOTATION]: valueOf(action) } },
+    ],
+    awaitsWebhooks: true,
+  }),
 };

@@ -15,7 +15,7 @@ export type ClusterOverview = Pick<ClusterFacts, 'version' | 'nodes' | 'apiEndpo
 export const NODES_PATH = '/api/v1/nodes';
 const ENDPOINTS_PATH =
   '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes';
-const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane';
+export const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane';
 
 type NodeJson = Named<Node>;
 interface StatusFields {

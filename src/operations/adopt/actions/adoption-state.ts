@@ -1,5 +1,8 @@
-import { deleting } from '../../../actions/deleting.ts';
-import { doneUnless, inputWords, type Kind } from '../../../actions/kind.ts';
+import { factsAfter } from '../../../actions/edits/edit-facts.ts';
+import { shellOf } from '../../../actions/edits/edit-shell.ts';
+import { writesOf } from '../../../actions/edits/edit-writes.ts';
+import { type Edit, type Changes, removing } from '../../../actions/edits/edit.ts';
+import { doneUnless, inputWords, type Kind, doneIf } from '../../../actions/kind.ts';
 import { withCluster, withFile } from '../../../actions/predict.ts';
 import {
   adoptionStateKey,
@@ -12,14 +15,13 @@ import {
 import type { ClusterFacts } from '../../../facts/cluster-facts.ts';
 import { fileKey } from '../../../facts/keys.ts';
 import { KUBELET_ADDRESSES } from '../../../facts/kubelet-addresses.ts';
-import { foreign } from '../../../model/foreign.ts';
 import type { TextRef } from '../../../plan/plan.ts';
 import { ADOPTION_DIR, ADOPTION_RECORD } from '../../../shell/adoption-paths.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { LEDGER } from '../../../shell/remote-paths.ts';
 import { configMapWords, printEntry } from './config-map-shell.ts';
-import { coreRef, deletionOf, entriesApply } from '../../../facts/writes/api-write.ts';
+import { coreRef } from '../../../facts/writes/api-write.ts';
 
 /**
  * The state of an adoption, in kubewright's ConfigMap. `begun` creates it, with copies of the shared settings.
@@ -49,55 +51,47 @@ const BEGIN = [
   `${kubectl('create', ...NAMES)} --from-file="$kept"`,
 ].join('\n');
 
-function commandOf({ state }: AdoptionStateAction): string {
-  if (state === 'none') return kubectl('delete', ...NAMES, KUBELET_ADDRESSES.name, '--ignore-not-found');
-  const dropped = state === 'finished' ? CONVERTED_ENTRIES.map((entry) => [keptKey(entry), null] as const) : [];
-  return kubectl(
-    'patch',
-    ...NAMES,
-    '--type=merge',
-    '-p',
-    JSON.stringify({ data: { [STATE_ENTRY]: state, ...Object.fromEntries(dropped) } }),
-  );
+const entriesOf = (state: AdoptionState): Changes => ({
+  [STATE_ENTRY]: state,
+  ...removing(state === 'finished' ? CONVERTED_ENTRIES.map(keptKey) : []),
+});
+
+/** The script of `begun` also copies the shared settings, which only the node reads. */
+function editsOf({ state }: AdoptionStateAction): readonly Edit[] {
+  if (state === 'none') {
+    const { namespace = '', name } = coreRef('ConfigMap', OWN_CONFIG_MAP);
+    return [{ edit: 'delete', kind: 'ConfigMap', namespace, names: [name, KUBELET_ADDRESSES.name] }];
+  }
+  const edit = { edit: 'entries', configMap: OWN_CONFIG_MAP, data: entriesOf(state) } as const;
+  return [state === 'begun' ? { ...edit, ifMissing: 'create' } : edit];
 }
 
-function mapsAfter(
-  state: AdoptionState,
-  { [OWN_CONFIG_MAP]: own = {}, ...others }: ClusterFacts['configMaps'],
-): ClusterFacts['configMaps'] {
-  const { [`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]: _addresses, ...earlier } = others;
-  if (state === 'none') return earlier;
-  const copies = CONVERTED_ENTRIES.flatMap((entry) => {
-    const text = state === 'begun' ? others[entry.configMap]?.[entry.key] : undefined;
-    return text === undefined ? [] : [[keptKey(entry), text] as const];
-  });
-  const left = Object.entries(own).filter(
-    ([key]) => state !== 'finished' || !CONVERTED_ENTRIES.some((entry) => keptKey(entry) === key),
+function copiesIn({ configMaps }: ClusterFacts): Edit {
+  const data = CONVERTED_ENTRIES.map(
+    (entry) => [keptKey(entry), configMaps[entry.configMap]?.[entry.key] ?? null] as const,
   );
-  return {
-    ...others,
-    [OWN_CONFIG_MAP]: { ...Object.fromEntries([...copies, ...left]), [STATE_ENTRY]: foreign(state) },
-  };
+  return { edit: 'entries', configMap: OWN_CONFIG_MAP, data: Object.fromEntries(data) };
+}
+
+/** Reviewed plans have the words in this order. */
+function commandOf({ state }: AdoptionStateAction): string {
+  if (state === 'begun') return kubectl('create', ...NAMES);
+  if (state === 'none') return kubectl('delete', ...NAMES, KUBELET_ADDRESSES.name, '--ignore-not-found');
+  return kubectl('patch', ...NAMES, '--type=merge', '-p', JSON.stringify({ data: entriesOf(state) }));
 }
 
 export const adoptionStateKind: Kind<AdoptionStateAction> = {
   words: ({ state }) => WORDS[state],
-  details: (action) => ({ command: action.state === 'begun' ? kubectl('create', ...NAMES) : commandOf(action) }),
-  progress: ({ state }, reading) => {
-    const fact = reading.read(adoptionStateKey);
-    if (fact.state !== 'known') return 'unknown';
-    return (state === 'begun' ? fact.value !== 'none' : fact.value === state) ? 'done' : 'absent';
-  },
-  writes: ({ state }) => [
-    state === 'none'
-      ? deletionOf(coreRef('ConfigMap', OWN_CONFIG_MAP))
-      : entriesApply(OWN_CONFIG_MAP, { [STATE_ENTRY]: state }),
-  ],
-  script: (action) => {
-    if (action.state === 'begun') return { shell: BEGIN };
-    return { shell: action.state === 'none' ? deleting(commandOf(action)) : commandOf(action) };
-  },
-  predict: ({ state }, view) => withCluster(view, ({ configMaps }) => ({ configMaps: mapsAfter(state, configMaps) })),
+  details: (action) => ({ command: commandOf(action) }),
+  progress: ({ state }, reading) =>
+    doneIf(reading.read(adoptionStateKey), (found) => (state === 'begun' ? found !== 'none' : found === state)),
+  writes: (action, context) => writesOf(editsOf(action), context),
+  script: (action) => ({ shell: action.state === 'begun' ? BEGIN : shellOf(editsOf(action)) }),
+  predict: (action, view) =>
+    withCluster(view, (cluster) => {
+      const isNew = action.state === 'begun' && cluster.configMaps[OWN_CONFIG_MAP]?.[STATE_ENTRY] === undefined;
+      return factsAfter([...(isNew ? [copiesIn(cluster)] : []), ...editsOf(action)], cluster);
+    }),
 };
 
 /** A node that has recorded its layout, so that its adoption can be undone. */

@@ -1,10 +1,10 @@
+import { editing } from '../../../actions/edits/editing.ts';
 import { doneIf, type Kind } from '../../../actions/kind.ts';
 import { resourceOf } from '../../../actions/kinds/wait.ts';
 import { withCluster } from '../../../actions/predict.ts';
 import { clusterKey } from '../../../facts/keys.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
-import { deleting } from '../../../actions/deleting.ts';
-import { coreRef, deletionOf, newPodOf, patchOf, workloadRef } from '../../../facts/writes/api-write.ts';
+import { newPodOf, patchOf, workloadRef } from '../../../facts/writes/api-write.ts';
 
 /** No bootstrap tokens with these IDs, no matter who made them. */
 export interface TokensAbsentAction {
@@ -13,29 +13,18 @@ export interface TokensAbsentAction {
   readonly ids: readonly string[];
 }
 
-const tokenRemoval = ({ ids }: TokensAbsentAction): string =>
-  kubectl('-n', 'kube-system', 'delete', 'secret', '--ignore-not-found', ...ids.map((id) => `bootstrap-token-${id}`));
+const secretsOf = ({ ids }: TokensAbsentAction): readonly string[] => ids.map((id) => `bootstrap-token-${id}`);
 
 export const tokensAbsentKind: Kind<TokensAbsentAction> = {
   words: ({ ids }) => `delete bootstrap ${ids.length === 1 ? 'token' : 'tokens'} ${ids.join(', ')}`,
-  details: (action) => ({ command: tokenRemoval(action) }),
-  progress: ({ ids }, reading) =>
-    doneIf(
-      reading.read(
-        clusterKey(
-          `bootstrap tokens ${ids.join(' ')}`,
-          ({ bootstrapTokens }) => bootstrapTokens.filter(({ id }) => ids.includes(id)).length,
-          (count) => `${count} of them`,
-        ),
-      ),
-      (value) => value === 0,
-    ),
-  writes: ({ ids }) => ids.map((id) => deletionOf(coreRef('Secret', `kube-system/bootstrap-token-${id}`))),
-  script: (action) => ({ shell: deleting(tokenRemoval(action)) }),
-  predict: ({ ids }, view) =>
-    withCluster(view, ({ bootstrapTokens }) => ({
-      bootstrapTokens: bootstrapTokens.filter(({ id }) => !ids.includes(id)),
-    })),
+  ...editing({
+    goal: ({ ids }) => `bootstrap tokens ${ids.join(' ')} are deleted`,
+    edits: (action) => [{ edit: 'delete', kind: 'Secret', namespace: 'kube-system', names: secretsOf(action) }],
+  }),
+  // Reviewed plans have the words in this order.
+  details: (action) => ({
+    command: kubectl('-n', 'kube-system', 'delete', 'secret', '--ignore-not-found', ...secretsOf(action)),
+  }),
 };
 
 /** A Deployment or DaemonSet without these proxy variables in its containers. */

@@ -1,15 +1,15 @@
-import { doneUnless, MACHINE, type Kind, type MeansKind } from '../../../actions/kind.ts';
+import { editing } from '../../../actions/edits/editing.ts';
+import { MACHINE, type Kind, type MeansKind } from '../../../actions/kind.ts';
 import { TELL } from '../../../actions/kinds/node-pods-shell.ts';
 import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
 import { withNode } from '../../../actions/predict.ts';
 import type { NodeFact } from '../../../facts/cluster-facts.ts';
-import { clusterKey } from '../../../facts/keys.ts';
 import { REBOOT_ANNOTATION, REBOOT_REASONS, REBOOTING } from '../../../facts/machine/reboot-state.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { nameRanges } from '../../../util/name-ranges.ts';
 import { OWN_WORDS } from '../../../util/own-words.ts';
-import { nodeAnnotation, nodePatch } from '../../../facts/writes/api-write.ts';
+import { nodeAnnotation } from '../../../facts/writes/api-write.ts';
 import { ADMITTED } from '../../../actions/kinds/admitted-shell.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
@@ -144,25 +144,11 @@ export interface NodeCordonAction {
   readonly isCordoned: boolean;
 }
 
-const commandOf = ({ node, isCordoned }: NodeCordonAction): string => kubectl(isCordoned ? 'cordon' : 'uncordon', node);
-
 export const nodeCordonKind: Kind<NodeCordonAction> = {
   words: ({ node, isCordoned }) => (isCordoned ? `keep new pods away from ${node}` : `let ${node} accept pods again`),
-  details: (action) => ({ command: commandOf(action) }),
-  progress: ({ node, isCordoned }, reading) =>
-    doneUnless(
-      reading.read(
-        clusterKey(
-          `${node} is cordoned`,
-          ({ nodes }) => (nodes[node] === undefined ? 'absent' : nodes[node].isCordoned === true),
-          String,
-        ),
-      ),
-      (value) => value === !isCordoned,
-    ),
-  writes: ({ node, isCordoned }) => [nodePatch(node, { spec: { unschedulable: isCordoned } })],
+  ...editing({
+    goal: ({ node, isCordoned }) => `${node} ${isCordoned ? 'takes no' : 'takes'} new pods`,
+    edits: ({ node, isCordoned }) => [{ edit: 'cordon', node, isCordoned }],
+  }),
   cures: ({ isCordoned }) => (isCordoned ? [] : ['no-answer']),
-  script: (action) => ({ shell: commandOf(action) }),
-  predict: ({ node, isCordoned }, view) =>
-    withNode(view, node, ({ isCordoned: _earlier, ...open }) => ({ ...open, ...(isCordoned && { isCordoned }) })),
 };

@@ -1,0 +1,47 @@
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { clusterKey } from '../../facts/keys.ts';
+import { doneIf, type ActionDetails, type Kind } from '../kind.ts';
+import { withCluster } from '../predict.ts';
+import { areMade, factsAfter } from './edit-facts.ts';
+import { commandsOf, shellOf } from './edit-shell.ts';
+import { writesOf } from './edit-writes.ts';
+import type { Edit } from './edit.ts';
+
+interface Sending<A> {
+  /** In the order in which the script makes them. */
+  readonly edits: (action: A) => readonly Edit[];
+  /** For edits that may come while the pod of a webhook starts again. */
+  readonly awaitsWebhooks?: true;
+}
+
+interface Editing<A> extends Sending<A> {
+  /** The name of the fact in a plan's basis. It is only a yes or no, because the cluster changes its objects too. */
+  readonly goal: (action: A) => string;
+  /** Only if the goal is less than all edits, so that users may undo some of them. */
+  readonly isMet?: (action: A, cluster: ClusterFacts) => boolean;
+}
+
+type Parts<A, Name extends keyof Kind<A>> = Required<Pick<Kind<A>, Name>>;
+
+export const detailsOf = (edits: readonly Edit[]): ActionDetails => ({ command: edits.flatMap(commandsOf).join('\n') });
+
+/** The parts of a means that only edits objects in the API. */
+export function sending<A>({ edits, awaitsWebhooks }: Sending<A>): Parts<A, 'details' | 'writes' | 'script'> {
+  return {
+    details: (action) => detailsOf(edits(action)),
+    writes: (action, context) => writesOf(edits(action), context),
+    script: (action) => ({ shell: shellOf(edits(action), awaitsWebhooks) }),
+  };
+}
+
+/** The parts of a goal that only edits objects in the API. They cannot differ, because all follow from its edits. */
+export function editing<A>(of: Editing<A>): Parts<A, 'details' | 'writes' | 'script' | 'progress' | 'predict'> {
+  const { edits, goal, isMet = (action, cluster) => areMade(edits(action), cluster) } = of;
+  return {
+    ...sending(of),
+    progress: (action, reading) =>
+      doneIf(reading.read(clusterKey(goal(action), (cluster) => isMet(action, cluster), String))),
+    predict: (action, view) =>
+      withCluster(view, (cluster) => (isMet(action, cluster) ? {} : factsAfter(edits(action), cluster))),
+  };
+}

@@ -1,0 +1,114 @@
+// The script, the dry run, the goal and the prediction of each edit, against a real API server.
+import { writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Action } from '../../src/actions/action.ts';
+import { editExamples } from '../../src/actions/edits/testing/edit-examples.ts';
+import { kindOf } from '../../src/actions/kinds.ts';
+import { attemptAnnotation } from '../../src/facts/attempts.ts';
+import type { ClusterFacts } from '../../src/facts/cluster-facts.ts';
+import { OLD_ANNOTATIONS } from '../../src/facts/node-record.ts';
+import { clusterScript } from '../../src/facts/observe/cluster-script.ts';
+import { parseCluster } from '../../src/facts/observe/parse-cluster.ts';
+import type { View } from '../../src/facts/snapshot.ts';
+import { dryRunRequest, parseAnswers, requestsScript } from '../../src/facts/writes/requests-script.ts';
+import { watchedObjects } from '../../src/parts/lists-of.ts';
+import { unknown } from '../../src/plan/fact.ts';
+import { toHostId } from '../../src/plan/plan.ts';
+import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { LocalPrograms } from './local-programs.ts';
+
+const local = new LocalPrograms();
+const ATTEMPT = attemptAnnotation('kubelet');
+const NOT_FOUND = 404;
+
+function look(): View {
+  const answer = readOn(local, `etcdctl() { false; }\n${clusterScript(watchedObjects())}`);
+  return { host: unknown('not asked'), cluster: parseCluster(answer, toHostId('cp-1'), watchedObjects()) };
+}
+
+function factsIn({ cluster }: View): ClusterFacts {
+  if (cluster.state !== 'known') throw new Error(cluster.why);
+  return cluster.value;
+}
+
+/** kubectl puts a new taint first. */
+const sorted = (taints: readonly { readonly key: string; readonly value?: string; readonly effect: string }[] = []) =>
+  taints.map(({ key, value = '', effect }) => `${key}=${value}:${effect}`).toSorted();
+
+function editedIn(view: View): object {
+  const { nodes, configMaps, bootstrapTokens } = factsIn(view);
+  return {
+    nodes: Object.values(nodes).map((node) => ({ ...node, taints: sorted(node.taints) })),
+    configMaps,
+    bootstrapTokens,
+  };
+}
+
+interface NodeJson {
+  readonly metadata: { readonly labels?: object; readonly annotations?: object };
+  readonly spec: { readonly taints?: Parameters<typeof sorted>[0]; readonly unschedulable?: boolean };
+}
+
+function nodeAfter(...words: readonly string[]): object {
+  const { metadata, spec } = JSON.parse(local.kubectl(...words, '-o', 'json')) as NodeJson;
+  return [metadata.labels, metadata.annotations, sorted(spec.taints), spec.unschedulable];
+}
+
+/** Sends the dry runs as a run does. Returns what each Node would be after them. */
+function dryRun(action: Action, before: View): ReadonlyMap<string, object> {
+  const writes = kindOf(action).writes({ texts: {}, nodes: factsIn(before).nodes });
+  const answers = parseAnswers(readOn(local, requestsScript(writes.map(dryRunRequest))));
+  expect(answers.size).toBe(writes.length);
+  expect([...answers.values()].filter(({ status }) => status === 0 || (status >= 300 && status !== NOT_FOUND))).toEqual(
+    [],
+  );
+  return new Map(
+    writes
+      .filter(({ verb, object }) => verb === 'patch' && object.kind === 'Node')
+      .map(({ object: { name }, body }) => [
+        name,
+        nodeAfter('patch', 'node', name, '--dry-run=server', '-p', JSON.stringify(body)),
+      ]),
+  );
+}
+
+let now: View | undefined;
+
+beforeAll(async () => {
+  await serveAsControlPlane(local);
+  local.root.standIn('systemctl');
+  const annotations = { [OLD_ANNOTATIONS.labels]: 'disk', [ATTEMPT]: 'a' };
+  const metadata = { namespace: 'kube-system' };
+  const items = [
+    ...['w-1', 'w-2'].map((name) => ({ apiVersion: 'v1', kind: 'Node', metadata: { name, annotations } })),
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...metadata, name: 'kubewright' }, data: { other: 'stays' } },
+    {
+      ...{ apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, name: 'bootstrap-token-abcdef' } },
+      ...{ type: 'bootstrap.kubernetes.io/token', stringData: { 'token-id': 'abcdef' } },
+    },
+  ];
+  const file = local.root.at('objects.json');
+  writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  local.kubectl('create', '--validate=false', '-f', file);
+});
+afterAll(() => local.remove());
+
+it('deletes the attempts of many nodes', async () => {
+  expect(await local.run({ kind: 'attempts-closed', topic: 'kubelet', nodes: ['w-1', 'w-2'] })).toMatchObject({
+    exitCode: 0,
+  });
+  now = look();
+  expect(Object.values(factsIn(now).nodes).map(({ annotations }) => ATTEMPT in annotations)).toEqual([false, false]);
+});
+
+it.each(editExamples)('$kind does what its dry run and its prediction say (%#)', async (action) => {
+  const [kind, before] = [kindOf(action), now ?? look()];
+  const progressOn = (view: View) => kind.progress({ read: (key) => key.pick(view) });
+  const tried = dryRun(action, before);
+  const run = await local.run(action);
+  now = look();
+  expect(run).toMatchObject({ exitCode: 0 });
+  expect([progressOn(before), progressOn(now)]).toEqual(['absent', 'done']);
+  expect(editedIn(kind.predict(before))).toEqual(editedIn(now));
+  for (const [name, node] of tried) expect(node).toEqual(nodeAfter('get', 'node', name));
+});
