@@ -179,7 +179,7 @@ describe('the old machine of a replaced node acts as that node', () => {
     const { unsupported, removals } = planDeploy(inputFor(cluster, withOldAddress(snapshot)));
     expect(removals).toEqual([]);
     expect(unsupported).toEqual([
-      { where: 'node w-1', why: expect.stringContaining('kubewright reset --node w-1=10.0.0.21') as string },
+      { about: { node: 'w-1' }, why: expect.stringContaining('kubewright reset --node w-1=10.0.0.21') as string },
     ]);
   });
 

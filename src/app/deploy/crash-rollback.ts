@@ -2,7 +2,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { imageVersion } from '../../facts/node-versions.ts';
 import { minorsBetween } from '../../model/kubernetes-version.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
-import { rollbackIn, type Unsupported, type VersionChange } from '../../planners/changes/change.ts';
+import { rollbackIn, type Unsupported, type VersionChange, isAboutKey } from '../../planners/changes/change.ts';
 import { rollbackChange } from '../../planners/changes/rollback-change.ts';
 import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
 import { seenControlPlanes } from '../../planners/repair/applied-source.ts';
@@ -143,7 +143,7 @@ function askedRollback(look: Look): Asked | undefined {
   if (snapshot.cluster.state === 'known') {
     const { changes, unsupported } = planDeploy(input);
     const rollback = rollbackIn(changes);
-    return rollback && { rollback, obstacles: unsupported.filter(({ where }) => where === VERSION_KEY) };
+    return rollback && { rollback, obstacles: unsupported.filter((each) => isAboutKey(each, VERSION_KEY)) };
   }
   if (!isFileOfCluster(look)) return undefined;
   // Only the API has the record of earlier rollbacks. The images of their versions usually stay on the nodes.
@@ -152,7 +152,7 @@ function askedRollback(look: Look): Asked | undefined {
     .flatMap((image) => (image.includes('/kube-apiserver:') ? imageVersion(image) : []))
     .filter((version) => minorsBetween(release.kubernetes, version) > 1);
   const rollback = rollbackChange(cluster.nodes, new DraftBoard(snapshot), release, tooNew);
-  const obstacles = rollback?.why === undefined ? [] : [{ where: VERSION_KEY, why: rollback.why }];
+  const obstacles = rollback?.why === undefined ? [] : [{ about: { key: VERSION_KEY }, why: rollback.why }];
   return rollback && { rollback, obstacles };
 }
 

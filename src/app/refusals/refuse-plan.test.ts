@@ -3,6 +3,7 @@ import type { AppError } from '../../errors/app-error.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
+import type { About } from '../../planners/changes/change.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { runningSnapshot } from '../../planners/testing/running.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -62,15 +63,15 @@ describe('a plan', () => {
     ));
 
   it('does not blame the file for what is wrong with a machine', () => {
-    const refuse = (where: string) => (): void =>
+    const refuse = (about: About) => (): void =>
       refuseWhatCannotBe(loaded, running, {
-        unsupported: [{ where, why: 'its machine is a node of another cluster' }],
+        unsupported: [{ about, why: 'its machine is a node of another cluster' }],
         unobserved: undefined,
       });
-    expect(refuse('node w-1')).toThrow(
+    expect(refuse({ node: 'w-1' })).toThrow(
       expect.objectContaining({ hint: 'fix what is listed for each node, then run the command again' }) as Error,
     );
-    expect(refuse('spec.endpoint')).toThrow(
+    expect(refuse({ key: 'spec.endpoint' })).toThrow(
       expect.objectContaining({
         hint: expect.stringContaining('change these values in the file back') as string,
       }) as Error,
@@ -78,8 +79,8 @@ describe('a plan', () => {
   });
 
   it('does not blame the file for a broken object, with which it cannot be compared', () => {
-    const broken = { where: 'kube-system/kubeadm-config', why: 'it cannot be read', isBroken: true } as const;
-    const unsupported = [broken, { where: 'spec.endpoint', why: 'it never changes' }];
+    const broken = { about: { configMap: 'kube-system/kubeadm-config' }, why: 'it cannot be read' };
+    const unsupported = [broken, { about: { key: 'spec.endpoint' }, why: 'it never changes' }];
     expect(() => refuseWhatCannotBe(loaded, running, { unsupported, unobserved: undefined })).toThrow(
       expect.objectContaining({
         code: 'refused',

@@ -1,6 +1,7 @@
 import { AppError } from '../../errors/app-error.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { UnknownFact } from '../../plan/fact.ts';
+import { isAboutKey, type Unsupported } from '../../planners/changes/change.ts';
 import type { DeployAnswer } from '../../planners/deploy/plan-deploy.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { quote } from '../../shell/quote.ts';
@@ -55,7 +56,7 @@ export function refuseWhatCannotBe(
       'refused',
       `${headlineOf(edited === undefined ? path : `the edit of ${path}`, unsupported)}; nothing was changed`,
       {
-        details: unsupported.map(({ where, why }) => `${where}: ${why}`),
+        details: unsupported.map(unsupportedLine),
         hint: howToGoOn(path, unsupported, edited !== undefined),
       },
     );
@@ -84,15 +85,18 @@ export function refuseWhatCannotBe(
   if (plan !== undefined) refuseDuringCaRotation(plan, snapshot);
 }
 
+export const unsupportedLine = ({ about, why }: Unsupported): string =>
+  `${'node' in about ? `node ${about.node}` : Object.values(about).join()}: ${why}`;
+
 const areOfNodes = (unsupported: DeployAnswer['unsupported']): boolean =>
-  unsupported.every(({ where }) => where.startsWith('node '));
+  unsupported.every(({ about }) => 'node' in about);
 
 const areOfUntil = (unsupported: DeployAnswer['unsupported']): boolean =>
-  unsupported.every(({ where }) => where === '--until');
+  unsupported.every(({ about }) => 'flag' in about && about.flag === '--until');
 
 /** These come first, because the comparison with the file relies on them. */
 const brokenOf = (unsupported: DeployAnswer['unsupported']): readonly string[] =>
-  unsupported.flatMap(({ where, isBroken }) => (isBroken === true ? [where] : []));
+  unsupported.flatMap(({ about }) => ('configMap' in about ? [about.configMap] : []));
 
 function headlineOf(path: string, unsupported: DeployAnswer['unsupported']): string {
   const broken = brokenOf(unsupported);
@@ -100,7 +104,7 @@ function headlineOf(path: string, unsupported: DeployAnswer['unsupported']): str
   if (broken.length > 1) return `the ConfigMaps ${broken.join(' and ')} are missing or cannot be read`;
   if (areOfUntil(unsupported)) return 'this change cannot leave out workers';
   if (areOfNodes(unsupported)) return `the nodes cannot change as ${path} asks`;
-  if (unsupported.every(({ where }) => where === 'spec.kubernetes.version'))
+  if (unsupported.every((each) => isAboutKey(each, 'spec.kubernetes.version')))
     return `the cluster cannot get the version of Kubernetes in ${path}`;
   return `${path} changes settings that a running cluster cannot change`;
 }

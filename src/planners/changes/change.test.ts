@@ -6,7 +6,10 @@ const rejection = (field: string) => rejectionOf({ change: 'setting', field, wan
 it.each(['spec.network.mtu', 'spec.controlPlane.etcd.dataDir', 'spec.defaultsOfTomorrow'])(
   'rejects %s, which no planner carries out',
   (field) => {
-    expect(rejection(field)).toEqual({ where: field, why: 'kubewright cannot change it on a running cluster' });
+    expect(rejection(field)).toEqual({
+      about: { key: field },
+      why: 'kubewright cannot change it on a running cluster',
+    });
   },
 );
 

@@ -70,15 +70,22 @@ export interface SettingChange {
   readonly isBroken?: true;
 }
 
+/** `key`: of the cluster file. `configMap`: one that is missing or cannot be read, so the file is not at fault. */
+export type About =
+  | { readonly node: string }
+  | { readonly key: string }
+  | { readonly flag: string }
+  | { readonly configMap: string };
+
+export const isAboutNode = ({ about }: Unsupported, node: string): boolean => 'node' in about && about.node === node;
+export const isAboutKey = ({ about }: Unsupported, key: string): boolean => 'key' in about && about.key === key;
+
 /** A change that no planner supports, as text. Nothing may run while there are any. */
 export interface Unsupported {
-  /** Field of the cluster file, or a node's name. */
-  readonly where: string;
+  readonly about: About;
   readonly why: string;
   /** The command-line option that allows it anyway. */
   readonly option?: string;
-  /** `where` is a ConfigMap that is missing or cannot be read. */
-  readonly isBroken?: true;
 }
 
 /** Settings that a planner carries out. A path that ends with a dot stands for all fields below it. */
@@ -109,17 +116,16 @@ const isClaimed = (field: string): boolean =>
 /** Returns why a change is rejected, or undefined if it needs no planner of its own. */
 export function rejectionOf(change: Change): Unsupported | undefined {
   if (change.change === 'version')
-    return change.why === undefined ? undefined : { where: 'spec.kubernetes.version', why: change.why };
+    return change.why === undefined ? undefined : { about: { key: 'spec.kubernetes.version' }, why: change.why };
   if (change.change === 'setting')
     return change.why === undefined && isClaimed(change.field)
       ? undefined
       : {
-          where: change.field,
+          about: change.isBroken ? { configMap: change.field } : { key: change.field },
           why: change.why ?? 'kubewright cannot change it on a running cluster',
-          ...(change.isBroken && { isBroken: true }),
         };
   const why = whyNot(change);
-  return why === undefined ? undefined : { where: `node ${change.node}`, why };
+  return why === undefined ? undefined : { about: { node: change.node }, why };
 }
 
 function whyNot(change: NodeChange): string | undefined {

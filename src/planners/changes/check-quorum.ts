@@ -7,7 +7,7 @@ import { judgeQuorum, type QuorumMember, type QuorumVerdict } from '../../model/
 import { nameRanges } from '../../util/name-ranges.ts';
 import { hostIdOfNode, peerURLOf, type Planning } from '../planning/planning.ts';
 import type { DeployStep } from '../board/step-types.ts';
-import type { Unsupported } from './change.ts';
+import { type Unsupported, isAboutNode } from './change.ts';
 
 const membersKey = clusterKey(
   'etcd members and their states',
@@ -77,11 +77,10 @@ export function checkQuorum(
   if (first.length === 0) return;
   const turns = turnsOf(steps, first);
   for (const { node, title, isJoin, verdict, members } of turns) {
-    const where = `node ${node}`;
-    if (verdict.isPermitted || refused.some((other) => other.where === where)) continue;
+    if (verdict.isPermitted || refused.some((other) => isAboutNode(other, node))) continue;
     const down = members.filter(({ isHealthy }) => !isHealthy).map(({ name }) => name);
     const way = `Repair ${down.join(', ')}, or remove ${down.length === 1 ? 'it' : 'them'} from the cluster first`;
-    refused.push({ where, why: `it cannot ${isJoin ? 'join etcd' : title}: ${verdict.why}. ${way}` });
+    refused.push({ about: { node }, why: `it cannot ${isJoin ? 'join etcd' : title}: ${verdict.why}. ${way}` });
   }
   risks.push(...risksOf(turns));
 }

@@ -114,7 +114,7 @@ export function judgeLeaving(
 ): Removal | Unsupported {
   const hostId = toHostId(node);
   const refuse = (why: string, option?: string): Unsupported => ({
-    where: `node ${node}`,
+    about: { node },
     why: `this change would remove it from the cluster. It cannot leave: ${why}`,
     ...(option !== undefined && { option }),
   });
@@ -150,7 +150,7 @@ export function judgeLeaving(
 const refusalOf =
   ({ node, what }: Rejoining) =>
   (why: string): Unsupported => ({
-    where: `node ${node}`,
+    about: { node },
     why: `${what}. It must leave the cluster and join again, but cannot: ${why}`,
   });
 
@@ -193,7 +193,7 @@ export function judgeRejoining(board: DraftBoard, change: Rejoining, context: De
 
 /** Kubernetes cannot revoke the certificate of the old kubelet, so it writes its own address into the Node object. */
 const actsAsNode = (node: string, address: string): Unsupported => ({
-  where: `node ${node}`,
+  about: { node },
   why: `its replaced machine at ${address} runs again and acts as this node. Switch it off, or wipe it with kubewright reset --node ${node}=${address}`,
 });
 

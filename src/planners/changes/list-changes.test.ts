@@ -42,7 +42,9 @@ function configurationOf({ cluster: seen }: Snapshot): Readonly<Record<string, u
 }
 
 const changes = (snapshot: Snapshot, entry: Partial<ClusterEntry> = {}): readonly string[] =>
-  planDeploy(inputFor(clusterOf({ ...plainEntry, ...entry }), snapshot)).unsupported.map(({ where }) => where);
+  planDeploy(inputFor(clusterOf({ ...plainEntry, ...entry }), snapshot)).unsupported.map(({ about }) =>
+    'node' in about ? `node ${about.node}` : Object.values(about).join(),
+  );
 
 it('a cluster that is as the file says has nothing to refuse', () => expect(changes(running())).toEqual([]));
 
@@ -183,7 +185,11 @@ describe('what differs is refused, by its field', () => {
         withCluster(running(), ({ nodes }) => ({ nodes: { ...nodes, old: nodeFact('old') } })),
       ),
     ).unsupported;
-    expect(first).toEqual({ where: 'node old', why: expect.stringContaining('unreachable'), option: '--dead old' });
+    expect(first).toEqual({
+      about: { node: 'old' },
+      why: expect.stringContaining('unreachable'),
+      option: '--dead old',
+    });
   });
 
   it('all of them at once', () =>

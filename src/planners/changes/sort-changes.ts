@@ -67,7 +67,7 @@ function withoutControlPlane({ node }: Removal): Unsupported {
   const way =
     'Keep an old control plane in the file until a new one has joined. If all are lost, run kubewright restore, or kubewright reset to start again';
   return {
-    where: `node ${node}`,
+    about: { node },
     why: `it belongs to a cluster of this name, but no control plane in the file does. ${way}`,
   };
 }

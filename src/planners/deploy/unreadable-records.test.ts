@@ -39,9 +39,7 @@ describe('an entry of the cluster that cannot be read is named, and nothing runs
     ['kube-system/kubewright', 'applied.json', '{"networkPlugin":"flannel"}'],
   ])('%s, %s: %j', (configMap, entry, text) => {
     const { unsupported } = plan(withEntry(configMap, entry, text));
-    expect(unsupported).toEqual([
-      { where: configMap, why: expect.stringContaining(`${entry} cannot be read`), isBroken: true },
-    ]);
+    expect(unsupported).toEqual([{ about: { configMap }, why: expect.stringContaining(`${entry} cannot be read`) }]);
   });
 });
 
@@ -51,7 +49,9 @@ it('a missing kubeadm-config is a broken object, and says how to get it back', (
       configMaps: Object.fromEntries(Object.entries(configMaps).filter(([name]) => !name.endsWith('/kubeadm-config'))),
     })),
   );
-  expect(unsupported).toMatchObject([{ why: expect.stringContaining('upload-config'), isBroken: true }]);
+  expect(unsupported).toMatchObject([
+    { why: expect.stringContaining('upload-config'), about: { configMap: 'kube-system/kubeadm-config' } },
+  ]);
 });
 
 describe.each([

@@ -12,5 +12,5 @@ export function blockedByUntil(planning: Planning, isUpgrade: boolean): readonly
     if (wide.kubeProxyMode === 'none') reasons.push('the removal of kube-proxy changes every node');
     else if (isUpgrade) reasons.push('an upgrade restarts kube-proxy with its new mode on every node');
   }
-  return reasons.map((why) => ({ where: '--until', why }));
+  return reasons.map((why) => ({ about: { flag: '--until' }, why }));
 }

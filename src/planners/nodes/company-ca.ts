@@ -105,7 +105,9 @@ function whyOtherIssuers(observed: Observed): string | undefined {
 export function refusedCa(observed: Observed): readonly Unsupported[] {
   const held = textOnControlPlanes(observed, CLUSTER_CA);
   const why = whyOtherCa(observed.cluster.wide, held) ?? whyOtherIssuers(observed);
-  return why === undefined ? [] : [{ where: CA_FIELD, why: `${why}. Only kubewright rotate ca replaces the CA` }];
+  return why === undefined
+    ? []
+    : [{ about: { key: CA_FIELD }, why: `${why}. Only kubewright rotate ca replaces the CA` }];
 }
 
 /** A control plane needs the file before its controller manager starts. `kubeadm reset` deletes it. */

@@ -188,7 +188,7 @@ describe('what no run of ours left so', () => {
   ])('%s is neither cleaned nor joined', (_what, name, state) => {
     const answer = plan(died(name, state));
     expect(repairs(answer, name)).toBe('');
-    expect(answer.unsupported.map(({ where }) => where)).toContain(`node ${name}`);
+    expect(answer.unsupported.map(({ about }) => about)).toContainEqual({ node: name });
   });
 
   it('a machine that was installed again keeps nobody else from getting what they need', () => {

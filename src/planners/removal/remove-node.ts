@@ -8,6 +8,7 @@ import type { Role } from '../../model/cluster.ts';
 import { judgeQuorum } from '../../model/quorum.ts';
 import { parseReported } from '../../model/reported.ts';
 import { toHostId } from '../../plan/plan.ts';
+import { isAboutNode } from '../changes/change.ts';
 import { offerAwaits, unawaitedNodes } from '../nodes/await-joined.ts';
 import {
   after,
@@ -61,10 +62,9 @@ function mayLeave(board: DraftBoard, removal: Removal, { refused, risks }: Quoru
   const isOwn = ({ name }: EtcdMemberFact): boolean => name === node;
   if (!members.some(isOwn)) return true;
   const verdict = judgeQuorum(members, { change: 'leaves', node, isOwn });
-  const where = `node ${node}`;
-  if (!verdict.isPermitted && !refused.some((other) => other.where === where))
+  if (!verdict.isPermitted && !refused.some((other) => isAboutNode(other, node)))
     refused.push({
-      where,
+      about: { node },
       why: `it cannot leave etcd: ${verdict.why}${members.length === 1 ? waysOfOnlyMember(board, removal) : ''}`,
     });
   if (verdict.isPermitted && verdict.spare === 0)

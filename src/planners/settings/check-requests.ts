@@ -37,7 +37,7 @@ export function unfitRequests(planning: Planning, contexts: readonly NodeContext
         resource === 'cpu' ? `${amount}m` : `${Math.floor(amount / MEBIBYTE)}Mi`;
       const parts = pods.flatMap(({ name }, index) => (requests[index] ? [`${name} ${requests[index]}`] : []));
       return {
-        where: `node ${context.node.name}`,
+        about: { node: context.node.name },
         why: `its control plane would request ${words(sum)} of ${resource} (${parts.join(', ')}), but its kubelet offers only ${words(Math.max(0, most))}. Write lower requests under resources, or use a larger machine`,
       };
     });

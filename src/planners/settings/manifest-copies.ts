@@ -24,7 +24,7 @@ export function checkManifestCopies(snapshot: Snapshot, steps: readonly DeploySt
         ({ on, actions }) =>
           'hostId' in on && on.hostId === hostId && actions.some(({ action }) => changes(action, component)),
       );
-      if (isChanged) notes.refused.push({ where: `node ${hostId}`, why });
+      if (isChanged) notes.refused.push({ about: { node: hostId }, why });
       else notes.risks.push(`${hostId}: ${why}`);
     }
   }

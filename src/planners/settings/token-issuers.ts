@@ -102,7 +102,7 @@ export function unknownAudiences(observed: Observed): readonly Unsupported[] {
   if (wanted === undefined || kept === undefined) return [];
   return [
     {
-      where: `spec.controlPlane.apiServer.extraArgs.${AUDIENCES_FLAG}`,
+      about: { key: `spec.controlPlane.apiServer.extraArgs.${AUDIENCES_FLAG}` },
       why: `the API servers would reject the tokens of all running pods, which have the audience ${inUse.join(', ')}. First apply ${AUDIENCES_FLAG}: ${[...wanted, kept].join(',')}. A day later, all pods have new tokens, and you can remove ${kept}`,
     },
   ];

@@ -8,6 +8,7 @@ import { observeStarted } from '../../../app/look/observe-started.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { refuseDisputed } from '../../../app/refusals/refuse-disputed.ts';
+import { unsupportedLine } from '../../../app/refusals/refuse-plan.ts';
 import { judgeWorkloads } from '../../../app/workloads/judge-workloads.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { DRAINED_ANNOTATION, type NodeFact } from '../../../facts/cluster-facts.ts';
@@ -70,7 +71,7 @@ export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequ
   refuseStopped(stopped);
   if (refused.length > 0)
     throw new AppError('refused', 'etcd cannot spare a control plane now; nothing was changed', {
-      details: refused.map(({ where, why }) => `${where}: ${why}`),
+      details: refused.map(unsupportedLine),
       hint: 'kubewright status shows the members. To go on with the workers, name them or their pools',
     });
   if (rebooted.length > 0) context.onProgress(`continuing an earlier run, which has rebooted ${nameRanges(rebooted)}`);

@@ -39,7 +39,7 @@ export function startDnsCache(
   if (!parts.addons.includes(dnsCache)) return { api, builtIns };
   for (const other of otherCaches(planning)) {
     const why = `the cluster has another DNS cache, ${other}, and both need the same interface. Keep that one, or remove it first`;
-    notes.refused.push({ where: 'spec.dns.cache', why });
+    notes.refused.push({ about: { key: 'spec.dns.cache' }, why });
   }
   if (!isInstalled(planning) && release.imageSet !== 'published')
     notes.risks.push(`source go does not build NodeLocal DNSCache, so each node pulls ${dnsCacheImage.name}`);

@@ -96,7 +96,7 @@ function rejectHalfRejoin(
   const refused = board.refused().find(({ id }) => steps.some((step) => step?.id === id));
   if (refused !== undefined && [drain, member?.step, reset].some(isPlanned))
     notes.refused.push({
-      where: `node ${removal.node}`,
+      about: { node: removal.node },
       why: `it would leave, and could not join again. ${refused.id} is skipped: ${refused.why}`,
     });
 }

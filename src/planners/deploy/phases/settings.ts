@@ -123,7 +123,7 @@ export function switchKubeProxy(
   const lacksIpset = wide.kubeProxyMode === 'ipvs' && getsImage && !proxyHasIpset(release);
   // A broken configuration does not show whether the cluster has that mode already.
   if (lacksIpset && (upgrade !== undefined || whyUnreadable(planning, KUBE_PROXY) === undefined))
-    notes.refused.push({ where: 'spec.kubeProxy.mode', why: NO_IPSET });
+    notes.refused.push({ about: { key: 'spec.kubeProxy.mode' }, why: NO_IPSET });
   if (!isSwitching(planning)) return { settings };
   if (from !== undefined) notes.risks.push(...modeRisks(from, wide, agentsOn(board)));
   const images = unrefused(ofNodes(prepared, members).map((preparation) => preparation.images));

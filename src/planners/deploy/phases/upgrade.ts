@@ -50,7 +50,7 @@ export function upgrade(
     ),
   ];
   const refuse = (why: string | undefined): void => {
-    if (why !== undefined) notes.refused.push({ where: 'spec.kubernetes.version', why });
+    if (why !== undefined) notes.refused.push({ about: { key: 'spec.kubernetes.version' }, why });
   };
   refuse(whyNoRewrite(planning, staying));
   if (choices.backFrom !== undefined) {
