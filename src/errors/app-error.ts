@@ -15,7 +15,12 @@ export interface FoundCause {
   readonly node: string;
 }
 
+/** What the command has changed before the error. `nothing else`: only what the error itself reports. */
+export type Changed = 'nothing' | 'nothing else';
+
 export interface AppErrorOptions {
+  /** The message then ends with a sentence that says so. */
+  readonly changed?: Changed;
   /** The next thing to do, as one imperative line. */
   readonly hint?: string;
   readonly retry?: Retry;
@@ -30,16 +35,22 @@ export interface AppErrorOptions {
 /** The only error that users see. It has a registered code, one lower-case line, and the next thing to do. */
 export class AppError extends Error {
   readonly code: ErrorCode;
+  /** The message without the words for `changed`, to quote it in another line. */
+  readonly what: string;
+  readonly changed: Changed | undefined;
   readonly hint: string;
   readonly retry: Retry;
   readonly details: readonly string[];
   readonly answer: object | undefined;
   readonly found: FoundCause | undefined;
 
-  constructor(code: ErrorCode, message: string, options: AppErrorOptions = {}) {
+  constructor(code: ErrorCode, what: string, options: AppErrorOptions = {}) {
+    const message = options.changed === undefined ? what : `${what}; ${options.changed} was changed`;
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = 'AppError';
     this.code = code;
+    this.what = what;
+    this.changed = options.changed;
     this.hint = options.hint ?? errorCodes[code].hint;
     this.retry = options.retry ?? 'never';
     this.details = options.details ?? [];

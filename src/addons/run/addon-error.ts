@@ -6,5 +6,5 @@ export function invalidAddon(
   why: string,
   more: { readonly details?: readonly string[]; readonly hint?: string; readonly cause?: unknown } = {},
 ): AppError {
-  return new AppError('addon-invalid', `add-on ${name}: ${why}; nothing was changed`, more);
+  return new AppError('addon-invalid', `add-on ${name}: ${why}`, { ...more, changed: 'nothing' });
 }

@@ -190,7 +190,8 @@ const SHOWN_PROBLEMS = 30;
 function refuse(problems: readonly string[]): void {
   if (problems.length === 0) return;
   const more = problems.length > SHOWN_PROBLEMS ? [`and ${problems.length - SHOWN_PROBLEMS} more`] : [];
-  throw new AppError('refused', 'the add-ons cannot be applied; nothing was changed', {
+  throw new AppError('refused', 'the add-ons cannot be applied', {
+    changed: 'nothing',
     details: [...problems.slice(0, SHOWN_PROBLEMS), ...more],
     hint: 'correct the add-ons in the cluster file',
   });

@@ -115,7 +115,7 @@ function isContinued(
   const state = adoptionStateOf(facts);
   const records = nodes.flatMap(({ host }) => recordOn(host) ?? []);
   const refuse = (message: string, hint: string): never => {
-    throw new AppError('refused', `${message}; nothing was changed`, { hint });
+    throw new AppError('refused', message, { changed: 'nothing', hint });
   };
   if (state === 'undoing') refuse('an undo of the adoption is not finished', 'run kubewright adopt --undo');
   if (state === 'finishing') refuse('the cluster is adopted already', 'run kubewright adopt --finish again');

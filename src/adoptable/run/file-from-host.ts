@@ -44,13 +44,10 @@ export async function fileFromMachine(
     );
   const version = plainVersion(seen.value.version);
   if (minorOf(version) === undefined)
-    throw new AppError(
-      'refused',
-      `the cluster has Kubernetes ${version}, which kubewright does not support; nothing was changed`,
-      {
-        hint: `adopt takes ${minors.map(({ minor }) => minor).join(', ')}. Upgrade an older cluster with the tool that made it`,
-      },
-    );
+    throw new AppError('refused', `the cluster has Kubernetes ${version}, which kubewright does not support`, {
+      changed: 'nothing',
+      hint: `adopt takes ${minors.map(({ minor }) => minor).join(', ')}. Upgrade an older cluster with the tool that made it`,
+    });
   const held = configurationOf({ facts: seen.value });
   const name = (held?.clusterName ?? '').toLowerCase().replaceAll(/[._]/g, '-');
   const nodes = Object.values(seen.value.nodes).map((node) => ({

@@ -113,7 +113,8 @@ function valueOf(key: DocumentPath, raw: unknown, facts: ClusterFacts): string |
 }
 
 function refuseUnknownNode(name: string, { nodes }: ClusterFacts): never {
-  throw new AppError('refused', `the cluster has no IPv4 address for a node ${name}; nothing was changed`, {
+  throw new AppError('refused', `the cluster has no IPv4 address for a node ${name}`, {
+    changed: 'nothing',
     details: [`its nodes are ${nameRanges(Object.keys(nodes))}`],
     hint: 'correct the name in the cluster file, or add the node after the adoption',
   });

@@ -33,7 +33,8 @@ function refusalOf(first: MissingConsent, later: readonly MissingConsent[]): App
   const all = [...new Map([first, ...later].map((each) => [each.what, each])).values()];
   const answer = all.find((each) => each.answer !== undefined)?.answer;
   const isAlone = all.length === 1;
-  return new AppError('refused', `${all.map(({ what }) => what).join(', and ')}; nothing was changed`, {
+  return new AppError('refused', `${all.map(({ what }) => what).join(', and ')}`, {
+    changed: 'nothing',
     // A hint may have the condition under which its flag is safe.
     details: all.flatMap(({ details = [], hint }) => (isAlone ? details : [...details, hint])),
     hint: isAlone ? first.hint : `fix what is listed, or add ${allowFlags(...all.flatMap(({ consents }) => consents))}`,

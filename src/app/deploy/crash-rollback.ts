@@ -219,7 +219,8 @@ export function refuseHalfRollback(loaded: LoadedCluster, look: Look, left: read
 
 function refusalOf({ title, evidence, fix }: Damage, { path }: LoadedCluster): AppError {
   const { text, command } = fix;
-  return new AppError('refused', `a rollback needs all control planes, and ${title}; nothing was changed`, {
+  return new AppError('refused', `a rollback needs all control planes, and ${title}`, {
+    changed: 'nothing',
     details: [...evidence, ...(command === undefined ? [] : [`fix: ${text}`])],
     hint: command === undefined ? text : `${command} -f ${quote(path)}`,
   });

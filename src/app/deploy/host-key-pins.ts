@@ -54,14 +54,11 @@ export class HostKeyPins {
       if (isMember && host.target.acceptsKeys !== 'changed') ofMembers.push(`${name} shows ${own}`);
     }
     if (ofMembers.length > 0)
-      throw new AppError(
-        'refused',
-        '--accept-host-keys is only for machines that are not nodes yet; nothing was changed',
-        {
-          details: ofMembers,
-          hint: 'restore the lock with their keys. Or check each key, and set it as ssh.hostKey of its node. For a machine that was installed again, add --allow reinstalled=NODE',
-        },
-      );
+      throw new AppError('refused', '--accept-host-keys is only for machines that are not nodes yet', {
+        changed: 'nothing',
+        details: ofMembers,
+        hint: 'restore the lock with their keys. Or check each key, and set it as ssh.hostKey of its node. For a machine that was installed again, add --allow reinstalled=NODE',
+      });
     for (const [jump, key] of this.#acceptedJumps)
       onProgress(`new host key of the jump host ${jump}: ${fingerprintOf(key)}`);
     for (const [name, key] of this.#accepted) onProgress(`new host key of ${name}: ${fingerprintOf(key)}`);

@@ -13,7 +13,8 @@ export function explainByFaults(error: unknown, left: LeftDamage, options: strin
   const [first] = faults;
   if (first === undefined || !(error instanceof AppError) || error.code !== 'cluster-unreachable') return error;
   const { text, command } = nextOf(first);
-  return new AppError(error.code, `${first.title}; nothing was changed`, {
+  return new AppError(error.code, first.title, {
+    changed: 'nothing',
     details: [
       ...faults.flatMap(({ title, evidence }) => [...(title === first.title ? [] : [title]), ...evidence]),
       ...(command === undefined ? [] : [`fix: ${text}`]),

@@ -94,8 +94,9 @@ function refuseBundle(source: SourceWish | undefined, version: string): void {
   if (source?.source !== 'bundle') return;
   throw new AppError(
     'refused',
-    `the upgrade passes through Kubernetes ${version}, and a bundle is for one version only; nothing was changed`,
+    `the upgrade passes through Kubernetes ${version}, and a bundle is for one version only`,
     {
+      changed: 'nothing',
       hint: `write version ${version} into the cluster file and apply it with a bundle for it. Then do the same with the next version`,
     },
   );

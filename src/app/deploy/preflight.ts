@@ -255,7 +255,8 @@ function refusal(judged: Judged): AppError {
     ...(errors.length === 0 ? [] : [count(errors.length, 'error')]),
     ...(warnings.length === 0 ? [] : [count(warnings.length, 'warning')]),
   ];
-  return new AppError(codeOfRefusal(judged), `preflight found ${counted.join(' and ')}; nothing was changed`, {
+  return new AppError(codeOfRefusal(judged), `preflight found ${counted.join(' and ')}`, {
+    changed: 'nothing',
     hint: howToGoOn(judged),
     answer: report,
   });

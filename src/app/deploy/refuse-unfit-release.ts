@@ -65,16 +65,13 @@ export async function refuseUnfitRelease(
     return [];
   });
   if (details.length === 0) return;
-  throw new AppError(
-    'refused',
-    `Kubernetes ${release.kubernetes} would not work with this cluster; nothing was changed`,
-    {
-      details,
-      hint:
-        'remove these settings. Before an upgrade, apply that with the old version first' +
-        (isNext ? '. If they are not yours, update kubewright' : ''),
-    },
-  );
+  throw new AppError('refused', `Kubernetes ${release.kubernetes} would not work with this cluster`, {
+    changed: 'nothing',
+    details,
+    hint:
+      'remove these settings. Before an upgrade, apply that with the old version first' +
+      (isNext ? '. If they are not yours, update kubewright' : ''),
+  });
 }
 
 async function programsOf(source: Source, mayObtain: boolean, signal: AbortSignal): ReturnType<typeof openPrograms> {

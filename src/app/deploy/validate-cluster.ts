@@ -57,5 +57,5 @@ export async function validateCluster({ file, text, secrets, signal }: ValidateR
 function linesOf(error: unknown): readonly string[] {
   if (!(error instanceof AppError) || !['addon-invalid', 'lock-unfit'].includes(error.code)) throw error;
   const below = [...error.details, `fix: ${error.hint}`].map((line) => `  ${line}`);
-  return [error.message.replace(/; nothing was changed$/, ''), ...below];
+  return [error.what, ...below];
 }

@@ -144,11 +144,10 @@ function takenAddress(path: string, text: string, edits: readonly NodeEdit[]): A
       (node) => node.name !== name && node.address.openFor(node.name) === address,
     );
     if (owner !== undefined)
-      return new AppError(
-        'usage',
-        `${address} is the address of node ${owner.name}, not of ${name}; nothing was changed`,
-        { hint: 'correct the address' },
-      );
+      return new AppError('usage', `${address} is the address of node ${owner.name}, not of ${name}`, {
+        changed: 'nothing',
+        hint: 'correct the address',
+      });
   }
   return undefined;
 }

@@ -12,7 +12,7 @@ import { secretOf, whyMissing } from './operator-secrets.ts';
 const DAY_MS = 86_400_000;
 
 const unfit = (message: string, hint: string): AppError =>
-  new AppError('cluster-file-invalid', `${CA_FIELD}: ${message}; nothing was changed`, { hint });
+  new AppError('cluster-file-invalid', `${CA_FIELD}: ${message}`, { changed: 'nothing', hint });
 
 /** Throws `cluster-file-invalid` for commands that have read the cluster file without its other files. */
 export function companyChain({ wide }: Cluster): string {

@@ -17,8 +17,9 @@ export function loadedAt(loaded: LoadedCluster, { kubernetes, settings }: Releas
   if (unknown.length > 0) {
     throw new AppError(
       'refused',
-      `the upgrade to ${wanted.wide.kubernetesVersion} passes through ${kubernetes}, which does not know all settings of ${path}; nothing was changed`,
+      `the upgrade to ${wanted.wide.kubernetesVersion} passes through ${kubernetes}, which does not know all settings of ${path}`,
       {
+        changed: 'nothing',
         details: unknown,
         hint: `remove these settings until the cluster has ${wanted.wide.kubernetesVersion}`,
       },

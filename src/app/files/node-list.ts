@@ -59,7 +59,8 @@ export function listNotEdited(path: string, list: string, edits: readonly NodeEd
   );
   const consents = leaving.map((name) => ` --allow remove=${name}`).join('');
   const dead = leaving.length === 0 ? '' : '. For a machine that is gone, pass --dead NODE instead';
-  return new AppError('usage', `the nodes come from ${list}, which kubewright does not edit; nothing was changed`, {
+  return new AppError('usage', `the nodes come from ${list}, which kubewright does not edit`, {
+    changed: 'nothing',
     details: edits.map(editWords),
     hint: `make this change in the source of ${list}, then run kubewright apply -f ${quote(path)}${consents}${dead}`,
   });

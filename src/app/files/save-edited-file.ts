@@ -16,7 +16,8 @@ export async function saveEditedFile({ path, edited }: Pick<LoadedCluster, 'path
     const bytes = await readFile(path);
     const now = decodeText(bytes, withoutYamlComments);
     if ('refused' in now || now.text !== edited.before)
-      throw new AppError('refused', `${path} was edited while kubewright made the plan; nothing was changed`, {
+      throw new AppError('refused', `${path} was edited while kubewright made the plan`, {
+        changed: 'nothing',
         hint: 'run the command again',
       });
     await writeWhole(path, encodeLike(edited.after, bytes), {

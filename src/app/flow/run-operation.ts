@@ -113,7 +113,7 @@ export async function warnIfDoomed(
 ): Promise<void> {
   await unlessDoomed(planned, command, asker, onProgress).catch((cause: unknown) => {
     if (!(cause instanceof AppError) || cause.code !== 'refused') throw cause;
-    onProgress(`this plan would not run: ${cause.message.replace('; nothing was changed', '')}`, 'warning');
+    onProgress(`this plan would not run: ${cause.what}`, 'warning');
     for (const line of [...cause.details, `fix: ${cause.hint}`]) onProgress(`  ${line}`);
   });
 }
@@ -147,12 +147,13 @@ async function unlessDoomed<P extends RunnablePlan>(
   return planned;
 }
 
-/** The message of an error says that nothing was changed. That is true only of the plan that could not be made. */
+/** An error may say that nothing was changed. That is true only of the plan that could not be made. */
 function stoppedAfter(words: string): (cause: unknown) => never {
   return (cause) => {
     if (!(cause instanceof AppError)) throw cause;
-    const { code, message, hint, details, answer, retry } = cause;
-    throw new AppError(code, `${words}: ${message.replace('; nothing was changed', '; nothing else was changed')}`, {
+    const { code, what, changed, hint, details, answer, retry } = cause;
+    throw new AppError(code, `${words}: ${what}`, {
+      ...(changed !== undefined && { changed: 'nothing else' }),
       hint,
       details,
       retry,

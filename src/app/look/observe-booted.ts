@@ -144,8 +144,9 @@ function wordsOf(booting: readonly Booting[]): string {
 }
 
 function stillBooting(late: readonly Booting[], waitedMs: number): AppError {
-  const message = `timed out after ${Math.round(waitedMs / 1000)} s waiting for ${wordsOf(late)}; nothing was changed`;
+  const message = `timed out after ${Math.round(waitedMs / 1000)} s waiting for ${wordsOf(late)}`;
   return new AppError('host-unreachable', message, {
+    changed: 'nothing',
     retry: 'safe',
     hint: 'read /var/log/cloud-init-output.log there. To wait longer, pass --boot-timeout. With 0, kubewright does not wait',
   });

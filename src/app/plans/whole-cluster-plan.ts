@@ -132,13 +132,10 @@ export function refuseEndlessWaits(
   { plan, isBegun }: { readonly plan: DeployPlan; readonly isBegun: boolean },
 ): void {
   if (!isBegun && unready.length > 0)
-    throw new AppError(
-      'refused',
-      `the rotation needs workers that are not Ready: ${nameRanges(unready)}; nothing was changed`,
-      {
-        hint: `repair them. kubewright verify shows the cause${wordsToGoOn(unready)}`,
-      },
-    );
+    throw new AppError('refused', `the rotation needs workers that are not Ready: ${nameRanges(unready)}`, {
+      changed: 'nothing',
+      hint: `repair them. kubewright verify shows the cause${wordsToGoOn(unready)}`,
+    });
   const awaited = plan.steps.flatMap(({ actions }) =>
     actions.flatMap(({ action }) =>
       action.kind === 'api-clients-restarted'
@@ -154,7 +151,8 @@ export function refuseEndlessWaits(
   );
   if (stuck.length === 0) return;
   const flags = [...new Set(stuck.map(({ workload }) => `--allow ${oldPodsWaiver(workload)}`))].join(' ');
-  throw new AppError('refused', 'StatefulSets cannot restart while one of their pods cannot run; nothing was changed', {
+  throw new AppError('refused', 'StatefulSets cannot restart while one of their pods cannot run', {
+    changed: 'nothing',
     details: stuck.map(({ workload, pod, node }) =>
       plainLine(`${workload}: pod ${pod} ${node === undefined ? 'fits on no node' : `is on ${node}, which is down`}`),
     ),
@@ -191,7 +189,7 @@ export async function wholeClusterPlan(
 }
 
 export function refuseObstacle({ why, hint }: RotationObstacle): never {
-  throw new AppError('refused', `${why}; nothing was changed`, { hint });
+  throw new AppError('refused', why, { changed: 'nothing', hint });
 }
 
 export function refuseUnseenNodes(hosts: Snapshot['hosts'], needed: string, otherwise = ''): void {
@@ -199,8 +197,9 @@ export function refuseUnseenNodes(hosts: Snapshot['hosts'], needed: string, othe
   if (unseen.length === 0) return;
   throw new AppError(
     'host-unreachable',
-    `${unseen.map(({ name }) => name).join(', ')} could not be checked, and every node needs ${needed}; nothing was changed`,
+    `${unseen.map(({ name }) => name).join(', ')} could not be checked, and every node needs ${needed}`,
     {
+      changed: 'nothing',
       details: unseenLines(unseen.map(({ fact }) => fact)),
       hint: `make these nodes reachable, or remove them from the cluster. Then run the command again${otherwise}`,
     },

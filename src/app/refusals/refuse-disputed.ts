@@ -20,7 +20,8 @@ export function refuseDisputed(nodes: readonly ListedNode[], snapshot: Snapshot)
   const listed = controlPlaneIds(nodes);
   const { split } = compareAuthorities(snapshot.hosts, listed);
   if (split.length > 0)
-    throw new AppError('refused', `${splitWords(split)}; nothing was changed`, {
+    throw new AppError('refused', splitWords(split), {
+      changed: 'nothing',
       hint: `compare the file with that of a worker (sha256sum ${CLUSTER_CA}), and find out who changed the one that differs`,
     });
   refuseReturned(listed, snapshot);
@@ -32,8 +33,9 @@ export function refuseDisputed(nodes: readonly ListedNode[], snapshot: Snapshot)
   const isOne = pretenders.length === 1;
   throw new AppError(
     'refused',
-    `${pretenders.join(', ')} ${isOne ? 'looks like a control plane' : 'look like control planes'}, but the cluster file lists ${isOne ? 'it as a worker' : 'them as workers'}; nothing was changed`,
+    `${pretenders.join(', ')} ${isOne ? 'looks like a control plane' : 'look like control planes'}, but the cluster file lists ${isOne ? 'it as a worker' : 'them as workers'}`,
     {
+      changed: 'nothing',
       details: [`none of the control planes in the file (${listed.join(', ')}) is in a cluster`],
       hint: 'if the cluster runs there, give the node the role control-plane in the file. If not, find out who created /etc/kubernetes/admin.conf',
     },

@@ -20,5 +20,5 @@ export function refuseDuringAdoption(
   const state = cluster.state === 'known' ? adoptionStateOf(cluster.value) : 'none';
   const hint = states.includes(state) ? HINTS[state] : undefined;
   if (hint !== undefined)
-    throw new AppError('refused', 'the adoption of this cluster is not finished; nothing was changed', { hint });
+    throw new AppError('refused', 'the adoption of this cluster is not finished', { changed: 'nothing', hint });
 }

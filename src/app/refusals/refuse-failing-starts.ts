@@ -92,8 +92,9 @@ function refusalOf(refusals: readonly { node: string; line: string; reboots: boo
   const byHand = '. To reboot a node as it is, run kubewright node drain, reboot it, and run kubewright node uncordon';
   return new AppError(
     'refused',
-    `${nodes} would not work after ${reboots ? 'a reboot' : 'the restart of containerd or the kubelet'}; nothing was changed`,
+    `${nodes} would not work after ${reboots ? 'a reboot' : 'the restart of containerd or the kubelet'}`,
     {
+      changed: 'nothing',
       details: [
         ...lines.slice(0, MOST_LINES),
         ...(lines.length > MOST_LINES ? [`and ${lines.length - MOST_LINES} more`] : []),

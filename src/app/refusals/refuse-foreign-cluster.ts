@@ -23,17 +23,14 @@ export function refuseForeignCluster(nodes: readonly ListedNode[], snapshot: Sna
   const { cluster } = snapshot;
   refuseDuringAdoption(snapshot, ['begun', 'undoing']);
   if (cluster.state !== 'known' || isMadeByKubewright(nodes, snapshot)) return;
-  throw new AppError(
-    'refused',
-    `${cluster.value.via} belongs to a cluster that kubewright did not create; nothing was changed`,
-    {
-      details: [
-        `the cluster has no ConfigMap ${APPLIED_SETTINGS}`,
-        `kubewright did not install ${KUBELET_PROGRAM} on any control plane that answered`,
-      ],
-      hint: 'check the addresses in the cluster file. To take this cluster over, run kubewright adopt --check. kubewright audit works on it as it is',
-    },
-  );
+  throw new AppError('refused', `${cluster.value.via} belongs to a cluster that kubewright did not create`, {
+    changed: 'nothing',
+    details: [
+      `the cluster has no ConfigMap ${APPLIED_SETTINGS}`,
+      `kubewright did not install ${KUBELET_PROGRAM} on any control plane that answered`,
+    ],
+    hint: 'check the addresses in the cluster file. To take this cluster over, run kubewright adopt --check. kubewright audit works on it as it is',
+  });
 }
 
 export function isMadeByKubewright(nodes: readonly ListedNode[], snapshot: Snapshot): boolean {

@@ -66,7 +66,8 @@ export async function refuseFullEtcd(rewrite: Rewrite, { fleet, signal, onProgre
 
   const gibibytes = Math.ceil((usedBytes + secretsBytes) / 1024 ** 3 + 0.5);
   const size = `${gibibytes} GiB${gibibytes > ADVISED_GIBIBYTES ? `, more than the ${ADVISED_GIBIBYTES} GiB that etcd recommends` : ''}`;
-  throw new AppError('refused', 'etcd would reach its quota while it encrypts the Secrets; nothing was changed', {
+  throw new AppError('refused', 'etcd would reach its quota while it encrypts the Secrets', {
+    changed: 'nothing',
     details: [
       `member ${plainLine(name)} uses ${mebibytes(usedBytes)} of at most ${mebibytes(quotaBytes)}`,
       `the Secrets need ${mebibytes(secretsBytes)} more, because etcd keeps their old revisions for up to 10 minutes`,

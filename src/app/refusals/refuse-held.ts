@@ -9,11 +9,8 @@ import { nameRanges } from '../../util/name-ranges.ts';
 export function refuseHeld(nodes: Cluster['nodes'], why: string, otherwise = ''): void {
   const held = nodes.filter(({ isHeld }) => isHeld).map(({ name }) => name);
   if (held.length === 0) return;
-  throw new AppError(
-    'refused',
-    `${nameRanges(held)} ${held.length === 1 ? 'is' : 'are'} on hold, and ${why}; nothing was changed`,
-    {
-      hint: `remove the hold from the cluster file, then run the command again${otherwise}`,
-    },
-  );
+  throw new AppError('refused', `${nameRanges(held)} ${held.length === 1 ? 'is' : 'are'} on hold, and ${why}`, {
+    changed: 'nothing',
+    hint: `remove the hold from the cluster file, then run the command again${otherwise}`,
+  });
 }

@@ -28,8 +28,9 @@ function refuseDuringCaRotation({ steps }: Pick<DeployPlan, 'steps'>, snapshot: 
   if (rotating.length === 0 || blocked.length === 0) return;
   throw new AppError(
     'refused',
-    'the CAs of this cluster are being replaced, so no node can join and no version can change; nothing was changed',
+    'the CAs of this cluster are being replaced, so no node can join and no version can change',
     {
+      changed: 'nothing',
       details: blocked.map(({ id, title }) => `${id}: ${title}`),
       hint: 'finish the CA rotation with kubewright rotate ca, then run this command again',
     },
@@ -52,14 +53,11 @@ export function refuseWhatCannotBe(
   }: Pick<DeployAnswer, 'unsupported' | 'unobserved' | 'wayToObserve'> & Partial<Pick<DeployAnswer, 'plan'>>,
 ): void {
   if (unsupported.length > 0) {
-    throw new AppError(
-      'refused',
-      `${headlineOf(edited === undefined ? path : `the edit of ${path}`, unsupported)}; nothing was changed`,
-      {
-        details: unsupported.map(unsupportedLine),
-        hint: howToGoOn(path, unsupported, edited !== undefined),
-      },
-    );
+    throw new AppError('refused', headlineOf(edited === undefined ? path : `the edit of ${path}`, unsupported), {
+      changed: 'nothing',
+      details: unsupported.map(unsupportedLine),
+      hint: howToGoOn(path, unsupported, edited !== undefined),
+    });
   }
   const { members, strangers } = unseenMachines({ cluster }, snapshot);
   const isKnown = snapshot.cluster.state === 'known';
@@ -67,7 +65,8 @@ export function refuseWhatCannotBe(
   if (unobserved !== undefined) {
     const why = snapshot.cluster.state === 'known' ? [] : [snapshot.cluster.why];
     const unseen = unseenLines([...members, ...strangers]);
-    throw new AppError('cluster-unreachable', `${unobserved}; nothing was changed`, {
+    throw new AppError('cluster-unreachable', unobserved, {
+      changed: 'nothing',
       details: [...why, ...unseen],
       hint:
         wayToObserve ??
@@ -78,7 +77,8 @@ export function refuseWhatCannotBe(
     });
   }
   if (strangers.length > 0)
-    throw new AppError('host-unreachable', `${strangerWords(strangers.length, isKnown)}; nothing was changed`, {
+    throw new AppError('host-unreachable', strangerWords(strangers.length, isKnown), {
+      changed: 'nothing',
       details: unseenLines(strangers),
       hint: 'fix what is listed for each machine, then run the command again',
     });

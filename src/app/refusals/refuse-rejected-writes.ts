@@ -113,7 +113,8 @@ export async function refuseRejectedWrites(question: WriteQuestion): Promise<voi
     const lines = [...new Set(lasting.map(lineOf))];
     const remedies = [...new Set(lasting.slice(0, SHOWN).map(({ remedy }) => remedy))];
     const flags = waivers.map((waiver) => `--allow ${waiver}`).join(' ');
-    throw new AppError('refused', 'the cluster rejects changes that this plan needs; nothing was changed', {
+    throw new AppError('refused', 'the cluster rejects changes that this plan needs', {
+      changed: 'nothing',
       details: [...lines.slice(0, SHOWN), ...(lines.length > SHOWN ? [`and ${lines.length - SHOWN} more`] : [])],
       hint: `${remedies.join(', and ')}. Then run the command again${isOnlyLoss ? `. To continue without these pods, add ${flags}` : ''}`,
     });

@@ -15,7 +15,8 @@ export function refuseUnreviewed(plan: PlanJson, reviewed: PlanJson): void {
     ...unreviewedOf(plan.steps, reviewed),
   ];
   if (others.length === 0) return;
-  throw new AppError('refused', 'this plan is not the reviewed one; nothing was changed', {
+  throw new AppError('refused', 'this plan is not the reviewed one', {
+    changed: 'nothing',
     details: [...shorten(others), ...shorten(changesSince(plan, reviewed))],
     hint: 'review the new plan: kubewright plan --details',
   });

@@ -17,13 +17,15 @@ export function refuseOlderRelease(
   if (input.restoration === undefined)
     throw new AppError(
       'refused',
-      `kubewright adopts and upgrades clusters of Kubernetes ${minor.minor}, but creates none; nothing was changed`,
+      `kubewright adopts and upgrades clusters of Kubernetes ${minor.minor}, but creates none`,
       {
+        changed: 'nothing',
         hint: `write a newer version into ${path}. To see the releases, run kubewright versions`,
       },
     );
   if (isBefore(cluster.wide.kubernetesVersion, '1.34'))
-    throw new AppError('refused', `kubewright restores no cluster of Kubernetes ${minor.minor}; nothing was changed`, {
+    throw new AppError('refused', `kubewright restores no cluster of Kubernetes ${minor.minor}`, {
+      changed: 'nothing',
       hint: 'restore the snapshot by hand, as described in "Operating etcd clusters for Kubernetes" in the Kubernetes documentation',
     });
 }
@@ -33,7 +35,7 @@ export function refuseUnknownEtcd({ kubernetes, versions: { etcd } }: Release): 
   if (isBefore(etcd, nextMinor(`${newestEtcd}.0`))) return;
   throw new AppError(
     'refused',
-    `Kubernetes ${kubernetes} has etcd ${etcd}, and kubewright knows none after ${newestEtcd}; nothing was changed`,
-    { hint: 'update kubewright' },
+    `Kubernetes ${kubernetes} has etcd ${etcd}, and kubewright knows none after ${newestEtcd}`,
+    { changed: 'nothing', hint: 'update kubewright' },
   );
 }

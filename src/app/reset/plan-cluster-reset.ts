@@ -124,8 +124,11 @@ function refuseMembers(
     const isOne = names.length === 1;
     throw new AppError(
       'cluster-unreachable',
-      `no other control plane answers, so kubewright does not know whether ${names.join(', ')} ${isOne ? 'is still a node' : 'are still nodes'}; nothing was changed`,
-      { hint: `start a control plane, or reset the whole cluster: kubewright reset -f ${quote(path)}` },
+      `no other control plane answers, so kubewright does not know whether ${names.join(', ')} ${isOne ? 'is still a node' : 'are still nodes'}`,
+      {
+        changed: 'nothing',
+        hint: `start a control plane, or reset the whole cluster: kubewright reset -f ${quote(path)}`,
+      },
     );
   }
   const { nodes, etcdMembers, configMaps } = cluster.value;
@@ -146,8 +149,9 @@ function refuseMembers(
   if (serving.length === 0) return;
   throw new AppError(
     'refused',
-    `${serving.join(', ')} ${serving.length === 1 ? 'is a node' : 'are nodes'} of the running cluster; nothing was changed`,
+    `${serving.join(', ')} ${serving.length === 1 ? 'is a node' : 'are nodes'} of the running cluster`,
     {
+      changed: 'nothing',
       hint: `remove ${serving.length === 1 ? 'it' : 'them'} from the cluster, which also resets the machine: ${removalOf(path, serving, absent)}`,
     },
   );
@@ -212,7 +216,8 @@ function refuseOthers({ notOurs, leftBehind, others }: ResetAnswer, path: string
     ),
   ];
   if (details.length > 0)
-    throw new AppError('refused', 'not all of these machines can be reset; nothing was changed', {
+    throw new AppError('refused', 'not all of these machines can be reset', {
+      changed: 'nothing',
       details,
       hint:
         notOurs.length > 0
@@ -235,8 +240,9 @@ function refuseUnseen(
   if (unseen.length === 0) return;
   throw new AppError(
     'host-unreachable',
-    `${count(unseen.length, 'machine')} could not be checked: ${unseen.map(({ name }) => name).join(', ')}; nothing was changed`,
+    `${count(unseen.length, 'machine')} could not be checked: ${unseen.map(({ name }) => name).join(', ')}`,
     {
+      changed: 'nothing',
       details: unseenLines(unseen.map(({ fact }) => fact)),
       hint:
         'make them reachable. To continue without them, which leaves them as they are: ' +

@@ -131,11 +131,12 @@ async function readWorkloads(
     if (signal.aborted || !(cause instanceof Error)) throw cause;
     if (isNeeded) {
       const details = [cause.message, ...(cause instanceof AppError ? cause.details : [])];
-      throw new AppError(
-        'cluster-unreachable',
-        'the pods and volumes of the cluster could not be read; nothing was changed',
-        { details, retry: 'safe', cause },
-      );
+      throw new AppError('cluster-unreachable', 'the pods and volumes of the cluster could not be read', {
+        changed: 'nothing',
+        details,
+        retry: 'safe',
+        cause,
+      });
     }
     onProgress(
       `the pods could not be read, so kubewright does not know whether the kubelets admit all of them again: ${cause.message}`,
@@ -164,14 +165,11 @@ function hasGracefulShutdown({ wide, nodes }: Cluster, node: string): boolean {
 function refuseFatalOutages(outages: readonly Outage[], { purpose }: Context): void {
   const fatal = outages.filter(({ isFatal }) => isFatal);
   if (fatal.length === 0 || purpose.kind !== 'run') return;
-  throw new AppError(
-    'refused',
-    'the plan needs a webhook or an API that it would leave without a pod; nothing was changed',
-    {
-      details: fatal.map(({ node, concern }) => `${node}: ${concern.object}: ${concern.why}`),
-      hint: `${SECOND_POD}. Or set the failurePolicy of the webhook to Ignore until the run has ended`,
-    },
-  );
+  throw new AppError('refused', 'the plan needs a webhook or an API that it would leave without a pod', {
+    changed: 'nothing',
+    details: fatal.map(({ node, concern }) => `${node}: ${concern.object}: ${concern.why}`),
+    hint: `${SECOND_POD}. Or set the failurePolicy of the webhook to Ignore until the run has ended`,
+  });
 }
 
 /** A run gets past its consents only if the user has allowed this. */

@@ -85,7 +85,8 @@ describe('an upgrade over two minor versions', () => {
 
   it('reports an error before the second one together with what was reached', async () => {
     const second = (): never => {
-      throw new AppError('refused', 'preflight found 1 warning; nothing was changed', {
+      throw new AppError('refused', 'preflight found 1 warning', {
+        changed: 'nothing',
         hint: 'add --allow removed-apis-used',
       });
     };

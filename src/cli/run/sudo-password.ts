@@ -44,7 +44,7 @@ async function asked({ askSecret, terminal }: CliContext, users: readonly string
       hint: 'without a terminal, use --sudo-password-file FILE or --sudo-password-env NAME',
     });
   const password = await askSecret(`sudo password of ${users.join(', ')}`);
-  if (password === undefined) throw new AppError('interrupted', 'no password was given; nothing was changed');
+  if (password === undefined) throw new AppError('interrupted', 'no password was given', { changed: 'nothing' });
   return password;
 }
 

@@ -17,7 +17,7 @@ import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan
 import { leftOutWords, lookAtAll, seenPartOf, type WholeLook } from '../../../adoptable/run/look-for-adoption.ts';
 
 function refuse(message: string, hint: string, details: readonly string[] = []): never {
-  throw new AppError('refused', `${message}; nothing was changed`, { hint, details });
+  throw new AppError('refused', message, { changed: 'nothing', hint, details });
 }
 
 /** Plans the rollback to the layout from before the adoption. Changes nothing. */

@@ -69,16 +69,14 @@ export async function planClusterAdoption(given: LoadedCluster, context: PlanReq
 async function passed({ loaded, report, consents }: AdoptionCheck, { purpose }: PlanRequest): Promise<LoadedCluster> {
   const errors = report.findings.filter(({ severity }) => severity === 'error');
   if (errors.length > 0 || loaded === undefined)
-    throw new AppError(
-      'refused',
-      `adopt found ${count(errors.length, 'reason')} against the adoption; nothing was changed`,
-      {
-        hint: 'fix them, then run the command again',
-        answer: report,
-      },
-    );
+    throw new AppError('refused', `adopt found ${count(errors.length, 'reason')} against the adoption`, {
+      changed: 'nothing',
+      hint: 'fix them, then run the command again',
+      answer: report,
+    });
   if (consents.length > 0 && purpose.kind === 'run' && (await purpose.consents.ask?.(report)) !== true)
-    throw new AppError('refused', 'the adoption has warnings; nothing was changed', {
+    throw new AppError('refused', 'the adoption has warnings', {
+      changed: 'nothing',
       hint: `to continue despite them, add ${allowFlags(...consents)}`,
       answer: report,
     });
@@ -95,7 +93,8 @@ async function planWith(
   const { release } = source;
   // The import replaces the image that kube-proxy has now, and its pods restart.
   if (cluster.wide.kubeProxyMode === 'ipvs' && !proxyHasIpset(release))
-    throw new AppError('refused', 'kube-proxy would not work with these images; nothing was changed', {
+    throw new AppError('refused', 'kube-proxy would not work with these images', {
+      changed: 'nothing',
       details: [NO_IPSET],
       hint: 'get newer images, and run the command again',
     });
@@ -118,7 +117,8 @@ async function planWith(
   );
   const { plan, refused } = planAdoption({ ...input, cluster: seenPartOf(cluster, snapshot), snapshot, found });
   if (refused.length > 0)
-    throw new AppError('refused', 'not every step of the adoption can run; nothing was changed', {
+    throw new AppError('refused', 'not every step of the adoption can run', {
+      changed: 'nothing',
       details: refused.map(({ id, why }) => `${id}: ${why}`),
       hint: 'fix the first one, then run the command again',
     });
@@ -150,13 +150,10 @@ async function obtain(
 ): Promise<PlannedCluster['obtained']> {
   const image = found.nodes.some(getsEtcdPod) ? etcdImageFor(etcdVersionsOf(found), source.release) : 'etcd';
   if (image === undefined)
-    throw new AppError(
-      'refused',
-      'kubewright has no image for the etcd that runs, or no member answers; nothing was changed',
-      {
-        hint: 'check etcd.service on the machines of etcd',
-      },
-    );
+    throw new AppError('refused', 'kubewright has no image for the etcd that runs, or no member answers', {
+      changed: 'nothing',
+      hint: 'check etcd.service on the machines of etcd',
+    });
   const parts = partsOf({ wide: cluster.wide, defaults: withAsked(NO_FEATURES, cluster.wide.defaults) });
   const hosts = Object.fromEntries(
     found.nodes.map(({ name, host }) => [name, { state: 'known', value: host } as const]),

@@ -57,14 +57,11 @@ export async function planClusterRepair(request: RepairRequest): Promise<Planned
   });
   const { plan, refused, byHand } = planRepair({ findings, view, snapshot });
   if (whyNoApi({ view, snapshot }) !== undefined && refused.length > 0)
-    throw new AppError(
-      'cluster-unreachable',
-      'no API server answers, and every repair needs one; nothing was changed',
-      {
-        details: refused.map(({ id, why }) => `${id}: ${why}`),
-        retry: 'safe',
-      },
-    );
+    throw new AppError('cluster-unreachable', 'no API server answers, and every repair needs one', {
+      changed: 'nothing',
+      details: refused.map(({ id, why }) => `${id}: ${why}`),
+      retry: 'safe',
+    });
   checkWellFormed(plan);
   return {
     report: reportOf(chosen, audited),

@@ -25,7 +25,7 @@ export async function backedUpFiles(
     const sources = wholeChartFolder(addon).then((files) => files ?? sourceFiles(addon));
     const read = await Promise.all([sources, valuesFiles(addon)]).catch((error: unknown) => {
       if (!(error instanceof AppError)) throw error;
-      onProgress(`the backup lacks the files of ${error.message.replace(/; nothing was changed$/, '')}`);
+      onProgress(`the backup lacks the files of ${error.what}`);
       return [];
     });
     for (const [file, bytes] of read.flatMap((files) => [...files])) {

@@ -89,7 +89,7 @@ export async function planClusterRecovery(
 }
 
 const refusal = (why: string, hint: string, details: readonly string[]): AppError =>
-  new AppError('refused', `${why}; nothing was changed`, { hint, details });
+  new AppError('refused', why, { changed: 'nothing', hint, details });
 
 const withFile = ({ text, command }: Advice, path: string): string =>
   command === undefined ? text : text.replace(command, () => `${command} -f ${quote(path)}`);

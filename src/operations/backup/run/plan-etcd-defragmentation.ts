@@ -30,7 +30,7 @@ export async function planEtcdDefragmentation(
   }
   const answer = planDefragmentation({ cluster, desired, snapshot });
   if ('obstacle' in answer)
-    throw new AppError('refused', `${answer.obstacle.why}; nothing was changed`, { hint: answer.obstacle.hint });
+    throw new AppError('refused', answer.obstacle.why, { changed: 'nothing', hint: answer.obstacle.hint });
   const { plan, others } = answer;
   if (others.length > 0)
     context.onProgress(`skipping the etcd members ${others.join(', ')}, which are not in the cluster file`);

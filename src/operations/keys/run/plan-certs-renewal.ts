@@ -39,7 +39,7 @@ export async function planCertsRenewal(
   if (held.length > 0) onProgress(`skipping ${nameRanges(held)} on hold`);
   const answer = planRenewal({ cluster, desired, snapshot });
   if ('obstacle' in answer)
-    throw new AppError('refused', `${answer.obstacle.why}; nothing was changed`, { hint: answer.obstacle.hint });
+    throw new AppError('refused', answer.obstacle.why, { changed: 'nothing', hint: answer.obstacle.hint });
   const { plan, refused } = answer;
   checkWellFormed(plan);
   return {

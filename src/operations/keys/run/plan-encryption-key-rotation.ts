@@ -34,7 +34,7 @@ export async function planEncryptionKeyRotation(
     );
   const answer = planKeyRotation({ cluster, desired, snapshot });
   if ('obstacle' in answer)
-    throw new AppError('refused', `${answer.obstacle.why}; nothing was changed`, { hint: answer.obstacle.hint });
+    throw new AppError('refused', answer.obstacle.why, { changed: 'nothing', hint: answer.obstacle.hint });
   const { plan, rotation } = answer;
   context.onProgress(
     rotation.isBegun
@@ -59,8 +59,9 @@ function refuseUnseen(hosts: RunnablePlan['snapshot']['hosts']): void {
   if (unseen.length === 0) return;
   throw new AppError(
     'host-unreachable',
-    `${unseen.map(({ name }) => name).join(', ')} could not be checked, and every control plane needs the new key; nothing was changed`,
+    `${unseen.map(({ name }) => name).join(', ')} could not be checked, and every control plane needs the new key`,
     {
+      changed: 'nothing',
       details: unseenLines(unseen.map(({ fact }) => fact)),
       hint: 'make these control planes reachable, or remove them from the cluster. Then run the command again',
     },

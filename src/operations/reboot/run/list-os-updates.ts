@@ -92,8 +92,9 @@ function judgeSources(updates: ReadonlyMap<string, OsUpdates>, { purpose, onProg
   if (purpose.kind === 'run' && open.length > 0)
     throw new AppError(
       'refused',
-      `a source of packages does not answer on ${nameRanges(open.map(([name]) => name))}, so updates may be missing; nothing was changed`,
+      `a source of packages does not answer on ${nameRanges(open.map(([name]) => name))}, so updates may be missing`,
       {
+        changed: 'nothing',
         details: linesOf(open),
         hint: `correct the sources. To install what the others have, add --allow ${DEAD_PACKAGE_SOURCE}`,
       },

@@ -70,7 +70,8 @@ export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequ
   });
   refuseStopped(stopped);
   if (refused.length > 0)
-    throw new AppError('refused', 'etcd cannot spare a control plane now; nothing was changed', {
+    throw new AppError('refused', 'etcd cannot spare a control plane now', {
+      changed: 'nothing',
       details: refused.map(unsupportedLine),
       hint: 'kubewright status shows the members. To go on with the workers, name them or their pools',
     });
@@ -117,7 +118,7 @@ function memoryRisks({ cluster }: LoadedCluster, rebooting: readonly string[]): 
 function refuseStopped(stopped: readonly RefusedStep[]): void {
   const [first, ...others] = new Set(stopped.flatMap(({ why, isImplied }) => (isImplied ? [] : why)));
   if (first === undefined) return;
-  throw new AppError('refused', 'the rollout cannot go on; nothing was changed', { details: others, hint: first });
+  throw new AppError('refused', 'the rollout cannot go on', { changed: 'nothing', details: others, hint: first });
 }
 
 const dueIn = ({ cluster }: Snapshot): readonly NodeFact[] =>
@@ -171,7 +172,8 @@ export async function planNodeCordons(loaded: LoadedCluster, request: CordonRequ
   const nodes = chosen.filter((name) => name in registered);
   const wrong = nodes.length === 0 ? absent : absent.filter((name) => request.choice.names.includes(name));
   if (wrong.length > 0)
-    throw new AppError('refused', `the cluster has no node ${nameRanges(wrong)}; nothing was changed`, {
+    throw new AppError('refused', `the cluster has no node ${nameRanges(wrong)}`, {
+      changed: 'nothing',
       hint: 'name only nodes that have joined',
     });
   if (absent.length > 0) context.onProgress(`skipping ${nameRanges(absent)}, which the cluster does not have`);
@@ -285,7 +287,8 @@ async function awaitMachine(name: string, { fleet, signal, deadlineMs, clock }: 
   }).catch((cause: unknown) => {
     if (!(cause instanceof AppError) || cause.code !== 'gate-closed') throw cause;
     const hint = `look at its console. To continue without it, add --allow ${FAILED_CHANGE}=${name}, or run kubewright node remove --dead ${name}`;
-    throw new AppError('host-unreachable', `${name} has not come back from its reboot; nothing was changed`, {
+    throw new AppError('host-unreachable', `${name} has not come back from its reboot`, {
+      changed: 'nothing',
       details: [why],
       hint,
       retry: 'safe',

@@ -76,7 +76,8 @@ function withSettings({ path: file, text }: LoadedCluster, settings: readonly Se
     try {
       document.setIn(path, document.createNode(value));
     } catch (cause) {
-      throw new AppError('refused', `kubewright cannot write ${path.join('.')} into ${file}; nothing was changed`, {
+      throw new AppError('refused', `kubewright cannot write ${path.join('.')} into ${file}`, {
+        changed: 'nothing',
         hint: 'write the file without aliases and empty keys there',
         cause,
       });

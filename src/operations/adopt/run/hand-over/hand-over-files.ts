@@ -40,7 +40,8 @@ export class HandOverFiles {
       for (const other of manifests) if (!this.#files.some((file) => file.path === other)) others.add(other);
     }
     if (others.size > 0)
-      throw new AppError('refused', 'other files are in the place of the new ones; nothing was changed', {
+      throw new AppError('refused', 'other files are in the place of the new ones', {
+        changed: 'nothing',
         details: [...others],
         hint: 'move them away, and run the command again',
       });

@@ -74,7 +74,8 @@ async function lookAndDraft(
   const { snapshot, facts } = await lookAtAll(loaded.cluster, [], context);
   const state = adoptionStateOf(facts);
   if (state !== 'finished')
-    throw new AppError('refused', 'a hand-over needs a finished adoption; nothing was changed', {
+    throw new AppError('refused', 'a hand-over needs a finished adoption', {
+      changed: 'nothing',
       hint:
         state === 'converted' || state === 'finishing'
           ? 'run kubewright adopt --finish first'
@@ -124,7 +125,8 @@ function refuseOtherChanges({ changes = [], addons = [] }: PlanJson, names: read
     ...addons.filter(({ name }) => !names.includes(name)).map(({ name }) => `the add-on ${name}`),
   ];
   if (details.length > 0)
-    throw new AppError('refused', 'the cluster differs from its file in other ways too; nothing was changed', {
+    throw new AppError('refused', 'the cluster differs from its file in other ways too', {
+      changed: 'nothing',
       details: [...new Set(details)],
       hint: 'run kubewright apply first, or undo these edits',
     });

@@ -40,21 +40,19 @@ export function fitToFile({ path, cluster }: LoadedCluster, backup: OpenedBackup
   if (manifest.cluster !== name)
     throw new AppError(
       'refused',
-      `${backup.path} is a backup of cluster ${manifest.cluster}, and ${path} describes ${name}; nothing was changed`,
+      `${backup.path} is a backup of cluster ${manifest.cluster}, and ${path} describes ${name}`,
       {
+        changed: 'nothing',
         hint: 'name the cluster file of that cluster with -f FILE',
       },
     );
   const board = boardOf(backup);
   const version = newest(manifest.kubernetes, board.read(undefined, configuredVersionKey) ?? '');
   if (minorsBetween(`v${version}`, kubernetesVersion) !== 0)
-    throw new AppError(
-      'refused',
-      `the backup has Kubernetes ${version}, and ${path} asks for ${kubernetesVersion}; nothing was changed`,
-      {
-        hint: `write spec.kubernetes.version: ${version} into the file. After the restore, you can upgrade with kubewright apply`,
-      },
-    );
+    throw new AppError('refused', `the backup has Kubernetes ${version}, and ${path} asks for ${kubernetesVersion}`, {
+      changed: 'nothing',
+      hint: `write spec.kubernetes.version: ${version} into the file. After the restore, you can upgrade with kubewright apply`,
+    });
   const contradictions = listChanges(cluster, board, { isRunning: true }).flatMap((change) =>
     change.change === 'setting' && change.why !== undefined ? [`${change.field}: ${change.why}`] : [],
   );
@@ -63,7 +61,8 @@ export function fitToFile({ path, cluster }: LoadedCluster, backup: OpenedBackup
   const otherCa = whyOtherCa(cluster.wide, signing);
   if (otherCa !== undefined) contradictions.push(`${CA_FIELD}: ${otherCa}`);
   if (contradictions.length === 0) return { defaults: restorableFeatures(board, backup, cluster) };
-  throw new AppError('refused', `${path} does not fit the cluster in the backup; nothing was changed`, {
+  throw new AppError('refused', `${path} does not fit the cluster in the backup`, {
+    changed: 'nothing',
     details: contradictions,
     hint: 'change these values in the file back to those of the backup. The backup contains its own cluster file',
   });

@@ -61,8 +61,9 @@ export function judgeMachines(
   if (strangers.length > 0)
     throw new AppError(
       'refused',
-      `${nameRanges(strangers)} ${strangers.length === 1 ? 'is a node' : 'are nodes'} of another cluster than the one in the backup; nothing was changed`,
+      `${nameRanges(strangers)} ${strangers.length === 1 ? 'is a node' : 'are nodes'} of another cluster than the one in the backup`,
       {
+        changed: 'nothing',
         hint: `check the addresses in the cluster file. If nobody needs that cluster: kubewright reset -f ${quote(path)}`,
       },
     );
@@ -70,13 +71,10 @@ export function judgeMachines(
   const here = new Set(used.flatMap(({ name, host }) => (host.hasEtcdData ? [name] : [])));
   const away = members.filter((name) => !here.has(name) && !dead.includes(name));
   if (members.length > 0 && away.length >= majority(members.length))
-    throw new AppError(
-      'refused',
-      `${nameRanges(away)} could continue the old cluster without these machines; nothing was changed`,
-      {
-        hint: `turn ${away.length === 1 ? 'it' : 'them'} off for good, and run the command again with ${away.map((name) => `--dead ${name}`).join(' ')}`,
-      },
-    );
+    throw new AppError('refused', `${nameRanges(away)} could continue the old cluster without these machines`, {
+      changed: 'nothing',
+      hint: `turn ${away.length === 1 ? 'it' : 'them'} off for good, and run the command again with ${away.map((name) => `--dead ${name}`).join(' ')}`,
+    });
   const nodes = snapshot.cluster.state === 'known' ? Object.keys(snapshot.cluster.value.nodes) : members;
   const names = new Set(used.map(({ name }) => name));
   const replaced = cluster.nodes.filter(({ name }) => names.has(name));

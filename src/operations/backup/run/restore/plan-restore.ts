@@ -107,8 +107,9 @@ function expectNamed(
   if (purpose.kind === 'run' && !mayReplace)
     throw new AppError(
       'refused',
-      `${nameRanges(nodes)} ${nodes.length === 1 ? 'is a node' : 'are nodes'} of cluster ${name}, and the restore would replace it; nothing was changed`,
+      `${nameRanges(nodes)} ${nodes.length === 1 ? 'is a node' : 'are nodes'} of cluster ${name}, and the restore would replace it`,
       {
+        changed: 'nothing',
         details: [
           'All pods there end. Everything that was written since the backup is lost for the new cluster, and stays only in copies on the machines',
         ],
