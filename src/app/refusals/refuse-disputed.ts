@@ -57,8 +57,9 @@ function refuseReturned(listed: readonly HostId[], snapshot: Snapshot): void {
   if (returned.length < 2) return;
   throw new AppError(
     'refused',
-    `${returned.join(', ')} have returned with the etcd cluster that a recovery has replaced; nothing was changed`,
+    `${returned.join(', ')} have returned with the etcd cluster that a recovery has replaced`,
     {
+      changed: 'nothing',
       hint: `delete their old data, and run the command again: kubewright reset ${returned.map((name) => `--node ${name}`).join(' ')}`,
     },
   );
