@@ -2,7 +2,8 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { HookTimes } from './scripts/checks/hook-times.ts';
 import { NO_LAB_TESTS } from './scripts/checks/no-lab-tests.ts';
-import { SLOW_TESTS } from './scripts/checks/slow-tests.ts';
+import { slowTests } from './scripts/checks/slow-tests.ts';
+import { TestTimes } from './scripts/checks/test-times.ts';
 
 const MINUTE_MS = 60_000;
 const LAB_TIMEOUT_MS = 20 * MINUTE_MS;
@@ -67,7 +68,11 @@ const report = process.env['KUBEWRIGHT_TEST_REPORT'];
 
 export default defineConfig({
   test: {
-    reporters: [...(report === undefined ? ['default'] : ['verbose', 'json']), new HookTimes()],
+    reporters: [
+      ...(report === undefined ? ['default'] : ['verbose', 'json']),
+      new HookTimes(),
+      ...('KUBEWRIGHT_TEST_TIMES' in process.env ? [new TestTimes()] : []),
+    ],
     ...(report !== undefined && { outputFile: { json: report } }),
     sequence: { sequencer: ByName },
     projects: [
@@ -87,7 +92,7 @@ export default defineConfig({
             'test/types/**/*.test.ts',
             'test/lab-support/**/*.test.ts',
           ],
-          ...('KUBEWRIGHT_TEST_FAST' in process.env && { exclude: [...SLOW_TESTS] }),
+          ...('KUBEWRIGHT_TEST_FAST' in process.env && { exclude: [...slowTests()] }),
         },
       },
       {

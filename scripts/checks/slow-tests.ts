@@ -1,47 +1,27 @@
-/** Patterns for the unit tests that `make test-fast` leaves to `make test`. A new test is in both by default. */
-export const SLOW_TESTS: readonly string[] = [
-  // Sweeps over crash points, generated cases and cluster sizes.
-  'src/**/*{-sweep,.property,.fuzz}',
-  'src/actions/{kinds,shellcheck}',
-  'src/app/files/node-list',
-  'scripts/bench/{batch-time,plan-growth,plan-replay}',
+import { readTimes, type Times } from './test-times.ts';
 
-  // Simulations that deploy and change whole clusters many times.
-  'src/sim/{adding-workers,adopted-encryption,api-access,changed-keys,cloud,hold,kept,kube-proxy,leaving-nodes}',
-  'src/sim/{calico,dns-cache,founding,listed-defaults,next-minor,node-system,removal,repair-order,restraint,reviewed-plan}',
-  'src/sim/{settings,two-minors,unstarted-member,upgrade,upgrade-members,upgrade-runtime,webhooks,workloads}',
-  'src/sim/{canary,large-cluster,late-crashes,limits,next-start,other-kubewrights,tried-defaults,upgrade-again}',
-  'src/sim/{batches,etcd-image,reservations,rollback,rollback-crashes,small-clusters,trust-and-names,until}',
-  'src/sim/pod-settings',
-  'src/{sim/drift,operations/adopt/run/adopted-drift,operations/keys/run/verify-between-rounds}',
-  'src/app/deploy/choose-{etcd,runtime}',
-  'src/operations/adopt/cli/adopt',
-  'src/operations/adopt/run/{adoption,adoption-variants,etcd-move,file-settings,hardened-life,held-worker,older-releases}',
-  'src/operations/backup/run/{recovery,restore,restore-in-place}',
-  'src/operations/backup/run/kept-copies',
-  'src/operations/keys/run/{ca-rotation,certificate-renewal,sa-key-rotation}',
-  'src/operations/*/run/*company-ca',
-  'src/operations/reboot/run/reboots',
+/** A share, because the recorded seconds depend on the host. */
+const QUICK_SHARE = 0.15;
 
-  // Scripts, processes and transfers that wait in real time.
-  'src/actions/waiting-step',
-  'src/actions/kinds/{component-settings,kubeadm-upgraded,node-works-shell}',
-  'src/app/artifacts/fetched-programs',
-  'src/artifacts/cache',
-  'src/artifacts/upstream/{proof-of-bytes,upstream}',
-  'src/facts/diagnosis/trouble-script',
-  'src/facts/pod-view/{await-probes,pod-view-script}',
-  'src/operations/backup/run/{s3-upload,snapshot-uploads}',
-  'src/operations/keys/actions/ca-rotation-scripts',
-  'src/planners/files/{etcd-snapshots,renewal-timer}',
-
-  // Tests that compile or package the whole program.
-  'scripts/{bundle,launch}',
-  'src/main/{child-environment,cli,what-is-lacking}',
-  'test/tooling/{package,sent-scripts,workflows}',
-  'test/types/scope-leaks',
-
-  // Tests that need Go or dnf.
-  'src/artifacts/{go-build,published-releases}',
+/** These need Go, dnf, jq or shellcheck, which `make test-fast` does not install. */
+export const NEED_PROGRAMS: readonly string[] = [
+  'src/actions/shellcheck',
+  'src/artifacts/go-build',
+  'src/artifacts/published-releases',
   'src/facts/machine/os-updates',
-].map((pattern) => `${pattern}.test.ts`);
+  'test/tooling/sent-scripts',
+  'test/tooling/workflows',
+].map((path) => `${path}.test.ts`);
+
+/** All files but the quickest, which together take `QUICK_SHARE` of the time. */
+export function slowOf(times: Times): readonly string[] {
+  const sorted = Object.entries(times).sort(([, a], [, b]) => a - b);
+  let left = QUICK_SHARE * sorted.reduce((sum, [, seconds]) => sum + seconds, 0);
+  return sorted.flatMap(([path, seconds]) => {
+    left -= seconds;
+    return left < 0 ? [path] : [];
+  });
+}
+
+/** The unit tests that `make test-fast` leaves to `make test`. A file without a recorded time is in both. */
+export const slowTests = (): readonly string[] => [...NEED_PROGRAMS, ...slowOf(readTimes('unit'))];

@@ -48,7 +48,7 @@ const staticChecks: readonly Check[] = [
   { name: 'generated', command: script('generate-docs', '--check') },
 ];
 
-/** With this variable, `vitest.config.ts` leaves out `SLOW_TESTS`. */
+/** With this variable, `vitest.config.ts` leaves out `slowTests`. */
 const fast: Tier = {
   name: 'fast',
   atOnce: 2,
