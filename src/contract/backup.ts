@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { API_VERSION, headerOf } from './header.ts';
+import { verdictOf, type ReportVerdict } from './report.ts';
 
 const digest = z.string().regex(/^[0-9a-f]{64}$/);
 
@@ -64,6 +65,7 @@ export type LackedVolumeJson = NonNullable<BackupJson['volumes']>[number];
 /** The answer of `backup verify`. */
 export const backupCheckSchema = z.strictObject({
   ...headerOf('BackupCheck'),
+  ok: z.boolean().describe('false if something could not be checked'),
   path: z.string(),
   ...facts,
   volumes,
@@ -102,8 +104,12 @@ export function backupJson(fields: Omit<BackupJson, 'apiVersion' | 'kind'>): Bac
   return { apiVersion: API_VERSION, kind: 'Backup', ...fields };
 }
 
-export function backupCheckJson(fields: Omit<BackupCheckJson, 'apiVersion' | 'kind'>): BackupCheckJson {
-  return { apiVersion: API_VERSION, kind: 'BackupCheck', ...fields };
+/** A fault of the backup is an error, so this check has no findings. */
+export const backupVerdict = ({ unchecked }: Pick<BackupCheckJson, 'unchecked'>): ReportVerdict =>
+  verdictOf({ findings: [], unknown: unchecked });
+
+export function backupCheckJson(fields: Omit<BackupCheckJson, 'apiVersion' | 'kind' | 'ok'>): BackupCheckJson {
+  return { apiVersion: API_VERSION, kind: 'BackupCheck', ok: backupVerdict(fields).report.ok, ...fields };
 }
 
 export function snapshotListJson(fields: Omit<SnapshotListJson, 'apiVersion' | 'kind'>): SnapshotListJson {

@@ -110,6 +110,7 @@ test('a backup holds everything, is encrypted, and can be checked', async () => 
   for (const secret of ['PRIVATE KEY', 'key-of-secrets', 'sa.key of the cluster', 'cp-1'])
     expect(bytes.includes(secret)).toBe(false);
   expect(backupCheckSchema.parse(await verify(made.path))).toMatchObject({
+    ok: false,
     cluster: 'demo',
     checked: ['the digest of every file', 'the digest of the snapshot', 'the keys of the CAs'],
     unchecked: [

@@ -92,7 +92,7 @@ const verify = buildCommand<VerifyBackupFlags, [string]>({
     brief: 'check that a backup can be restored',
     text: [
       'Decrypts a backup and compares every file with its digest. Then it restores the snapshot into a new etcd on this workstation, and compares the keys with those that the cluster had.',
-      'It needs no cluster. It downloads etcd if this workstation uses source upstream. Without etcd, it reports what it could not check. Damaged, incomplete and foreign files end with exit code 5.',
+      'It needs no cluster. It downloads etcd if this workstation uses source upstream. It exits with 4 if something could not be checked, for example without etcd. Damaged, incomplete and foreign files end with exit code 5.',
     ].join('\n'),
     examples: ['kubewright backup verify backups/demo-2026-01-31T120000Z.tar.age --identity backup.key'],
   }),

@@ -70,14 +70,14 @@ it('a backup says what it holds and how to check it', async () => {
   `);
 });
 
-it('a check says what it could not check, and needs no cluster file', async () => {
+it('a check fails for what it could not check, and needs no cluster file', async () => {
   const asked: unknown[] = [];
   const { backup } = worldOf(asked);
   const run = await runOnBench(['backup', 'verify', 'b/x.tar.age', '--identity', 'k'], {
     verbs: { ...(backup !== undefined && { backup }) },
   });
   expect(asked).toEqual([{ path: 'b/x.tar.age', identity: 'k' }]);
-  expect(run).toMatchObject({ exitCode: 0, stderr: '' });
+  expect(run).toMatchObject({ exitCode: 4, stderr: '' });
   expect(run.stdout).toMatchInlineSnapshot(`
     "b/x.tar.age: cluster demo with Kubernetes 1.36.3 at 2026-01-31T12:00:00.000Z, 321 keys of etcd at revision 900
       ok           the digest of every file
@@ -85,6 +85,18 @@ it('a check says what it could not check, and needs no cluster file', async () =
     the backup lacks the data of 1 PersistentVolume: shop/db (pvc-1)
     "
   `);
+});
+
+it('a complete check passes', async () => {
+  const verbs = await worldOf([]).backup!();
+  const verifyBackup: NonNullable<typeof verbs.verifyBackup> = async (request) => {
+    const { ok: _ok, ...check } = await verbs.verifyBackup!(request);
+    return backupCheckJson({ ...check, unchecked: [] });
+  };
+  const run = await runOnBench(['backup', 'verify', 'b/x.tar.age', '--identity', 'k', '-o', 'json'], {
+    verbs: { backup: async () => ({ ...verbs, verifyBackup }) },
+  });
+  expect([run.exitCode, JSON.parse(run.stdout)]).toMatchObject([0, { ok: true }]);
 });
 
 it('a list does not say that there are no snapshots if a control plane did not answer', async () => {

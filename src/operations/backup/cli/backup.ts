@@ -3,7 +3,12 @@ import type { CommonFlags, FileFlag } from '../../../cli/flags/flags.ts';
 import type { SudoFlags } from '../../../cli/flags/login-flags.ts';
 import { withFleet } from '../../../cli/run/with-fleet.ts';
 import { answer, progressOn, say } from '../../../cli/terminal.ts';
-import type { BackupCheckJson, BackupJson, SnapshotListJson } from '../../../contract/backup.ts';
+import {
+  backupVerdict,
+  type BackupCheckJson,
+  type BackupJson,
+  type SnapshotListJson,
+} from '../../../contract/backup.ts';
 import { exitCodes } from '../../../errors/codes.ts';
 import { quote } from '../../../shell/quote.ts';
 import { count } from '../../../util/count.ts';
@@ -60,17 +65,15 @@ export async function verifyBackupFile(
   path: string,
 ): Promise<void> {
   const { verifyBackup } = await this.verbs.backup();
-  answer(
-    this.terminal,
-    await verifyBackup({
-      path,
-      identity,
-      source,
-      signal: this.interruption.signal,
-      onProgress: progressOn(this.terminal),
-    }),
-    renderCheck,
-  );
+  const check = await verifyBackup({
+    path,
+    identity,
+    source,
+    signal: this.interruption.signal,
+    onProgress: progressOn(this.terminal),
+  });
+  answer(this.terminal, check, renderCheck);
+  exitWith(this, backupVerdict(check).exitCode);
 }
 
 function renderBackup({ path, sizeBytes, etcd, volumes }: BackupJson): string {
