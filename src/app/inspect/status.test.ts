@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -16,6 +16,7 @@ import {
   withCluster,
   withHost,
 } from '../../rules/testing/healthy-snapshot.ts';
+import { CommandEnd } from '../journal/command-end.ts';
 import { ownerOfThisProcess } from '../locks/lock-owner.ts';
 import { outsideAccessOf } from './outside-access.ts';
 import { lastRunOf, statusOf } from './status.ts';
@@ -337,6 +338,25 @@ describe('in words', () => {
     expect(words(seen)).toContain(
       `\nlast run: unknown: the journals in ${directory} cannot be read: the first record of 1.jsonl is incomplete\n`,
     );
+  });
+
+  it('a last run has not succeeded before its checks have ended', () => {
+    using directory = mkdtempDisposableSync(join(tmpdir(), 'status-'));
+    const [journal, end] = [join(directory.path, '1.jsonl'), new CommandEnd()];
+    const events = [
+      { type: 'run.started', command: 'apply', steps: 1 },
+      { type: 'step.started', step: 'a', title: 'a' },
+      { type: 'step.finished', step: 'a', title: 'a', durationMs: 5 },
+      { type: 'run.finished', result: 'succeeded', stepsRun: 1, durationMs: 5 },
+    ];
+    writeFileSync(
+      journal,
+      events.map((event, at) => `${JSON.stringify({ seq: at + 1, time: now, ...event })}\n`).join(''),
+    );
+    end.follow(journal);
+    expect(lastRunOf(directory.path).lastRun).toMatchObject({ result: null });
+    end.succeed();
+    expect(lastRunOf(directory.path).lastRun).toMatchObject({ result: 'succeeded' });
   });
 
   it('a cluster that was hardly seen', () => {

@@ -18,6 +18,7 @@ import { nodeStatuses, returnedStatus, statusProbes } from '../look/status-nodes
 import { observeAddonHealth } from './observe-addons.ts';
 import { outsideAccessOf } from './outside-access.ts';
 import { withOperatorHealth } from '../../addons/facts/addon-health.ts';
+import { commandEndOf } from '../journal/command-end.ts';
 import { failedChecksOf } from '../journal/failed-checks.ts';
 import { isOutOfTime } from '../look/unseen-fact.ts';
 import { scaled, timeoutFactor, moreTimeHint } from '../../hosts/timeout-factor.ts';
@@ -205,11 +206,13 @@ export function lastRunOf(directory: string): LastRunSeen {
     const found = lastRun(directory);
     if (found === undefined) return { lastRun: null };
     const { startedAt, command = null, finished, unfinished, path } = found;
+    // After its steps, a command may still check the cluster or plan its next part.
+    const isOpen = finished?.result === 'succeeded' && commandEndOf(path) === 'open';
     return {
       lastRun: {
         startedAt,
         command,
-        result: finished?.result ?? null,
+        result: isOpen ? null : (finished?.result ?? null),
         stepsRun: finished?.stepsRun ?? null,
         unfinished,
         ...failedChecksOf(path),
