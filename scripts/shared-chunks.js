@@ -19,13 +19,21 @@ const LOOKING = [
 const PLANNING = [...LOOKING, 'app/deploy/plan-cluster.ts', 'app/estimates/estimate.ts'];
 
 /** Modules that work without a cluster file, or that only wrap a package. */
-const STANDS_ALONE = /^(cli\/(completion|failures|lab)|app\/lab|artifacts|hosts)\//;
+const STANDS_ALONE = /^(cli\/(completion|lab)|app\/lab|artifacts|hosts)\//;
 const ONLY_LOOKS = /\/(status|validate|audit|audit-cluster)\.ts$/;
+
+/**
+ * @param {string} path a lazy module
+ */
+function sharedWith(path) {
+  if (path.startsWith('cli/failures/')) return ['errors/app-error.ts'];
+  return LOOKING.includes(path) || ONLY_LOOKS.test(path) ? LOOKING : PLANNING;
+}
 
 /**
  * A plugin that keeps the code of most commands in a few large chunks.
  * esbuild makes a chunk for each set of lazy modules that share code, which gives hundreds of files for one command.
- * With this plugin, a lazy module first imports one of two lists. All code of a list then has the same users.
+ * With this plugin, a lazy module first imports one of three lists. All code of a list then has the same users.
  * @param {string} root
  * @returns {import('esbuild').Plugin}
  */
@@ -40,8 +48,7 @@ export function sharedChunks(root) {
         return STANDS_ALONE.test(lazy) ? undefined : { path: lazy, namespace: NAMESPACE };
       });
       build.onLoad({ filter: /./, namespace: NAMESPACE }, ({ path }) => {
-        const shared = LOOKING.includes(path) || ONLY_LOOKS.test(path) ? LOOKING : PLANNING;
-        const lines = [...shared.map((each) => `import './${each}';`), `export * from './${path}';`];
+        const lines = [...sharedWith(path).map((each) => `import './${each}';`), `export * from './${path}';`];
         return { contents: lines.join('\n'), resolveDir: sources };
       });
     },

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { TrustedRoot } from '@sigstore/protobuf-specs';
 import seeds from '@sigstore/tuf/seeds.json' with { type: 'json' };
 import { BaseFetcher, Updater } from 'tuf-js';
 import { DownloadHTTPError } from 'tuf-js/dist/error.js';
-import { get } from './http/get.ts';
 
 /** The keys of Sigstore's CA and logs. */
 export type TrustRoot = TrustedRoot;
@@ -14,7 +14,6 @@ export type TrustRoot = TrustedRoot;
 /** Where Sigstore publishes its keys. Keys in the package sign them (The Update Framework). */
 const PUBLISHED_AT = 'https://tuf-repo-cdn.sigstore.dev';
 const KEYS = 'trusted_root.json';
-const PATIENCE_MS = 5000;
 
 const decoded = (base64: string): string => Buffer.from(base64, 'base64').toString('utf8');
 
@@ -26,25 +25,19 @@ export function shippedRoot(): TrustRoot {
   return TrustedRoot.fromJSON(JSON.parse(decoded(seed.targets[KEYS])));
 }
 
+type Get = (url: URL) => Promise<IncomingMessage>;
+
 /** The library's own fetcher ignores the proxy variables. */
 class ProxiedFetcher extends BaseFetcher {
-  readonly #env: NodeJS.ProcessEnv;
+  readonly #get: Get;
 
-  constructor(env: NodeJS.ProcessEnv) {
+  constructor(get: Get) {
     super();
-    this.#env = env;
+    this.#get = get;
   }
 
   override async fetch(url: string): Promise<ReadableStream<Uint8Array<ArrayBuffer>>> {
-    const ignore = (): void => undefined;
-    const signal = AbortSignal.timeout(PATIENCE_MS);
-    const answer = await get(new URL(url), {
-      headers: {},
-      signal,
-      env: this.#env,
-      onServer: ignore,
-      onConnected: ignore,
-    });
+    const answer = await this.#get(new URL(url));
     const { statusCode = 0 } = answer;
     if (statusCode === 200) return Readable.toWeb(answer) as ReadableStream<Uint8Array<ArrayBuffer>>;
     answer.destroy();
@@ -56,12 +49,9 @@ class ProxiedFetcher extends BaseFetcher {
 /**
  * The current keys, for signatures that are newer than the shipped ones. Throws if it cannot get or verify them.
  * `site` may be a mirror, because its answers are signed.
+ * The caller passes `get`, because an import here would split the chunks that every plan loads.
  */
-export async function currentRoot(
-  directory: string,
-  env: NodeJS.ProcessEnv,
-  site: string = PUBLISHED_AT,
-): Promise<TrustRoot> {
+export async function currentRoot(directory: string, get: Get, site: string = PUBLISHED_AT): Promise<TrustRoot> {
   await mkdir(directory, { recursive: true });
   const rootPath = join(directory, 'root.json');
   if (!existsSync(rootPath)) await writeFile(rootPath, decoded(seed['root.json']));
@@ -70,7 +60,7 @@ export async function currentRoot(
     metadataBaseUrl: site,
     targetDir: directory,
     targetBaseUrl: `${site}/targets`,
-    fetcher: new ProxiedFetcher(env),
+    fetcher: new ProxiedFetcher(get),
   });
   const target = await updater.getTargetInfo(KEYS);
   if (target === undefined) throw new Error(`${site} lacks ${KEYS}`);

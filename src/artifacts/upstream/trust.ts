@@ -1,11 +1,16 @@
 import { readFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { AppError } from '../../errors/app-error.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { cacheRoot } from '../cache.ts';
+import { get } from './http/get.ts';
 import type { Signature, Signer } from './signature.ts';
 import type { UpstreamSites } from './sites.ts';
 import type { TrustRoot } from './trust-root.ts';
+
+const PATIENCE_MS = 5000;
+const ignore = (): void => undefined;
 
 /** Data for verifying published files, in addition to the catalogue's digests. */
 export interface Trust {
@@ -27,11 +32,13 @@ export function trustHere(
 ): Trust {
   let current: Promise<TrustRoot> | undefined;
   const keys = () => import('./trust-root.ts');
+  const getKeys = (url: URL): Promise<IncomingMessage> =>
+    get(url, { headers: {}, signal: AbortSignal.timeout(PATIENCE_MS), env, onServer: ignore, onConnected: ignore });
   return {
     digests: digestsHere(env),
     shippedRoot: async () => (await keys()).shippedRoot(),
     currentRoot: () =>
-      (current ??= keys().then(({ currentRoot }) => currentRoot(join(root, 'sigstore'), env, sites.keys))),
+      (current ??= keys().then(({ currentRoot }) => currentRoot(join(root, 'sigstore'), getKeys, sites.keys))),
   };
 }
 
