@@ -17,7 +17,7 @@ Systems:
     long: [systems/virtual-machine]
     note: One Debian worker, under emulation.
   - what: Ubuntu 22.04, 24.04, 26.04
-    simulated: [test/e2e/09-stock-systems.test.ts, test/soak/lives/machines.test.ts]
+    simulated: [test/soak/systems/stock.test.ts, test/soak/lives/machines.test.ts]
     note: "[Imitations](lab.md#other-systems), without Ubuntu's kernel and packages."
   - what: RHEL, Rocky Linux, AlmaLinux, CentOS Stream 9 and 10
     simulated: [test/soak/lives/machines.test.ts]
@@ -41,7 +41,7 @@ Systems:
   - what: SELinux
     publishers: ^(rocky|almalinux)-
   - what: ufw
-    every: [test/e2e/09-stock-systems.test.ts]
+    long: [systems/stock, lives/machines]
     note: Without IPv6 and the virtual IP.
   - what: firewalld
     long: [lives/machines]
@@ -98,7 +98,8 @@ Installation:
 
 Releases and sizes:
   - what: Kubernetes 1.36
-    every: [test/e2e/01-deploy.test.ts, test/e2e/09-stock-systems.test.ts]
+    every: [test/e2e/01-deploy.test.ts]
+    long: [lives/nodes]
     note: 1.36.3 and 1.36.8.
   - what: Kubernetes 1.35 and 1.37
     long: [lives/nodes, upgrade/two-minors]
@@ -241,7 +242,7 @@ Build and change a cluster:
   - what: Serve without one control plane
     long: [outages/power-cut]
   - what: Add and remove a control plane, change a flag
-    every: [test/e2e/08-upkeep.test.ts]
+    long: [nodes/upkeep, lives/nodes]
   - what: Replace, move and rename nodes, remove dead ones
     long: [lives/nodes]
   - what: Reserved CPU and memory on machines of different sizes, and after a resize
@@ -277,8 +278,7 @@ Build and change a cluster:
   - what: Other files of the control plane
     simulated: [test/artifacts/control-plane-files.test.ts]
   - what: Patch upgrade
-    every: [test/e2e/09-stock-systems.test.ts]
-    note: Skipped on a host that would have to build the second release.
+    long: [systems/stock, lives/nodes]
   - what: Minor upgrade
     long: [lives/nodes, upgrade/two-minors]
   - what: Other releases of containerd and runc
@@ -330,8 +330,8 @@ Build and change a cluster:
     simulated: [test/artifacts/webhooks.test.ts, src/sim/webhooks.test.ts]
     note: With upstream's test webhook. Kyverno and service meshes are untested.
   - what: Restore with admission webhooks
-    every: [test/e2e/08-upkeep.test.ts]
-    note: With upstream's test webhook.
+    long: [nodes/upkeep, in-use/restore]
+    note: With upstream's test webhook, and with Gatekeeper.
   - what: Node changes, upgrades, rotations and restores with Gatekeeper that fails closed
     long: [lives/nodes, lives/keys]
     note: Gatekeeper 3.23, built from its source, with a constraint and a mutation for pods. Kyverno is untested.
@@ -364,8 +364,15 @@ Build and change a cluster:
     long: [upgrade/canary]
     simulated: [src/sim/hold.test.ts]
   - what: Repair of damage
-    every: [test/e2e/07-repairs.test.ts]
-    long: [damage/three-control-planes, damage/one-control-plane, damage/procedures, damage/restraint, lives/machines]
+    long:
+      [
+        damage/advice,
+        damage/three-control-planes,
+        damage/one-control-plane,
+        damage/procedures,
+        damage/restraint,
+        lives/machines,
+      ]
   - what: Diagnosis of firewalls, links, resolvers and disks
     long: [damage/surroundings]
     simulated: [src/sim/surroundings.test.ts, src/rules/damage/broken-conditions.test.ts]
@@ -394,8 +401,7 @@ Build and change a cluster:
 
 Data and keys:
   - what: Backup, and restore on the same machines
-    every: [test/e2e/08-upkeep.test.ts]
-    long: [lives/keys]
+    long: [nodes/upkeep, lives/keys]
   - what: Restore on other machines
     long: [lives/keys]
   - what: Restore to the version before an upgrade
@@ -467,7 +473,7 @@ Clusters of other tools:
     long: [audit/story-shared-address, lives/adoption]
   - what: Kubespray's playbooks after a repair
   - what: Adoption of Kubespray's layout, one control plane
-    every: [test/e2e/11-adopt.test.ts]
+    long: [adopt/kubespray-layout]
     note: The tests build this layout themselves.
   - what: The same with three control planes, and its undo
     long: [lives/adoption]

@@ -5,6 +5,7 @@ import { listingChanges } from '../lab-support/file-listing.ts';
 import { kubewright } from '../lab-support/kubewright.ts';
 import { read } from '../lab-support/on-machine.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
+import { endSharedCluster } from '../lab-support/shared-cluster.ts';
 import { UNFIT_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../lab-support/test-lab.ts';
 import { inflict, machineState } from '../lab-support/unfit-machines.ts';
 
@@ -14,6 +15,8 @@ describe('two machines, one of them not fit', () => {
   let machines: readonly Machine[] = [];
 
   beforeAll(async () => {
+    // No later file needs it, and a second lab next to it would overload a small host.
+    await endSharedCluster();
     await clearLab(UNFIT_LAB);
     machines = await raiseLab(UNFIT_LAB);
     await writeClusterFile(UNFIT_LAB.name, clusterFile);

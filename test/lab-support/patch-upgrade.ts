@@ -24,7 +24,7 @@ async function cachedSource(): Promise<MakerName | undefined> {
   return (await chooseImages(maker, known, {})).goToolchain === known.goToolchain ? maker : undefined;
 }
 
-/** A second build would not fit into CI, so the release must be in the cache, or come from its publishers. */
+/** A second build would take longer than the test, so the release must be in the cache, or come from its publishers. */
 async function sourceAtHand(): Promise<MakerName | undefined> {
   const cached = await cachedSource();
   if (cached !== undefined) return cached;

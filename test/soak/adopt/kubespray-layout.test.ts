@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { ETCD_SNAPSHOTS_UNIT } from '../../src/facts/etcd-snapshots.ts';
-import { RENEWAL_TIMER } from '../../src/facts/renewal-timer.ts';
-import { hostFlags } from '../lab-support/adoption/foreign-cluster.ts';
-import { codesOf, foreignLab, stepsLeft, workloadsOf } from '../lab-support/adoption/foreign-lab.ts';
-import { buildLikeKubespray } from '../lab-support/adoption/kubespray-cluster.ts';
-import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
-import { read } from '../lab-support/on-machine.ts';
-import { kubectl } from '../lab-support/operator-kubectl.ts';
-import type { TestLab } from '../lab-support/test-lab.ts';
+import { ETCD_SNAPSHOTS_UNIT } from '../../../src/facts/etcd-snapshots.ts';
+import { RENEWAL_TIMER } from '../../../src/facts/renewal-timer.ts';
+import { hostFlags } from '../../lab-support/adoption/foreign-cluster.ts';
+import { codesOf, foreignLab, stepsLeft, workloadsOf } from '../../lab-support/adoption/foreign-lab.ts';
+import { buildLikeKubespray } from '../../lab-support/adoption/kubespray-cluster.ts';
+import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
+import { read } from '../../lab-support/on-machine.ts';
+import { kubectl } from '../../lab-support/operator-kubectl.ts';
+import type { TestLab } from '../../lab-support/test-lab.ts';
 
 /** Three control planes take three times as long, so they are in the life `adoption`. */
 const LAB: TestLab = { name: 'kwadopt', subnet: '10.88.188.0/24', controlPlanes: 1, workers: 1 };

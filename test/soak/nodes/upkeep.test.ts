@@ -1,35 +1,32 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
-import type { BackupJson } from '../../src/contract/backup.ts';
-import { everythingOf } from '../lab-support/attempts.ts';
-import { auditedFrom } from '../lab-support/audit.ts';
-import { membersServe, writerFor } from '../lab-support/control-plane-watch.ts';
-import { etcdMembers } from '../lab-support/etcd.ts';
-import { hostPace } from '../lab-support/host-pace.ts';
-import { apiEndpoints } from '../lab-support/kubeadm/story.ts';
-import { failuresOf, nameInPods } from '../lab-support/kubeadm/story-tests.ts';
-import { mustKubewright } from '../lab-support/kubewright.ts';
-import { argumentsOf } from '../lab-support/process-starts.ts';
-import { machineOfInit } from '../lab-support/node-of-init.ts';
-import { kubectl, type OperatorKubectl } from '../lab-support/operator-kubectl.ts';
-import { offerName, startProbePods } from '../lab-support/probe-pods.ts';
-import { eventsOf } from '../lab-support/run-events.ts';
-import { allGood, sampleDuring } from '../lab-support/samples.ts';
-import { endSharedCluster, isControlPlane, operatorOf, sharedCluster } from '../lab-support/shared-cluster.ts';
-import { SHARED_LAB, raiseLab, readClusterFile, type Machine } from '../lab-support/test-lab.ts';
-import { admissionOf, expectSidecar, installTestWebhook } from '../lab-support/test-webhook.ts';
+import type { BackupJson } from '../../../src/contract/backup.ts';
+import { everythingOf } from '../../lab-support/attempts.ts';
+import { auditedFrom } from '../../lab-support/audit.ts';
+import { membersServe, writerFor } from '../../lab-support/control-plane-watch.ts';
+import { etcdMembers } from '../../lab-support/etcd.ts';
+import { hostPace } from '../../lab-support/host-pace.ts';
+import { apiEndpoints } from '../../lab-support/kubeadm/story.ts';
+import { failuresOf, nameInPods } from '../../lab-support/kubeadm/story-tests.ts';
+import { mustKubewright } from '../../lab-support/kubewright.ts';
+import { argumentsOf } from '../../lab-support/process-starts.ts';
+import { machineOfInit } from '../../lab-support/node-of-init.ts';
+import { kubectl, type OperatorKubectl } from '../../lab-support/operator-kubectl.ts';
+import { offerName, startProbePods } from '../../lab-support/probe-pods.ts';
+import { eventsOf } from '../../lab-support/run-events.ts';
+import { allGood, sampleDuring } from '../../lab-support/samples.ts';
+import { isControlPlane, operatorOf, sharedCluster } from '../../lab-support/shared-cluster.ts';
+import { SHARED_LAB, raiseLab, readClusterFile, type Machine } from '../../lab-support/test-lab.ts';
+import { admissionOf, expectSidecar, installTestWebhook } from '../../lab-support/test-webhook.ts';
 
 const WELL_WITHIN_MS = 120_000;
 const AFTERWARDS = 'made-afterwards';
 const QUOTA_BYTES = 6_442_450_944;
 
-/**
- * The life of a cluster after its first day. Each test continues with the cluster of the test before, and this is the
- * last file that uses the shared cluster.
- */
+/** The life of a cluster after its first day. Each test continues with the cluster of the test before. */
 describe('a running cluster', () => {
   let file: string;
   let first: Machine;
@@ -47,8 +44,6 @@ describe('a running cluster', () => {
     observer = members.find(({ name }) => name !== first.name)!;
     operator = { ...(await operatorOf(cluster)), server: `https://${observer.address}:6443` };
   });
-
-  afterAll(async () => endSharedCluster());
 
   it(
     'changes a flag of etcd while a control plane joins: ' +

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { eventSchema } from '../../src/contract/event.ts';
-import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
-import { askEach, read } from '../lab-support/on-machine.ts';
-import { FROM, FROM_SOURCE, testPatchUpgrade } from '../lab-support/patch-upgrade.ts';
-import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import { changesSince, stateOf, UFW_ON, type MachineState } from '../lab-support/stock-systems.ts';
-import { clearLab, machinesOf, writeClusterFile, type Machine, type TestLab } from '../lab-support/test-lab.ts';
+import { eventSchema } from '../../../src/contract/event.ts';
+import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
+import { askEach, read } from '../../lab-support/on-machine.ts';
+import { FROM, FROM_SOURCE, testPatchUpgrade } from '../../lab-support/patch-upgrade.ts';
+import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
+import { changesSince, stateOf, UFW_ON, type MachineState } from '../../lab-support/stock-systems.ts';
+import { clearLab, machinesOf, writeClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwstock', subnet: '10.88.205.0/24', controlPlanes: 1, workers: 1 };
 /** The worker is the imitation with the most differences from Debian. The life `machines` has others. */

@@ -1,8 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { listDamages, type Damage } from '../lab-support/damage/list-damages.ts';
-import { leaveKeepsakes, tryDamage, type Ward } from '../lab-support/damage/try-damage.ts';
-import { machineOfInit } from '../lab-support/node-of-init.ts';
-import { isControlPlane, sharedCluster } from '../lab-support/shared-cluster.ts';
+import { listDamages, type Damage } from '../../lab-support/damage/list-damages.ts';
+import { leaveKeepsakes, tryDamage, type Ward } from '../../lab-support/damage/try-damage.ts';
+import { sharedCluster } from '../../lab-support/shared-cluster.ts';
 
 describe('a driver that follows next: without knowing the damage', () => {
   let ward: Ward;
@@ -10,9 +9,7 @@ describe('a driver that follows next: without knowing the damage', () => {
 
   beforeAll(async () => {
     const { clusterFile, machines } = sharedCluster();
-    // A later test recognises the first control plane by its manifest of etcd, which a rebuild changes.
-    const first = await machineOfInit(machines.filter(isControlPlane));
-    ward = { clusterFile, machines: [first, ...machines.filter(({ name }) => name !== first.name)] };
+    ward = { clusterFile, machines };
     damages = await listDamages(ward.machines);
     await leaveKeepsakes(ward);
   });
