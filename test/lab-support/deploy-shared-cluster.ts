@@ -11,7 +11,7 @@ import { readmeCommands, withValues } from './readme-commands.ts';
 import { KEPT_IN, SHARED_FILES, isControlPlane, type SharedCluster } from './shared-cluster.ts';
 import { logSsh } from './ssh-log.ts';
 import { lockTestLabs } from './lock-test-labs.ts';
-import { BY_SUDO, writeSharedClusterFile } from './shared-settings.ts';
+import { BY_SUDO, LONG_LEASES, writeSharedClusterFile } from './shared-settings.ts';
 import { addSudoUser } from './sudo-users.ts';
 import { SHARED_LAB, clearLab, raiseLab, type Machine } from './test-lab.ts';
 import type { UpstreamMirror } from './upstream-mirror.ts';
@@ -84,7 +84,7 @@ const startFromReadme: Start = async (clusterFile, machines) => {
   const { ssh: _ssh, ...spec } = (
     parse(readFileSync(clusterFile, 'utf8')) as { readonly spec: Record<string, unknown> }
   ).spec;
-  await writeSharedClusterFile(clusterFile, machines, spec);
+  await writeSharedClusterFile(clusterFile, machines, spec, LONG_LEASES);
   writeFileSync(join(cwd, SHARED_FILES.planErrors), (await mustKubewright(plan, { cwd })).stderr);
   return apply;
 };

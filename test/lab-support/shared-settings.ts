@@ -19,10 +19,10 @@ export const OWN_MAX_PODS = 120;
  * One setting of every kind, for all nodes. No server answers at the address of the proxy, so requests within the
  * cluster would fail if they went there.
  */
-const FOR_ALL = {
+const forAll = (ofLeaders: object): object => ({
   controlPlane: {
-    controllerManager: { extraArgs: { 'terminated-pod-gc-threshold': 1000 } },
-    scheduler: { extraArgs: { 'kube-api-qps': 60 } },
+    controllerManager: { extraArgs: { 'terminated-pod-gc-threshold': 1000, ...ofLeaders } },
+    scheduler: { extraArgs: { 'kube-api-qps': 60, ...ofLeaders } },
     etcd: { extraArgs: { 'quota-backend-bytes': 4_294_967_296 } },
   },
   kubeProxy: { config: { iptables: { localhostNodePorts: false } } },
@@ -31,7 +31,13 @@ const FOR_ALL = {
     'docker.io': { mirrors: [`https://${REGISTRY}/v2/docker.io`] },
     [REGISTRY]: { credentials: { username: REGISTRY_USER, password: { fromFile: PASSWORD_FILE } } },
   },
-};
+});
+
+/**
+ * For tests that take no leader away. On an overloaded host, the API can stall for longer than a default lease,
+ * and the controller manager and the scheduler then exit.
+ */
+export const LONG_LEASES = { 'leader-elect-lease-duration': '90s', 'leader-elect-renew-deadline': '80s' };
 
 const ownSettings = (address: string): object => ({
   controllerManager: { extraArgs: { 'bind-address': '0.0.0.0' } },
@@ -41,12 +47,13 @@ const ownSettings = (address: string): object => ({
 
 /**
  * Writes the shared cluster's file, and next to it, once, the password that it refers to.
- * `spec` replaces the lab's own keys.
+ * `spec` replaces the lab's own keys. `ofLeaders` has further flags of the controller manager and the scheduler.
  */
 export async function writeSharedClusterFile(
   path: string,
   machines: readonly Machine[],
   spec: object = {},
+  ofLeaders: object = {},
 ): Promise<void> {
   const password = join(dirname(path), PASSWORD_FILE);
   if (!existsSync(password)) writeFileSync(password, `${randomBytes(24).toString('hex')}\n`, { mode: 0o600 });
@@ -56,7 +63,7 @@ export async function writeSharedClusterFile(
     [SET_APART.worker]: { kubelet: { config: { maxPods: OWN_MAX_PODS } } },
     [BY_SUDO]: { ssh: { user: SUDO_USER } },
   };
-  await writeClusterFile(SHARED_LAB.name, path, ofNode, { ...spec, ...FOR_ALL });
+  await writeClusterFile(SHARED_LAB.name, path, ofNode, { ...spec, ...forAll(ofLeaders) });
 }
 
 /** The password that the shared cluster's file refers to. */
