@@ -37,10 +37,11 @@ const oneModuleGraph = {
   setupFiles,
   // Hooks remove scratch files. A disk that discards each freed block needs several milliseconds for each.
   hookTimeout: 3 * MINUTE_MS,
-  // Keeps compiled modules by their content. Otherwise, a run of a few tests spends most of its
-  // time compiling the whole program.
-  fsModuleCache: true,
-  fsModuleCachePath: 'node_modules/.cache/vitest',
+  // Node runs the sources itself. With Vite's runner, each use of an import is a call, and a third process compiles.
+  experimental: { viteModuleRunner: false },
+  // Keeps stripped and compiled modules by their content. Otherwise, a run of a few tests spends most of its time
+  // loading the whole program.
+  execArgv: ['--import=./scripts/checks/compile-cache.js'],
 };
 
 const pauses = 'KUBEWRIGHT_TEST_PAUSE' in process.env;
@@ -116,10 +117,10 @@ export default defineConfig({
       {
         test: {
           name: 'artifacts',
-          chaiConfig,
           include: ['test/artifacts/**/*.test.ts'],
-          // These tests often wait for a program. On two cores, the default is one worker.
-          maxWorkers: 2,
+          ...oneModuleGraph,
+          // These tests often wait for a program.
+          maxWorkers: 3,
           testTimeout: 5 * MINUTE_MS,
           hookTimeout: LAB_TIMEOUT_MS,
         },
