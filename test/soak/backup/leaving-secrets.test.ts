@@ -64,7 +64,7 @@ describe('a control plane after a restore, a recovery and a rotation', () => {
       join(directory, 'backups'),
       '--recipient',
       recipient,
-      '-o',
+      '--output',
       'json',
     );
     const allowed = ['--allow', `restore=${LAB.name}`, '--allow', `replace=${LAB.name}`];
