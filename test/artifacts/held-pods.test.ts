@@ -122,6 +122,15 @@ it('holds any pod if the API does not answer', () => {
   expect(held()).toEqual(both('-s', '-d'));
 });
 
+it('lets a held pod find its IPv6 neighbors, also after a restart and the end of another sandbox', () => {
+  callPlugin('ADD', 'shop', 'db');
+  start(true);
+  callPlugin('DEL', 'shop', 'db');
+  callPlugin('ADD', 'shop', 'db');
+  const verdicts = shell('ip6tables -t mangle -S FLANNEL-HELD').match(/(--icmpv6-type \d+ )?-j \w+$/gm);
+  expect(verdicts).toEqual(['--icmpv6-type 136 -j RETURN', '--icmpv6-type 135 -j RETURN', '-j DROP']);
+});
+
 it('starts no pod that it cannot hold', () => {
   shell('iptables -t mangle -F; iptables -t mangle -X');
   expect(() => callPlugin('ADD', 'shop', 'db')).toThrow('Command failed');

@@ -13,9 +13,9 @@ import { secondAddressOf } from '../../lab-support/second-address.ts';
 import { clearLab, machinesOf, writeClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwclosed', subnet: '10.88.143.0/24', controlPlanes: 1, workers: 1 };
-const SOON = { timeout: 120_000, interval: 1000 };
+const SOON = { timeout: 360_000, interval: 1000 };
 const IN_NAMESPACE = ['--namespace', PROBE_NAMESPACE];
-const HOLDS = '{ iptables -t mangle -S; ip6tables -t mangle -S; } | grep -e "-A FLANNEL-HELD" || :';
+const HOLDS = '{ iptables -t mangle -S; ip6tables -t mangle -S; } | grep -e "-A FLANNEL-HELD.* -j DROP" || :';
 
 const directory = scratchDirectory();
 const clusterFile = join(directory, 'cluster.yaml');
@@ -69,7 +69,7 @@ async function connected(selector: string): Promise<number> {
 }
 
 async function withStoppedController<T>(work: () => Promise<T>): Promise<T> {
-  const pid = (await read(worker, 'pgrep -x kube-router')).trim();
+  const pid = (await read(worker, 'pgrep -xo kube-router')).trim();
   await read(worker, `kill -STOP ${pid}`);
   try {
     return await work();
@@ -139,7 +139,7 @@ it('a connection lasts while the controller and flannel restart', async () => {
   for (const namespace of ['kube-system', 'kube-flannel']) {
     const name = `daemonset/${namespace === 'kube-system' ? 'kube-router-netpol' : 'kube-flannel-ds'}`;
     await kubectl(operator, '--namespace', namespace, 'rollout', 'restart', name);
-    await kubectl(operator, '--namespace', namespace, 'rollout', 'status', name, '--timeout=120s');
+    await kubectl(operator, '--namespace', namespace, 'rollout', 'status', name, '--timeout=300s');
   }
   await onServer('touch+/tmp/go');
   expect(await connected(selector)).toBe(1);

@@ -19,8 +19,13 @@ close_overlay() {
 const HOLDS = text`holding="-m conntrack ! --ctstate ESTABLISHED,RELATED -m addrtype ! --src-type LOCAL -j ${HELD_CHAIN}"
 mangle() { tool=$1; shift; xtables-nft-multi "$tool" -t mangle "$@"; }`;
 
+/** Neighbor discovery passes, like ARP. Without it, a connection would fail after three seconds instead of waiting. */
 const WITH_POLICIES = text`set_up_holds() {
   mangle "$1" -N ${HELD_CHAIN} 2> /dev/null || :
+  [ "$1" = iptables ] || for kind in 135 136; do
+    neighbors="${HELD_CHAIN} -p ipv6-icmp -m icmp6 --icmpv6-type $kind -j RETURN"
+    mangle "$1" -C $neighbors 2> /dev/null || mangle "$1" -I $neighbors
+  done
   for hook in PREROUTING POSTROUTING; do mangle "$1" -C $hook $holding 2> /dev/null || mangle "$1" -I $hook $holding; done
 }
 share_access() (

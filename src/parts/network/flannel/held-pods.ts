@@ -17,7 +17,7 @@ export const HOLD_PLUGIN = constant('kubewright-hold');
  * controller has rules. It also compares the pod's name, because the rules of an address may be those of an earlier pod.
  * A hold has the comment NAME_SANDBOX. Each is deleted by itself, because the plugin and the controller may race.
  */
-export const RELEASE_SHELL = text`holds() { xtables-nft-multi "$1" -t mangle -S ${HELD_CHAIN} 2> /dev/null | sed -n 's/"//g; s/^-A/-D/p'; }
+export const RELEASE_SHELL = text`holds() { xtables-nft-multi "$1" -t mangle -S ${HELD_CHAIN} 2> /dev/null | sed -n 's/"//g; / -j DROP$/s/^-A/-D/p'; }
 delete() { while read -r rule; do xtables-nft-multi "$1" -t mangle $rule || :; done; }
 release() {
   held=$(holds "$1")
