@@ -6,6 +6,7 @@ import { parse } from 'yaml';
 import { defaultVersion } from '../../src/catalogue/catalogue.ts';
 import { captureToken } from './capture-tokens.ts';
 import { downloadInto } from './downloading-workstation.ts';
+import { hostPace } from './host-pace.ts';
 import { kubewright, mustKubewright, type Ended } from './kubewright.ts';
 import { readmeCommands, withValues } from './readme-commands.ts';
 import { KEPT_IN, SHARED_FILES, isControlPlane, type SharedCluster } from './shared-cluster.ts';
@@ -26,6 +27,8 @@ const IS_ALONE = process.env['KUBEWRIGHT_TEST_ALONE'] === '1';
  */
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
   if (IS_ALONE) return (await lockTestLabs()).release;
+  // As the manual advises for slow machines. Otherwise a look gives up on one control plane, and asks the next.
+  if (project.name === 'e2e') process.env['KUBEWRIGHT_TIMEOUT_FACTOR'] ??= String(Math.ceil(hostPace()));
   const kept = KEPT_IN === undefined ? undefined : readKept(KEPT_IN);
   const lock = await lockTestLabs();
   const directory = KEPT_IN ?? mkdtempSync(join(tmpdir(), 'kubewright-test-'));
