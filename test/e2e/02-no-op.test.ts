@@ -66,7 +66,11 @@ describe('apply again', () => {
   });
 
   it('starts few processes for a plan', async () => {
-    const count = await countProcesses(cluster.machines, () => mustKubewright(['plan', '-f', cluster.clusterFile]));
+    // A traced control plane is slow, and kubewright would ask the next one too.
+    const env = { KUBEWRIGHT_TIMEOUT_FACTOR: '30' };
+    const count = await countProcesses(cluster.machines, () =>
+      mustKubewright(['plan', '-f', cluster.clusterFile], { env }),
+    );
     console.log(`plan without change: ${count} processes on the machines`);
     // Only the logins would be fewer.
     expect(count).toBeGreaterThan(20 * cluster.machines.length);

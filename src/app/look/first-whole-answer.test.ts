@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { setTimeout } from 'node:timers/promises';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { toHostId, type HostId } from '../../plan/plan.ts';
@@ -23,6 +24,16 @@ function afterAll(count: number): (hostId: HostId) => Promise<void> {
 }
 
 describe('with a head start', () => {
+  it.each([
+    ['1', 'cp-2'],
+    ['100', 'cp-1'],
+  ])('a slow one gets the time of the factor %s, so %s answers', async (factor, via) => {
+    vi.stubEnv('KUBEWRIGHT_TIMEOUT_FACTOR', factor);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const ask = async (hostId: HostId) => (hostId === 'cp-1' ? setTimeout(30 * SOON_MS, whole(hostId)) : whole(hostId));
+    expect(await firstWholeAnswer<View>(hostIds, ask, SOON_MS)).toMatchObject({ value: { via } });
+  });
+
   it('the next one is asked beside one that hangs, which is told when there is an answer', async () => {
     let told: AbortSignal | undefined;
     const answer = await firstWholeAnswer<View>(

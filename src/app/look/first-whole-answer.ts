@@ -1,5 +1,6 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { StallWatch } from '../../hosts/stall-watch.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 
@@ -10,7 +11,7 @@ const NO_CONTROL_PLANE = 'no reachable machine is a control plane';
 /**
  * Asks control planes one after another until one gives a complete answer. An answer without the etcd members counts
  * only if no answer has them. With `headStartMs`, the next one is also asked if the previous one is silent for that
- * long. kubewright then waits for several hanging ones at the same time.
+ * long, times the user's factor. kubewright then waits for several hanging ones at the same time.
  * `enough` ends the questions that are no longer needed.
  */
 export async function firstWholeAnswer<V extends View>(
@@ -53,7 +54,7 @@ function bestOf<V>(facts: readonly Fact<V>[]): Fact<V> {
 }
 
 async function answeredOrLate(answered: Promise<void>, lateMs: number): Promise<void> {
-  using late = new StallWatch(lateMs);
+  using late = new StallWatch(scaled(lateMs));
   await Promise.race([
     answered,
     new Promise<void>((resolve) => late.signal.addEventListener('abort', () => resolve(), { once: true })),
