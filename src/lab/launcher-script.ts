@@ -8,6 +8,12 @@ import type { MachineCgroups } from './cgroups.ts';
 const REBOOTED = 133;
 
 /**
+ * How late the kernel may end a sleep of any process of the machine. Go programs sleep for microseconds thousands of
+ * times a second. If the host is a virtual machine, these wake-ups cost almost as much as the work of an idle cluster.
+ */
+const TIMER_SLACK_NS = 4_000_000;
+
+/**
  * Shell that runs its arguments in the cgroups of a machine, and again after each reboot. It stays in the launcher's
  * cgroup, so the machine never looks stopped meanwhile, and a power cut ends it too.
  * Each boot starts without the cgroups and the link of the last one.
@@ -15,6 +21,7 @@ const REBOOTED = 133;
 export function launcherScript({ directories, launcher }: MachineCgroups, link: string): string {
   const cgroups = command(...directories);
   return `echo $$ > ${quote(`${launcher}/cgroup.procs`)} || exit 1
+echo ${TIMER_SLACK_NS} > /proc/self/timerslack_ns
 while
   (for d in ${cgroups}; do echo 0 > "$d/cgroup.procs" || exit 1; done; exec "$@")
   [ $? = ${REBOOTED} ]

@@ -166,6 +166,11 @@ describe('apply on bare machines', () => {
     await mustKubewright(['plan', '-f', clusterFile, '--source', `bundle:${bundle}`, '--exit-code']);
   });
 
+  it("runs its pods with the lab's timer slack", async () => {
+    const [machine] = sharedCluster().machines.filter(isControlPlane);
+    expect(await read(machine!, 'cat "/proc/$(pgrep -xo etcd)/timerslack_ns"')).toBe('4000000\n');
+  });
+
   it('leaves no bootstrap token', async () => {
     const [machine] = sharedCluster().machines.filter(isControlPlane);
     expect(await read(machine!, 'kubeadm --kubeconfig /etc/kubernetes/admin.conf token list')).toBe('');
