@@ -200,7 +200,7 @@ export class SimWorld {
 
   /** The machines whose API server is ready. */
   servers(): readonly SimMachine[] {
-    return this.hasQuorum() ? [...this.machines.values().filter((machine) => this.#runsApiServer(machine))] : [];
+    return this.hasQuorum() ? [...this.machines.values()].filter((machine) => this.#runsApiServer(machine)) : [];
   }
 
   #runsApiServer(machine: SimMachine): boolean {

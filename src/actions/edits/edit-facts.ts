@@ -1,5 +1,5 @@
 import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
-import { parseRecords, RECORD_NAMESPACE, type NodeRecord, type RecordJson } from '../../facts/node-record.ts';
+import { parseRecords, RECORD_NAMESPACE, type NodeRecord } from '../../facts/node-record.ts';
 import { CONTROL_PLANE_LABEL } from '../../facts/probes/cluster-overview.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
@@ -144,7 +144,7 @@ function meaningsOf(edit: Edit): Meaning | readonly Meaning[] {
         ({ isCordoned: _before, ...node }) => ({ ...node, ...(edit.isCordoned && { isCordoned: true as const }) }),
       );
     case 'apply': {
-      const record = parseRecords([edit.object as RecordJson]).get(edit.owner);
+      const record = parseRecords([edit.object]).get(edit.owner);
       // No fact shows another object, so its edit is never met.
       return record === undefined ? { holds: () => false, after: () => ({}) } : ofRecord(edit.owner, record);
     }

@@ -1,4 +1,3 @@
-import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
@@ -29,9 +28,14 @@ describe('with a head start', () => {
     ['100', 'cp-1'],
   ])('a slow one gets the time of the factor %s, so %s answers', async (factor, via) => {
     vi.stubEnv('KUBEWRIGHT_TIMEOUT_FACTOR', factor);
-    onTestFinished(() => void vi.unstubAllEnvs());
-    const ask = async (hostId: HostId) => (hostId === 'cp-1' ? setTimeout(30 * SOON_MS, whole(hostId)) : whole(hostId));
-    expect(await firstWholeAnswer<View>(hostIds, ask, SOON_MS)).toMatchObject({ value: { via } });
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.unstubAllEnvs().useRealTimers());
+    const slow = Promise.withResolvers<Fact<View>>();
+    const ask = async (hostId: HostId) => (hostId === 'cp-1' ? slow.promise : whole(hostId));
+    const answer = firstWholeAnswer<View>(hostIds, ask, SOON_MS);
+    await vi.advanceTimersByTimeAsync(30 * SOON_MS);
+    slow.resolve(whole('cp-1'));
+    expect(await answer).toMatchObject({ value: { via } });
   });
 
   it('the next one is asked beside one that hangs, which is told when there is an answer', async () => {
