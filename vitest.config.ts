@@ -119,6 +119,7 @@ export default defineConfig({
           name: 'artifacts',
           include: ['test/artifacts/**/*.test.ts'],
           ...oneModuleGraph,
+          setupFiles: [...setupFiles, 'test/artifacts/timer-slack.ts'],
           // These tests often wait for a program.
           maxWorkers: 3,
           testTimeout: 5 * MINUTE_MS,

@@ -11,7 +11,7 @@ const REBOOTED = 133;
  * How late the kernel may end a sleep of any process of the machine. Go programs sleep for microseconds thousands of
  * times a second. If the host is a virtual machine, these wake-ups cost almost as much as the work of an idle cluster.
  */
-const TIMER_SLACK_NS = 4_000_000;
+export const TIMER_SLACK_NS = 4_000_000;
 
 /**
  * Shell that runs its arguments in the cgroups of a machine, and again after each reboot. It stays in the launcher's
