@@ -1,9 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
-import type { BackupJson } from '../../../src/contract/backup.ts';
 import { everythingOf } from '../../lab-support/attempts.ts';
 import { auditedFrom } from '../../lab-support/audit.ts';
 import { membersServe, writerFor } from '../../lab-support/control-plane-watch.ts';
@@ -19,6 +16,7 @@ import { offerName, startProbePods } from '../../lab-support/probe-pods.ts';
 import { eventsOf } from '../../lab-support/run-events.ts';
 import { allGood, sampleDuring } from '../../lab-support/samples.ts';
 import { isControlPlane, operatorOf, sharedCluster } from '../../lab-support/shared-cluster.ts';
+import { takeBackup } from '../../lab-support/take-backup.ts';
 import { SHARED_LAB, raiseLab, readClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 import { admissionOf, expectSidecar, installTestWebhook } from '../../lab-support/test-webhook.ts';
 
@@ -119,36 +117,15 @@ describe('a running cluster', () => {
 
   it('gets back the contents of a backup with its webhooks, and nothing from after it', async () => {
     const { directory } = sharedCluster();
-    const [identity, key] = [join(directory, 'backup.key'), await generateX25519Identity()];
-    writeFileSync(identity, `${key}\n`, { mode: 0o600 });
     await kubectl(operator, 'create', 'secret', 'generic', 'password', '--from-literal=word=xyzzy');
     await installTestWebhook(observer, directory);
     const admission = await admissionOf(observer);
-    const made = await mustKubewright([
-      'backup',
-      '--out',
-      join(directory, 'backups'),
-      '--recipient',
-      await identityToRecipient(key),
-      '-f',
-      file,
-      '--output',
-      'json',
-    ]);
+    const backup = await takeBackup(file, directory);
     await kubectl(operator, 'delete', 'secret', 'password');
     await kubectl(operator, 'create', 'namespace', 'later');
 
     const allowed = ['restore', 'replace'].flatMap((code) => ['--allow', `${code}=${SHARED_LAB.name}`]);
-    await mustKubewright([
-      'restore',
-      (JSON.parse(made.stdout) as BackupJson).path,
-      '--identity',
-      identity,
-      '-f',
-      file,
-      '--yes',
-      ...allowed,
-    ]);
+    await mustKubewright(['restore', ...backup, '-f', file, '--yes', ...allowed]);
 
     expect(atob(await kubectl(operator, 'get', 'secret', 'password', '-o', 'jsonpath={.data.word}'))).toBe('xyzzy');
     expect(await kubectl(operator, 'get', 'namespace', 'later', '--ignore-not-found')).toBe('');
