@@ -71,8 +71,8 @@ soak-list: ## list the long tests that are left, or that have not passed since S
 	$(RUN)scripts/setup.sh npm && node scripts/soak.ts --list $(TOPIC_FLAG) $(SINCE_FLAG)
 
 conformance: ## run upstream's network tests, or SUITE=all, on a lab (Linux, root) or on CLUSTER=FILE
-ifeq (all,$(SUITE)$(CLUSTER))
-	$(RUN)scripts/setup.sh lab build tests && node scripts/soak.ts --topic=conformance
+ifneq (,$(filter all policies,$(SUITE)$(CLUSTER)))
+	$(RUN)scripts/setup.sh lab build tests && node scripts/soak.ts --topic='conformance/$(SUITE)'
 else
 	$(RUN)scripts/setup.sh $(if $(CLUSTER),npm,lab build) && \
 	  node scripts/conformance.ts --suite='$(SUITE)' $(if $(CLUSTER),--cluster='$(CLUSTER)')

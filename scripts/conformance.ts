@@ -68,20 +68,18 @@ async function main(): Promise<void> {
 
   console.log(`conformance: building the tests of Kubernetes ${version}`);
   const programs = { ...(await module.build()), kubectl: await artifact('kubectl', version) };
-  const giveTo = (lab: string): Promise<string> =>
-    giveImages(
-      lab,
-      { version, sources: module.sources, nnp: programs.nnp },
-      cluster?.nodes.map(({ name }) => name),
-    );
+  const ingredients = { version, sources: module.sources, nnp: programs.nnp };
+  const nodes = cluster?.nodes.map(({ name }) => name);
+  // The NetworkPolicy cases start only agnhost, which every node has.
+  const giveTo = async (lab: string | undefined): Promise<{ readonly registries?: string }> =>
+    lab === undefined || suite === 'policies' ? {} : { registries: await giveImages(lab, ingredients, nodes) };
   if (ownCluster !== undefined) {
-    const ofLab = values.lab === undefined ? {} : { registries: await giveTo(values.lab) };
+    const ofLab = await giveTo(values.lab);
     return runCases(ownCluster, programs, selection, { dnsDomain: cluster?.wide.network.dnsDomain ?? '', ...ofLab });
   }
   try {
     const file = await raiseLab();
-    const registries = await giveTo(LAB);
-    await runCases(file, programs, selection, { dnsDomain: 'cluster.local', registries });
+    await runCases(file, programs, selection, { dnsDomain: 'cluster.local', ...(await giveTo(LAB)) });
   } finally {
     await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
   }

@@ -196,7 +196,8 @@ Network:
     long: [access/api-access]
     note: Without the installation of keepalived from a mirror.
   - what: Upstream's NetworkPolicy tests
-    note: '`make conformance` [runs them](design/conformance.md), and keeps no record.'
+    long: [conformance/policies]
+    note: 45 of the 48 cases of Kubernetes 1.36.3, with flannel and kube-router. The [other three](design/conformance.md#stand-in-images) need SCTP.
   - what: Upstream's whole conformance suite
     long: [conformance/all]
     note: 445 of the 446 cases of Kubernetes 1.36.3 pass, on a cluster with 1.36.8 and [stand-in images](design/conformance.md#stand-in-images). The other one needs upstream's Alpine image. This is no certification.

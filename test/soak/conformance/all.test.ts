@@ -1,33 +1,22 @@
 // Upstream's whole conformance suite, on a cluster with a past. See docs/design/conformance.md.
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { NEEDS_ALPINE } from '../../../scripts/conformance/cases.ts';
 import type { BackupJson } from '../../../src/contract/backup.ts';
-import { ROOT, start } from '../../lab-support/kubewright.ts';
+import { ROOT } from '../../lab-support/kubewright.ts';
 import { LivingCluster } from '../../lab-support/lives/living-cluster.ts';
 import { nodeNames, power } from '../../lab-support/lives/operations/nodes.ts';
 import { stagedLab } from '../../lab-support/staged-lab.ts';
 import type { TestLab } from '../../lab-support/test-lab.ts';
+import { runUpstreamCases, SUITE_MS } from '../../lab-support/upstream-cases.ts';
 
 const LAB: TestLab = { name: 'kwpast', subnet: '10.88.177.0/24', controlPlanes: 2, workers: 2 };
 const VERSION = '1.36.8';
 /** Its suite has three more cases than that of `VERSION`. The support matrix states the release and the count. */
 const [CASES_OF, PASSES] = ['1.36.3', 445];
-/** With the build of the test program. */
-const SUITE_MS = 3 * 60 * 60_000;
 const RESULTS = join(ROOT, '.test-results');
-const REPORT = join(RESULTS, 'conformance/junit_01.xml');
-
-/** The names of the conformance cases in Ginkgo's report, by their outcome. */
-function outcomes(): Readonly<Record<string, readonly string[]>> {
-  const report = readFileSync(REPORT, 'utf8');
-  const found: Record<string, string[]> = {};
-  for (const [, name, status] of report.matchAll(/<testcase name="([^"]*\[Conformance\][^"]*)"[^>]* status="(\w+)"/g))
-    (found[status!] ??= []).push(name!);
-  return found;
-}
 
 describe('a cluster with a past', () => {
   const { directory } = stagedLab(LAB, { saveEveryMs: Infinity });
@@ -78,22 +67,8 @@ describe('a cluster with a past', () => {
 
   it('passes every case that needs no Alpine', { timeout: SUITE_MS }, async () => {
     const cluster = await open();
-    const words = [
-      'scripts/conformance.ts',
-      '--suite=all',
-      `--cases=${CASES_OF}`,
-      `--cluster=${cluster.file}`,
-      `--lab=${LAB.name}`,
-    ];
-    rmSync(REPORT, { force: true });
-    const { child, ended } = start(process.execPath, words, {
-      cwd: ROOT,
-      onLine: (line) => cluster.log(line),
-    });
-    onTestFinished(() => void child.kill());
-    const { exitCode, stderr } = await ended;
-    expect.soft(exitCode, stderr).toBe(0);
-    const { passed = [], ...others } = outcomes();
+    const flags = ['--suite=all', `--cases=${CASES_OF}`, `--cluster=${cluster.file}`, `--lab=${LAB.name}`];
+    const { passed = [], ...others } = await runUpstreamCases(flags, '[Conformance]', (line) => cluster.log(line));
     expect({ passed: passed.length, ...others }).toEqual({
       passed: PASSES,
       skipped: [expect.stringContaining(NEEDS_ALPINE)],
