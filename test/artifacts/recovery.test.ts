@@ -13,6 +13,8 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 const MEMBERS = [1, 2, 3];
 const url = (member: number, port: number): string => `http://127.0.0.1:3${member}${port}`;
+/** It exists only in the network of the members. */
+const NODE_ADDRESS = '192.0.2.1';
 const DIRECTORY = '/var/lib/kubewright/kept/etcd-2-28';
 
 /** A manifest as kubeadm writes it, but without TLS, and with ports of its own for each member. */
@@ -29,7 +31,7 @@ function manifest(member: number): string {
     },
     ...{
       'listen-client-urls': url(member, 79),
-      'listen-metrics-urls': url(member, 81),
+      'listen-metrics-urls': `http://${NODE_ADDRESS}:3${member}81`,
       'listen-peer-urls': url(member, 80),
       name: `cp-${member}`,
     },
@@ -66,7 +68,7 @@ function here(script: string): string {
 const ask = `etcdctl --endpoints=${url(1, 79)} --command-timeout=5s`;
 
 /** The steps print their results after a name. */
-const BEGINNING = `ip link set lo up; export PATH=${root}/bin:$PATH KW_NONCE=n KW_IN=${root}
+const BEGINNING = `ip link set lo up; ip address add ${NODE_ADDRESS} dev lo; export PATH=${root}/bin:$PATH KW_NONCE=n KW_IN=${root}
 told() { name=$1; shift; "$@" 2>&1 | sed "s/^/$name: /"; }
 works() { until ${ask} endpoint health > /dev/null 2>&1; do sleep 0.2; done; }
 for n in ${MEMBERS.join(' ')}; do etcdOf ${root}/member-$n > ${root}/log-$n 2>&1 & eval "pid$n=$!"; done
@@ -94,6 +96,19 @@ told left ls ${root}/etcd ${root}/kubernetes/manifests ${root}/state/kept/*
 
 const MEMBER = `${root}/etcd/member`;
 const MANIFEST = `${root}/kubernetes/manifests/etcd.yaml`;
+
+/** Old revisions fill the database. */
+const FULL_STORY = `sed -i 's/^    - etcd$/&\\n    - --quota-backend-bytes=3000000/' ${root}/member-? ${MANIFEST}
+${BEGINNING}
+for n in $(seq 30); do head -c 500000 /dev/zero | tr '\\0' x | ${ask} put large > /dev/null 2>&1 || break; done
+told alarm ${ask} alarm list
+kill -9 $pid2 $pid3; wait $pid2 $pid3
+told script sh ${root}/alone.sh
+grep -q existing ${MANIFEST} || exit
+until ${ask} get key-1 > /dev/null 2>&1; do sleep 0.2; done
+told write ${ask} put new 1
+told keys ${ask} get --prefix key- --count-only -w fields
+`;
 const askOld = `etcdctl --endpoints=${url(2, 79)} --command-timeout=5s`;
 
 /** The log of cp-1 lacks the last write, as after a power cut on a disk that had not stored it. */
@@ -245,4 +260,11 @@ describe('a member whose database is ahead of its log', () => {
     expect(of('old-members')).toContain(`${of('former')}, started, cp-1`);
     expect(of('later-members')).not.toContain(of('former'));
   });
+});
+
+it('a member whose database is full continues alone, and accepts writes', { timeout: 600_000 }, async () => {
+  await play(FULL_STORY);
+  expect(of('alarm')).toContain('NOSPACE');
+  expect([of('script'), of('write')]).toEqual(['##kw n started 0\n##kw n finished 0', 'OK']);
+  expect(of('keys')).toContain('"Count" : 20');
 });

@@ -21,16 +21,21 @@ const ANSWER_SECONDS = 120;
 /** ctr uses overlayfs, whatever containerd uses for pods. Some file systems do not support that. */
 const POD_SNAPSHOTTER = String.raw`crictl imagefsinfo | sed -n 's/.*snapshotter\.v1\.\([a-z-]*\).*/\1/p' | head -n 1`;
 
+/** `imageAndFolder` are two words of shell. */
+export function mountImageShell(imageAndFolder: string): string {
+  const mount = `${command(...CTR, 'mount')} ${imageAndFolder} > /dev/null`;
+  return `${mount} || { CONTAINERD_SNAPSHOTTER=$(${POD_SNAPSHOTTER}); export CONTAINERD_SNAPSHOTTER; ${mount}; }`;
+}
+
 /** Enters an empty working directory, and mounts the image until the action ends. */
 export function openWorkShell({ image }: FirstMember): string {
-  const mount = `${command(...CTR, 'mount', image, IMAGE_DIR)} > /dev/null`;
   return [
     'umask 077',
     // A run that died may have left these.
     `${UNMOUNT}; rm -rf ${WORK_DIR}`,
     `mkdir -p ${WORK_DIR} ${IMAGE_DIR}; cd ${WORK_DIR}`,
     `etcd=; trap '[ -z "$etcd" ] || kill -9 "$etcd" 2> /dev/null || :; cd /; ${UNMOUNT}; rm -rf ${WORK_DIR}' EXIT`,
-    `${mount} || { CONTAINERD_SNAPSHOTTER=$(${POD_SNAPSHOTTER}); export CONTAINERD_SNAPSHOTTER; ${mount}; }`,
+    mountImageShell(command(image, IMAGE_DIR)),
   ].join('\n');
 }
 

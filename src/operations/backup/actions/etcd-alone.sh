@@ -34,7 +34,8 @@ is_settled() { ! kill -0 "$etcd" 2> /dev/null || is_alone; }
 serves_alone() {
   while IFS= read -r line; do set -- "$@" "$line"; done < flags
   unshare --net sh -c 'ip link set lo up; exec "$@"' sh "$programs/etcd" "$@" --data-dir="$data" --log-level=info \
-    --log-format=json --listen-client-urls=unix://client:1 --listen-peer-urls=unix://peer:1 > log 2>&1 &
+    --log-format=json --listen-client-urls=unix://client:1 --listen-peer-urls=unix://peer:1 \
+    --quota-backend-bytes=-1 > log 2>&1 &
   etcd=$!
   kw_until "$ALONE_SECONDS" 'etcd to be the only member of its cluster' is_settled && is_alone
 }
@@ -60,6 +61,16 @@ restore_database() {
     --bump-revision "$RAISED_REVISIONS" --mark-compacted > log 2>&1 || give_up 'the database could not be restored'
   { cat "$MEMBER/$FORMER_IDS" 2> /dev/null || :; printf '%s\n' "${recorded%%|*}"; } > "$data/member/$FORMER_IDS"
 }
+# An alarm rejects all writes, and only a quorum can end it. A full database would raise it again at the first write.
+end_alarms() {
+  alarms=$(ask alarm list)
+  case $alarms in *NOSPACE*)
+    revision=$(ask endpoint status -w fields | sed -n 's/^"Revision" : //p')
+    ask compact --physical --command-timeout="${ALONE_SECONDS}s" "$revision" > /dev/null 2>&1 || :
+    ask defrag --command-timeout="${ALONE_SECONDS}s" > /dev/null 2>&1 || :
+  esac
+  [ -z "$alarms" ] || ask alarm disarm > /dev/null
+}
 
 kw_still
 rm -rf "$WORK_DIR"; (umask 077; mkdir -p "$data")
@@ -69,8 +80,10 @@ needed=$(($(du -sk "$MEMBER" | cut -f1) + SPARE_KIBIBYTES)); free=$(df -Pk "$dat
 cp -a "$MEMBER" "$data/"
 systemctl start containerd
 mkdir "$work/image"
-ctr -n k8s.io images mount "$(sed -n 's/^ *image: *//p' "$MANIFEST" | head -n 1)" "$work/image" > /dev/null
-cd "$work" || exit 1; . "$LIST_FLAGS" > flags
+image=$(sed -n 's/^ *image: *//p' "$MANIFEST" | head -n 1)
+. "$MOUNT_IMAGE"
+# The process has none of the node's addresses.
+cd "$work" || exit 1; . "$LIST_FLAGS" | grep -vE '^--(listen-[a-z-]+|log-outputs)=' > flags
 
 is_restored=
 if ! serves_alone --force-new-cluster; then
@@ -80,6 +93,7 @@ if ! serves_alone --force-new-cluster; then
   serves_alone || give_up 'etcd did not start with the restored database'
   is_restored=yes
 fi
+end_alarms
 curl -fsS --noproxy '*' --unix-socket client:1 "http://localhost/v3/kv/put?[1-$SKIPPED_REVISIONS]" \
   -d "{\"key\":\"$(printf %s "$key" | base64)\"}" > /dev/null
 ask del "$key" > /dev/null

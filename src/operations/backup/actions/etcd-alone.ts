@@ -12,7 +12,7 @@ import { timeFlag } from '../../../shell/time-limit.ts';
 import { doneIf, type Kind } from '../../../actions/kind.ts';
 import { predictedNode, withHost } from '../../../actions/predict.ts';
 import { EXISTING_CLUSTER } from '../../../model/etcd.ts';
-import { KEEP_MEMBER_SHELL, WORK_DIR } from '../../../actions/kinds/etcd-data-shell.ts';
+import { KEEP_MEMBER_SHELL, mountImageShell, WORK_DIR } from '../../../actions/kinds/etcd-data-shell.ts';
 import { OWN_WARNING } from '../../../util/own-words.ts';
 
 /**
@@ -69,7 +69,13 @@ const aloneShell = (directory: string): string =>
       SPARE_KIBIBYTES,
       EXISTING_CLUSTER,
     },
-    shell: { FUNCTIONS: `${STILL_CONTROL_PLANE}\n${KEEP_MEMBER_SHELL}`, ASK: `${ASK} "$@"`, LIST_FLAGS, READ_LOG },
+    shell: {
+      FUNCTIONS: `${STILL_CONTROL_PLANE}\n${KEEP_MEMBER_SHELL}`,
+      ASK: `${ASK} "$@"`,
+      MOUNT_IMAGE: mountImageShell('"$image" "$work/image"'),
+      LIST_FLAGS,
+      READ_LOG,
+    },
   });
 
 export const etcdAloneKind: Kind<EtcdAloneAction> = {
@@ -82,7 +88,7 @@ export const etcdAloneKind: Kind<EtcdAloneAction> = {
   probes: () => [{ probe: 'own-etcd' }],
   progress: (_action, reading) =>
     doneIf(reading.read(ownEtcdKey), (value) => value.hasLeader && value.members.length === 1),
-  lasts: () => ({ usualSeconds: 15, mostSeconds: 2 * ALONE_SECONDS }),
+  lasts: () => ({ usualSeconds: 15, mostSeconds: 4 * ALONE_SECONDS }),
   script: ({ directory }) => ({ shell: aloneShell(directory) }),
   predict: ({ node, others }, view) => {
     const { host } = withHost(view, ({ ownEtcd }) =>
