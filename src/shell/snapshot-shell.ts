@@ -28,7 +28,7 @@ export const SNAPSHOT_SHELL = snapshotShell(OWN_MEMBER);
  * from the future. They count as the oldest. Otherwise, they would stay, and every new one would be deleted at once.
  */
 export const SNAPSHOT_ORDER_SHELL = `kw_snapshots() {
-  find ${SNAPSHOT_DIR} -maxdepth 1 -name 'etcd-*.db' \\( -newermt '+1 minute' \
+  find -H ${SNAPSHOT_DIR} -maxdepth 1 -name 'etcd-*.db' \\( -newermt '+1 minute' \
 -printf '0 %p\\n' -o -printf '%T@ %p\\n' \\) | sort -n | cut -d ' ' -f 2
 }`;
 
@@ -63,7 +63,7 @@ ${API_SERVER_MANIFEST} | head -n 1)" \\
  * and the seconds since 1970 when it was complete.
  */
 export const LIST_SNAPSHOTS =
-  `find ${SNAPSHOT_DIR} ${OLD_SNAPSHOT_DIR} -maxdepth 1 -name '*.db' ! ` +
+  `find -H ${SNAPSHOT_DIR} ${OLD_SNAPSHOT_DIR} -maxdepth 1 -name '*.db' ! ` +
   "-name 'new.*' -printf '%p %s %T@\\n' 2> /dev/null | sort; :";
 
 /** Writes a snapshot on this control plane to `$KW_OUT`. */

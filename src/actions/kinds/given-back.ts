@@ -8,6 +8,7 @@ import {
   type LedgerForm,
   type LedgerItem,
 } from '../../facts/ledger/ledger-facts.ts';
+import { deletingCopy } from '../../facts/ledger/secret-copies.ts';
 import { BACKUP_DIR } from '../../shell/remote-paths.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { RESOLVED_CONFIG, RESTART_RESOLVED } from '../../shell/resolver-shell.ts';
@@ -153,10 +154,6 @@ function removing(paths: readonly string[]): readonly string[] {
   ];
   return [remove(others), UPDATE_TRUST_SHELL, 'kw_update_trust', remove(list)];
 }
-
-/** A folder that is a mount point stays, without its content. */
-const deletingCopy = (path: string): string =>
-  `${command('rm', '-rf', '--', path)} 2> /dev/null || ${command('find', path, '-mindepth', '1', '-delete')}`;
 
 function shownOf(item: LedgerItem): string {
   const { path, existed, was } = item;

@@ -1,5 +1,6 @@
 import { ledgerKey } from '../../facts/keys.ts';
 import { NO_LEDGER, hasRemains } from '../../facts/ledger/ledger-facts.ts';
+import { deletingCopy, SNAPSHOT_FOLDERS } from '../../facts/ledger/secret-copies.ts';
 import {
   BACKUP_DIR,
   BLOB_DIR,
@@ -8,9 +9,7 @@ import {
   JOIN_MARK,
   KEPT_DIR,
   LEDGER,
-  OLD_SNAPSHOT_DIR,
   SALT,
-  SNAPSHOT_DIR,
   UPGRADE_DIR,
   UPGRADE_UNPROVEN,
   ROLLBACK_DIR,
@@ -40,14 +39,15 @@ export interface LedgerClosedAction {
 }
 
 // The ledger goes last. While it exists, the next run continues one that died here.
-function removal({ keepsSnapshots }: LedgerClosedAction): string {
-  const snapshots = keepsSnapshots === true ? [] : [SNAPSHOT_DIR, OLD_SNAPSHOT_DIR];
-  return [
-    command('rm', '-rf', BACKUP_DIR, BLOB_DIR, ...snapshots, UPGRADE_DIR, INPUTS_DIR, KUBECTL_CACHE),
-    command('rm', '-rf', ROLLBACK_DIR),
-    command('rm', '-f', INIT_MARK, JOIN_MARK, UPGRADE_UNPROVEN, RENEWAL_MARK, RENEWAL_RESULT, SALT, LEDGER),
-  ].join('\n');
-}
+const REMOVAL = [
+  command('rm', '-rf', BACKUP_DIR, BLOB_DIR, UPGRADE_DIR, INPUTS_DIR, KUBECTL_CACHE),
+  command('rm', '-rf', ROLLBACK_DIR),
+  command('rm', '-f', INIT_MARK, JOIN_MARK, UPGRADE_UNPROVEN, RENEWAL_MARK, RENEWAL_RESULT, SALT, LEDGER),
+].join('\n');
+
+/** A control plane may have taken its first snapshot since the plan. */
+const snapshotsOf = ({ keepsSnapshots }: LedgerClosedAction): readonly string[] =>
+  keepsSnapshots === true ? [] : SNAPSHOT_FOLDERS;
 
 // systemd lists a failed unit even after its file is gone.
 const FORGET_FAILURE = `[ ! -e ${RENEWAL_RESULT} ] || systemctl reset-failed ${RENEWAL_SERVICE} 2> /dev/null || :`;
@@ -64,12 +64,16 @@ function keep(names: readonly string[]): readonly string[] {
 export const ledgerClosedKind: Kind<LedgerClosedAction> = {
   words: ({ stays }) => `close the ledger; what stays here: ${stays.join('; ') || 'nothing'}`,
   details: (action) => ({
-    command: [...action.keeps.map((name) => command('mv', `${BACKUP_DIR}/${name}`, KEPT_DIR)), removal(action)].join(
-      '\n',
-    ),
+    command: [
+      ...action.keeps.map((name) => command('mv', `${BACKUP_DIR}/${name}`, KEPT_DIR)),
+      ...snapshotsOf(action).map((folder) => command('rm', '-rf', folder)),
+      REMOVAL,
+    ].join('\n'),
   }),
   probes: () => [{ probe: 'ledger' }],
   progress: (_action, reading) => doneUnless(reading.read(ledgerKey), (value) => hasRemains(value)),
-  script: (action) => ({ shell: [...keep(action.keeps), FORGET_FAILURE, SYNC, removal(action)].join('\n') }),
+  script: (action) => ({
+    shell: [...keep(action.keeps), ...snapshotsOf(action).map(deletingCopy), FORGET_FAILURE, SYNC, REMOVAL].join('\n'),
+  }),
   predict: (_action, view) => withHost(view, () => ({ ledger: NO_LEDGER })),
 };

@@ -1,6 +1,6 @@
 # Functions that print the paths of copies of the cluster's keys or etcd data. No ledger has them.
 # - `kw_kept_copies`: from restores, recoveries, repairs and rollbacks. The files next to them are the user's originals.
-# - `kw_snapshot_folders`: unless they are empty, or links to a place of the user.
+# - `kw_snapshot_folders`: unless they are empty, or on a file server. A link counts if it leads to our snapshots.
 # - `kw_kubespray_backups`: Kubespray saves etcd before it restarts a member.
 # - `kw_admin_copies`: kubeadm and Kubespray copy `admin.conf` to a home directory. A kubeconfig with another cluster
 #   or user is the user's own. A home directory on a file server also belongs to other machines.
@@ -19,7 +19,9 @@ kw_kept_copies() {
 }
 kw_snapshot_folders() {
   for copy in "$SNAPSHOT_DIR" "$OLD_SNAPSHOT_DIR"; do
-    [ -z "$(find "$copy" -mindepth 1 -maxdepth 1 2> /dev/null | head -n 1)" ] || printf '%s\n' "$copy"
+    named='*'; [ ! -L "$copy" ] || named='*.pki.tar'
+    [ -z "$(find -H "$copy" -mindepth 1 -maxdepth 1 -name "$named" 2> /dev/null | head -n 1)" ] ||
+      ! df -l "$copy" > /dev/null 2>&1 || printf '%s\n' "$copy"
   done
 }
 kw_kubespray_backups() {

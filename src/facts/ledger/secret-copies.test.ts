@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { hostForTest, put, values, write } from '../../actions/testing/ledger-steps.ts';
 import type { FakeRoot } from '../../actions/testing/run-compiled.ts';
@@ -51,6 +51,32 @@ it('lists no folder for snapshots that is empty or leads to a place of the user'
   symlinkSync(root.at('nas'), at(SNAPSHOT_DIR));
   mkdirSync(root.at('state', 'etcd-snapshots'));
   expect(found()).toEqual([]);
+});
+
+const SNAPSHOT = ['etcd-1.db', 'etcd-1.encryption.json', 'etcd-1.pki.tar'];
+function leave(): number | null {
+  root.moves('/run/kubewright');
+  const closed = goal({ kind: 'ledger-closed', stays: [], keeps: [] });
+  return root.run([goal({ kind: 'given-back', items: [], copies: found() }), closed]).exitCode;
+}
+
+it("deletes our snapshots behind a link, and leaves the user's files there", () => {
+  for (const name of ['a.db', ...SNAPSHOT]) put(root.at('disk', name), 'data');
+  symlinkSync(root.at('disk'), at(SNAPSHOT_DIR));
+  expect(found()).toEqual([SNAPSHOT_DIR]);
+  expect([leave(), found(), readdirSync(root.at('disk'))]).toEqual([0, [], ['a.db']]);
+});
+
+it('leaves snapshots on a file server, which other control planes may use', () => {
+  for (const name of SNAPSHOT) put(at(`${SNAPSHOT_DIR}/${name}`), 'data');
+  root.standIn('df', 'exit 1');
+  expect([found(), leave(), readdirSync(at(SNAPSHOT_DIR))]).toEqual([[], 0, SNAPSHOT]);
+});
+
+it('empties a folder for snapshots that is a mount point, and ends the reset', () => {
+  for (const name of SNAPSHOT) put(at(`${SNAPSHOT_DIR}/${name}`), 'data');
+  root.standIn('rm', `case "$* " in *' ${at(SNAPSHOT_DIR)} '*) exit 1 ;; esac; exec /bin/rm "$@"`);
+  expect([leave(), readdirSync(at(SNAPSHOT_DIR)), root.ledgerFacts()]).toEqual([0, [], NO_LEDGER]);
 });
 
 it("finds Kubespray's backups of etcd on its machines, and no backups of the user", () => {

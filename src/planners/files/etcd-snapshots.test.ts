@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, symlinkSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { writePki } from '../../actions/testing/write-pki.ts';
 import { FakeRoot } from '../../actions/testing/run-compiled.ts';
@@ -69,6 +69,17 @@ it('a control plane keeps its newest snapshots, each with the keys of its Secret
     sizeBytes: 3032,
     kept: 2,
   });
+});
+
+it('deletes old snapshots also if their folder is a link to another disk', async () => {
+  for (const folder of ['disk', 'state']) mkdirSync(root.at(folder), { recursive: true });
+  symlinkSync(root.at('disk'), root.at('state/snapshots'));
+  for (const day of [1, 2]) {
+    writeFileSync(root.at(`disk/etcd-${day}.db`), '');
+    utimesSync(root.at(`disk/etcd-${day}.db`), day, day);
+  }
+  expect(await take()).toEqual({ exitCode: 0, said: '' });
+  expect(kept().filter((name) => /^etcd-\d\.db$/.test(name))).toEqual(['etcd-2.db']);
 });
 
 it('a clock that was ahead for a while does not cost the snapshots that come after it', async () => {
