@@ -395,7 +395,7 @@ done'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail 
 ) > "$d/born" 2> "$d/born.error" </dev/null; echo $? > "$d/born.exit" ) &
 ( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'ls /var/lib/etcd/member/wal/*.wal > /dev/null || echo none'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/log" 2> "$d/log.error" </dev/null; echo $? > "$d/log.exit" ) &
-( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '{ find /var/lib/kubewright/snapshots /var/lib/kubewright/etcd-snapshots -maxdepth 1 -name '\''*.db'\'' ! -name '\''new.*'\'' -printf '\''%p %s %T@\n'\'' 2> /dev/null | sort; :; } | sort -k 3n | tail -n 50'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
+( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '{ find -H /var/lib/kubewright/snapshots /var/lib/kubewright/etcd-snapshots -maxdepth 1 -name '\''*.db'\'' ! -name '\''new.*'\'' -printf '\''%p %s %T@\n'\'' 2> /dev/null | sort; :; } | sort -k 3n | tail -n 50'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/snapshots" 2> "$d/snapshots.error" </dev/null; echo $? > "$d/snapshots.exit" ) &
 ( ( kw_last_error() {
   awk '/^F[0-9]+ |^panic|^Error: |^containerd: |"level":"(fatal|panic)"|level=fatal|command failed|ALERT/ { fatal = $0 } /^E[0-9]+ |"level":"(error|warn)"|level=error|ERROR|[Ee]rror|[Ff]ailed|forbidden/ && !/^I[0-9]+ |"level":"info"|level=info/ { error = $0 } NF { last = $0 }

@@ -707,7 +707,9 @@ kw_kept_copies() {
 }
 kw_snapshot_folders() {
   for copy in "$SNAPSHOT_DIR" "$OLD_SNAPSHOT_DIR"; do
-    [ -z "$(find "$copy" -mindepth 1 -maxdepth 1 2> /dev/null | head -n 1)" ] || printf '%s\n' "$copy"
+    named='*'; [ ! -L "$copy" ] || named='*.pki.tar'
+    [ -z "$(find -H "$copy" -mindepth 1 -maxdepth 1 -name "$named" 2> /dev/null | head -n 1)" ] ||
+      ! df -l "$copy" > /dev/null 2>&1 || printf '%s\n' "$copy"
   done
 }
 kw_kubespray_backups() {

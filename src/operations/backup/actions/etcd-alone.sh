@@ -66,7 +66,7 @@ end_alarms() {
   alarms=$(ask alarm list)
   case $alarms in *NOSPACE*)
     revision=$(ask endpoint status -w fields | sed -n 's/^"Revision" : //p')
-    ask compact --physical --command-timeout="${ALONE_SECONDS}s" "$revision" > /dev/null 2>&1 || :
+    ask compaction --physical --command-timeout="${ALONE_SECONDS}s" "$revision" > /dev/null 2>&1 || :
     ask defrag --command-timeout="${ALONE_SECONDS}s" > /dev/null 2>&1 || :
   esac
   [ -z "$alarms" ] || ask alarm disarm > /dev/null
