@@ -63,8 +63,10 @@ export const backup = z.strictObject({
     .int()
     .min(1, { error: 'snapshots-invalid' satisfies ProblemCode })
     .max(MOST_SNAPSHOTS, { error: 'snapshots-invalid' satisfies ProblemCode })
-    .default(DEFAULT_SCHEDULE.keep)
-    .describe('number of snapshots that stay on each control plane'),
+    .optional()
+    .describe(
+      `number of snapshots that stay on each control plane. Without it, ${DEFAULT_SCHEDULE.keep} stay, or fewer if space is short`,
+    ),
   upload: upload
     .optional()
     .describe(

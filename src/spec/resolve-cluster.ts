@@ -31,6 +31,7 @@ import { addressInRange, NODE_POD_RANGE_PREFIX } from '../model/ranges.ts';
 import { DEFAULT_DRAIN, type MaxUnavailable, type RolloutCondition, type RolloutGroup } from '../model/rollout.ts';
 import { RUNTIME_KEYS, runtimeVersionsBy } from '../model/runtime-versions.ts';
 import { constant, NodeScoped, text, type NodeName } from '../model/scope.ts';
+import { DEFAULT_SCHEDULE } from '../model/snapshot-schedule.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import { bucketUrl } from './bucket-url.ts';
 import { withDerivedSettings } from './derived-settings.ts';
@@ -225,13 +226,14 @@ function switchOf(key: string, written: object | undefined): readonly (readonly 
 }
 
 function resolveBackup({ everyHours, keep, upload }: BackupEntry): SnapshotSchedule {
-  if (upload === undefined) return { everyHours, keep };
+  // Only who has chosen a number has planned the space for it.
+  const schedule = keep === undefined ? { ...DEFAULT_SCHEDULE, everyHours } : { everyHours, keep };
+  if (upload === undefined) return schedule;
   const { to, endpoint, region, recipients } = upload;
   const address = to.replace(/\/+$/, '');
   const [bucket = '', ...folders] = address.slice('s3://'.length).split('/');
   return {
-    everyHours,
-    keep,
+    ...schedule,
     upload: {
       address: clusterScoped(address),
       url: clusterScoped([bucketUrl(bucket, region, endpoint), ...folders].join('/')),
