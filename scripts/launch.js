@@ -14,6 +14,7 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
+import { enableCompileCache } from 'node:module';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
@@ -81,12 +82,14 @@ async function currentBundle(root) {
   const cache = join(root, 'node_modules/.cache/kubewright');
   const sources = describeSources(root);
   const kept = newestBundle(cache, sources);
-  if (kept !== undefined) {
-    touch(kept);
-    return kept;
-  }
   // Under sudo, files in the checkout would belong to root, and its owner could not delete them.
   const isGuest = process.env['SUDO_USER'] !== undefined && statSync(root).uid !== process.geteuid?.();
+  if (kept !== undefined) {
+    touch(kept);
+    // Node's default is in the temporary folder, where other users could place code.
+    if (!isGuest) enableCompileCache(join(kept, 'compiled'));
+    return kept;
+  }
   if (isGuest || !isWritable(cache)) return bundleForOnce(root);
   removeOldBundles(cache);
   const directory = mkdtempSync(join(cache, 'bundle-'));

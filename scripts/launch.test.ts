@@ -64,6 +64,7 @@ it(
     for (const path of [join(cache, used), unused]) utimesSync(path, TWO_DAYS_AGO, TWO_DAYS_AGO);
     expect(await start()).toBe('started');
     expect(statSync(join(cache, used)).mtimeMs).toBeGreaterThan(TWO_DAYS_AGO.getTime());
+    expect(readdirSync(join(cache, used, 'compiled'), { recursive: true })).toHaveLength(2);
     // Other sources: now old bundles go, and the one that may still run does not.
     writeFileSync(join(root, 'src/main/cli.ts'), "process.stdout.write('started anew');");
     expect(await start()).toBe('started anew');
