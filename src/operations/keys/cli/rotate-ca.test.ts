@@ -66,6 +66,7 @@ describe('rotate ca', () => {
     expect(stdout).toContain(
       'older kubeconfigs no longer work. Get a new one: kubewright kubeconfig -f prod.yaml --merge',
     );
+    expect(stdout).toContain('make a new backup');
   });
 
   it.each([false, true])('shows no details, and advises --prepare only before it has run (%s)', async (isPrepared) => {

@@ -33,6 +33,7 @@ export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<
           : [
               `next: older kubeconfigs no longer work. Get a new one: ${login}`,
               ...(needsApply ? [`then record the new CA for joins and renewals: kubewright apply${option}`] : []),
+              'then make a new backup, because older backups and snapshots bring the old CAs back',
               ...without.map(returnWords),
             ],
     notes: (planned) => notesOf(planned, prepare),

@@ -61,14 +61,24 @@ describe('a backup meets', () => {
       nodes: ['cp-1', 'cp-2', 'w-1'],
       savedOn: 'cp-2',
       outside: [],
+      hasOtherCa: false,
     });
+  });
+
+  it.each([
+    ['a rotation has replaced the CA', [ANOTHER, ANOTHER], true],
+    ['the CA file of one control plane is damaged', [ANOTHER, CA], false],
+  ] as const)('its own cluster, in which %s', (_what, [first, second], hasOtherCa) => {
+    const { ownEtcd } = etcd(true, 'cp-1', 'cp-2');
+    const same = { hasEtcdData: true, ownEtcd: { ...ownEtcd, log: { clusterId: 'c1' } } } as Partial<HostFacts>;
+    expect(judge({ 'cp-1': node(first, same), 'cp-2': node(second, same) })).toMatchObject({ hasOtherCa });
   });
 
   it('a cluster that another run has begun to set aside', () => {
     const half = { [KUBELET_CONF]: file('k'), [JOIN_MARK]: file('') };
     expect(
       judge({ 'cp-1': { files: { [RESTORE_MARK]: file('m', SET_ASIDE) } }, 'cp-2': { files: half } }),
-    ).toMatchObject({ nodes: ['cp-2'], savedOn: undefined });
+    ).toMatchObject({ nodes: ['cp-2'], savedOn: undefined, hasOtherCa: false });
   });
 
   it.each([

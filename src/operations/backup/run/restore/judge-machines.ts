@@ -30,6 +30,8 @@ export interface RunningCluster {
   readonly savedOn: string | undefined;
   /** Nodes whose machines are not in the file. */
   readonly outside: readonly string[];
+  /** Its control planes have CAs, but none has that of the backup. */
+  readonly hasOtherCa: boolean;
 }
 
 interface Machine {
@@ -79,10 +81,12 @@ export function judgeMachines(
   const names = new Set(used.map(({ name }) => name));
   const replaced = cluster.nodes.filter(({ name }) => names.has(name));
   refuseHeld(replaced, 'a restore resets every node');
+  const authorities = used.flatMap((machine) => (machine.role === 'control-plane' ? (authorityOf(machine) ?? []) : []));
   return {
     nodes: used.map(({ name }) => name),
     savedOn: used.find(({ role, host }) => role === 'control-plane' && host.ownEtcd?.hasLeader === true)?.name,
     outside: nodes.filter((name) => !names.has(name) && !dead.includes(name)),
+    hasOtherCa: authorities.length > 0 && !authorities.includes(backup.manifest.authority),
   };
 }
 
@@ -105,16 +109,17 @@ function hasTraces(host: HostFacts): boolean {
   );
 }
 
+function authorityOf({ host: { files } }: Machine): string | undefined {
+  const file = files[CLUSTER_CA];
+  return file?.type === 'file' ? file.sha256 : undefined;
+}
+
 /** Machines that do not show that they belong to the cluster of the backup. Half-done work of kubewright does. */
 function strangersAmong(
   used: readonly Machine[],
   { objects, manifest }: BackupIdentity,
   { cluster }: Snapshot,
 ): readonly string[] {
-  const authorityOf = ({ host: { files } }: Machine): string | undefined => {
-    const file = files[CLUSTER_CA];
-    return file?.type === 'file' ? file.sha256 : undefined;
-  };
   const isSame =
     cluster.state === 'known' && cluster.value.uid !== '' && objects.uid !== ''
       ? cluster.value.uid === objects.uid

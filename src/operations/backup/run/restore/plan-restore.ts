@@ -99,11 +99,16 @@ export async function planRestore(
 /** Says what the restore replaces. Throws `refused` if the plan is to run and the user has not named the cluster. */
 function expectNamed(
   { cluster }: LoadedCluster,
-  { nodes, outside }: RunningCluster,
+  { nodes, outside, hasOtherCa }: RunningCluster,
   { mayReplace, purpose, onProgress }: RestoreContext,
 ): void {
   const { name } = cluster.wide;
   const flag = `--allow replace=${name}`;
+  if (hasOtherCa)
+    onProgress(
+      'the backup is from before a CA rotation, which the restore undoes. Older kubeconfigs work again, and newer ones stop. Run kubewright rotate ca again afterwards',
+      'warning',
+    );
   if (purpose.kind === 'run' && !mayReplace)
     throw new AppError(
       'refused',
