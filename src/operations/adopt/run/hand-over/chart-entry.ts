@@ -42,8 +42,12 @@ export function chartEntry({ name, known, workload, revision }: Installed, secre
       ...(singles.length > 0 && { secretValues }),
     },
     files: [...valuesFiles, ...singles],
-    notes:
-      ownTags.length === 0 ? [] : [`its values set ${ownTags.join(', ')}. Remove that when you change its version`],
+    notes: [
+      ...(secrets.length === 0 ? [] : [`keep a copy of ${secretsFolder}, because backups lack its secret values`]),
+      ...(ownTags.length === 0
+        ? []
+        : [`its values set ${ownTags.join(', ')}. Remove that when you change its version`]),
+    ],
   };
 }
 

@@ -58,6 +58,14 @@ it('a release keeps all its values, and those that reach a Secret leave the fold
   expect(mergeTrees(inputs.values, secretTree(inputs.secrets))).toEqual({ ...config, upgradeCompatibility: '1.19' });
 });
 
+it.each([
+  [{ adminPassword: 'hidden' }, 1],
+  [{ mode: 'Off' }, 0],
+])('asks for a copy of the secret values only if there are some: %j', async (config, count) => {
+  const { notes } = await draftOf('cilium', { revision: { chart: { metadata: { version: '1.19.6' } }, config } });
+  expect(notes.filter((note) => note.includes(`keep a copy of ${join(folder, 'own')},`))).toHaveLength(count);
+});
+
 async function committedValues(config: object): Promise<string> {
   const { files } = await draftOf('cilium', { revision: { chart: { metadata: { version: '1.19.6' } }, config } });
   return files.find(({ path }) => path.endsWith('/values.yaml'))!.text;
