@@ -251,6 +251,7 @@ const MEANINGS_AT: Readonly<Record<string, (key: string) => KeyMeaning | undefin
   'spec.nodes': (key) => (key === 'maxunavailable' ? LIMIT_OF_NODE : undefined),
   'spec.kubeProxy': ofSwitch({ to: [], how: 'remove it. For a cluster without kube-proxy, write mode: none' }),
   'spec.dns': ofSwitch({ to: [], how: 'remove it. For a cluster without CoreDNS, write provider: none' }),
+  'spec.backup': ofSwitch({ to: [], how: 'remove it. For a cluster without snapshots, write everyHours: 0' }),
   'spec.monitoring': ofSwitch(to('monitoring.exposeMetrics')),
   'spec.network.ipv6': ofSwitch(DUAL_STACK),
 };

@@ -84,6 +84,7 @@ describe('a wrong key is answered with the right one', () => {
     ],
     ['a switch for kube-proxy', inSpec('kubeProxy: { enabled: false }'), 'write mode: none'],
     ['a switch for DNS', inSpec('dns: { disabled: true }'), 'write provider: none'],
+    ['a switch for snapshots', inSpec('backup: { enabled: false }'), 'write everyHours: 0'],
     ['a switch for monitoring', inSpec('monitoring: { enabled: true }'), 'did you mean exposeMetrics?'],
     ['a switch for IPv6', inSpec('network: { ipv6: { enabled: true } }'), 'write ipv6: {}'],
     ['dual stack', inSpec('network: { dualStack: true }'), 'write ipv6: {}'],

@@ -321,6 +321,11 @@ describe('a file that is no cluster file', () => {
   });
 });
 
+it('says how to turn snapshots off', () => {
+  const result = loadCluster(clusterText({ spec: 'backup: false' }), 'cluster.yaml', loadOptions);
+  expect(result).toMatchObject({ problems: [{ fix: expect.stringContaining('With 0, the cluster takes no') }] });
+});
+
 it('names the keys of a map that was written as text', () => {
   const result = loadCluster(clusterText({ spec: 'rollout: { beforeDrain: [sync] }' }), 'cluster.yaml', loadOptions);
   expect(result).toMatchObject({ problems: [{ fix: 'write a map with keys such as run, where, timeoutSeconds' }] });

@@ -22,8 +22,9 @@ const TYPE_WORDS: Readonly<Record<string, string>> = {
   int: 'a whole number',
 };
 
-/** Keys that have another form in the objects of Kubernetes. */
+/** Keys that have another form in the objects of Kubernetes, or that look like a switch. */
 const FORMS: ReadonlyMap<string, string> = new Map([
+  ['backup', ' like { everyHours: 6 }. With 0, the cluster takes no snapshots'],
   ['env', ' like { NAME: VALUE }'],
   ['taints', '. A taint is like key=value:NoSchedule'],
 ]);

@@ -41,6 +41,8 @@ it.each([
   ['kubelet.config.evictionHard.memory.available', 'w-1', ['1Gi cluster FILE:7']],
   ['kubelet.config.seccompDefault', 'w-1', ['true default kubewright, in new clusters']],
   ['containerd.defaultRuntime', undefined, ['runc default kubewright']],
+  ['backup', undefined, ['24 default kubewright', '7 default kubewright']],
+  ['backup.upload', undefined, []],
   ['dns.address', undefined, ['10.96.0.10 default kubeadm']],
   ['os.files./etc/a.d/b.sources.content', undefined, ['text cluster FILE:17']],
   ['dns.replicas', undefined, ['2 default kubeadm']],

@@ -17,6 +17,7 @@ import {
 import { rangesOf } from '../../model/dual-stack.ts';
 import { DATA_DIRS } from '../../model/node-system.ts';
 import { constant } from '../../model/scope.ts';
+import { DEFAULT_SCHEDULE } from '../../model/snapshot-schedule.ts';
 import { KUBEADM_DNS } from '../../planners/built-ins/plan-dns-settings.ts';
 import { flagsWithDefaults } from '../../planners/documents/default-flags.ts';
 import { kubeletConfiguration, kubeProxyConfiguration } from '../../planners/documents/kubeadm-shared.ts';
@@ -265,6 +266,7 @@ function impliedDefaults(path: DocumentPath, wide: ClusterWide): readonly Layer[
   const address = wide.network.dnsAddress;
   const bySource = {
     kubewright: {
+      backup: { everyHours: DEFAULT_SCHEDULE.everyHours, keep: DEFAULT_SCHEDULE.keep },
       kubeProxy: { mode: 'iptables' },
       dns: { cache: false, ...(wide.dns?.cache && { clusterDNS: [DNS_CACHE_ADDRESS, address] }) },
       kubelet: { dataDir: DATA_DIRS.kubelet },

@@ -103,7 +103,7 @@ const list = buildCommand<CommonFlags & FileFlag & SudoFlags, []>({
   parameters: { flags: { ...fileFlag, ...sudoFlags, ...commonFlags }, aliases: fileAliases },
   docs: describeCommand({
     brief: 'list the etcd snapshots on the control planes',
-    text: 'Lists what spec.backup, upgrades and restores have saved on the control planes, the oldest first. kubewright restore accepts these names.',
+    text: 'Lists the snapshots on the control planes, the oldest first: scheduled ones, and those from before upgrades, removals and restores. kubewright restore accepts these names.',
     examples: ['kubewright backup list'],
   }),
 });
