@@ -1,5 +1,5 @@
 import type { Action } from '../../actions/action.ts';
-import { isClientSide, isNeededByNodes } from '../../model/addon-spec.ts';
+import { isClientSide } from '../../model/addon-spec.ts';
 import { CRD, isClaim } from '../../model/api-object.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { goal, means } from '../../planners/board/step-types.ts';
@@ -43,16 +43,10 @@ export function readyActions({ name: addon, entry, workloads }: ApplyWork): read
     : [];
 }
 
-/**
- * A network plugin or cloud controller gets the label without asking.
- * Its manifests often name their own namespaces, and `default` must then keep its Pod Security level.
- */
+/** Manifests often name their own namespaces, and `default` must then keep its Pod Security level. */
 export function needsPrivileges({ entry, pending }: ApplyWork): boolean {
   const { isPrivileged, namespace } = entry;
-  return (
-    isPrivileged &&
-    (!isNeededByNodes(entry) || namespace !== 'default' || pending.some((ref) => ref.namespace === namespace))
-  );
+  return isPrivileged && (namespace !== 'default' || pending.some((ref) => ref.namespace === namespace));
 }
 
 function application(work: ApplyWork): readonly Action[] {

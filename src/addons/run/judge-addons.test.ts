@@ -227,13 +227,18 @@ describe.each<[ApiObject, ApiObject]>([
   });
 });
 
+const OPENING = {
+  'a network plugin': 'network: { plugin: addon }\naddons: { manifests: { net: { path: net, networkPlugin: true } } }',
+  'a privileged add-on': 'addons: { manifests: { net: { path: net, privileged: true } } }',
+};
+
 it.each([
-  ['kube-flannel', 'plain'],
-  ['default', 'privileged'],
-])('a network plugin with its pods in %s leaves the namespace default %s', (namespace, form) => {
-  const entry = entryOf(
-    'network: { plugin: addon }\naddons: { manifests: { net: { path: net, networkPlugin: true } } }',
-  );
+  ['a network plugin', 'kube-flannel', 'plain'],
+  ['a network plugin', 'default', 'privileged'],
+  ['a privileged add-on', 'kube-system', 'plain'],
+  ['a privileged add-on', 'default', 'privileged'],
+] as const)('%s with its pods in %s leaves the namespace default %s', (what, namespace, form) => {
+  const entry = entryOf(OPENING[what]);
   const { work } = judge(
     { others: [{ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name: 'net', namespace } }] },
     { entry },
