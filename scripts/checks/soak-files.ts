@@ -44,7 +44,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'systems/virtual-machine': { vm: true },
   'upgrade/canary': { releases: ['1.37.3'] },
   'upgrade/etcd-folder': { releases: ['1.37.3'] },
-  'upgrade/newest-minor': { releases: ['1.37.3', '1.38.0-rc.0'] },
+  'upgrade/newest-minor': { releases: ['1.37.3', '1.38.0'] },
   'upgrade/next-minor': { releases: ['1.37.3'] },
   'upgrade/rollback': { releases: ['1.37.3'] },
   'upgrade/rollback-one-node': { releases: ['1.37.3'] },

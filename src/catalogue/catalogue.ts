@@ -1,4 +1,4 @@
-import { isCandidate, isRelease } from '../model/kubernetes-version.ts';
+import { isCandidate, isRelease, minorsBetween } from '../model/kubernetes-version.ts';
 import { kubernetes135 } from './kubernetes-1.35.ts';
 import { kubernetes136 } from './kubernetes-1.36.ts';
 import { kubernetes137 } from './kubernetes-1.37.ts';
@@ -27,7 +27,7 @@ const recorded = {
   '1.35.12': { etcd: '3.6.6-0', coredns: 'v1.13.1', pause: '3.10.1' },
   '1.36.3': { etcd: '3.6.8-0', coredns: 'v1.14.2', pause: '3.10.2' },
   '1.37.2': { etcd: '3.7.0-0', coredns: 'v1.14.6', pause: '3.10.2' },
-  '1.38.0-rc.0': { etcd: '3.7.3-0', coredns: 'v1.15.0', pause: '3.10.2' },
+  '1.38.0': { etcd: '3.7.3-0', coredns: 'v1.15.0', pause: '3.10.2' },
 } as const satisfies Readonly<Record<string, KubeadmTags>>;
 
 /** The same for the minor versions that are only for adoption. */
@@ -43,6 +43,9 @@ export type KnownVersion = keyof typeof recorded;
 
 /** The release that `make test` builds and deploys (docs/design/artifacts.md, "Releases"). Labs use it. */
 export const defaultVersion = '1.36.3' satisfies KnownVersion;
+
+/** The newest release in `recorded` that is final, and with which a cluster has run. */
+const newestTested = '1.37.2' satisfies KnownVersion;
 
 const releasesOf = (all: Readonly<Record<string, KubeadmTags>>): readonly Release[] =>
   Object.entries(all).flatMap(([version, tags]) => patchRelease(version, tags) ?? []);
@@ -81,9 +84,9 @@ export function isForNewClusters(version: string): boolean {
   return minorsForNewClusters.some((minor) => minor === minorOf(version));
 }
 
-/** Whether `init` may choose this release. The catalogue must have a final release of its minor version. */
+/** Whether `init` may choose this release. A final release of its minor version must have run. */
 export function isForNewFiles(version: string): boolean {
-  return releases.some(({ minor, kubernetes }) => minor === minorOf(version)?.minor && !isCandidate(kubernetes));
+  return isForNewClusters(version) && minorsBetween(version, newestTested) >= 0;
 }
 
 /** Any patch release of a supported minor version, with the tags that its kubeadm names. */

@@ -2,7 +2,7 @@ import { changedSettings, names } from '../model/known-settings.ts';
 import { kubernetes137 } from './kubernetes-1.37.ts';
 import type { Minor } from './release.ts';
 
-/** From the programs of 1.38.0-rc.0. */
+/** From the programs of 1.38.0-rc.0. The sources of 1.38.0 have the same flags, fields and API. */
 export const kubernetes138 = {
   ...kubernetes137,
   minor: '1.38',

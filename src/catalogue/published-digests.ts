@@ -102,6 +102,10 @@ const digests = {
       '564de2191b881e9f71b5606b25345821ea1682f06ab90499d3ab22b530176da1',
   },
   etcd: {
+    // From Kubespray's `checksums.yml` (commit bd87c7f).
+    '3.7.3':
+      '5dfa9cc3b3ce3b4b491fbcc2057d3daa166bcc6676f743fcd20f8e5760cb9775 ' +
+      'ce4c08f5f43d99f0d1993552ce2906829c0366077a97e5e52529337f151a29fb',
     // Three unrelated public repositories pin both of these. `make test-publishers` compares them with etcd's list.
     '3.7.0':
       'b05cb07f5686dab8f9cdab89986b44f0dd24aaf5c627176aff325e21fa56f9f0 ' +

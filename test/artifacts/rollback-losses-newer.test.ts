@@ -43,7 +43,7 @@ const cases = [
     ],
   },
   {
-    version: '1.38.0-rc.0',
+    version: '1.38.0',
     older: '1.37',
     planted: [
       object('batch/v1', 'Job', 'planted', {

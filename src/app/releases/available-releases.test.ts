@@ -22,10 +22,10 @@ describe('the available releases', () => {
     const found = await availableReleases({
       signal,
       root,
-      ask: async (maker) => (maker === 'go' ? ['1.36.10', '1.36.9', '1.38.0'] : offline()),
+      ask: async (maker) => (maker === 'go' ? ['1.36.10', '1.36.9', '1.38.1'] : offline()),
     });
     expect(found.isComplete).toBe(true);
-    expect(found.versions).toEqual(['1.35.12', '1.36.3', '1.36.9', '1.36.10', '1.37.2', '1.38.0']);
+    expect(found.versions).toEqual(['1.35.12', '1.36.3', '1.36.9', '1.36.10', '1.37.2', '1.38.0', '1.38.1']);
     expect(found.failures).toEqual(['source upstream did not answer: no route to host']);
   });
 
@@ -33,7 +33,7 @@ describe('the available releases', () => {
     await rememberTags(root, '1.37.9', { etcd: '3.7.0-0', coredns: 'v1.14.6', pause: '3.10.2' });
     const { versions, isComplete } = await availableReleases({ signal, root, ask: offline });
     expect({ versions, isComplete }).toEqual({
-      versions: ['1.35.12', '1.36.3', '1.37.2', '1.37.9'],
+      versions: ['1.35.12', '1.36.3', '1.37.2', '1.37.9', '1.38.0'],
       isComplete: false,
     });
   });

@@ -36,12 +36,7 @@ describe('another version in the file', () => {
       running('1.37.2'),
       'cannot roll back by more than one minor version',
     ],
-    [
-      'a rollback from an unknown minor version',
-      '1.38.0-rc.0',
-      running('1.39.0'),
-      'cannot roll back from 1.39.0 to 1.38',
-    ],
+    ['a rollback from an unknown minor version', '1.38.0', running('1.39.0'), 'cannot roll back from 1.39.0 to 1.38'],
     [
       'a step over a minor version',
       '1.37.2',

@@ -3,7 +3,7 @@ import type { Operation } from '../../lab-support/lives/operation.ts';
 import { upgrade } from '../../lab-support/lives/operations/maintenance.ts';
 import { add, create } from '../../lab-support/lives/operations/nodes.ts';
 
-const [OLDER, NEWER] = ['1.37.3', '1.38.0-rc.0'];
+const [OLDER, NEWER] = ['1.37.3', '1.38.0'];
 /** Both have this minor version of etcd, and a rollback keeps the patch release. */
 const ETCD = '3.7.5';
 const forward = upgrade(NEWER, ETCD);
