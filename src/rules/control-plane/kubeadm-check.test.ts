@@ -5,9 +5,9 @@ import { readyInput, withMachine } from '../testing/preflight-bare.ts';
 import { failedKubeadmChecks } from './kubeadm-check.ts';
 
 it.each([
-  ['1.7.27', '1.38.0-rc.0', [{ check: 'ContainerRuntimeVersion', node: 'w-1' }]],
-  ['1.7.27', '1.37.3', []],
-  ['2.1.4', '1.38.0', []],
+  ['1.7.27', '1.39.0-rc.0', [{ check: 'ContainerRuntimeVersion', node: 'w-1' }]],
+  ['1.7.27', '1.38.0', []],
+  ['2.1.4', '1.39.0', []],
 ])('judges containerd %s for Kubernetes %s', (runtime, to, failed) => {
   const node = { ...healthyClusterFacts.nodes['w-1']!, runtimeVersion: `containerd://${runtime}` };
   const snapshot = { ...readyInput.snapshot, cluster: known({ ...healthyClusterFacts, nodes: { 'w-1': node } }) };

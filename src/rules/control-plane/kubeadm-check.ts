@@ -69,11 +69,12 @@ function noPlaceForJob({ nodes }: ClusterFacts): readonly FailedCheck[] {
 }
 
 /**
- * Kubernetes 1.38 needs the call RuntimeConfig, which containerd 1 lacks (kubernetes 135923). The installed kubeadm
- * only warns. Only adopted nodes can have that runtime.
+ * containerd 1 lacks the call RuntimeConfig. The kubelet of 1.38.0 still works without it, and announces the end of
+ * that for 1.39 (cmd/kubelet/app/server.go). The installed kubeadm only warns.
+ * Only adopted nodes can have that runtime.
  */
 function oldRuntimes({ nodes }: ClusterFacts, { to }: UpgradeInput): readonly FailedCheck[] {
-  if (isBefore(to, '1.38')) return [];
+  if (isBefore(to, '1.39')) return [];
   return Object.values(nodes)
     .filter(({ runtimeVersion = '' }) => /^containerd:\/\/v?1\./.test(runtimeVersion))
     .map(({ name, runtimeVersion }) => ({
