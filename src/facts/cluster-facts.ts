@@ -135,6 +135,8 @@ export interface WorkloadFact {
   readonly proxyVariables?: readonly string[];
   /** Present if it is a network plugin or a DNS cache. */
   readonly agent?: NetworkAgent;
+  /** For such an agent in kube-system, the nodes on which its pod is not ready. Absent if there are none. */
+  readonly unreadyNodes?: readonly string[];
 }
 
 export interface BootstrapTokenFact {

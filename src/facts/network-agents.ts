@@ -1,4 +1,5 @@
 import type { FoundAgent } from '../model/network-agent.ts';
+import { nameRanges } from '../util/name-ranges.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 
 /** The network plugins and DNS caches of a cluster, by name. One that selects no node is switched off. */
@@ -20,8 +21,9 @@ export function agentProblems(cluster: Seen, isMeant: (agent: FoundAgent) => boo
   return networkAgentsOf(cluster)
     .filter(isMeant)
     .flatMap(({ workload }) => {
-      const { ready = 0, desired = 0 } = cluster.workloads[workload] ?? {};
-      return ready + nodesDown < desired ? [`${workload} has ${ready} of ${desired} pods ready`] : [];
+      const { ready = 0, desired = 0, unreadyNodes } = cluster.workloads[workload] ?? {};
+      const where = unreadyNodes === undefined ? '' : `, and none on ${nameRanges(unreadyNodes)}`;
+      return ready + nodesDown < desired ? [`${workload} has ${ready} of ${desired} pods ready${where}`] : [];
     });
 }
 

@@ -207,38 +207,50 @@ const POD_COLUMNS = [
   '.spec.nodeName',
   '.status.containerStatuses.0.state.waiting.reason',
   '.status.containerStatuses.0.lastState.terminated.reason',
+  '.status.conditions[type=Ready].lastTransitionTime',
+  // The first of these is at work: an init container that has not finished, or else the main one.
+  '.status.initContainerStatuses[ready=].name+.spec.containers.0.name',
 ];
 
 const namespaceOf = (workload: string): string => workload.split('/')[0] ?? '';
 
 /** Prints a pod of the workload, if possible one that is not ready, and then its last error. */
 function workloadSection(workload: string, index: number): ScriptSection {
-  const [namespace = '', , name = ''] = workload.split('/');
+  const [namespace = '', kind, name = ''] = workload.split('/');
+  // The pods of `cilium-envoy` are not those of `cilium`.
+  const suffix = kind === 'DaemonSet' ? '[a-z0-9]*' : '[a-z0-9-]*';
   return {
     name: `workload.${index}`,
     shell: `${LAST_ERROR_SHELL}
-line=$(grep ${quote(`^[A-Za-z]*|${name}-[a-z0-9-]*|`)} "$d/pods.${namespace}" | sort | head -n 1)
+line=$(grep ${quote(`^[A-Za-z]*|${name}-${suffix}|`)} "$d/pods.${namespace}" | sort | head -n 1)
 [ -n "$line" ] || exit 0
-printf '%s\\n' "$line"; pod=\${line#*|}
+printf '%s\\n' "$line"; pod=\${line#*|}; containers=\${line##*|}
 log="${urlOf(`/api/v1/namespaces/${namespace}/pods`)}/\${pod%%|*}/log?sinceSeconds=360&tailLines=200&limitBytes=200000"
+log="$log&container=\${containers%% *}"
 { api -f "$log" || api -f "$log&previous=true"; } | kw_last_error`,
   };
+}
+
+/** The logs are asked after the lists have answered. */
+export function addonPodSections(workloads: readonly string[]): Readonly<Record<'lists' | 'logs', readonly Section[]>> {
+  const lists = [...new Set(workloads.map(namespaceOf))].map((namespace): ApiQuestion => ({
+    name: `pods.${namespace}`,
+    paths: [`/api/v1/namespaces/${namespace}/pods`],
+    form: POD_COLUMNS,
+  }));
+  return { lists, logs: workloads.map(workloadSection) };
 }
 
 /** The script that asks a node why it fails. It changes nothing. `parseInspection` reads its answer. */
 export function inspectionScript(wish: InspectionRequest): string {
   const { isControlPlane, workloads, leases } = wish;
-  const pods = [...new Set(workloads.map(namespaceOf))].map((namespace): ApiQuestion => ({
-    name: `pods.${namespace}`,
-    paths: [`/api/v1/namespaces/${namespace}/pods`],
-    form: POD_COLUMNS,
-  }));
+  const { lists, logs } = addonPodSections(workloads);
   const first: readonly Section[] = [
     nodeSection(wish),
     ...troubleSections({ asksApi: workloads.length > 0 }),
     ...(isControlPlane ? OF_CONTROL_PLANES : []),
     ...(leases ? [...RENEWALS, ...WEBHOOKS] : []),
-    ...pods,
+    ...lists,
   ];
-  return [OWN_DIRECTORY, API_ACCESS, sectionsShell(first, workloads.map(workloadSection))].join('\n');
+  return [OWN_DIRECTORY, API_ACCESS, sectionsShell(first, logs)].join('\n');
 }

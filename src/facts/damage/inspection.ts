@@ -48,6 +48,8 @@ export interface SeenPod {
   /** Such as `CrashLoopBackOff`. Empty if its container runs. */
   readonly waitsFor: string;
   readonly hasEnded: boolean;
+  /** Absent if it is ready, or has no node yet. */
+  readonly unreadySeconds?: number;
   readonly error: string;
 }
 
@@ -122,7 +124,7 @@ export function parseInspection(
       ELECTED.flatMap((name) => lines(`lease.${name}`).map((line) => [name, plainLine(fieldsOf(line, 2)[1] ?? '')])),
     ),
     webhooks: new Map(WEBHOOK_KINDS.flatMap((kind) => lines(kind).flatMap((line) => webhooksOf(kind, line)))),
-    pods: Object.fromEntries(workloads.flatMap((name, index) => podOf(name, lines(`workload.${index}`)))),
+    pods: Object.fromEntries(workloads.flatMap((name, index) => podOf(name, lines(`workload.${index}`), Number(now)))),
   };
 }
 
@@ -181,9 +183,19 @@ function webhooksOf(kind: string, line: string): readonly (readonly [webhook: st
   return /^[a-z0-9][\w.:-]*$/.test(name) ? webhooks.split(' ').map((webhook) => [webhook, `${kind}/${name}`]) : [];
 }
 
-function podOf(workload: string, [row, error = '']: readonly string[]): readonly (readonly [string, SeenPod])[] {
-  const [ready, name = '', node = '', waitsFor = '', ended = ''] = fieldsOf(row ?? '', 5);
+function podOf(
+  workload: string,
+  [row, error = '']: readonly string[],
+  now: number,
+): readonly (readonly [string, SeenPod])[] {
+  const [ready, name = '', node = '', waitsFor = '', ended = '', since = ''] = fieldsOf(row ?? '', 7);
   if (parseReported('node-name', name) === undefined) return [];
   const texts = { node: plainLine(node), waitsFor: plainLine(waitsFor), error: plainLine(error) };
-  return [[workload, { name, isReady: ready === 'True', hasEnded: ended !== '' && ended !== 'Unknown', ...texts }]];
+  const [isReady, unreadySeconds] = [ready === 'True', now - Date.parse(since) / 1000];
+  const state = {
+    isReady,
+    hasEnded: ended !== '' && ended !== 'Unknown',
+    ...(!isReady && Number.isFinite(unreadySeconds) && { unreadySeconds }),
+  };
+  return [[workload, { name, ...state, ...texts }]];
 }

@@ -14,6 +14,7 @@ export interface SystemPod {
   readonly node: string;
   readonly hostIP: string;
   readonly isEnding: boolean;
+  readonly isUnready: boolean;
 }
 
 const NAMESPACE = 'kube-system';
@@ -23,7 +24,9 @@ const PODS = {
     const [owner] = metadata.ownerReferences ?? [];
     const [node, hostIP] = [spec?.nodeName ?? '', status?.hostIP ?? ''];
     const isEnding = metadata.deletionTimestamp !== undefined;
-    return [{ name: metadata.name, owner: owner ? `${owner.kind}/${owner.name}` : '', node, hostIP, isEnding }];
+    const isUnready = status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'False') === true;
+    const { name } = metadata;
+    return [{ name, owner: owner ? `${owner.kind}/${owner.name}` : '', node, hostIP, isEnding, isUnready }];
   },
 };
 
@@ -54,8 +57,14 @@ export function workloadFact(workload: WorkloadJson, pods: readonly SystemPod[])
     podNodes: podNodes(workload, pods),
     ...imagesOf(workload),
     ...proxyVariablesOf(workload),
-    ...(agent !== undefined && { agent }),
+    ...(agent !== undefined && { agent, ...unreadyNodesOf(workload, pods) }),
   };
+}
+
+function unreadyNodesOf(workload: WorkloadJson, pods: readonly SystemPod[]): Pick<WorkloadFact, 'unreadyNodes'> {
+  const unready = pods.filter(({ isUnready }) => isUnready);
+  const unreadyNodes = podNodes(workload, unready);
+  return unreadyNodes.length === 0 ? {} : { unreadyNodes };
 }
 
 function imagesOf({ spec }: WorkloadJson): Pick<WorkloadFact, 'images'> {

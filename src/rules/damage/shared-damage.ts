@@ -15,6 +15,7 @@ import {
 import { isFailing, isHalfRolledOut, objectDamages, objectWords } from './object-damage.ts';
 import { memberNodesOf } from './member-nodes.ts';
 import type { ObjectDamage } from './wanted.ts';
+import { ciliumAgentDamage } from './cilium-agent.ts';
 import { priced } from './costs.ts';
 import { consentNameOf, objectCosts } from './object-costs.ts';
 import type { SeenPod } from '../../facts/damage/inspection.ts';
@@ -159,7 +160,10 @@ export function failingAddon(input: DamageInput): readonly Damage[] {
   // The rules `addon-missing` and `addon-down` report what is missing.
   if (isIncomplete || input.workloads.some(({ name }) => workloads[name] === undefined)) return [];
   const found = input.workloads.flatMap(({ name }): readonly Damage[] => {
-    const state = isFailing(name, input) ? failureOf(name, input) : undefined;
+    if (!isFailing(name, input)) return [];
+    const ofCilium = ciliumAgentDamage(name, input);
+    if (ofCilium !== undefined) return [ofCilium];
+    const state = failureOf(name, input);
     if (state === undefined) return [];
     const { ready = 0, desired = 0 } = workloads[name] ?? {};
     const evidence = [`${name} has ${ready} of ${desired} pods ready`, ...podLines(name, input)];

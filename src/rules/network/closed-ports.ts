@@ -7,11 +7,12 @@ import type { FreshMachine, PreflightView } from '../preflight/preflight-input.t
 import type { Complaint } from '../rule.ts';
 import type { Subject } from '../subjects.ts';
 import {
+  ciliumPortsOf,
   isLinked,
   isOverlayCut,
   outcomeOf,
-  overlayOf,
   surveyedPairs,
+  tunnelEndOf,
   underlayOf,
   type Pair,
   suspectOf,
@@ -70,15 +71,18 @@ const isTunnel = ({ protocol, owner }: NodePort): boolean => protocol === 'udp' 
 /** Nothing answers on the overlay's port, so its own traffic is the test. Without such traffic, only a rule counts. */
 function isUdpClosed({ pair, rules, port }: Closed, view: PreflightView): boolean {
   const [from, to] = pair;
-  if (!isTunnel(port) || pair.some((end) => overlayOf(end, view) === undefined)) return rules.length > 0;
-  const hasArrived = outcomeOf(to, paths.heard(overlayOf(from, view)?.address ?? ''), view) === 'yes';
+  if (!isTunnel(port) || pair.some((end) => tunnelEndOf(end, view) === undefined)) return rules.length > 0;
+  const ofCilium = ciliumPortsOf(view);
+  // Its preset lists the port of vxlan also if the user's values choose another tunnel.
+  if (ofCilium.length > 0 && (rules.length > 0 || !ofCilium.includes(port.port))) return rules.length > 0;
+  const hasArrived = outcomeOf(to, paths.heard(tunnelEndOf(from, view)?.address ?? ''), view) === 'yes';
   if (hasArrived || !isOverlayCut(pair, view)) return false;
   return rules.length > 0 || (isLinked(pair, view) && isOverlaySetUp(pair, view) && isOverlaySetUp([to, from], view));
 }
 
 /** Whether nothing on this node but the port can keep the other one's pings away. */
 function isOverlaySetUp([machine, peer]: Pair, view: PreflightView): boolean {
-  const [own, other] = [overlayOf(machine, view), overlayOf(peer, view)];
+  const [own, other] = [tunnelEndOf(machine, view), tunnelEndOf(peer, view)];
   if (own === undefined || other === undefined || machine.host.fileHealth?.isYoung === true) return false;
   const { routes, packetChains, whyChainsUnread } = machine.preflight;
   const packet = {
@@ -175,6 +179,12 @@ const isRefused = ({ pair: [from, to], port }: Closed, view: PreflightView): boo
 /** Silence alone is no evidence of a firewall. */
 function unknownCause(closed: readonly Closed[], view: PreflightView): Pick<Complaint, 'title' | 'fix'> {
   const ports = [...new Set(closed.map(({ port }) => `port ${port.port}`))].join(' or ');
+  const ofCilium = ciliumPortsOf(view).filter((tunnel) => closed.some(({ port }) => port.port === tunnel));
+  if (ofCilium.length > 0)
+    return {
+      title: "the nodes reach each other, but not through Cilium's tunnel",
+      fix: `kubewright found no rule on the nodes that drops these packets. Allow UDP ${ofCilium.join(' and ')} between the nodes in your provider's firewall. If that does not help, run tcpdump -ni any ${ports} on both nodes while kubewright verify runs`,
+    };
   const checked = closed.every(({ pair, port }) => isWayKnown(pair, isTunnel(port), view))
     ? 'kubewright found no wrong route, and no rule that drops them'
     : 'kubewright could not ask the kernel where it sends them';

@@ -1,4 +1,6 @@
+import { networkAgentsOf } from '../../facts/network-agents.ts';
 import { paths, type Path } from '../../facts/surroundings/survey.ts';
+import { mainPluginOf } from '../../model/network-agent.ts';
 import { KUBELET_PORT, portsBetween } from '../../model/node-ports.ts';
 import { addressInRange, isIPv4Address, isWithinRange } from '../../model/ranges.ts';
 import type { FreshMachine, PreflightView } from '../preflight/preflight-input.ts';
@@ -34,6 +36,26 @@ const isOfPods = (address: string, { wide }: PreflightView): boolean =>
 
 export const overlayOf = (machine: FreshMachine, view: PreflightView): End | undefined =>
   endAt(machine, (address, link) => OVERLAYS.includes(link) && isOfPods(address, view));
+
+/** The UDP ports of Cilium's tunnels. Empty while an agent is not ready, because that loses packets too. */
+export function ciliumPortsOf({ snapshot: { cluster } }: PreflightView): readonly number[] {
+  if (cluster.state !== 'known') return [];
+  const tunnels = cluster.value.plugin?.ciliumTunnels ?? [];
+  // WireGuard alone does not carry the packets between the nodes' own addresses.
+  if (tunnels.every(({ kind }) => kind === 'wireguard')) return [];
+  const main = mainPluginOf(networkAgentsOf(cluster.value));
+  const isWell = main?.product === 'cilium' && cluster.value.workloads[main.workload]?.isRolledOut === true;
+  return isWell ? tunnels.flatMap((tunnel) => (tunnel.kind === 'ipip' ? [] : tunnel.port)) : [];
+}
+
+/**
+ * Also Cilium's end, which its peers reach through the tunnel (its pkg/node/manager). Its host firewall may drop these
+ * packets, and its link does not have the MTU of the tunnel. So they only explain what the probe pods have found.
+ */
+export const tunnelEndOf = (machine: FreshMachine, view: PreflightView): End | undefined =>
+  ciliumPortsOf(view).length === 0
+    ? overlayOf(machine, view)
+    : endAt(machine, (address, link) => link === 'cilium_host' && isOfPods(address, view));
 
 export function underlayOf(machine: FreshMachine, { wide }: PreflightView): End | undefined {
   const end = endAt(machine, (address) => address === machine.node.address);
@@ -71,7 +93,9 @@ export function pathsFrom(machine: FreshMachine, view: PreflightView, isFull: bo
   ];
   const below = (peer: FreshMachine): readonly Path[] => [
     ...pingsOf(underlayOf(machine, view), underlayOf(peer, view)),
-    ...[overlayOf(peer, view) ?? []].flat().map(({ address }) => paths.tcp(address, KUBELET_PORT)),
+    ...[tunnelEndOf(peer, view) ?? []]
+      .flat()
+      .flatMap(({ address }) => [paths.ping(address), paths.tcp(address, KUBELET_PORT)]),
     ...portsBetween(machine.node.role, peer.node.role, view.parts).flatMap(({ protocol, port }) =>
       protocol === 'tcp' ? paths.tcp(peer.node.address, port) : [],
     ),
@@ -102,8 +126,8 @@ function pingsBetween([from, to]: Pair, endOf: typeof overlayOf, view: Preflight
 
 /** A firewall may drop all pings, so a connection must fail too, if one was tried. */
 export function isOverlayCut(pair: Pair, view: PreflightView): boolean {
-  const connection = outcomeOf(pair[0], paths.tcp(overlayOf(pair[1], view)?.address ?? '', KUBELET_PORT), view);
-  return pingsBetween(pair, overlayOf, view)[0] === 'no' && (connection ?? 'no') === 'no';
+  const connection = outcomeOf(pair[0], paths.tcp(tunnelEndOf(pair[1], view)?.address ?? '', KUBELET_PORT), view);
+  return pingsBetween(pair, tunnelEndOf, view)[0] === 'no' && (connection ?? 'no') === 'no';
 }
 
 /** Whether anything gets through between the nodes' own addresses. */
@@ -140,7 +164,8 @@ export function symptomsOfPaths(view: PreflightView): readonly Symptom[] {
   const onEnds = (has: (pair: Pair) => boolean): readonly Symptom[] =>
     on('pod network', [...new Set(surveyedPairs(view).filter(has).flat())]);
   const isBroken = (pair: Pair): boolean =>
-    isOverlayCut(pair, view) || pingsBetween(pair, overlayOf, view).join() === 'yes,no';
+    overlayOf(pair[0], view) !== undefined &&
+    (isOverlayCut(pair, view) || pingsBetween(pair, overlayOf, view).join() === 'yes,no');
   // A NetworkPolicy that admits only pods does this too.
   const isPodCutOff = (pair: Pair): boolean =>
     dnsPodsOn(pair[1], view).some((pod) => answer(pair[1], pod) === 'yes' && answer(pair[0], pod) === 'no');

@@ -3,6 +3,7 @@ import type { PodAnswer, PodQuestion, PodViewFacts } from '../../facts/pod-view/
 import { PROBE_NAMESPACE } from '../../facts/pod-view/probe-manifest.ts';
 import { rejecterOf } from '../../facts/pod-view/rejection.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
+import { ciliumObstacle } from './cilium-messages.ts';
 import { bareNodes } from '../machine/machines.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 import { heldAndDown } from '../../facts/decisions/held-nodes.ts';
@@ -18,7 +19,9 @@ export const podNotStarted: VerifyRule = defineRule({
   judge: ({ podView }: VerifyInput) =>
     judgeSeen(podView, { what: 'whether the cluster takes new pods' }, ({ probePods }) =>
       probePods.flatMap(({ node, obstacle }) =>
-        complainOf(obstacle === undefined || node === '' ? [] : [`its probe pod did not start: ${obstacle}`], { node }),
+        obstacle === undefined || node === ''
+          ? []
+          : complainOf([`its probe pod did not start: ${obstacle}`], { node, ...ciliumObstacle(obstacle, node) }),
       ),
     ),
 });

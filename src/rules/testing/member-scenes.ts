@@ -11,6 +11,7 @@ import { healthyClusterFacts, healthyInput } from './healthy-snapshot.ts';
 
 const { nodes } = healthyInput.expected;
 const OVERLAY = { 'cp-1': '10.244.0.0', 'cp-2': '10.244.1.0', 'cp-3': '10.244.2.0', 'w-1': '10.244.3.0' };
+export const CILIUM = 'kube-system/DaemonSet/cilium';
 export const POD = '10.244.3.5';
 export const WELL = `user|0\nprepared|yes\nproxystart|900.5|100\nflanneldstart|900.5|100\nlink|eth0|1500\nlink|flannel.1|1450\nnameserver| 10.0.0.254
 flannel|routes\nflannel|subnet\nproxy|read\nproxy|rules\ncontrollers|cpu cpuset memory pids
@@ -37,6 +38,14 @@ export interface Scene {
   readonly isYoung?: boolean;
   /** More facts of w-1. */
   readonly host?: object;
+  /** The cluster has Cilium instead of flannel, by default with vxlan and with all agents ready. */
+  readonly cilium?: { readonly ready?: number; readonly tunnel?: object };
+}
+
+function factsOfCilium({ ready = 4, tunnel = { kind: 'vxlan', port: 8472 } }: NonNullable<Scene['cilium']>): object {
+  const agent = { role: 'plugin', product: 'cilium' };
+  const workload = { desired: 4, ready, isRolledOut: ready === 4, podNodes: [], agent };
+  return { workloads: { ...healthyClusterFacts.workloads, [CILIUM]: workload }, plugin: { ciliumTunnels: [tunnel] } };
 }
 
 export function inputOf({
@@ -47,17 +56,20 @@ export function inputOf({
   isYoung = false,
   host: more,
   annotations: published,
+  cilium,
 }: Scene): MemberInput {
+  const link = cilium === undefined ? 'flannel.1' : 'cilium_host';
+  const well = WELL.replaceAll('flannel.1', link);
   const hosts = nodes.map(({ name, address }) => {
     const host = hostOfNode(healthyInput.snapshot, name);
     const addresses = [
       { interface: 'eth0', address, prefixLength: 24 },
-      { interface: 'flannel.1', address: OVERLAY[name as 'w-1'], prefixLength: 32 },
+      { interface: link, address: OVERLAY[name as 'w-1'], prefixLength: 32 },
       ...(name === 'w-1' ? [{ interface: 'cni0', address: bridge, prefixLength: 24 }] : []),
     ];
     const facts = {
       ...(host.state === 'known' && host.value),
-      ...parseSurroundings(`${name === 'w-1' ? edit(`${WELL}dnspod|${POD} 10.0.0.254\n`) : WELL}member|yes`),
+      ...parseSurroundings(`${name === 'w-1' ? edit(`${well}dnspod|${POD} 10.0.0.254\n`) : well}member|yes`),
       ...(name === 'w-1' && more),
       addresses,
       fileHealth: { flaws: {}, ownFlaws: {}, marks: ['installed'], isYoung },
@@ -88,6 +100,7 @@ export function inputOf({
       configMaps,
       workloads,
       nodes: { ...healthyClusterFacts.nodes, 'w-1': worker },
+      ...(cilium && factsOfCilium(cilium)),
     }),
   };
   return {

@@ -169,7 +169,7 @@ kw_ask() {
   set +f
 }
 { for f in validatingwebhookconfiguration mutatingwebhookconfiguration pods.kube-system; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done
-kw_ask validatingwebhookconfiguration '.metadata.name|.webhooks[].name' /apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations mutatingwebhookconfiguration '.metadata.name|.webhooks[].name' /apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations pods.kube-system '.status.conditions[type=Ready].status|.metadata.name|.spec.nodeName|.status.containerStatuses.0.state.waiting.reason|.status.containerStatuses.0.lastState.terminated.reason' /api/v1/namespaces/kube-system/pods
+kw_ask validatingwebhookconfiguration '.metadata.name|.webhooks[].name' /apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations mutatingwebhookconfiguration '.metadata.name|.webhooks[].name' /apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations pods.kube-system '.status.conditions[type=Ready].status|.metadata.name|.spec.nodeName|.status.containerStatuses.0.state.waiting.reason|.status.containerStatuses.0.lastState.terminated.reason|.status.conditions[type=Ready].lastTransitionTime|.status.initContainerStatuses[ready=].name+.spec.containers.0.name' /api/v1/namespaces/kube-system/pods
 } &
 ( ( { timeout -k 1 $((40 * ${KW_FACTOR:-1})) sh -c 'kw_foreign() {
   while read -r group; do
@@ -424,10 +424,11 @@ wait
 }
 kw_unit_error() { journalctl --no-pager -q -o cat -b -n 60 "_SYSTEMD_UNIT=$1" 2> /dev/null | kw_last_error; }
 kw_pod_error() { tail -n 200 "$1" 2> /dev/null | cut -d' ' -f4- | kw_last_error; }
-line=$(grep '^[A-Za-z]*|kube-proxy-[a-z0-9-]*|' "$d/pods.kube-system" | sort | head -n 1)
+line=$(grep '^[A-Za-z]*|kube-proxy-[a-z0-9]*|' "$d/pods.kube-system" | sort | head -n 1)
 [ -n "$line" ] || exit 0
-printf '%s\n' "$line"; pod=${line#*|}
+printf '%s\n' "$line"; pod=${line#*|}; containers=${line##*|}
 log="https://kubernetes/api/v1/namespaces/kube-system/pods/${pod%%|*}/log?sinceSeconds=360&tailLines=200&limitBytes=200000"
+log="$log&container=${containers%% *}"
 { api -f "$log" || api -f "$log&previous=true"; } | kw_last_error
 ) > "$d/workload.0" 2> "$d/workload.0.error" </dev/null; echo $? > "$d/workload.0.exit" ) &
 wait
