@@ -40,7 +40,7 @@ it.each([
 
 it.each([
   ['containerd_version: 2.3.99, runc_version: v1.4.99', { version: '2.3.99', runcVersion: '1.4.99' }],
-  [`containerd_version: ${components.containerd}, runc_version: 1.4.0`, undefined],
+  ['containerd_version: 2.3.0, runc_version: 1.4.0', undefined],
   ['containerd_version: 2.4.0, runc_version: 1.4.99-rc.1', undefined],
 ])('converts only newer patch releases of %s', async (variables, containerd) => {
   const { spec, report } = await importWith(variables);

@@ -155,7 +155,6 @@ it.each([
     'kube_encrypt_secret_data: "{{ a | bool }}", kube_encryption_algorithm: aescbc',
     /may block adopt.*\n {2}kube_encryption_algorithm .*only Ansible knows whether/,
   ],
-  ['event_ttl_duration: 2h, kube_kubeadm_apiserver_extra_args: { event-ttl: 3h }', /left out: event_ttl_duration/],
   ['loadbalancer_apiserver: { port: 8443 }', /left out: loadbalancer_apiserver .*no address/],
   ['containerd_version: 1.5.8', /may block adopt.*\n {2}containerd_version .*before 1.6/],
   ['kube_kubeadm_apiserver_extra_args: { token-auth-file: /a }', /may block adopt.*\n {2}kube_kubeadm_apiserver/],

@@ -32,7 +32,7 @@ it('starts with what a new cluster lacks, and only counts variables with no effe
       kubelets: no protectKernelDefaults, so they set the same kernel settings themselves
       API servers: they reach kubelets by address instead of by DNS name
       containerd: by default, pods need no capability for ping and for ports below 1024
-      Calico: the defaults of the preset, which include usage reports
+      Calico: the defaults of the preset, with its operator
     converted: kube_version, enable_nodelocaldns, kube_proxy_mode
     not listed: 8 variables with no effect
     verdict: import found nothing that blocks adopt. adopt --check decides
@@ -44,8 +44,6 @@ it.each([
   ['my_ipv6_gateway: "fd00::1", ipv6_stack: true', /1 variable that import does not know .* my_ipv6_gateway/],
   ['my_dns: a, my_dir: /a, my_csi_class: b', /3 variables that import does not know .* my_dns, my_dir, my_csi_class/],
   ['calico_version: 3.30.2', /calico_version .*version of its chart/],
-  ['ansible_ssh_user: root', /left out: ansible_user .* ansible_ssh_user has precedence/],
-  ['ansible_ssh_user: ops', /^(?![^]*ansible_user)/],
   ['kubelet_custom_flags: [--max-pods=17]', /as kubelet.config.maxPods[^]*found nothing that blocks/],
   ['kubelet_custom_flags: [--cert-dir=/data/k]', /may block adopt.*\n {2}kubelet_custom_flags/],
   ['helm_enabled: true', /helm_enabled .*installs no/],

@@ -182,7 +182,6 @@ it.each([
   [patchOf('kube-apiserver', { env: [{ name: 'PEER', value: '192.0.2.2' }] }), 'address'],
   [patchOf('kube-scheduler', { name: 'scheduler', image: 'a' }), 'another name than its target'],
   [{ target: 'kubeletconfiguration', patch: { maxPods: 200 } }, 'into spec.kubelet.config'],
-  [patchOf('etcd', { env: [{ name: 'PEER', value: 'a' }] }), 'does not run as a static pod'],
 ])('leaves out the patch %j', async (patch, why) => {
   const { text, report } = await importVariables({ kubeadm_patches: [patch] });
   expect(report).toMatch(new RegExp(`left out: kubeadm_patches .*${why}`));

@@ -161,11 +161,15 @@ function fatesOf(
   ]);
   const changed = [...definitions].filter((variable) => !isDefault(variable));
   const left = new Set(draft.left.map(({ variable }) => variable));
-  const whole = changed.filter((variable) => draft.used.has(variable) && !left.has(variable));
+  const written = new Set(draft.settings.map(({ found }) => found.variable));
+  const read = changed.filter((variable) => draft.used.has(variable) && !left.has(variable));
+  const whole = read.filter((variable) => written.has(variable) || !draft.needless.has(variable));
+  const { harmlessCount, ...reported } = leftOutOf(draft, changed, effective, nodes);
   return {
     defaultCount: definitions.size - changed.length,
     converted: [...new Set(whole.map(({ name }) => shownName(name)))].filter((name) => !OF_HOSTS.test(name)),
-    ...leftOutOf(draft, changed, effective, nodes),
+    harmlessCount: harmlessCount + read.length - whole.length,
+    ...reported,
   };
 }
 

@@ -98,8 +98,7 @@ export function draftComponents(draft: Draft, nodes: readonly Machine[], etcd: M
   const further = furtherEtcdSettings(draft, etcd);
   for (const [flag, name] of Object.entries({ ...ETCD, ...(isUnit && ETCD_UNIT) })) {
     const found = joined(etcd.take(name));
-    if (found !== undefined && further.some(({ path }) => path[1] === flag))
-      draft.leave(found, 'etcd_extra_vars sets the same flag');
+    if (found !== undefined && further.some(({ path }) => path[1] === flag)) draft.skip(found);
     else draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], found);
   }
   for (const { path, found } of further) draft.set(['spec', 'controlPlane', 'etcd', ...path], found);
@@ -153,7 +152,7 @@ function flagsOf(draft: Draft, node: Machine): readonly Setting[] {
     ]);
     for (const [flag, found] of draft.entriesOf(node.take(`kube_kubeadm_${word}_extra_args`))) {
       const replaced = flags.get(flag);
-      if (replaced !== undefined) draft.leave(replaced, `kube_kubeadm_${word}_extra_args sets the same flag`);
+      if (replaced !== undefined) draft.skip(replaced);
       flags.set(flag, found);
     }
     return [...flags].flatMap(([flag, found]): readonly Setting[] => {
@@ -219,7 +218,7 @@ function kubeletOf(draft: Draft, node: Machine): readonly Setting[] {
   const extra = draft.entriesOf(node.take('kubelet_config_extra_args'));
   const kept = namedFields(draft, node).filter(({ path, found }) => {
     const isOverridden = extra.some(([field]) => field === path[0]);
-    if (isOverridden) draft.leave(found, 'kubelet_config_extra_args sets the same field');
+    if (isOverridden) draft.skip(found);
     return !isOverridden;
   });
   const fields = [...kept, ...extra.flatMap(([field, found]) => settingAt([field], found))];

@@ -57,17 +57,22 @@ function draftFile(
   document: () => object,
 ): void {
   const given = variables.filter((found) => found !== undefined);
-  const why = given.map(({ value }) => whyUnwritable(value)).find((reason) => reason !== undefined);
-  if (why !== undefined) for (const found of given) draft.leave(found, why);
+  const faulty = given.find(({ value }) => whyUnwritable(value) !== undefined);
+  const ofOthers =
+    faulty?.variable === undefined
+      ? faulty && whyUnwritable(faulty.value)
+      : `it goes into the same file as ${faulty.variable.name}, which is left out`;
+  if (ofOthers !== undefined) for (const found of given) draft.leave(found, whyUnwritable(found.value) ?? ofOthers);
   else if (given[0] !== undefined) draft.setDocument([...FILES, key, 'content'], given[0], document(), 'needed');
 }
 
 /** The CA is a file on the control planes, or has several lines. */
 function draftOidcCa(draft: Draft, first: Machine): void {
-  if (first.take('kube_oidc_ca_file', 'kube_oidc_ca_cert') === undefined) return;
+  const name = first.take('kube_oidc_ca_file', 'kube_oidc_ca_cert')?.variable?.name;
+  if (name === undefined) return;
   draft.ask(
     [...FILES, 'oidcCA'],
-    'Copy the CA of the identity provider from a control plane (kube_oidc_ca_file) to your workstation, and write its path',
+    `Copy the CA of the identity provider from a control plane (${name}) to your workstation, and write its path`,
   );
 }
 

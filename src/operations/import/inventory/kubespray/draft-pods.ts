@@ -79,7 +79,8 @@ export function patchedSettings(draft: Draft, node: Machine): readonly Setting[]
   const hasEtcdPod = node.peek('etcd_deployment_type') === 'kubeadm';
   const settings = draft.itemsOf(node.take('kubeadm_patches')).flatMap((item) => {
     if (fieldOf(item.value, 'target') === 'etcd' && !hasEtcdPod) {
-      draft.leave(item, 'it has no effect, because etcd does not run as a static pod');
+      if (node.isUnknown('etcd_deployment_type')) draft.leave(item, 'only Ansible knows whether etcd is a static pod');
+      else draft.skip(item);
       return [];
     }
     const parts = partsOf(item.value);

@@ -39,7 +39,7 @@ const REPLACEMENTS = new Map([
 ]);
 
 /** The switch that removes kube-proxy, or whose value is unknown. */
-function kubeProxyRemovalOf(first: Machine): string | undefined {
+export function kubeProxyRemovalOf(first: Machine): string | undefined {
   const switches = [
     REPLACEMENTS.get(textOf(first.peek('kube_network_plugin')) ?? '') ?? [],
     'kube_proxy_remove',

@@ -14,7 +14,7 @@ import {
   type Value,
   type Variable,
 } from '../ansible/variable.ts';
-import type { Found, Machine, Shadow } from './machine.ts';
+import type { Found, Machine } from './machine.ts';
 
 const UNWRITABLE = new RegExp(`${HIDDEN_CHARACTER}|[\\n\\t]|\\$\\{|\\{\\{|^__proto__$`, 'u');
 
@@ -46,8 +46,10 @@ export class Draft {
   /** Settings for which the loader has an error. */
   readonly rejected: { readonly setting: Setting; readonly code: string }[] = [];
   readonly used = new Set<Variable>();
-  /** Variables that another one with the same purpose overrides, each with that one. */
-  readonly shadowed = new Map<Variable, Shadow>();
+  /** Variables that another one with the same purpose overrides. */
+  readonly shadowed = new Set<Variable>();
+  /** Variables with a value that was read, and without which the cluster would be the same. */
+  readonly needless = new Set<Variable>();
   readonly left: { readonly variable: Variable; readonly part: string | undefined; readonly why: string }[] = [];
 
   set(path: DocumentPath, found: Found | undefined, kind?: Setting['kind']): void {
@@ -100,6 +102,11 @@ export class Draft {
 
   leave({ variable, part }: Found, why: string): void {
     if (variable !== undefined) this.left.push({ variable, part, why });
+  }
+
+  /** For a value that is neither written nor worth a report. */
+  skip({ variable }: Found): void {
+    if (variable !== undefined) this.needless.add(variable);
   }
 
   /** The items of a list. Any other value is left out. */

@@ -1,10 +1,15 @@
-import { isTrue, isUnknown, textOf } from '../ansible/variable.ts';
+import { isDictionary, isTrue, isUnknown, textOf } from '../ansible/variable.ts';
 import type { Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 
-/** A component's own list replaces the common one, unless it is empty. */
+/** A component's own list replaces the common one, unless it is empty. After 2.32, Kubespray has maps instead. */
 export function gateListOf(node: Machine, prefix: string): Found | undefined {
-  return node.take(`${prefix}_feature_gates`, 'kube_feature_gates');
+  const found = node.take(`${prefix}_feature_gates`, 'kube_feature_gates');
+  if (!isDictionary(found?.value)) return found;
+  const gates = [...found.value].map(([gate, { value }]) =>
+    isUnknown(value) ? value : `${gate}=${textOf(value)?.toLowerCase() ?? ''}`,
+  );
+  return { ...found, value: gates };
 }
 
 export function gatesOf(

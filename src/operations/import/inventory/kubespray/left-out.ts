@@ -1,78 +1,10 @@
 import { secretIn } from '../../../../spec/shown-value.ts';
 import { isSecretName } from '../ansible/resolve-references.ts';
-import { isUnknown, placeWords, textOf, type Value, type Variable } from '../ansible/variable.ts';
-import type { Draft } from './draft.ts';
+import { isUnknown, placeWords, type Value, type Variable } from '../ansible/variable.ts';
+import { plainOf, type Draft } from './draft.ts';
 import type { Machine } from './machine.ts';
 import { mayBeKubesprays } from './known-names.ts';
-
-/** Whether Kubespray may use a part on this node. */
-type IsUsed = (node: Machine) => boolean;
-
-const withSwitch =
-  (name: string): IsUsed =>
-  (node) =>
-    node.isOn(name) || node.isUnknown(name);
-const withChoice =
-  (name: string, value: string): IsUsed =>
-  (node) =>
-    node.peek(name) === value || node.isUnknown(name);
-
-/** Add-ons whose variables start with their name, and whose switch is `NAME_enabled`. */
-const ADDONS = [
-  'argocd aws_ebs_csi azure_csi cephfs_provisioner cert_manager cinder_csi dashboard gateway_api gcp_pd_csi',
-  'ingress_ambassador ingress_nginx local_path_provisioner local_volume_provisioner metallb node_feature_discovery',
-  'rbd_provisioner upcloud_csi vsphere_csi',
-].flatMap((line) => line.split(' '));
-
-/** Optional parts of Kubespray, by the start of their variables. */
-const PARTS: readonly (readonly [start: string, isUsed: IsUsed])[] = [
-  ...[...ADDONS, 'gvisor', 'kata_containers', 'krew', 'kube_vip', 'metrics_server'].map(
-    (name) => [`${name}_`, withSwitch(`${name}_enabled`)] as const,
-  ),
-  ...['calico', 'custom_cni', 'kube-ovn', 'kube-router', 'macvlan', 'weave'].map(
-    (name) => [`${name.replace('-', '_')}_`, withChoice('kube_network_plugin', name)] as const,
-  ),
-  ['cilium_', (node) => withChoice('kube_network_plugin', 'cilium')(node) || node.isOn('cilium_deploy_additionally')],
-  ['flannel_', withChoice('kube_network_plugin', 'flannel')],
-  ['crio_', withChoice('container_manager', 'crio')],
-  ['nodelocaldns_', withSwitch('enable_nodelocaldns')],
-  ['coredns_k8s_external_', withSwitch('enable_coredns_k8s_external')],
-  ['kube_oidc_', withSwitch('kube_oidc_auth')],
-];
-
-/** They only control a run of Ansible, or kubewright has its own way to the same result. */
-const WITHOUT_EFFECT = new RegExp(
-  `^(${[
-    'ansible_(become|sudo|python_interpreter|ssh_pipelining)|bootstrap_os|unsafe_show_logs|retry_stagger',
-    'download_(run_once|localhost|cache_dir|force_cache|keep_remote_cache|compress|retries)|local_release_dir',
-    'ping_access_ip|ignore_assert_errors|(credentials|artifacts)_dir|kube(config|ctl)_localhost(_ansible_host)?',
-    'auto_renew_certificates(_systemd_calendar)?|kubelet_rotate_server_certificates|kube_encrypt_secret_data',
-    'loadbalancer_apiserver_(localhost|type|healthcheck_port)|etcd_(deployment_type|member_name|kubeadm_enabled)',
-    'kube_owner|kube_cert_group|cni_bin_owner',
-  ].join('|')})$`,
-);
-/** With these values, a new cluster is the same as the old one. */
-const SAME_VALUES: ReadonlyMap<string, string> = new Map([
-  ['ansible_become_method', 'sudo'],
-  ['ansible_become_user', 'root'],
-  ['ansible_connection', 'ssh'],
-  ['metallb_protocol', 'layer2'],
-  ['resolvconf_mode', 'none'],
-]);
-/** Switches of parts that a new cluster does not have either. */
-const OF_ABSENT_PART = /^enable_(nodelocaldns|dns_autoscaler)$/;
-
-/** Returns a test for variables that are not in the file: whether a new cluster lacks nothing without them. */
-function harmlessOn(nodes: readonly Machine[]): (name: string, value: Value) => boolean {
-  const unused = PARTS.filter(([, isUsed]) => !nodes.some(isUsed)).map(([start]) => start);
-  return (name, value) => {
-    if (unused.some((start) => name.startsWith(start))) return true;
-    // A note reports an address that differs from `ip`.
-    if (name === 'access_ip') return !isUnknown(value);
-    const isOff = OF_ABSENT_PART.test(name) && /^(false|no)$/i.test(textOf(value) ?? '');
-    return isOff || WITHOUT_EFFECT.test(name) || SAME_VALUES.get(name) === value;
-  };
-}
+import { ADDONS, withoutEffectOn } from './without-effect.ts';
 
 /** Variables that are not in the cluster file for the same reason. It contains no values. */
 export interface LeftOut {
@@ -113,7 +45,6 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     /^kube_pod_security_|^kube_apiserver_admission_|^kube_resource_quota_/,
     'Kubespray uses it only with kube_apiserver_admission_control_config_file, for a plugin that is enabled by name',
   ],
-  [/^kubelet_csr_approver_/, 'kubelets of a new cluster get signed certificates anyway'],
   [
     /^(kube|system)_reserved/,
     'the file has the reserved amounts. adopt adds their cgroups. For a new cluster, set spec.machines.reservedCgroups',
@@ -126,14 +57,16 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^nodelocaldns_external_zones$/, 'for a new cluster, write the zones into spec.dns.stubDomains'],
   [/^nodelocaldns_ip$/, "adopt keeps it. kubewright's own DNS cache always has the address 169.254.20.10"],
   [/^enable_nodelocaldns$/, 'import sets spec.dns.cache only for a cluster with CoreDNS'],
-  [/^kube_network_node_prefix$/, 'the network plugin does not use it'],
   [/^(coredns|dns_min)_replicas$/, 'Kubespray uses dns_min_replicas with its autoscaler, and coredns_replicas without'],
   [/^kube_vip_/, 'import takes from kube-vip only an address for the API. For services, use spec.addons.loadBalancer'],
   [
     /^(kube_(pods_subnet|service_addresses|network_node_prefix)_ipv6|ip6|ipv6_stack|enable_dual_stack_networks)$/,
     'kubewright takes it only for a cluster with IPv4 and IPv6',
   ],
-  [/^kube_proxy_(mode|strict_arp|scheduler|remove)$/, 'it has no effect with this mode of kube-proxy'],
+  [
+    /^kube_proxy_(mode|strict_arp|scheduler|remove)$/,
+    'import takes it only if it knows that the mode of kube-proxy uses it',
+  ],
   [
     /^(loadbalancer_apiserver|nginx_|haproxy_)/,
     'nodes of kubewright reach the API through a local proxy, not through a load balancer',
@@ -166,7 +99,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     new RegExp(`^(${ADDONS.join('|')}|ingress_alb|alb_ingress|registry|csi_snapshot_controller)_`),
     'import does not convert this add-on. Add it under spec.addons',
   ],
-  [/^kube_oidc_/, 'it has no effect without kube_oidc_auth, a URL and a client ID, or with an authentication file'],
+  [/^kube_oidc_/, 'import takes the flags of OIDC only if it knows that Kubespray sets them'],
   [
     /^(kubernetes_)?audit_webhook|^kube_webhook_/,
     'the address of a webhook may be a secret. Write its kubeconfig into a file, and name that in spec.controlPlane.files',
@@ -204,17 +137,21 @@ export function leftOutOf(
 ): { readonly leftOut: readonly LeftOut[]; readonly foreign: readonly Foreign[]; readonly harmlessCount: number } {
   const named = new Set(draft.left.map(({ variable }) => variable));
   const usedNames = new Set([...draft.used].map(({ name }) => name));
-  const isHarmless = harmlessOn(nodes);
+  const isHarmless = withoutEffectOn(nodes);
+  const resolved = (variable: Variable): string | undefined => {
+    const value = effective.get(variable)?.peek(variable.name);
+    return value === undefined || isUnknown(value) ? undefined : JSON.stringify([variable.name, plainOf(value)]);
+  };
+  // Settings that exist once come from one host. Others may repeat them in their own variables.
+  const taken = new Set([...draft.used].flatMap((variable) => resolved(variable) ?? []));
   const unused = definitions.filter((variable) => !draft.used.has(variable) && !named.has(variable));
   const lost = unused.flatMap((variable) => {
     const { name } = variable;
     // Without a value, another definition overrides it, or it applies to no node.
     const value = effective.get(variable)?.peek(name);
     if (value === undefined || isHarmless(name, value)) return [];
-    const shadow = draft.shadowed.get(variable);
-    if (shadow?.isSame === true) return [];
-    const why = shadow === undefined ? whyUnused(name, value, usedNames) : `${shadow.by} has precedence over it`;
-    return [{ variable, part: undefined, why }];
+    if (draft.shadowed.has(variable) || taken.has(resolved(variable) ?? '')) return [];
+    return [{ variable, part: undefined, why: whyUnused(name, value, usedNames) }];
   });
   const isForeign = ({ variable }: (typeof lost)[number]): boolean =>
     !mayBeKubesprays(variable.name) &&

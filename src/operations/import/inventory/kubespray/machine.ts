@@ -1,14 +1,6 @@
 import type { Host } from '../ansible/inventory.ts';
 import { resolveReferences } from '../ansible/resolve-references.ts';
-import {
-  isTrue,
-  isUnknown,
-  textOf,
-  type Dictionary,
-  type Place,
-  type Value,
-  type Variable,
-} from '../ansible/variable.ts';
+import { isTrue, isUnknown, type Dictionary, type Place, type Value, type Variable } from '../ansible/variable.ts';
 import { DEFAULT_VALUES } from './default-values.ts';
 import { isDefault } from './is-default.ts';
 
@@ -48,11 +40,6 @@ export interface Found {
   readonly part?: string;
 }
 
-export interface Shadow {
-  readonly by: string;
-  readonly isSame: boolean;
-}
-
 interface MachineInput {
   readonly host: Host;
   readonly groups: ReadonlySet<string>;
@@ -63,7 +50,7 @@ interface MachineInput {
   /** Gets every variable that is read for the cluster file. */
   readonly used: Set<Variable>;
   /** Gets every variable that `take` passes over for an earlier name. */
-  readonly shadowed: Map<Variable, Shadow>;
+  readonly shadowed: Set<Variable>;
   /** Receives the name of each variable that could go into the cluster file. */
   readonly onAsked?: ((name: string) => void) | undefined;
 }
@@ -90,10 +77,8 @@ export class Machine {
       const found = this.#find(name, this.#input.used);
       if (found === undefined || found.value === null || found.value === '') continue;
       for (const later of names.slice(index + 1)) {
-        const { variable, value } = this.#find(later, new Set()) ?? {};
-        const isSame = textOf(value) !== undefined && textOf(value) === textOf(found.value);
-        if (variable !== undefined && this.#input.shadowed.get(variable)?.isSame !== false)
-          this.#input.shadowed.set(variable, { by: name, isSame });
+        const variable = this.definition(later);
+        if (variable !== undefined) this.#input.shadowed.add(variable);
       }
       return found;
     }

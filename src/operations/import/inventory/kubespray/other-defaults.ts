@@ -28,7 +28,7 @@ export function otherDefaultsOf({ settings }: Draft, nodes: readonly Machine[], 
     first.hasContainerd() &&
       keeps('containerd_enable_unprivileged_ports', 'containerd_enable_unprivileged_icmp') &&
       'containerd: by default, pods need no capability for ping and for ports below 1024',
-    first.hasPlugin('calico') && 'Calico: the defaults of the preset, which include usage reports',
+    first.hasPlugin('calico') && 'Calico: the defaults of the preset, with its operator',
     first.hasPlugin('cilium') && 'Cilium: the defaults of the preset, with Hubble and without resource limits',
   ].filter((line) => line !== false);
 }

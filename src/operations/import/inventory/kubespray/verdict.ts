@@ -96,7 +96,10 @@ function ofEtcdLayout(machines: readonly Machine[]): readonly Seen[] {
 const READ_BY_ADOPT = /\.(extraArgs|(kubelet|kubeProxy)\.config|controlPlane\.files)\b/;
 
 function ofLoader({ rejected }: Draft, ofVersion: string): readonly Seen[] {
-  return rejected.flatMap(({ setting: { path, found }, code }): readonly Seen[] => {
+  // With two zeros, kube-proxy leaves the size of the kernel's table alone. `adopt` accepts that.
+  const zeros = rejected.filter(({ setting: { path, found } }) => path.at(-2) === 'conntrack' && found.value === 0);
+  const judged = zeros.length === 2 ? rejected.filter((each) => !zeros.includes(each)) : rejected;
+  return judged.flatMap(({ setting: { path, found }, code }): readonly Seen[] => {
     if (found.variable === undefined) return [];
     const { name, place } = found.variable;
     if (code === 'version-unknown') return [{ name, place, why: ofVersion, isCertain: true }];

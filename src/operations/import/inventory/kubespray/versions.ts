@@ -28,7 +28,9 @@ export function draftVersions(draft: Draft, nodes: readonly Machine[], etcd: Mac
       const isOlder = compareVersions(installed[program], pinned) < 0;
       const warning = isOlder ? '. Warning: that is older than yours' : '';
       const why = `in a new cluster and in an upgrade, kubewright installs ${program} ${installed[program]}${release}${warning}`;
-      if (program === 'etcd' || !isOlder || minorOf(pinned) !== minorOf(installed[program])) draft.leave(found, why);
+      if (pinned === installed[program]) draft.skip(found);
+      else if (program === 'etcd' || !isOlder || minorOf(pinned) !== minorOf(installed[program]))
+        draft.leave(found, why);
       else if (ofNodes.size === 1 && ofNodes.has(pinned))
         draft.set(['spec', 'containerd', RUNTIME_KEYS[program]], { ...found, value: pinned });
       else
