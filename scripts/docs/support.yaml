@@ -107,7 +107,7 @@ Releases and sizes:
   - what: Kubernetes 1.38, and the rollback to 1.37
     long: [upgrade/newest-minor]
     simulated: [src/sim/next-minor.test.ts]
-    note: Only 1.38.0-rc.0. Flags, fields and API additions come from its programs.
+    note: Only 1.38.0-rc.0 has run. The sources of 1.38.0 have the same flags, fields and API.
   - what: Kubernetes 1.33 and 1.34, adopted
     long: [adopt/kubeadm, adopt/older-kubespray]
     note: 1.33.4 and 1.34.3 from conda-forge, with a newer CoreDNS, etcd 3.5 and containerd 1.6.
@@ -180,6 +180,9 @@ Network:
     publishers: -cilium
     simulated: [test/soak/charts/public-charts.test.ts]
     note: A real API server accepts its objects. Only `make test-publishers` would run its pods.
+  - what: The diagnosis of Cilium's failures
+    simulated: [src/rules/damage/cilium-agent.test.ts]
+    note: With messages from the source code of Cilium 1.20.6. No real agent has produced them.
   - what: Removal of the BPF programs of Cilium and Calico
     simulated: [test/artifacts/plugin-programs.test.ts]
     note: With small programs in a network namespace, not with those of the plugins.
