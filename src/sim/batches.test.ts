@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { refuseUnreviewed } from '../app/refusals/refuse-unreviewed.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { DRAINED_ANNOTATION } from '../facts/cluster-facts.ts';
-import { HOSTNAME, budgetJson, nodeJson, podJson } from '../facts/workloads/testing/api-objects.ts';
+import { HOSTNAME, avoiding, budgetJson, nodeJson, podJson } from '../facts/workloads/testing/api-objects.ts';
 import { controlPlane } from '../spec/testing/cluster-texts.ts';
 import { applyOn, planOn } from './deployment.ts';
 import type { ListedWorkloads } from './encode-workloads.ts';
@@ -51,6 +51,26 @@ it.each([
   ['all places of CoreDNS', { pods: pinned([3, 4], DNS) }, ['12', '3', '4']],
 ])('one control plane drains a batch with %s', async (_what, lists, expected) => {
   expect(await batchesIn(running(lists))).toEqual(expected);
+});
+
+it.each([
+  ['one node at a time', 1, [], false],
+  ['two nodes at a time', 2, [], true],
+  ['a worker that joins', 1, [workerLine(5)], true],
+])('with %s, replicas with a hostPath may move', async (_what, maxUnavailable, more, mayMove) => {
+  const settings = `rollout: { workers: { maxUnavailable: ${maxUnavailable} } }`;
+  const file = fileWith(`${settings}\nkubelet: { config: { cpuManagerPolicy: static } }`, [...nodes, ...more]);
+  const spec = {
+    ...avoiding('db'),
+    containers: [{ volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
+    volumes: [{ name: 'data', hostPath: { path: '/srv/db' } }],
+  };
+  const world = copyWorld(deployed, file.cluster);
+  const pods = ['cp-1', 'w-1', 'w-2', 'w-3', 'w-4'].map((node, at) => podJson(`db-${at}`, node, { spec }));
+  world.workloads = { nodes: next.cluster.nodes.map(({ name }) => nodeJson(name)), pods };
+  const { json } = await planOn(world, file);
+  expect(json.workloads).toHaveLength(5);
+  expect(json.allow?.some((word) => word.startsWith('data-loss'))).toBe(mayMove);
 });
 
 it('an interrupted batch brings its drained nodes back first, within the reviewed plan', async () => {

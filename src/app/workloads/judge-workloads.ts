@@ -75,7 +75,8 @@ export async function judgeWorkloads(
   const isNeeded = nodes.some(({ drain, leaves }) => drain !== undefined || leaves !== undefined);
   const [facts] = await Promise.all([readWorkloads(host, isNeeded, context), sayUnmetConditions(plan, host, context)]);
   if (facts === undefined) return unjudged;
-  const arrivals = removals.length === 0 ? [] : arrivalsOf(cluster, facts.nodes);
+  const ofFile = arrivalsOf(cluster, facts.nodes);
+  const arrivals = removals.length === 0 ? [] : ofFile;
   const returned = plan.steps.flatMap(({ actions }) =>
     actions.flatMap(({ action }) => (action.kind === 'node-returned' ? [action.node] : [])),
   );
@@ -91,7 +92,7 @@ export async function judgeWorkloads(
   const verdicts = judgeMaintenance(
     {
       nodes: judged,
-      arrivals,
+      arrivals: removals.length === 0 ? ofFile.filter(({ name }) => name in seen.nodes || joins(plan, name)) : arrivals,
       finishes,
       kubeletFolders: [...new Set(kubeletFolders)],
       policy: cluster.wide.drain ?? DEFAULT_DRAIN,
@@ -109,6 +110,12 @@ export async function judgeWorkloads(
     consents: purpose.kind === 'run' ? [] : workloadConsents(workloads),
   };
 }
+
+const joins = ({ steps }: DeployPlan, node: string): boolean =>
+  steps.some(
+    ({ on, actions }) =>
+      'hostId' in on && on.hostId === node && actions.some(({ action }) => action.kind === 'kubeadm-join'),
+  );
 
 /**
  * Every run takes the lock of a control plane. If a drained node has left since,

@@ -1,6 +1,7 @@
 import type { DrainPolicy } from '../../model/rollout.ts';
 import { NO_REPLACEMENT, type Concern, type NoPlace } from './concern.ts';
 import { allowedBy, countingBudget, judgeEviction, judgeWait } from './evictions.ts';
+import { comesHome, type Course } from './homecoming.ts';
 import { mayHoldData, SAFE_TO_EVICT } from './host-data.ts';
 import type { Placement } from './placement.ts';
 import { ignoresCordon } from './selectors.ts';
@@ -20,6 +21,7 @@ export interface Drain {
   readonly losesDisks: boolean;
   /** See `Maintenance`. */
   readonly kubeletFolders?: readonly string[] | undefined;
+  readonly course: Course;
   /** See `Eviction`. */
   readonly canWait: boolean;
   readonly keepsSystemPods?: boolean;
@@ -80,7 +82,7 @@ export function judgeDrain(drain: Drain, index: WorkloadIndex, placement: Placem
     ...[...blocked].map(([pod, concern]) => withPolicy(pod, concern, drain.policy)),
     ...[...homeless].map(([pod, noPlace]) => pending(pod, noPlace, drain)),
     ...live.flatMap((pod) => ofScratch(pod, drain)),
-    ...replaced.flatMap((pod) => ofHostData(pod, drain, index, placement)),
+    ...replaced.flatMap((pod) => ofHostData(pod, drain, index)),
     ...live.flatMap((pod) => (drain.how === 'evicts' && !blocked.has(pod) ? (judgeWait(pod, index) ?? []) : [])),
     ...pods.flatMap((pod) => ofDelays(pod, drain)),
   ];
@@ -184,8 +186,8 @@ function ofScratch(pod: Pod, { how }: Drain): readonly Concern[] {
 const WITHOUT_STATE: ReadonlySet<string> = new Set(['Job', 'DaemonSet']);
 
 /** Nothing ties such a pod to its data, so its replacement starts elsewhere with an empty folder. */
-function ofHostData(pod: Pod, drain: Drain, index: WorkloadIndex, placement: Placement): readonly Concern[] {
-  const { node, losesDisks, kubeletFolders } = drain;
+function ofHostData(pod: Pod, drain: Drain, index: WorkloadIndex): readonly Concern[] {
+  const { node, losesDisks, kubeletFolders, course } = drain;
   // A node that loses its disks names these among its volumes.
   const volumes = losesDisks ? [] : index.volumesOf(pod).filter(({ nodeTerms }) => nodeTerms === undefined);
   const places = [
@@ -193,7 +195,7 @@ function ofHostData(pod: Pod, drain: Drain, index: WorkloadIndex, placement: Pla
     ...volumes.flatMap(({ name, path }) => (path === undefined ? [] : { path, what: `its volume ${name} is ${path}` })),
   ].filter(({ path }) => mayHoldData(path, kubeletFolders));
   if (places.length === 0 || pod.isSafeToEvict || WITHOUT_STATE.has(pod.controller?.kind ?? '')) return [];
-  if (!losesDisks && placement.place(pod)?.isCertain === true) return [];
+  if (!losesDisks && comesHome(pod, course)) return [];
   const [fate, remedy] = losesDisks
     ? [`leaves with ${node}`, 'Copy it first']
     : [`stays on ${node}`, 'Pin the pod to that node'];

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type ListedWorkloads } from '../../sim/encode-workloads.ts';
 import { allocatableWith } from './allocatable.ts';
 import { amountOf } from '../../model/quantity.ts';
-import { type NodeMaintenance } from './judge-maintenance.ts';
+import { type Maintenance, type NodeMaintenance } from './judge-maintenance.ts';
 import { judgeRestore } from '../../operations/backup/facts/judge-restore.ts';
 import {
   HOSTNAME,
@@ -251,6 +251,40 @@ describe('data', () => {
   ])('in a hostPath needs no --allow for a drain if the pod %s', (_what, lists) =>
     expect(losses(lists, drain)).toEqual([]),
   );
+
+  describe('in the hostPath of replicas that avoid each other', () => {
+    const WORKERS = ['w-1', 'w-2', 'w-3'];
+    const data = {
+      containers: [{ volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
+      volumes: [{ name: 'data', hostPath: { path: '/srv/db' } }],
+    };
+    const replica = (name: string, node: string) => podJson(name, node, { spec: { ...data, ...avoiding('db') } });
+    const replicas = WORKERS.map((node, at) => replica(`db-${at}`, node));
+    const inTurns = (...batches: readonly (readonly string[])[]): Partial<Maintenance> => ({
+      nodes: batches.flatMap((batch) =>
+        batch.map((node) => ({ node, drain: { how: 'evicts', together: batch.join(), canWait: true } as const })),
+      ),
+    });
+    const oneByOne = inTurns(['w-1'], ['w-2'], ['w-3']);
+    const cordoned = [nodeJson('w-1', { spec: { unschedulable: true } }), nodeJson('w-2'), nodeJson('w-3')];
+    const guard = podJson('guard-0', 'w-3', { spec: avoiding('db') });
+    const [all, joining] = [['db-0', 'db-1', 'db-2'], factsOf({ nodes: [nodeJson('w-4')] }).nodes];
+
+    it.each<readonly [string, readonly string[], Partial<Maintenance>, ListedWorkloads]>([
+      ['one node after another', [], oneByOne, {}],
+      ['one node that stays drained', [], { finishes: new Set() }, {}],
+      ['two nodes at once', ['db-0', 'db-1'], inTurns(['w-1', 'w-2'], ['w-3']), {}],
+      ['nodes that all stay drained', all, { ...oneByOne, finishes: new Set() }, {}],
+      ['a node that joins', all, { ...oneByOne, arrivals: joining }, {}],
+      ['a node that a person has cordoned', all, oneByOne, { nodes: cordoned }],
+      ['a Pending replica', all, oneByOne, { pods: [...replicas, replica('db-3', '')] }],
+      ['another pod that moves away', ['db-0', 'db-1'], oneByOne, { pods: [...replicas.slice(0, 2), guard] }],
+      ['another pod that stays', [], inTurns(['w-1'], ['w-2']), { pods: [...replicas.slice(0, 2), guard] }],
+    ])('with %s needs --allow for %j', (_what, pods, plan, lists) => {
+      const lines = judge({ nodes: WORKERS.map((name) => nodeJson(name)), pods: replicas, ...lists }, drain, plan);
+      expect(lines.flatMap((line) => /shop\/(\S+) \[data-loss\]/.exec(line)?.[1] ?? [])).toEqual(pods);
+    });
+  });
 
   it('is not expected in the folder that the file gives a kubelet', () =>
     expect(judge(writing('/mnt/kubelet/plugins'), drain, { kubeletFolders: ['/mnt/kubelet'] })).toEqual([

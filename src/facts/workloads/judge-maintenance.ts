@@ -2,10 +2,11 @@ import type { DrainPolicy } from '../../model/rollout.ts';
 import { judgeAdmissions } from './admission.ts';
 import { allocatableWith } from './allocatable.ts';
 import type { Concern } from './concern.ts';
+import type { Course } from './homecoming.ts';
 import { judgeDrain, type Drain, type DrainVerdict } from './judge-drain.ts';
 import { Placement, Places } from './placement.ts';
 import { selectsNode } from './selectors.ts';
-import type { Budget, Place, Pod, Volume, WorkloadFacts } from './workload-facts.ts';
+import { hasEnded, type Budget, type Place, type Pod, type Volume, type WorkloadFacts } from './workload-facts.ts';
 import { WorkloadIndex } from './workload-index.ts';
 
 type KubeletConfig = Readonly<Record<string, unknown>>;
@@ -32,7 +33,7 @@ export interface NodeMaintenance {
 
 export interface Maintenance {
   readonly nodes: readonly NodeMaintenance[];
-  /** Nodes that join before a node leaves, and nodes whose labels or taints the plan changes by then. */
+  /** Nodes that join, and nodes whose labels or taints the plan changes. Both happen before a node leaves. */
   readonly arrivals: readonly Place[];
   readonly policy: DrainPolicy;
   /** Nodes that the plan uncordons or removes. That ends a drain of an interrupted run. */
@@ -63,6 +64,7 @@ export function judgeMaintenance(
       ? present
       : new Places(index, [...new Map([...facts.nodes, ...arrivals].map((place) => [place.name, place])).values()]);
   const placementOf = placements(nodes, present, later);
+  const course = { places: [...new Set([present, later])], emptied: emptiedOf(nodes, present, finishes), waiting: facts.pods.filter((pod) => pod.node === '' && !hasEnded(pod)) };
   const gone = new Set(nodes.flatMap(({ node, leaves }) => (leaves?.keepsDisks === false ? [node] : [])));
   const staying = facts.nodes.filter(({ name }) => !gone.has(name));
   // The judgement of their pod names these.
@@ -83,7 +85,7 @@ export function judgeMaintenance(
       drain === undefined
         ? NOTHING
         : judgeDrain(
-            { node, ...drain, returns, losesDisks: gone.has(node), kubeletFolders, policy, spent },
+            { node, ...drain, returns, losesDisks: gone.has(node), kubeletFolders, course, policy, spent },
             index,
             placementOf(maintenance),
           );
@@ -96,6 +98,20 @@ export function judgeMaintenance(
     const isUntouched = (leaves ?? drain) === undefined && concerns.length === 0;
     return isUntouched ? [] : [{ ...drained, node, operation: operationOf(maintenance), concerns }];
   });
+}
+
+/** A node that a person has cordoned stays so after its turn. */
+function emptiedOf(
+  nodes: readonly NodeMaintenance[],
+  { byName }: Places,
+  finishes: Maintenance['finishes'],
+): Course['emptied'] {
+  return new Map(
+    nodes.flatMap(({ node, drain, leaves }) => {
+      const reopens = leaves === undefined && finishes?.has(node) !== false && byName.get(node)?.isCordoned === false;
+      return (drain ?? leaves) === undefined ? [] : [[node, { turn: reopens ? drain?.together : undefined }] as const];
+    }),
+  );
 }
 
 function operationOf({ drain, leaves, restart }: NodeMaintenance): NodeVerdict['operation'] {

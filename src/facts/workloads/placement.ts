@@ -36,6 +36,15 @@ export class Places {
 
 const noAccessTo = ({ name }: Volume): string => `no access to its volume ${name}`;
 
+/** Why a node does not take a pod, wherever the other pods are. */
+export function whyExcluded(pod: Pod, node: Place, index: WorkloadIndex): string | undefined {
+  const volume = index.volumesOf(pod).find(({ nodeTerms }) => !selectsNode(nodeTerms, node));
+  if (volume !== undefined) return noAccessTo(volume);
+  if (!wantsNode(pod, node)) return 'node selector or affinity';
+  const taint = taintsAgainst(pod, node).find(({ key }) => !key.startsWith('node.kubernetes.io/'));
+  return taint && `taint ${taint.key}`;
+}
+
 function noneTakesIt(reasons: readonly (readonly [why: string, nodes: number])[]): string {
   const counted = reasons.map(([why, nodes]) => `${why} (${nodes})`).sort();
   return counted.length === 0 ? 'there is no other node' : `no other node takes it: ${counted.join(', ')}`;
@@ -140,12 +149,8 @@ export class Placement {
   }
 
   #whyNever(pod: Pod, node: Place, filters: readonly Filter[]): NoPlace | undefined {
-    const never = (why: string): NoPlace => ({ why, isCertain: true });
-    const volume = this.#places.index.volumesOf(pod).find(({ nodeTerms }) => !selectsNode(nodeTerms, node));
-    if (volume !== undefined) return never(noAccessTo(volume));
-    if (!wantsNode(pod, node)) return never('node selector or affinity');
-    const taint = taintsAgainst(pod, node).find(({ key }) => !key.startsWith('node.kubernetes.io/'));
-    if (taint !== undefined) return never(`taint ${taint.key}`);
+    const why = whyExcluded(pod, node, this.#places.index);
+    if (why !== undefined) return { why, isCertain: true };
     return filters.reduce<NoPlace | undefined>((found, filter) => found ?? filter(node), undefined);
   }
 
