@@ -34,16 +34,17 @@ describe('mergeKubeconfig', () => {
     expect([await modeOf(path), await modeOf(join(directory, '.kube'))]).toEqual([0o600, 0o700]);
   });
 
-  it('keeps a copy of what was there, and makes none where nothing changes', async () => {
+  it('keeps a copy of what was there, and makes none if only its own key changes', async () => {
     const path = join(directory, 'config');
     await writeFile(path, 'current-context: work\n', { mode: 0o644 });
     const { backup, currentContext } = await mergeKubeconfig(entries, { path });
     expect(await readFile(backup ?? '', 'utf8')).toBe('current-context: work\n');
     expect([await modeOf(path), await modeOf(backup ?? ''), currentContext]).toEqual([0o600, 0o600, 'work']);
-    const once = await stat(path);
-    expect(await mergeKubeconfig(entries, { path })).toMatchObject({ backup: undefined });
-    expect((await stat(path)).ino).toBe(once.ino);
+    const renewed = { ...entries, user: { ...entries.user, 'client-key-data': 'bmV3' } };
+    expect(await mergeKubeconfig(renewed, { path })).toMatchObject({ backup: undefined });
+    expect(await readFile(path, 'utf8')).toContain('bmV3');
     expect((await readdir(directory)).sort()).toEqual(['config', 'config.before-kubewright']);
+    expect((await mergeKubeconfig(renewed, { path, context: 'other' })).backup).toMatch(/before-kubewright-2$/);
   });
 
   it('writes over no copy of an earlier merge', async () => {

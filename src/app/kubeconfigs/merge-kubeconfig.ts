@@ -23,7 +23,7 @@ export interface MergeRequest {
 export interface MergeResult {
   readonly path: string;
   readonly context: string;
-  /** Copy of the previous file. Undefined if there was none, or if nothing changed. */
+  /** Copy of the previous file. Undefined if there was none, or if only the entries of an earlier merge changed. */
   readonly backup: string | undefined;
   readonly currentContext: string;
 }
@@ -52,7 +52,7 @@ function isThere(path: string): Promise<boolean> {
 }
 
 /**
- * Adds a cluster's entries to the user's kubeconfig. Copies the file first, then replaces it atomically.
+ * Adds a cluster's entries to the user's kubeconfig. Copies the file before the first merge, and replaces it atomically.
  * Only its owner can read the result, and Git ignores it. Throws `refused`, `locked` or `local-file`.
  */
 export async function mergeKubeconfig(
@@ -98,10 +98,10 @@ async function mergeInto(
   });
   const texts = await Promise.all(together.map((each) => readFile(each, 'utf8').catch(() => '')));
   const current = texts.map(currentContextIn).find((name) => name !== undefined);
-  const { text, currentContext } = mergedKubeconfig(before ?? '', entries, { path, context, current });
+  const { text, currentContext, isRenewal } = mergedKubeconfig(before ?? '', entries, { path, context, current });
   await keepOutOfGit(path, clusterFile);
-  if (text === before) return { backup: undefined, currentContext };
-  const backup = before === undefined ? undefined : await backUp(path, clusterFile);
+  // Each merge brings a new key, and a copy would keep the old one, which is still valid.
+  const backup = before === undefined || isRenewal ? undefined : await backUp(path, clusterFile);
   await writeWhole(path, text, { mode: PRIVATE_FILE, replace: true, keeps: 'owner' });
   return { backup, currentContext };
 }

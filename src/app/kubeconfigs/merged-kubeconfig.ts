@@ -15,6 +15,8 @@ export interface MergeOptions {
 export interface MergedKubeconfig {
   readonly text: string;
   readonly currentContext: string;
+  /** The file had the entries of an earlier merge, and only these have changed. */
+  readonly isRenewal: boolean;
 }
 
 /**
@@ -45,6 +47,7 @@ export function mergedKubeconfig(
   }
   refuseNamesake(clusters, entries, { path, context });
   const earlier = entryOf(clusters, context);
+  const hadAll = [earlier, entryOf(users, userName), entryOf(contexts, context)].every((entry) => entry !== undefined);
   if (earlier?.hasIn(['cluster', 'tls-server-name']) === true && cluster['tls-server-name'] === undefined)
     earlier.deleteIn(['cluster', 'tls-server-name']);
   const { extensions = [], ...fields } = cluster;
@@ -60,6 +63,7 @@ export function mergedKubeconfig(
   return {
     text: isJson(text) ? `${JSON.stringify(document.toJS(), undefined, 2)}\n` : document.toString({ lineWidth: 0 }),
     currentContext: currentContext ?? context,
+    isRenewal: hadAll && currentContext !== undefined,
   };
 }
 

@@ -79,7 +79,7 @@ export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
       'It tries the address from your workstation. If a control plane answers only at its ssh.host, it writes that.',
       'Each kubeconfig gets a new key, and a control plane signs its certificate. Kubernetes cannot revoke it before it expires. With --user, it has only the rights that RBAC gives that user and the groups.',
       'In a Git work tree, or next to the cluster file, kubewright adds the file to .gitignore.',
-      '--merge adds it to an existing kubeconfig, or updates the entry of an earlier merge. Other entries and the current context stay. A copy of the old file is next to it.',
+      '--merge adds it to an existing kubeconfig, or updates the entry of an earlier merge. Other entries and the current context stay. The first merge leaves a copy of the old file next to it.',
     ].join('\n'),
     usage: [
       '[--file FILE] [--direct | --tunnel] [--out FILE]',
