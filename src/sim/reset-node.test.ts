@@ -75,3 +75,16 @@ it('a machine that somebody else made a node is reset with the program that did 
     hint: expect.stringMatching(/remove w-1 from cluster\.yaml.*kubeadm reset/),
   });
 });
+
+it.each([
+  ['one machine names the rotation', { only: ['w-1'] }, /run kubewright rotate ca$/],
+  ['the whole cluster names none', {}, /or reset it when it is back$/],
+])('if a machine is unreachable, the reset of %s', async (_what, context, advice) => {
+  const world = await running();
+  world.cluster!.nodes = Object.fromEntries(Object.entries(world.cluster!.nodes).filter(([name]) => name !== 'w-1'));
+  world.machine('w-1').cut();
+  const said: string[] = [];
+  const allowed = [{ code: 'unreachable', node: 'w-1' }];
+  await planOf(world, { ...context, allowed, onProgress: (line) => void said.push(line) });
+  expect(said.find((line) => line.startsWith('w-1 still has'))).toMatch(advice);
+});

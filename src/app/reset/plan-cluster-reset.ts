@@ -2,7 +2,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { departedOf, replacedAddress } from '../../facts/departed-nodes.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { keysLeftOn } from '../../model/keys-left.ts';
+import { keysLeftOn, keysToRotate } from '../../model/keys-left.ts';
 import { toHostId, type HostId } from '../../plan/plan.ts';
 import { planReset, resetProbes, type ResetAnswer } from '../../planners/reset/plan-reset.ts';
 import { deletionLines } from '../../planners/reset/what-goes.ts';
@@ -62,7 +62,11 @@ export async function planClusterReset(loaded: LoadedCluster, context: ResetCont
   refuseOthers({ ...answer, leftBehind: context.only === undefined ? leftBehind : [] }, loaded.path, context.allowed);
   refuseUnseen(cluster, snapshot.hosts, context.allowed);
   for (const { name, role } of cluster.nodes.filter((node) => snapshot.hosts[toHostId(node.name)]?.state !== 'known'))
-    context.onProgress(`${keysLeftOn(name, role)}. Wipe its disk, or reset it when it is back`);
+    context.onProgress(
+      context.only === undefined
+        ? `${keysLeftOn(name, role)}. Wipe its disk, or reset it when it is back`
+        : keysToRotate(name, role),
+    );
   if (answer.unproven.length > 0)
     context.onProgress(
       `nothing on ${answer.unproven.join(', ')} shows the cluster that it belongs to (endpoint in /etc/hosts, name in the ledger, CA). kubewright relies on the cluster file`,
