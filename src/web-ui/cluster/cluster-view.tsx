@@ -14,9 +14,9 @@ import { Age, Awaited, Refresh } from '../parts/look-state.tsx';
 import { Card, Fact, Heading, Mark, Meter, sentence, Shown, Table, type Tone } from '../parts/surfaces.tsx';
 import { CertificatesCard } from './certificates-card.tsx';
 import { ClusterFigures } from './cluster-figures.tsx';
+import { headlineOf, isBare } from './headline.ts';
 import { healthOfNodes } from './node-health.ts';
 import { NodesCard } from './nodes-card.tsx';
-import { isBare, verdictOf } from './verdict.ts';
 
 interface Props {
   readonly look: Look<StatusJson>;
@@ -37,7 +37,7 @@ export function ClusterView({ look, findings, certificates }: Props): VNode {
   const nodes = healthOfNodes(status);
   // Next to a stale status, the heading only says what was last seen.
   const isUsable = findings.whyStale === undefined || look.whyStale !== undefined;
-  const [tone, title] = verdictOf(status, nodes, isUsable ? findings : undefined);
+  const [tone, title] = headlineOf(status, nodes, isUsable ? findings : undefined);
   return (
     <Shown answer={look}>
       <Heading title={title} tone={tone} actions={refresh}>

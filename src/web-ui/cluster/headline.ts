@@ -5,7 +5,7 @@ import type { Aged } from '../data/answers.ts';
 import { sentence, type Tone } from '../parts/surfaces.tsx';
 import type { NodeHealth } from './node-health.ts';
 
-type Verdict = readonly [Tone, string];
+type Headline = readonly [Tone, string];
 
 const READY = 'All nodes are ready';
 
@@ -17,23 +17,23 @@ const found = (report: ReportJson | undefined, severity: string): number =>
   report?.findings.filter((finding) => finding.severity === severity).length ?? 0;
 
 /** The worst that is known, in one line. It is good only with a report that is `ok` and has no warning. */
-export function verdictOf(
+export function headlineOf(
   status: StatusJson,
   nodes: readonly NodeHealth[],
   findings: Aged<ReportJson> | undefined,
-): Verdict {
+): Headline {
   const [fault] = status.faults ?? [];
   if (fault !== undefined) return ['bad', sentence(fault.title)];
   if (isBare(status)) return ['quiet', 'No cluster on these machines yet'];
   if (status.timedOut?.hidesCluster === true) return ['warn', `No answer within ${status.timedOut.seconds} s`];
   if (status.via === null) return ['bad', 'The API does not answer'];
   const troubled = nodes.filter(({ tone }) => tone !== 'good');
-  if (troubled.length === 0) return verdictOfChecks(status, findings);
+  if (troubled.length === 0) return headlineOfChecks(status, findings);
   const isBad = troubled.some(({ tone }) => tone === 'bad') || found(findings?.value, 'error') > 0;
   return [isBad ? 'bad' : 'warn', `${count(troubled.length, 'node needs', 'nodes need')} attention`];
 }
 
-function verdictOfChecks(status: StatusJson, findings: Aged<ReportJson> | undefined): Verdict {
+function headlineOfChecks(status: StatusJson, findings: Aged<ReportJson> | undefined): Headline {
   if (findings?.failure !== undefined) return ['warn', `${READY}, but the checks could not run`];
   const report = findings?.value;
   if (report === undefined) return ['busy', `${READY}, the checks are pending`];
