@@ -3,7 +3,7 @@ import { constant, text, type ClusterScoped } from '../../../model/scope.ts';
 /**
  * The policy controller learns a pod's address from its status, which the kubelet writes after the containers have
  * started. Until then, a CNI plugin drops the pod's packets in this chain of the table mangle, and senders repeat them.
- * It holds only pods that a policy selects, so other pods never depend on the controller.
+ * It holds the pods that a policy selects. If the API does not answer, it holds every new pod.
  */
 export const HELD_CHAIN = constant('FLANNEL-HELD');
 
