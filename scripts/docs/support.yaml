@@ -148,9 +148,10 @@ Releases and sizes:
 Network:
   - what: flannel, NetworkPolicies, kube-proxy with iptables
     every: [test/e2e/03-network-policies.test.ts]
-    note: With the policy controller of kube-router 2.12.1, built from source.
+    note: With the policy controller of kube-router 2.12.1, built from source. No test runs upstream's image of 2.12.1, or that of 2.11.1, which clusters with a mirror get.
   - what: NetworkPolicies from a pod's first packet, and flannel's closed overlay
     long: [network/closed]
+    note: The test uses kube-router 2.12.1, built from source.
   - what: The policy controller next to an adopted flannel
     simulated: [src/planners/built-ins/plan-policies.test.ts]
   - what: kube-proxy with nftables
