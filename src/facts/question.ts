@@ -22,6 +22,7 @@ type PlainId =
   | 'confirmed-servers'
   | 'dial'
   | 'evidence'
+  | 'file-history'
   | 'first-boot'
   | 'inspection'
   | 'installed-names'

@@ -1,7 +1,7 @@
 import { recordedRefs } from '../addons/facts/addon-records.ts';
 import { API_CLIENT_LISTS } from '../facts/api-clients.ts';
 import { encodeLists } from '../facts/api/testing/encode-lists.ts';
-import { ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
+import { ADMIN_CONF, KUBELET_CONFIG, manifestPath } from '../facts/kubernetes-paths.ts';
 import { NEXT_START_MARK } from '../facts/next-start/next-start.ts';
 import type { Topic } from '../facts/question.ts';
 import { updatesAnswer } from '../operations/reboot/testing/reboot-effects.ts';
@@ -73,6 +73,11 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   'etcd-members': (world, machine, topic) =>
     topic.servers === undefined ? ofCluster(world, machine, topic) : encodeMembersAt(world, machine, topic.servers),
   evidence: nothing,
+  'file-history': (_world, machine) =>
+    [
+      machine.writtenAt(KUBELET_CONFIG) ?? '',
+      ...machine.ledger.lines.flatMap(({ path, what, sha256 }) => (what === 'file' ? `${path} ${sha256}` : [])),
+    ].join('\n'),
   'first-boot': nothing,
   host: (world, machine, { probes }) => {
     useSecrets(world, world.servers());

@@ -9,6 +9,8 @@ import { CONFIG_DIR } from '../shell/remote-paths.ts';
 import { controlPlane } from '../spec/testing/cluster-texts.ts';
 import { applyOn, never, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
+import { powerUp } from './mishaps.ts';
+import { settleWorld } from './sim-controllers.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
 import { driftOn } from './testing/drift-on.ts';
@@ -146,6 +148,31 @@ describe('a manual change', () => {
     const world = copy();
     editKubelet(world);
     expect((await driftOn(world, holding(plain, 'w-1'))).edits).toEqual([]);
+  });
+});
+
+describe('a worker that a run has left out', () => {
+  const SECOND = [...NODES, controlPlane(2), controlPlane(3)];
+
+  it.each([
+    [KUBELET_CONFIG, () => fileWith('kubelet: { config: { podPidsLimit: 99 } }', NODES), editKubelet],
+    [PROXY, () => fileWith('', SECOND), (world: SimWorld) => editFile(world, 'w-1', PROXY, (text) => `${text}#\n`)],
+  ])('has a pending change of %s, and another worker an edit', async (path, changed, edit) => {
+    const file = changed();
+    const world = new SimWorld(file.cluster, new VirtualClock());
+    await applyOn(world, fileWith('', NODES));
+    world.machine('w-2').cut();
+    settleWorld(world);
+    await applyOn(world, path === PROXY ? file : holding(file, 'w-2'));
+    powerUp(world);
+    const { edits, pending } = await driftOn(world, file);
+    expect(edits).toEqual([]);
+    expect(pending).toContainEqual({ what: path, nodes: ['w-2'] });
+    edit(world);
+    // The records of the services then have the edited files too.
+    world.machine('w-1').cut();
+    powerUp(world);
+    expect((await driftOn(world, file)).edits).toMatchObject([{ node: 'w-1', line: expect.stringContaining(path) }]);
   });
 });
 

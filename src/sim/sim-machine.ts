@@ -81,6 +81,9 @@ export class SimMachine {
   /** What the workstation has reported to the running script. */
   newLogin: 'yes' | 'no' | undefined;
   lock: (Omit<LockFact, 'isHeld'> & { readonly untilMs: number }) | undefined;
+  /** Orders the writes of all machines, as their clocks would. */
+  static #writes = 0;
+  #writtenAt = new Map<string, number>();
   #boots = 1;
   #pids = 100;
   /** The data of its member is not in kubeadm's folder. */
@@ -164,6 +167,8 @@ export class SimMachine {
 
   write(path: string, text: string, { mode = '600', owner = 'root:root' }: FileKind = {}): void {
     this.makeDirectory(above(path));
+    SimMachine.#writes += 1;
+    this.#writtenAt.set(path, SimMachine.#writes);
     this.put({
       [path]: {
         type: 'file',
@@ -174,6 +179,10 @@ export class SimMachine {
         text,
       },
     });
+  }
+
+  writtenAt(path: string): number | undefined {
+    return this.has(path) ? this.#writtenAt.get(path) : undefined;
   }
 
   remove(...paths: readonly string[]): void {
@@ -387,6 +396,7 @@ export class SimMachine {
     Object.assign(this, { served, hasRegistered, kubeletVersion, memory, jobs, lock });
     for (const digest of other.blobs) this.blobs.add(digest);
     for (const digest of other.store) this.store.add(digest);
+    this.#writtenAt = new Map(other.#writtenAt);
     this.#boots = other.#boots;
     this.#pids = other.#pids;
   }

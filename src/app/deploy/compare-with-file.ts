@@ -9,6 +9,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { Drift } from '../../facts/drift.ts';
+import { fileHistoryQuestion } from '../../facts/file-history.ts';
 import { configuredVersion } from '../../facts/node-versions.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
@@ -19,8 +20,10 @@ import { PREVIEW } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { loadedAt } from '../files/loaded-at.ts';
 import { lookForLock } from '../files/lock-file.ts';
+import { askNode } from '../fleet/ask-node.ts';
 import type { FileComparison } from '../inspect/verify.ts';
 import { observeFleet } from '../look/observe-fleet.ts';
+import { unseenFact } from '../look/unseen-fact.ts';
 import type { ArtifactSource } from '../releases/artifact-source.ts';
 import { sourceToCheck } from '../releases/source-for-version.ts';
 import { followEtcd } from './choose-etcd.ts';
@@ -35,6 +38,7 @@ const isContent: IsContent = (parts, digest) =>
 /**
  * Compares a running cluster with its file, as `plan` does. Reads no secret unless an add-on was touched, and neither
  * builds nor downloads anything. It takes one more round trip to each node that has answered, and one for add-ons.
+ * If files differ, it takes another one for their history.
  * Undefined if an adoption has not converted the cluster, because nothing was applied then.
  */
 export async function compareWithFile(file: LoadedCluster, request: FileComparison): Promise<Fact<Drift> | undefined> {
@@ -87,10 +91,20 @@ async function compare(
     sources,
     look: { input },
   } = followEtcd(followRuntime({ last: offered }, look));
-  const unseen = Object.entries(hosts).flatMap(([node, host]) =>
-    host.state === 'known' ? [] : [{ node, why: host.why }],
+  const { witnesses, sort } = findDrift(input);
+  const histories = await Promise.all(
+    [...asked]
+      .filter(([node]) => witnesses.has(node))
+      .map(async ([node, host]) => {
+        const history = askNode(host, fileHistoryQuestion, signal);
+        return [node, await history.then(known, (error: unknown) => unseenFact(error, signal))] as const;
+      }),
   );
-  const own = { ...findDrift(input), unseen };
+  const unseen = [...Object.entries(hosts), ...histories].flatMap(([node, fact]) =>
+    fact.state === 'known' ? [] : [{ node, why: fact.why }],
+  );
+  const answered = histories.flatMap(([node, fact]) => (fact.state === 'known' ? [[node, fact.value] as const] : []));
+  const own = { ...sort(new Map(answered)), unseen };
   if (seen.addonRecords === undefined) return own;
   await using tools = new LocalTools(cachedPrograms(release.kubernetes), signal, { isSealed: true });
   const context = {

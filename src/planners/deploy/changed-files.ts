@@ -1,0 +1,59 @@
+import { textDigest } from '../../actions/kinds/file.ts';
+import { isPendingOn, type Drift, type Edit, type PendingChange } from '../../facts/drift.ts';
+import type { FileHistory } from '../../facts/file-history.ts';
+import { knownHosts } from '../../facts/snapshot.ts';
+import type { DeployAnswer, DeployInput } from './plan-deploy.ts';
+
+/** By node. It lacks those that did not answer. */
+export type Histories = ReadonlyMap<string, FileHistory>;
+
+interface ChangedFile {
+  readonly node: string;
+  readonly path: string;
+  /** Digests. */
+  readonly wanted: string;
+  readonly found: string;
+  /** Its service has started with the wanted text. */
+  readonly wasInUse: boolean;
+}
+
+/** The files that services read, and that the plan would write. */
+export function changedFiles({ snapshot }: DeployInput, { plan }: DeployAnswer): readonly ChangedFile[] {
+  const hosts = new Map(knownHosts(snapshot));
+  return plan.steps.flatMap(({ on, actions }) =>
+    actions.flatMap(({ role, action }): readonly ChangedFile[] => {
+      if (!('hostId' in on) || role !== 'goal' || action.kind !== 'file') return [];
+      const [{ path }, host, wanted] = [action, hosts.get(on.hostId), textDigest(action.content)];
+      const file = host?.files[path];
+      if (wanted === undefined || file?.type !== 'file' || file.sha256 === wanted) return [];
+      const records = Object.values(host?.units ?? {}).flatMap(({ startedWith = '' }) => startedWith.split('\n'));
+      if (!records.some((line) => line.startsWith(`${path} `))) return [];
+      return [{ node: on.hostId, path, wanted, found: file.sha256, wasInUse: records.includes(`${path} ${wanted}`) }];
+    }),
+  );
+}
+
+/**
+ * A file is edited if the node once had the wanted text, and now has one that kubewright never wrote there.
+ * Other nodes prove nothing, because a run may have left this one out.
+ */
+export function sortFiles(files: readonly ChangedFile[], histories: Histories, known: readonly PendingChange[]): Drift {
+  const [edits, pending]: [Edit[], PendingChange[]] = [[], []];
+  for (const { node, path, wanted, found, wasInUse } of files) {
+    const wasWritten = (digest: string): boolean => histories.get(node)?.written.has(`${path} ${digest}`) === true;
+    const isExplained = isPendingOn({ pending: known }, node);
+    if (wasInUse || (wasWritten(wanted) && !wasWritten(found))) edits.push({ node, line: `${path} differs` });
+    else if (!isExplained) pending.push({ what: path, nodes: [node] });
+  }
+  return { edits, pending };
+}
+
+/**
+ * `models`: the control planes whose kubelets have the wanted settings. A node that a run has left out has an older
+ * file than all of them. A manual change would be newer, because that run would have undone it otherwise.
+ */
+export function hasMissedKubeletChange(node: string, models: readonly string[], histories: Histories): boolean {
+  const own = histories.get(node)?.kubeletConfigTime;
+  const times = models.flatMap((model) => histories.get(model)?.kubeletConfigTime ?? []);
+  return own !== undefined && times.length > 0 && own < Math.min(...times);
+}
