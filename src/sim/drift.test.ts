@@ -5,8 +5,9 @@ import { VirtualClock } from '../engine/virtual-clock.ts';
 import { attemptAnnotation } from '../facts/attempts.ts';
 import { KUBELET_CONFIG, manifestPath } from '../facts/kubernetes-paths.ts';
 import { foreign } from '../model/foreign.ts';
-import { CONFIG_DIR } from '../shell/remote-paths.ts';
+import { ADMISSION_CONFIG, AUDIT_POLICY, CONFIG_DIR } from '../shell/remote-paths.ts';
 import { controlPlane } from '../spec/testing/cluster-texts.ts';
+import { sha256 } from '../util/sha256.ts';
 import { applyOn, never, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { powerUp } from './mishaps.ts';
@@ -86,6 +87,18 @@ describe('a manual change', () => {
     ['kube-apiserver.yaml differs in --profiling', editFlag, 'cp-1'],
     [BINDING, editBinding, undefined],
     [`${PROXY} differs`, (world) => editFile(world, 'w-2', PROXY, (text) => `${text}# mine\n`), 'w-2'],
+    [`${PROXY} is missing`, (world) => world.machine('w-2').remove(PROXY), 'w-2'],
+    [
+      `${ADMISSION_CONFIG} differs`,
+      (world) => editFile(world, 'cp-1', ADMISSION_CONFIG, (text) => text.replaceAll('baseline', 'privileged')),
+      'cp-1',
+    ],
+    [`${AUDIT_POLICY} is missing`, (world) => world.machine('cp-1').remove(AUDIT_POLICY), 'cp-1'],
+    [
+      `${AUDIT_POLICY} has another mode or owner`,
+      (world) => world.machine('cp-1').write(AUDIT_POLICY, world.machine('cp-1').text(AUDIT_POLICY), { mode: '666' }),
+      'cp-1',
+    ],
     ['its label disk was removed', (world) => editNode(world, 'w-1', { labels: {} }), 'w-1'],
     [
       'kubelet-config differs in maxPods',
@@ -178,6 +191,17 @@ describe('a worker that a run has left out', () => {
 
 describe('no alarm', () => {
   it('for a healthy cluster, without its secrets', async () => expect(await driftOn(copy(), plain)).toEqual(NOTHING));
+
+  it('for the audit policy that an earlier version has written, which is pending', async () => {
+    const world = copy();
+    const machine = world.machine('cp-1');
+    machine.write(AUDIT_POLICY, 'earlier');
+    const lines = machine.ledger.lines.map((line) =>
+      line.path === AUDIT_POLICY ? { ...line, sha256: sha256('earlier') } : line,
+    );
+    machine.ledger = { ...machine.ledger, lines };
+    expect(await driftOn(world, plain)).toEqual({ ...NOTHING, pending: [{ what: AUDIT_POLICY, nodes: ['cp-1'] }] });
+  });
 
   it('for a cluster of the first release, before and after its first apply', async () => {
     const file = fileWith('', NODES);

@@ -2,6 +2,8 @@ import { textDigest } from '../../actions/kinds/file.ts';
 import { isPendingOn, type Drift, type Edit, type PendingChange } from '../../facts/drift.ts';
 import type { FileHistory } from '../../facts/file-history.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
+import { apiServerFiles } from '../files/api-server.ts';
+import type { Planning } from '../planning/planning.ts';
 import type { DeployAnswer, DeployInput } from './plan-deploy.ts';
 
 /** By node. It lacks those that did not answer. */
@@ -10,25 +12,30 @@ export type Histories = ReadonlyMap<string, FileHistory>;
 interface ChangedFile {
   readonly node: string;
   readonly path: string;
-  /** Digests. */
+  /** Digests. `found` is undefined if the path has no regular file. */
   readonly wanted: string;
-  readonly found: string;
+  readonly found: string | undefined;
   /** Its service has started with the wanted text. */
   readonly wasInUse: boolean;
 }
 
-/** The files that services read, and that the plan would write. */
-export function changedFiles({ snapshot }: DeployInput, { plan }: DeployAnswer): readonly ChangedFile[] {
+/** The files that services and API servers read, and that the plan would write. */
+export function changedFiles({ snapshot }: DeployInput, { plan }: DeployAnswer, { wide, defaults }: Planning): readonly ChangedFile[] {
+  const ofApiServers = new Set(apiServerFiles(wide, defaults).map(({ path }) => path));
   const hosts = new Map(knownHosts(snapshot));
   return plan.steps.flatMap(({ on, actions }) =>
     actions.flatMap(({ role, action }): readonly ChangedFile[] => {
       if (!('hostId' in on) || role !== 'goal' || action.kind !== 'file') return [];
       const [{ path }, host, wanted] = [action, hosts.get(on.hostId), textDigest(action.content)];
       const file = host?.files[path];
-      if (wanted === undefined || file?.type !== 'file' || file.sha256 === wanted) return [];
+      if (wanted === undefined || file === undefined) return [];
+      const found = file.type === 'file' ? file.sha256 : undefined;
+      const hasAccess = file.type === 'file' && file.mode === action.mode && file.owner === action.owner;
+      // Earlier versions gave other modes to the files of services.
+      if (found === wanted && (hasAccess || !ofApiServers.has(path))) return [];
       const records = Object.values(host?.units ?? {}).flatMap(({ startedWith = '' }) => startedWith.split('\n'));
-      if (!records.some((line) => line.startsWith(`${path} `))) return [];
-      return [{ node: on.hostId, path, wanted, found: file.sha256, wasInUse: records.includes(`${path} ${wanted}`) }];
+      if (!ofApiServers.has(path) && !records.some((line) => line.startsWith(`${path} `))) return [];
+      return [{ node: on.hostId, path, wanted, found, wasInUse: records.includes(`${path} ${wanted}`) }];
     }),
   );
 }
@@ -42,7 +49,10 @@ export function sortFiles(files: readonly ChangedFile[], histories: Histories, k
   for (const { node, path, wanted, found, wasInUse } of files) {
     const wasWritten = (digest: string): boolean => histories.get(node)?.written.has(`${path} ${digest}`) === true;
     const isExplained = isPendingOn({ pending: known }, node);
-    if (wasInUse || (wasWritten(wanted) && !wasWritten(found))) edits.push({ node, line: `${path} differs` });
+    // kubewright itself deletes the file of a setting that the cluster file had dropped.
+    const isForeign = found === undefined ? !isExplained : found === wanted || !wasWritten(found);
+    const how = found === undefined ? 'is missing' : found === wanted ? 'has another mode or owner' : 'differs';
+    if (wasInUse || (wasWritten(wanted) && isForeign)) edits.push({ node, line: `${path} ${how}` });
     else if (!isExplained) pending.push({ what: path, nodes: [node] });
   }
   return { edits, pending };

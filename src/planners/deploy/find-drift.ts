@@ -61,7 +61,7 @@ export function findDrift(input: DeployInput): Differences {
   const rolling = new Set(Object.values(seen.nodes).flatMap((node) => attemptsOn(node).map(({ topic }) => topic)));
   const doubtOf = (topic: Topic): Pick<Edit, 'doubt'> => (rolling.has(topic) ? { doubt: UNFINISHED } : {});
   const pending = [...keys, ...pendingNodes(answer)];
-  const changed = changedFiles(input, answer);
+  const changed = changedFiles(input, answer, planning);
   const sort = (histories: Histories): Drift => {
     const files = sortFiles(changed, histories, pending);
     const behind = kubelets.filter(({ node = '' }) => hasMissedKubeletChange(node, models, histories));
