@@ -171,6 +171,8 @@ export interface ClusterFacts extends Ties {
   readonly isClusterInfoPrivate?: boolean;
   /** An unfinished restore holds new pods, and has changed the webhooks. */
   readonly hasRestoreGate?: true;
+  /** `namespace/name` of one NetworkPolicy of any namespace. Absent if there are none. */
+  readonly somePolicy?: string;
   readonly bootstrapTokens: readonly BootstrapTokenFact[];
   /** Objects of add-ons. Absent if they were not read. */
   readonly objects?: AddonObjects;

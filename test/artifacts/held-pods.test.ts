@@ -7,7 +7,7 @@ import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
 import { sectionsOf } from '../../src/facts/observe/sections.ts';
-import { parseSickness, SICKNESS_SECTIONS } from '../../src/facts/pod-view/sickness.ts';
+import { parseSomePolicy, somePolicySection } from '../../src/facts/probes/some-policy.ts';
 import { sectionScript } from '../../src/facts/section-script.ts';
 import { ALL_FEATURES } from '../../src/model/features.ts';
 import { flannelObjects } from '../../src/parts/network/flannel/flannel-objects.ts';
@@ -159,7 +159,7 @@ it('keeps holds when flannel restarts, and ends them when policies are turned of
 });
 
 it('shows verify that the cluster has policies', () => {
-  const { somePolicy } = parseSickness(sectionsOf(readOn(local, sectionScript(SICKNESS_SECTIONS, API_ACCESS))));
+  const { somePolicy } = parseSomePolicy(sectionsOf(readOn(local, sectionScript([somePolicySection], API_ACCESS))));
   expect(somePolicy).toBe('bank/all');
 });
 

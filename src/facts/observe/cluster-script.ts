@@ -11,6 +11,7 @@ import { KUBELET_ADDRESSES } from '../kubelet-addresses.ts';
 import { tokenSection } from '../probes/bootstrap-tokens.ts';
 import { OVERVIEW_SECTIONS } from '../probes/cluster-overview.ts';
 import { etcdMemberSections } from '../probes/etcd-members.ts';
+import { somePolicySection } from '../probes/some-policy.ts';
 import { podSection } from '../probes/workloads.ts';
 import { servingRequestsSection } from '../serving-requests.ts';
 import { sectionScript, type Section } from '../section-script.ts';
@@ -86,6 +87,7 @@ const sections = (watched: Watched): readonly Section[] => [
   pluginSection,
   servingRequestsSection,
   ...tieSections(watched.kubeadmObjects ?? []),
+  somePolicySection,
   ...etcdMemberSections(members),
 ];
 

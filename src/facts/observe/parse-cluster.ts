@@ -13,6 +13,7 @@ import { listedObjects } from './listed-objects.ts';
 import { parseTokens } from '../probes/bootstrap-tokens.ts';
 import { parseOverview, type ClusterOverview } from '../probes/cluster-overview.ts';
 import { parseEtcdMembers } from '../probes/etcd-members.ts';
+import { parseSomePolicy } from '../probes/some-policy.ts';
 import { systemPodsIn, workloadFact, type SystemPod } from '../probes/workloads.ts';
 import { unreadOf, whyUnanswered } from '../section-script.ts';
 import { sectionsOf } from './sections.ts';
@@ -88,6 +89,7 @@ function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Wa
     ...dnsAddressOf(objects<ServiceJson>('system')),
     ...parseAnonymous(sections),
     ...parseRestoreGate(sections),
+    ...parseSomePolicy(sections),
     bootstrapTokens: parseTokens(sections.get('tokens') ?? ''),
     ...addonObjects(sections, watched),
     ...parseAddonRecords(sections),
@@ -106,6 +108,7 @@ const DISPENSABLE = {
   leases: 'the leaders of the control plane',
   served: 'the endpoints of services in kube-system',
   ties: "kubeadm's roles and service accounts",
+  anypolicy: 'NetworkPolicies',
 };
 
 /** Leaves out the DaemonSets in the namespaces of users, unless the network needs them. */

@@ -57,8 +57,6 @@ export interface PodViewFacts {
   readonly unservedApis?: readonly { readonly name: string; readonly why: string }[];
   /** Names of the NetworkPolicies in `kube-system`. Absent if there are none. */
   readonly systemPolicies?: readonly string[];
-  /** `namespace/name` of one NetworkPolicy of any namespace. Absent if there are none. */
-  readonly somePolicy?: string;
   /** Namespaces that are Terminating, with the reasons of their controller. Absent if there are none. */
   readonly endingNamespaces?: readonly { readonly name: string; readonly since: string; readonly why: string }[];
   /** Absent if every question was answered. */

@@ -25,15 +25,11 @@ export const SICKNESS_SECTIONS: readonly ApiQuestion[] = [
     paths: ['/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies'],
     form: ['.metadata.name'],
   },
-  { name: 'anypolicy', paths: ['/apis/networking.k8s.io/v1/networkpolicies?limit=1'], form: 'object' },
 ];
-
-/** The API server writes the name first, and the namespace before any text of a user. */
-const FIRST_ITEM = /"items":\s*\[[^]*?"name":\s*"([a-z\d.-]+)"[^]*?"namespace":\s*"([a-z\d-]+)"/;
 
 export function parseSickness(
   sections: ReadonlyMap<string, string>,
-): Pick<PodViewFacts, 'unservedApis' | 'endingNamespaces' | 'systemPolicies' | 'somePolicy' | 'unread'> {
+): Pick<PodViewFacts, 'unservedApis' | 'endingNamespaces' | 'systemPolicies' | 'unread'> {
   const rows = (name: string): readonly (readonly string[])[] =>
     linesOf(sections.get(name) ?? '').map((line) => fieldsOf(line, 3));
   const unservedApis = rows('apis').flatMap(([name = '', status, why = '']) =>
@@ -41,12 +37,10 @@ export function parseSickness(
   );
   const endingNamespaces = rows('ending').map(([name = '', since = '', why = '']) => ({ name, since, why }));
   const systemPolicies = rows('policies').flatMap(([name = '']) => (/^[a-z\d.-]+$/.test(name) ? name : []));
-  const [, name, namespace] = FIRST_ITEM.exec(sections.get('anypolicy') ?? '') ?? [];
   return {
-    ...(name !== undefined && { somePolicy: `${namespace}/${name}` }),
     ...(systemPolicies.length > 0 && { systemPolicies }),
     ...(unservedApis.length > 0 && { unservedApis }),
     ...(endingNamespaces.length > 0 && { endingNamespaces }),
-    ...unreadOf(sections, { apis: 'aggregated APIs', ending: 'deleted namespaces', anypolicy: 'NetworkPolicies' }),
+    ...unreadOf(sections, { apis: 'aggregated APIs', ending: 'deleted namespaces' }),
   };
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
-import { known } from '../../plan/fact.ts';
-import { healthyPodView, withCluster } from '../testing/healthy-snapshot.ts';
+import { unknown } from '../../plan/fact.ts';
+import { withCluster } from '../testing/healthy-snapshot.ts';
 import { usersPlugin } from '../testing/plugin-cases.ts';
 import { networkPolicies } from './network-policies.ts';
 
@@ -20,12 +20,12 @@ it.each<readonly [string, boolean, ClusterFacts['workloads'], { policy?: string;
   ["flannel with the user's controller", false, withDaemonSet('kube-network-policies:v1'), { policy: 'shop/deny' }],
   ['an unknown plugin', false, {}, { policy: 'shop/deny' }],
 ])('without our controller, %s fails verify: %s', (_what, fails, workloads, { policy, isDisabled }) => {
-  const input = withCluster({ workloads });
+  const input = withCluster({ workloads, ...(policy !== undefined && { somePolicy: policy }) });
   const { findings } = networkPolicies.check({
     ...input,
     expected: { ...input.expected, ...(isDisabled && { ignoresPolicies: true }) },
     parts: { ...input.parts, workloads: [] },
-    podView: known({ ...healthyPodView, ...(policy !== undefined && { somePolicy: policy }) }),
+    podView: unknown('no probe pods'),
   });
   expect(findings.map(({ severity, evidence }) => [severity, evidence[0]?.includes('shop/deny')])).toEqual(
     fails ? [['error', true]] : [],

@@ -1,7 +1,5 @@
 import type { ClusterFacts, WorkloadFact } from '../../facts/cluster-facts.ts';
-import { networkAgentsOf } from '../../facts/network-agents.ts';
-import { mainPluginOf } from '../../model/network-agent.ts';
-import { mayEnforcePolicies } from '../../model/network-policies.ts';
+import { ignoredPolicies } from '../evidence/ignored-policies.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import { nodesWithoutPods } from '../verify/lost-nodes.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
@@ -25,14 +23,9 @@ function judgeController(
   ];
 }
 
-/** Only flannel is known to ignore policies, and another DaemonSet may enforce them next to it. */
-function judgeUnenforced(cluster: ClusterFacts, { expected, podView }: VerifyInput): readonly Verdict[] {
-  const policy = podView.state === 'known' ? podView.value.somePolicy : undefined;
-  const main = mainPluginOf(networkAgentsOf(cluster));
-  if (expected.ignoresPolicies === true || policy === undefined || main?.product !== 'flannel') return [];
-  if (Object.entries(cluster.workloads).some(([name, { images }]) => mayEnforcePolicies(name, images))) return [];
-  return complainOf([`the cluster has NetworkPolicies, such as ${policy}, and ${main.workload} ignores them`], {
-    title: 'nothing enforces the NetworkPolicies of the cluster',
+function judgeUnenforced(cluster: ClusterFacts, { expected }: VerifyInput): readonly Verdict[] {
+  if (expected.ignoresPolicies === true) return [];
+  return ignoredPolicies(cluster, {
     fix: 'review kubectl get networkpolicies --all-namespaces, because they will cut traffic. Then set spec.network.policy: enabled, and run kubewright apply. To keep ignoring them, set it to disabled',
   });
 }

@@ -340,8 +340,8 @@ UNANSWERED_SECONDS=12
 clock() { read -r now _ < /proc/uptime; now=${now%.*}; }
 all_ready() {
   missing=1; is_listed=
-  { for f in probes dnspods service apis ending policies anypolicy; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done
-kw_ask probes '.spec.nodeName|.metadata.name|.status.podIP|.status.conditions[type=Ready].status|.status.containerStatuses.0.state.waiting.reason' "/api/v1/namespaces/$ns/pods?labelSelector=app.kubernetes.io%2Fname%3Dprobe" dnspods '.spec.nodeName|.metadata.name|.status.podIP|.status.conditions[type=Ready].status|.status.containerStatuses.0.state.waiting.reason' '/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns' service .spec.clusterIP '/api/v1/namespaces/default/services?fieldSelector=metadata.name%3Dkubernetes' apis '.metadata.name|.status.conditions[type=Available].status|.status.conditions[type=Available].message' /apis/apiregistration.k8s.io/v1/apiservices ending '.metadata.name|.metadata.deletionTimestamp|.status.conditions[status=True].message' '/api/v1/namespaces?fieldSelector=status.phase%3DTerminating' policies .metadata.name /apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies anypolicy object '/apis/networking.k8s.io/v1/networkpolicies?limit=1'
+  { for f in probes dnspods service apis ending policies; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done
+kw_ask probes '.spec.nodeName|.metadata.name|.status.podIP|.status.conditions[type=Ready].status|.status.containerStatuses.0.state.waiting.reason' "/api/v1/namespaces/$ns/pods?labelSelector=app.kubernetes.io%2Fname%3Dprobe" dnspods '.spec.nodeName|.metadata.name|.status.podIP|.status.conditions[type=Ready].status|.status.containerStatuses.0.state.waiting.reason' '/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns' service .spec.clusterIP '/api/v1/namespaces/default/services?fieldSelector=metadata.name%3Dkubernetes' apis '.metadata.name|.status.conditions[type=Available].status|.status.conditions[type=Available].message' /apis/apiregistration.k8s.io/v1/apiservices ending '.metadata.name|.metadata.deletionTimestamp|.status.conditions[status=True].message' '/api/v1/namespaces?fieldSelector=status.phase%3DTerminating' policies .metadata.name /apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies
 [ ! -s "$d/probes" ] || { kept=$(sort -t'|' -k1,1 < "$d/probes"); printf '%s\n' "$kept" > "$d/probes"; }
 [ ! -s "$d/probes.error" ] && [ ! -s "$d/dnspods.error" ] && [ ! -s "$d/service.error" ]
   } || {
@@ -443,7 +443,7 @@ cat "$d"/answer.* 2>/dev/null || :
 ) > "$d/asked" 2> "$d/asked.error" </dev/null; echo $? > "$d/asked.exit" )
 [ -z "$top" ] || wait "$top"
 { printf '{'
-for f in create nodes silent rollout rejection warnings probes dnspods service apis ending policies anypolicy probes6 service6 asked top; do
+for f in create nodes silent rollout rejection warnings probes dnspods service apis ending policies probes6 service6 asked top; do
   { read -r x < "$d/$f.exit"; } 2>/dev/null && printf '"%s.exit":%s,' "$f" "$x"
   [ ! -s "$d/$f.error" ] || { printf '"%s.error":"' "$f"; tail -c 2000 "$d/$f.error" | base64 -w0; printf '",'; }
 done
@@ -452,7 +452,7 @@ printf '"packed":"'
 read -r kw_mark < /proc/sys/kernel/random/uuid || exit 1
 echo "$kw_mark"
 set --
-for f in create nodes silent rollout rejection warnings probes dnspods service apis ending policies anypolicy probes6 service6 asked top; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
+for f in create nodes silent rollout rejection warnings probes dnspods service apis ending policies probes6 service6 asked top; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
 exec cat "$@"
 } 2>/dev/null </dev/null | base64 -w0
 printf '"'

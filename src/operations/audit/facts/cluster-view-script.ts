@@ -4,6 +4,7 @@ import { leaseSection } from '../../../facts/damage/ties.ts';
 import { tokenSection } from '../../../facts/probes/bootstrap-tokens.ts';
 import { OVERVIEW_SECTIONS } from '../../../facts/probes/cluster-overview.ts';
 import { etcdMemberSections } from '../../../facts/probes/etcd-members.ts';
+import { somePolicySection } from '../../../facts/probes/some-policy.ts';
 import { podSection } from '../../../facts/probes/workloads.ts';
 import {
   OWN_DIRECTORY,
@@ -57,12 +58,13 @@ const QUESTIONS: readonly ApiQuestion[] = [
   { name: 'public', form: 'list', paths: ['/api/v1/namespaces/kube-public/configmaps/cluster-info'] },
   { name: 'manual', form: 'object', paths: [MANUAL_SLICES] },
   { name: 'deployments', form: 'object', paths: ['/apis/apps/v1/namespaces/kube-system/deployments'] },
-  { name: 'daemonsets', form: 'object', paths: ['/apis/apps/v1/namespaces/kube-system/daemonsets'] },
+  { name: 'daemonsets', form: 'object', paths: ['/apis/apps/v1/daemonsets'] },
   podSection,
   tokenSection(['.data.expiration']),
   ...ADMISSION_QUESTIONS,
   servingRequestsSection,
   leaseSection,
+  somePolicySection,
 ];
 
 function etcdSections({ endpoints, caFile, certFile, keyFile, pid }: EtcdAccess): readonly ScriptSection[] {

@@ -1,19 +1,21 @@
 import type { Fact } from '../../../plan/fact.ts';
 import type { ForeignObjects } from '../../../model/foreign.ts';
 import type { UnservedApi, WebhookView } from './admission.ts';
-import type { BootstrapTokenFact, WorkloadFact } from '../../../facts/cluster-facts.ts';
+import type { BootstrapTokenFact, ClusterFacts, WorkloadFact } from '../../../facts/cluster-facts.ts';
 import type { Ties } from '../../../facts/damage/ties.ts';
 import type { ClusterOverview } from '../../../facts/probes/cluster-overview.ts';
 import type { Unread } from '../../../facts/section-script.ts';
 
 /** The cluster as an audit sees it through one control plane. */
-export interface ClusterView extends ClusterOverview, Pick<Ties, 'renewals'> {
+export interface ClusterView extends ClusterOverview, Pick<Ties, 'renewals'>, Pick<ClusterFacts, 'somePolicy'> {
   /** The machine that answered. */
   readonly via: string;
   /** `namespace/name` to data. */
   readonly configMaps: ForeignObjects;
   /** `namespace/Kind/name`, of namespace kube-system. */
   readonly workloads: Readonly<Record<string, WorkloadView>>;
+  /** Of all namespaces, because a network plugin can be in any. */
+  readonly daemonSets?: ClusterFacts['workloads'];
   readonly pods: readonly PodView[];
   /** Endpoint slices in kube-system that no controller maintains. */
   readonly manualEndpoints: readonly ManualEndpoints[];

@@ -3,6 +3,7 @@ import { parseTies } from '../../../facts/damage/ties.ts';
 import { configMapsOf } from '../../../facts/observe/parse-cluster.ts';
 import { fieldsOf, linesOf, sectionsOf } from '../../../facts/observe/sections.ts';
 import { parseTokens } from '../../../facts/probes/bootstrap-tokens.ts';
+import { parseSomePolicy } from '../../../facts/probes/some-policy.ts';
 import { systemPodsIn, workloadFact, type SystemPod } from '../../../facts/probes/workloads.ts';
 import { parseOverview, type SliceJson } from '../../../facts/probes/cluster-overview.ts';
 import { sectionAnswer, unreadOf, whyUnanswered } from '../../../facts/section-script.ts';
@@ -33,9 +34,10 @@ export function parseClusterView(answer: string, via: string): Fact<ClusterView>
   const list = <T>(name: string): readonly T[] =>
     (JSON.parse(sections.get(name) ?? '') as { items?: readonly T[] }).items ?? [];
   const pods = systemPodsIn(sections);
+  const daemonSets = list<WorkloadJson>('daemonsets').map((item) => ({ ...item, kind: 'DaemonSet' }));
   const workloads = [
     ...list<WorkloadJson>('deployments').map((item) => ({ ...item, kind: 'Deployment' })),
-    ...list<WorkloadJson>('daemonsets').map((item) => ({ ...item, kind: 'DaemonSet' })),
+    ...daemonSets.filter(({ metadata }) => metadata.namespace === 'kube-system'),
   ];
   return known({
     via,
@@ -48,6 +50,14 @@ export function parseClusterView(answer: string, via: string): Fact<ClusterView>
         workloadView(workload, pods),
       ]),
     ),
+    daemonSets: Object.fromEntries(
+      daemonSets.map((set) => [
+        `${set.metadata.namespace}/DaemonSet/${set.metadata.name}`,
+        // Annotations may contain the whole object, with the secrets in its variables.
+        { ...workloadFact(set, pods), annotations: {} },
+      ]),
+    ),
+    ...parseSomePolicy(sections),
     pods: pods.map(({ name, node, hostIP }) => ({ name, node, hostIP })),
     manualEndpoints: list<ManualSliceJson>('manual').map(manualEndpoints),
     answers: answersOf(linesOf(sections.get('servers') ?? '').map((line) => fieldsOf(line, 3))),
@@ -60,6 +70,7 @@ export function parseClusterView(answer: string, via: string): Fact<ClusterView>
       apis: 'aggregated APIs',
       requests: 'the certificate requests of kubelets',
       leases: 'the leaders of the control plane',
+      anypolicy: 'NetworkPolicies',
     }),
   });
 }

@@ -1,5 +1,6 @@
 import { DAMAGE_TEXTS } from '../../../rules/damage/damage-findings.ts';
 import { missingLeaders } from '../../../rules/damage/shared-damage.ts';
+import { ignoredPolicies } from '../../../rules/evidence/ignored-policies.ts';
 import { POLICIES_NOT_ENFORCED, apiUnservedTexts } from '../../../rules/evidence/shared-texts.ts';
 import { complainOf, judgeSeen, type Complaint } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-view.ts';
@@ -111,15 +112,25 @@ const CONTROLLER = 'kube-system/DaemonSet/kube-router-netpol';
  */
 const COMPANION = 'kube-system/kube-router-netpol';
 
+/** An audit has no cluster file, which could say `policy: disabled`. */
+const NO_CONTROLLER = {
+  severity: 'warning',
+  fix: 'review kubectl get networkpolicies --all-namespaces, because they will cut traffic. Then install a policy controller. If kubewright manages the cluster, set spec.network.policy: enabled',
+} as const;
+
 export const networkPoliciesNotEnforced = defineAuditRule({
   code: 'network-policies-not-enforced',
   severity: 'error',
+  grades: 'a warning if flannel runs without a policy controller, because that may be on purpose',
   title: 'network policies are not enforced on every node',
   ...POLICIES_NOT_ENFORCED,
   judge: ({ cluster }) => {
     if (cluster === undefined) return [];
     const controller = cluster.workloads[CONTROLLER];
-    if (controller === undefined) return COMPANION in cluster.configMaps ? complainOf([`${CONTROLLER} is absent`]) : [];
+    if (controller === undefined)
+      return COMPANION in cluster.configMaps
+        ? complainOf([`${CONTROLLER} is absent`])
+        : ignoredPolicies({ ...cluster, workloads: cluster.daemonSets ?? {} }, NO_CONTROLLER);
     const without = Object.keys(cluster.nodes).filter((node) => !controller.podNodes.includes(node));
     if (without.length > 0) return complainOf([`${CONTROLLER} has no pod on ${without.join(', ')}`]);
     return controller.ready < controller.desired

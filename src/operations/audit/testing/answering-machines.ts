@@ -83,7 +83,7 @@ function inspected({ server = 'https://127.0.0.1:6443', isBare, ca }: Fake): str
 }
 
 /** Three control planes and a worker, as recorded: cp-1 to cp-3 at 10.88.210.11 to 13, w-1 at 10.88.210.21. */
-function clusterAnswer(): string {
+export function clusterAnswer(more: Readonly<Record<string, string>> = {}): string {
   const {
     version = '',
     nodes = '',
@@ -108,6 +108,7 @@ function clusterAnswer(): string {
       members,
       health,
       status,
+      ...more,
     }),
   );
 }
