@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
+import { compareWithFile } from '../../src/app/deploy/compare-with-file.ts';
 import { withEstimate } from '../../src/app/estimates/estimate.ts';
 import { readClusterFile } from '../../src/app/files/cluster-file.ts';
 import { verifyCluster } from '../../src/app/inspect/verify.ts';
@@ -124,7 +125,7 @@ export class SimulatedSite {
       status: realVerbs.status,
       verify: async () => ({ verifyCluster: async (request) => withinSimulation(await verifyCluster(request)) }),
       // The real advice needs the artifacts in the cache.
-      advice: async () => ({ adviseFromPlan: async (report) => report }),
+      advice: async () => ({ adviseFromPlan: async (report) => report, compareWithFile }),
       certs: realVerbs.certs,
       estimate: async () => ({ withEstimate }),
       page: async () => ({ ...runRecords, readPageFiles: async () => this.#files }),

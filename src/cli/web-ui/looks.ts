@@ -36,6 +36,7 @@ export function looksAt(
           onProgress,
           withPods: false,
           advise: async (found, request) => (await verbs.advice()).adviseFromPlan(found, loaded, request),
+          compare: async (request) => (await verbs.advice()).compareWithFile(loaded, request),
         });
         return harmlessValue(report);
       }),
