@@ -5,11 +5,13 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { diagnosisSchema } from '../../contract/diagnosis.ts';
+import { reportSchema } from '../../contract/report.ts';
 import { VirtualClock } from '../../engine/virtual-clock.ts';
 import { evidenceScript } from '../../facts/diagnosis/evidence-script.ts';
 import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { ETCD_SNAPSHOTS_UNIT, SNAPSHOT_UPLOADS_UNIT } from '../../facts/etcd-snapshots.ts';
 import { KUBELET_APPROVER_UNIT } from '../../planners/files/kubelet-approver.ts';
+import { applyOn } from '../../sim/deployment.ts';
 import { SimOperator } from '../../sim/sim-operator.ts';
 import { SimWorld } from '../../sim/sim-world.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
@@ -91,6 +93,18 @@ it('writes what it can get, without an API and with a node that is off', async (
     'pull failed with [redacted]\\u001b[2J\n',
   );
 });
+
+it('names the checks of verify that it skips', async () => {
+  const given = await request();
+  const world = new SimWorld(given.loaded.cluster, new VirtualClock());
+  await applyOn(world, given.loaded);
+  const { path } = await diagnose({ ...given, fleet: new SimOperator(world).fleet });
+  const text = execFileSync('tar', ['-xzOf', path, '--wildcards', '*/findings.json'], { encoding: 'utf8' });
+  expect(reportSchema.parse(JSON.parse(text)).findings.filter(({ code }) => code === 'not-checked')).toMatchObject([
+    { severity: 'notice', title: 'not checked: DNS, services and the pod network' },
+    { severity: 'notice', title: 'not checked: manual changes' },
+  ]);
+}, 120_000);
 
 it.each([
   ['YAML', (value: object): string => stringify(value)],

@@ -7,10 +7,12 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { bytesContent, tarContent } from '../../artifacts/tar.ts';
 import { diagnosisJson, type DiagnosisJson } from '../../contract/diagnosis.ts';
+import type { ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { evidenceScript, parseEvidence } from '../../facts/diagnosis/evidence-script.ts';
 import type { Question } from '../../facts/question.ts';
 import { toHostId } from '../../plan/plan.ts';
+import { skippedCheck } from '../../rules/not-checked.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
 import { count } from '../../util/count.ts';
 import { withVisibleCharacters } from '../../util/hidden-characters.ts';
@@ -86,7 +88,7 @@ export async function diagnose(request: DiagnoseRequest): Promise<DiagnosisJson>
   // Alone, because it has only ten seconds.
   const status = await attempt({ what: 'the status' }, () => clusterStatus({ cluster, fleet, signal }));
   const [report, certificates, journal, lock] = await Promise.all([
-    attempt({ what: 'the findings' }, () => verifyCluster({ cluster, fleet, signal, withPods: false })),
+    attempt({ what: 'the findings' }, () => findingsOf(request)),
     attempt({ what: 'the certificates' }, () => listCertificates({ cluster, fleet, signal })),
     attempt({ what: 'the last journal' }, async () => lastJournal(journalDirectory(cluster.wide.name)).events),
     attempt({ what: 'cluster.lock' }, async () => (await lookForLock(loaded.path))?.lock),
@@ -183,4 +185,15 @@ async function knownSecrets({ cluster, path, text }: LoadedCluster, signal: Abor
   // The cluster has none of its files for control planes if one is missing or wrong, so they are read again.
   if (cluster.fileSources !== undefined) await readClusterFile(path, signal, { text, readFile });
   return secrets;
+}
+
+const SKIPPED = [
+  { what: 'DNS, services and the pod network', why: 'diagnose starts no probe pods' },
+  { what: 'manual changes', why: 'diagnose does not compare the cluster with its file' },
+];
+
+async function findingsOf({ loaded: { cluster }, fleet, signal }: DiagnoseRequest): Promise<ReportJson> {
+  const report = await verifyCluster({ cluster, fleet, signal, withPods: false });
+  const notices = SKIPPED.map((check) => skippedCheck(check, 'run kubewright verify'));
+  return { ...report, findings: [...report.findings, ...notices] };
 }
