@@ -96,7 +96,10 @@ export function deployOperation(
       if (refused.length === 0 && isLast) await pins?.afterRun();
       await afterRun?.();
     },
-    verify: (planned) => (verify && isWorthVerifying(planned) ? checksAfter(planned, context, verbs) : undefined),
+    verify: (planned) => {
+      if (!isWorthVerifying(planned)) return undefined;
+      return verify ? checksAfter(planned, context, verbs) : 'off';
+    },
     // With `until` or a reviewed plan, the user has allowed only one plan.
     planNext: until === undefined && reviewed === undefined ? planAgain : undefined,
     planRest,

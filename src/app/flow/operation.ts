@@ -18,8 +18,8 @@ export interface Operation<P extends RunnablePlan> {
   readonly beforeRun?: (planned: P) => Promise<void>;
   /** Writes files on the workstation after all steps have succeeded. */
   readonly afterRun?: (planned: P) => Promise<void>;
-  /** The checks after a run that changed something. Undefined if there are none. */
-  readonly verify?: (planned: P) => Verify | undefined;
+  /** The checks after a run that changed something. Undefined if there are none. `off` ends the run with a notice. */
+  readonly verify?: (planned: P) => Verify | 'off' | undefined;
   /** Plans again after an upgrade has reached a version on its way. Without it, the operation ends after one plan. */
   readonly planNext?: ((reached: string) => Promise<P>) | undefined;
   /** Plans again after a plan that only repairs, also if it has failed. Without it, the operation ends after the repair. */

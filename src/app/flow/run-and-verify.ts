@@ -32,7 +32,7 @@ export interface VerifiedOutcome extends ApplyOutcome {
 
 interface RunRequest extends Runner {
   readonly command: string;
-  readonly verify: Verify | undefined;
+  readonly verify: Verify | 'off' | undefined;
   readonly watch: () => RunWatcher;
   /** The repair that has run before. Its steps count too. */
   readonly repair?: ApplyOutcome | undefined;
@@ -50,7 +50,7 @@ export async function runAndVerify(
   const left = faults !== undefined && planned.refused.length > 0 && { faults };
   const emit = (event: EventFields): void => {
     if (event.type !== 'run.finished') onEvent(event);
-    else if (verify === undefined) onEvent({ ...event, ...left });
+    else if (typeof verify !== 'function') onEvent({ ...event, ...left });
     else finished = { ...event, ...left };
   };
   try {
@@ -58,6 +58,10 @@ export async function runAndVerify(
     const ran = await applyCluster(planned, { ...context, emit, onWarning, onProgress: onLine });
     const outcome = repair === undefined ? ran : withRepair(ran, repair, planned);
     if (verify === undefined || outcome.result !== 'succeeded' || outcome.stepsRun === 0) return outcome;
+    if (verify === 'off') {
+      onLine('not checked: the health of the cluster, because the run ends without verify', 'notice');
+      return outcome;
+    }
     const verification = await verifyFor(watcher, verify);
     const { ok, findings, unknown } = verification.report;
     if (!ok && outcome.journal !== undefined) noteFailedChecks(outcome.journal, verification.report);

@@ -117,6 +117,15 @@ it.each([
   expect(calls).not.toContain('verify');
 });
 
+it.each([
+  ['with --no-verify', true, {}, ['--no-verify']],
+  ['with --no-verify and without a change', false, { steps: [] }, ['--no-verify']],
+  ['that is checked', false, {}, []],
+] as const)('a run %s says that it has not checked the cluster: %s', async (_what, isSaid, world, words) => {
+  const { exitCode, stdout } = await runOnBench(['apply', '--yes', ...words], { verbs: plannedWorld(world).verbs });
+  expect([exitCode, stdout.includes('notice: not checked: the health of the cluster')]).toEqual([0, isSaid]);
+});
+
 it('shows the traffic of each machine with --stats, before the next command', async () => {
   const { stdout } = await runOnBench(['apply', '--yes', '--stats'], { verbs: plannedWorld().verbs });
   expect(stdout).toContain('\n\nHOST  ROUND TRIPS  SENT    RECEIVED\ncp-1  3            1.2 MB  5.6 kB\n\nnext:\n');

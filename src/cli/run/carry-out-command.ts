@@ -77,7 +77,7 @@ export async function carryOutCommand<P extends RunnablePlan>(
                   signal: settle.signal,
                   onProgress,
                 })
-            : undefined,
+            : 'off',
       };
       await carryOut(context, invocation, {
         operation,
