@@ -4,11 +4,11 @@ import type { FakeVerbs } from '../app/testing/fake-verbs.ts';
 import type { Verbs } from '../app/verbs.ts';
 import { artifactListJson, artifactPruneJson } from '../contract/artifact-list.ts';
 import { labListJson, type LabListJson } from '../contract/lab-list.ts';
-import { planSchema } from '../contract/plan.ts';
+import { planJson, planSchema } from '../contract/plan.ts';
 import { reportJson, type ReportJson, type ReportSeverity } from '../contract/report.ts';
 import { AppError } from '../errors/app-error.ts';
 import { runOnBench } from './testing/cli-bench.ts';
-import { plannedWorld } from './testing/planned-cluster.ts';
+import { plannedWorld, twoSteps } from './testing/planned-cluster.ts';
 
 describe('plan', () => {
   it('shows a summary, all of the plan with --details, and gives it as it is', async () => {
@@ -214,12 +214,33 @@ describe('lab', () => {
 });
 
 it.each([
-  ['rotate ca', true],
-  ['rotate sa-key', true],
-  ['rotate encryption-key', true],
-  ['etcd defrag', true],
-  ['node drain', false],
-])('%s ends with verify by default: %s', async (command, isVerified) => {
-  const { stdout } = await runOnBench([...command.split(' '), '--help'], {});
-  expect(/--verify[^[]*\[default =\s+(\w+)/.exec(stdout)?.[1]).toBe(String(isVerified));
+  ['rotate ca --allow rotate-ca=demo', 7],
+  ['rotate sa-key --allow rotate-sa-key=demo', 7],
+  ['rotate encryption-key', 7],
+  ['etcd defrag', 7],
+  ['etcd defrag --no-verify', 0],
+])('%s exits with %i if verify would fail afterwards', async (command, expected) => {
+  const found = [{ code: 'node-ready', severity: 'error', title: '', evidence: [], why: '', fix: '' }] as const;
+  const { verbs, calls } = plannedWorld({ found });
+  const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps: twoSteps, texts: {} });
+  const lists = { refused: [], without: [], unmanaged: [], copies: [], secrets: [] };
+  const plan = async () => ({ json, ...lists, snapshot: { cluster: { state: 'unknown' } } }) as never;
+  const loaded = { cluster: { wide: { name: 'demo' }, nodes: [] }, warnings: [] };
+  const { exitCode } = await runOnBench([...command.split(' '), '--yes'], {
+    verbs: {
+      ...verbs,
+      clusterFile: async () => ({ readClusterFile: async () => loaded as never }),
+      rotateCa: async () => ({ planClusterCaRotation: plan }),
+      rotateSaKey: async () => ({ planClusterSaKeyRotation: plan }),
+      rotate: async () => ({ planEncryptionKeyRotation: plan }),
+      defragment: async () => ({ planEtcdDefragmentation: plan }),
+    },
+  });
+  const order = calls.filter((call) => ['apply', 'verify'].includes(call));
+  expect([exitCode, order]).toEqual([expected, expected === 0 ? ['apply'] : ['apply', 'verify']]);
+});
+
+it('node drain does not verify by default', async () => {
+  const { stdout } = await runOnBench(['node', 'drain', '--help'], {});
+  expect(stdout).toMatch(/--verify[^[]*\[default =\s+false/);
 });
