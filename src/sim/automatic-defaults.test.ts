@@ -1,13 +1,15 @@
 import { expect, it, vi } from 'vitest';
+import { verifyCluster } from '../app/inspect/verify.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { ETCD_SNAPSHOTS_UNIT } from '../facts/etcd-snapshots.ts';
 import { KUBELET_CONFIG, MANIFESTS_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
 import { RENEWAL_TIMER } from '../facts/renewal-timer.ts';
 import { EXISTING_CLUSTER } from '../model/etcd.ts';
 import { controlPlane } from '../spec/testing/cluster-texts.ts';
-import { applyOn, planOn } from './deployment.ts';
+import { applyOn, never, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { settleWorld } from './sim-controllers.ts';
+import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
 import { makeOlder, makeUnprotected } from './testing/older-world.ts';
 import { fileWith, workerLine } from './testing/small-file.ts';
@@ -54,6 +56,17 @@ it('the only member restarts for the flag only if the file names the default', a
   expect(await disruptionsOf(world, fileOf(1))).toEqual([]);
   expect([hasFlag(world), world.machine('cp-1').isRunning(RENEWAL_TIMER)]).toEqual([false, true]);
   expect(await disruptionsOf(world, fileOf(1, 'defaults: [no-empty-etcd]'))).toEqual(['cp-1/etcd']);
+});
+
+it('verify names the default only where a member waits for it', async () => {
+  const advice = async (world: SimWorld, { cluster }: ReturnType<typeof fileOf>) => {
+    const request = { cluster, fleet: new SimOperator(world).fleet, signal: never(), withPods: false };
+    return (await verifyCluster(request)).findings.filter(({ fix }) => fix.includes('spec.defaults: [no-empty-etcd]'));
+  };
+  const [world, asking] = [copyWorld(single, fileOf(1).cluster), fileOf(1, 'defaults: [no-empty-etcd]')];
+  expect(await advice(world, fileOf(1))).toMatchObject([{ severity: 'notice', node: 'cp-1' }]);
+  await applyOn(world, asking);
+  expect([await advice(world, asking), await advice(copyWorld(three, fileOf(3).cluster), fileOf(3))]).toEqual([[], []]);
 });
 
 it('an upgrade is not held up, and leaves the restart for the flag to the next run', async () => {

@@ -7,13 +7,15 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { recordedFeatures } from '../../facts/recorded-features.ts';
 import { CONTAINERD_PROGRAM, isFromStore } from '../../facts/runtime-program.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
+import { EXISTING_CLUSTER } from '../../model/etcd.ts';
 import type { Feature, Features } from '../../model/features.ts';
 import { overridesOf, sysctlsUnder } from '../../model/kernel-settings.ts';
 import { sysctlValue, systemOn, type NodeSystem, type TrustedCa, type UserFile } from '../../model/node-system.ts';
+import { tolerance } from '../../model/quorum.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { dataFolderProbes, otherDataFolders } from '../evidence/data-folders.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
-import type { ExpectedCluster } from '../verify/expected-cluster.ts';
+import { controlPlanesOf, type ExpectedCluster } from '../verify/expected-cluster.ts';
 import { onHost } from '../verify/identity-rule.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 import { HOSTS_FILE } from '../../facts/kubernetes-paths.ts';
@@ -193,15 +195,34 @@ function judgeHost(node: string, { platform }: HostFacts, held: Features): reado
   ];
 }
 
+/** A member that lists others needs their votes, so it cannot start a cluster of its own. */
+function judgeMember(node: string, { processes }: HostFacts): readonly Verdict[] {
+  const { args = [] } = processes.find(({ name }) => name === 'etcd') ?? {};
+  const members = args.findLast((word) => word.startsWith('--initial-cluster='));
+  if (members === undefined || members.includes(',') || args.includes(EXISTING_CLUSTER)) return [];
+  return complainOf([`etcd lists only itself, and lacks ${EXISTING_CLUSTER}`], {
+    node,
+    severity: 'notice',
+    title: 'the etcd member would start an empty cluster if its data were missing',
+    fix: 'set spec.defaults: [no-empty-etcd], and run kubewright apply. The member restarts, and the API pauses meanwhile',
+  });
+}
+
 export const oldDefault: VerifyRule = defineRule({
   code: 'old-default',
   severity: 'warning',
+  grades: 'a notice if etcd lacks no-empty-etcd, and has too few members to get it without a pause',
   title: 'a default of an earlier kubewright does not suit the machine',
-  why: 'a running cluster keeps its defaults. Here, pods may run out of files, or miss names that the machine finds',
+  why: 'a running cluster keeps its defaults. Here, pods may run out of files or miss names that the machine finds, or etcd may start without its data',
   fix: 'add the newer default to spec.defaults, and run kubewright apply',
-  judge: ({ snapshot }: VerifyInput) =>
+  judge: ({ snapshot, expected }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) => {
       const held = recordedFeatures(cluster);
-      return knownHosts(snapshot).flatMap(([node, host]) => judgeHost(node, host, held));
+      // Otherwise the next `apply` restarts the member by itself.
+      const needsAsking = !held.has('no-empty-etcd') && tolerance(controlPlanesOf(expected).length) === 0;
+      return knownHosts(snapshot).flatMap(([node, host]) => [
+        ...judgeHost(node, host, held),
+        ...(needsAsking ? judgeMember(node, host) : []),
+      ]);
     }),
 });
