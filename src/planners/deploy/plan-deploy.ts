@@ -6,9 +6,10 @@ import { joinProbes } from '../../facts/join-state.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
+import { recordedFeatures } from '../../facts/recorded-features.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import { contextOf, type Cluster, type ClusterWide, type ClusterNode, type NodeContext } from '../../model/cluster.ts';
-import { ALL_FEATURES, NO_FEATURES, type Features } from '../../model/features.ts';
+import { ALL_FEATURES, NO_FEATURES, withAsked, type Features } from '../../model/features.ts';
 import { keysToRotate } from '../../model/keys-left.ts';
 import { partsOf, type Parts } from '../../parts/parts-of.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -218,7 +219,7 @@ function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> =
   const isUpgrade = changes.some((change) => change.change === 'version' && change.why === undefined);
   notes.refused.push(...blockedByUntil(planning, isUpgrade), ...unfitRequests(planning, concerned));
   const keys = isRunning ? changedKeys(planning, changing, changes) : [];
-  notes.risks.push(...lostAddresses(keys, cluster.wide));
+  notes.risks.push(...lostAddresses(keys, cluster.wide), ...unclosedNetwork(cluster.wide, trusted));
   planKeepSettings(planning, removals);
   const { unstarted } = planPhases({
     planning: { ...planning, machineKeys: machineKeys(keys) },
@@ -325,6 +326,16 @@ export function plansEtcdBridge({
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board } = beginBoard(input, contexts);
   return contexts.some((context) => needsEtcdBridge(board, context, release));
+}
+
+/** The default changes only kubewright's own flannel and the preset of Calico. */
+function unclosedNetwork({ network, defaults }: ClusterWide, seen: Snapshot['cluster'] | undefined): readonly string[] {
+  if (seen?.state !== 'known' || !['none', 'addon'].includes(network.plugin)) return [];
+  if (!withAsked(NO_FEATURES, defaults).has('closed-pod-network')) return [];
+  if (recordedFeatures(seen.value).has('closed-pod-network')) return [];
+  return [
+    'closed-pod-network does not change your own CNI plugin. It neither holds new pods until their NetworkPolicies apply, nor closes the overlay',
+  ];
 }
 
 /**
