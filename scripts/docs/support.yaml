@@ -148,7 +148,7 @@ Releases and sizes:
 Network:
   - what: flannel, NetworkPolicies, kube-proxy with iptables
     every: [test/e2e/03-network-policies.test.ts]
-    note: With the policy controller of kube-router 2.12.1, built from source. No test runs upstream's image of 2.12.1, or that of 2.11.1, which clusters with a mirror get.
+    note: With the policy controller of kube-router 2.12.1, built from source. Upstream's images are untested. Downloads get 2.12.1, and a mirror gets 2.11.1.
   - what: NetworkPolicies from a pod's first packet, and flannel's closed overlay
     long: [network/closed]
     note: The test uses kube-router 2.12.1, built from source.
