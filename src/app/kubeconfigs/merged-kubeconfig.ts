@@ -47,9 +47,8 @@ export function mergedKubeconfig(
   }
   refuseNamesake(clusters, entries, { path, context });
   const earlier = entryOf(clusters, context);
-  const hadAll = [earlier, entryOf(users, userName), entryOf(contexts, context)].every((entry) => entry !== undefined);
-  if (earlier?.hasIn(['cluster', 'tls-server-name']) === true && cluster['tls-server-name'] === undefined)
-    earlier.deleteIn(['cluster', 'tls-server-name']);
+  const hadAll = ![earlier, entryOf(users, userName), entryOf(contexts, context)].includes(undefined);
+  if (cluster['tls-server-name'] === undefined) dropServerName(earlier);
   const { extensions = [], ...fields } = cluster;
   const others = extensionsOf(earlier).filter((each) => !extensions.some(({ name }) => name === each?.name));
   put(document, clusters, context, {
@@ -65,6 +64,10 @@ export function mergedKubeconfig(
     currentContext: currentContext ?? context,
     isRenewal: hadAll && currentContext !== undefined,
   };
+}
+
+function dropServerName(entry: YAMLMap | undefined): void {
+  if (entry?.hasIn(['cluster', 'tls-server-name']) === true) entry.deleteIn(['cluster', 'tls-server-name']);
 }
 
 /** kubectl reads JSON and YAML. A JSON file stays JSON for tools that read nothing else. */

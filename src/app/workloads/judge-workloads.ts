@@ -92,7 +92,7 @@ export async function judgeWorkloads(
   const verdicts = judgeMaintenance(
     {
       nodes: judged,
-      arrivals: removals.length === 0 ? ofFile.filter(({ name }) => name in seen.nodes || joins(plan, name)) : arrivals,
+      arrivals: ofFile.filter(({ name }) => removals.length > 0 || name in seen.nodes || joins(plan, name)),
       finishes,
       kubeletFolders: [...new Set(kubeletFolders)],
       policy: cluster.wide.drain ?? DEFAULT_DRAIN,

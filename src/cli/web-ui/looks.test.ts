@@ -9,7 +9,6 @@ import { SimOperator } from '../../sim/sim-operator.ts';
 import { SimWorld } from '../../sim/sim-world.ts';
 import { fileWith } from '../../sim/testing/small-file.ts';
 import type { CliContext } from '../context.ts';
-import type { DeployFlags } from '../deploy/with-deployment.ts';
 import type { LiveCluster } from './live-cluster.ts';
 import { looksAt } from './looks.ts';
 
@@ -25,7 +24,7 @@ it('the findings have a manual change, and no notice while the cluster matches i
     advice: async () => ({ compareWithFile, adviseFromPlan: async (report) => report }),
   };
   const context = { verbs, interruption: { signal: never() } } as unknown as CliContext;
-  const looks = looksAt(live as LiveCluster, context, {} as DeployFlags);
+  const looks = looksAt(live as LiveCluster, context, {});
   const found = async (): Promise<readonly string[]> =>
     (await looks.findings(() => undefined)).findings.flatMap(({ code, severity }) =>
       code === 'drift' || severity === 'notice' ? code : [],

@@ -400,5 +400,8 @@ it('names a question that failed, unless the cluster lacks that API', () => {
 
 it('has the name of one NetworkPolicy, if there is any', () => {
   const policyIn = (items: readonly object[]) => known(parse({ anypolicy: JSON.stringify({ items }) })).somePolicy;
-  expect([policyIn([{ metadata: { name: 'deny', namespace: 'shop' } }]), policyIn([])]).toEqual(['shop/deny', undefined]);
+  expect([policyIn([{ metadata: { name: 'deny', namespace: 'shop' } }]), policyIn([])]).toEqual([
+    'shop/deny',
+    undefined,
+  ]);
 });

@@ -40,7 +40,9 @@ function heldAgainst(pod: Pod, { byNode, domains }: PodGroup, { emptied, waiting
     // Another replica has the same rules, so it comes home too. Other pods may move away.
     return takesTurns && turn !== undefined && turn !== own && isReplicaOf(pod, other);
   };
-  const held = new Set([...byNode].flatMap(([node, pods]) => (pods.some(stays) ? (domains.byNode.get(node) ?? []) : [])));
+  const held = new Set(
+    [...byNode].flatMap(([node, pods]) => (pods.some(stays) ? (domains.byNode.get(node) ?? []) : [])),
+  );
   return (node) => {
     const domain = domains.byNode.get(node);
     return domain !== undefined && held.has(domain);

@@ -64,7 +64,11 @@ export function judgeMaintenance(
       ? present
       : new Places(index, [...new Map([...facts.nodes, ...arrivals].map((place) => [place.name, place])).values()]);
   const placementOf = placements(nodes, present, later);
-  const course = { places: [...new Set([present, later])], emptied: emptiedOf(nodes, present, finishes), waiting: facts.pods.filter((pod) => pod.node === '' && !hasEnded(pod)) };
+  const course = {
+    places: [...new Set([present, later])],
+    emptied: emptiedOf(nodes, present, finishes),
+    waiting: facts.pods.filter((pod) => pod.node === '' && !hasEnded(pod)),
+  };
   const gone = new Set(nodes.flatMap(({ node, leaves }) => (leaves?.keepsDisks === false ? [node] : [])));
   const staying = facts.nodes.filter(({ name }) => !gone.has(name));
   // The judgement of their pod names these.

@@ -101,9 +101,12 @@ it.each([
   ['none', ['closed-pod-network'], true],
   ['none', [], false],
   ['flannel', ['closed-pod-network'], false],
-] as const)('with the plugin %s and the defaults %j, the plan says that nothing closes: %s', (plugin, defaults, isSaid) => {
-  const file = fileWith();
-  const wide = { ...file.wide, defaults, network: { ...file.wide.network, plugin } };
-  const { risks } = planDeploy(inputFor({ ...file, wide }, older));
-  expect(risks.some((line) => line.startsWith('closed-pod-network does not'))).toBe(isSaid);
-});
+] as const)(
+  'with the plugin %s and the defaults %j, the plan says that nothing closes: %s',
+  (plugin, defaults, isSaid) => {
+    const file = fileWith();
+    const wide = { ...file.wide, defaults, network: { ...file.wide.network, plugin } };
+    const { risks } = planDeploy(inputFor({ ...file, wide }, older));
+    expect(risks.some((line) => line.startsWith('closed-pod-network does not'))).toBe(isSaid);
+  },
+);

@@ -1,6 +1,7 @@
-import { textDigest } from '../../actions/kinds/file.ts';
+import { textDigest, type FileAction } from '../../actions/kinds/file.ts';
 import { isPendingOn, type Drift, type Edit, type PendingChange } from '../../facts/drift.ts';
 import type { FileHistory } from '../../facts/file-history.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import { apiServerFiles } from '../files/api-server.ts';
 import type { Planning } from '../planning/planning.ts';
@@ -20,24 +21,37 @@ interface ChangedFile {
 }
 
 /** The files that services and API servers read, and that the plan would write. */
-export function changedFiles({ snapshot }: DeployInput, { plan }: DeployAnswer, { wide, defaults }: Planning): readonly ChangedFile[] {
+export function changedFiles(
+  { snapshot }: DeployInput,
+  { plan }: DeployAnswer,
+  { wide, defaults }: Planning,
+): readonly ChangedFile[] {
   const ofApiServers = new Set(apiServerFiles(wide, defaults).map(({ path }) => path));
   const hosts = new Map(knownHosts(snapshot));
   return plan.steps.flatMap(({ on, actions }) =>
-    actions.flatMap(({ role, action }): readonly ChangedFile[] => {
+    actions.flatMap(({ role, action }) => {
       if (!('hostId' in on) || role !== 'goal' || action.kind !== 'file') return [];
-      const [{ path }, host, wanted] = [action, hosts.get(on.hostId), textDigest(action.content)];
-      const file = host?.files[path];
-      if (wanted === undefined || file === undefined) return [];
-      const found = file.type === 'file' ? file.sha256 : undefined;
-      const hasAccess = file.type === 'file' && file.mode === action.mode && file.owner === action.owner;
-      // Earlier versions gave other modes to the files of services.
-      if (found === wanted && (hasAccess || !ofApiServers.has(path))) return [];
-      const records = Object.values(host?.units ?? {}).flatMap(({ startedWith = '' }) => startedWith.split('\n'));
-      if (!ofApiServers.has(path) && !records.some((line) => line.startsWith(`${path} `))) return [];
-      return [{ node: on.hostId, path, wanted, found, wasInUse: records.includes(`${path} ${wanted}`) }];
+      const host = hosts.get(on.hostId);
+      const change = host && changeOn(host, action, ofApiServers.has(action.path));
+      return change === undefined ? [] : [{ ...change, node: on.hostId }];
     }),
   );
+}
+
+function changeOn(
+  { files, units }: HostFacts,
+  { path, content, mode, owner }: FileAction,
+  isOfApiServer: boolean,
+): Omit<ChangedFile, 'node'> | undefined {
+  const [file, wanted] = [files[path], textDigest(content)];
+  if (wanted === undefined || file === undefined) return undefined;
+  const found = file.type === 'file' ? file.sha256 : undefined;
+  const hasAccess = file.type === 'file' && file.mode === mode && file.owner === owner;
+  // Earlier versions gave other modes to the files of services.
+  if (found === wanted && (hasAccess || !isOfApiServer)) return undefined;
+  const records = Object.values(units).flatMap(({ startedWith = '' }) => startedWith.split('\n'));
+  if (!isOfApiServer && !records.some((line) => line.startsWith(`${path} `))) return undefined;
+  return { path, wanted, found, wasInUse: records.includes(`${path} ${wanted}`) };
 }
 
 /**

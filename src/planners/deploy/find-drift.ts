@@ -78,7 +78,11 @@ export function findDrift(input: DeployInput): Differences {
         ...labels.map(({ node, label }) => ({ node, line: `its label ${label} was removed` })),
         ...editedBuiltIns(planning, contexts),
       ],
-      pending: [...pending, ...files.pending, ...behind.map(({ node = '' }) => ({ what: KUBELET_CONFIG, nodes: [node] }))],
+      pending: [
+        ...pending,
+        ...files.pending,
+        ...behind.map(({ node = '' }) => ({ what: KUBELET_CONFIG, nodes: [node] })),
+      ],
     };
   };
   const witnesses = [...changed.map(({ node }) => node), ...differing, ...(differing.length > 0 ? models : [])];
