@@ -5,10 +5,13 @@ import { VirtualClock } from '../engine/virtual-clock.ts';
 import { attemptAnnotation } from '../facts/attempts.ts';
 import { KUBELET_CONFIG, manifestPath } from '../facts/kubernetes-paths.ts';
 import { foreign } from '../model/foreign.ts';
-import { CONFIG_DIR } from '../shell/remote-paths.ts';
+import { ADMISSION_CONFIG, AUDIT_POLICY, CONFIG_DIR } from '../shell/remote-paths.ts';
 import { controlPlane } from '../spec/testing/cluster-texts.ts';
+import { sha256 } from '../util/sha256.ts';
 import { applyOn, never, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
+import { powerUp } from './mishaps.ts';
+import { settleWorld } from './sim-controllers.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
 import { driftOn } from './testing/drift-on.ts';
@@ -84,6 +87,18 @@ describe('a manual change', () => {
     ['kube-apiserver.yaml differs in --profiling', editFlag, 'cp-1'],
     [BINDING, editBinding, undefined],
     [`${PROXY} differs`, (world) => editFile(world, 'w-2', PROXY, (text) => `${text}# mine\n`), 'w-2'],
+    [`${PROXY} is missing`, (world) => world.machine('w-2').remove(PROXY), 'w-2'],
+    [
+      `${ADMISSION_CONFIG} differs`,
+      (world) => editFile(world, 'cp-1', ADMISSION_CONFIG, (text) => text.replaceAll('baseline', 'privileged')),
+      'cp-1',
+    ],
+    [`${AUDIT_POLICY} is missing`, (world) => world.machine('cp-1').remove(AUDIT_POLICY), 'cp-1'],
+    [
+      `${AUDIT_POLICY} has another mode or owner`,
+      (world) => world.machine('cp-1').write(AUDIT_POLICY, world.machine('cp-1').text(AUDIT_POLICY), { mode: '666' }),
+      'cp-1',
+    ],
     ['its label disk was removed', (world) => editNode(world, 'w-1', { labels: {} }), 'w-1'],
     [
       'kubelet-config differs in maxPods',
@@ -149,8 +164,44 @@ describe('a manual change', () => {
   });
 });
 
+describe('a worker that a run has left out', () => {
+  const SECOND = [...NODES, controlPlane(2), controlPlane(3)];
+
+  it.each([
+    [KUBELET_CONFIG, () => fileWith('kubelet: { config: { podPidsLimit: 99 } }', NODES), editKubelet],
+    [PROXY, () => fileWith('', SECOND), (world: SimWorld) => editFile(world, 'w-1', PROXY, (text) => `${text}#\n`)],
+  ])('has a pending change of %s, and another worker an edit', async (path, changed, edit) => {
+    const file = changed();
+    const world = new SimWorld(file.cluster, new VirtualClock());
+    await applyOn(world, fileWith('', NODES));
+    world.machine('w-2').cut();
+    settleWorld(world);
+    await applyOn(world, path === PROXY ? file : holding(file, 'w-2'));
+    powerUp(world);
+    const { edits, pending } = await driftOn(world, file);
+    expect(edits).toEqual([]);
+    expect(pending).toContainEqual({ what: path, nodes: ['w-2'] });
+    edit(world);
+    // The records of the services then have the edited files too.
+    world.machine('w-1').cut();
+    powerUp(world);
+    expect((await driftOn(world, file)).edits).toMatchObject([{ node: 'w-1', line: expect.stringContaining(path) }]);
+  });
+});
+
 describe('no alarm', () => {
   it('for a healthy cluster, without its secrets', async () => expect(await driftOn(copy(), plain)).toEqual(NOTHING));
+
+  it('for the audit policy that an earlier version has written, which is pending', async () => {
+    const world = copy();
+    const machine = world.machine('cp-1');
+    machine.write(AUDIT_POLICY, 'earlier');
+    const lines = machine.ledger.lines.map((line) =>
+      line.path === AUDIT_POLICY ? { ...line, sha256: sha256('earlier') } : line,
+    );
+    machine.ledger = { ...machine.ledger, lines };
+    expect(await driftOn(world, plain)).toEqual({ ...NOTHING, pending: [{ what: AUDIT_POLICY, nodes: ['cp-1'] }] });
+  });
 
   it('for a cluster of the first release, before and after its first apply', async () => {
     const file = fileWith('', NODES);

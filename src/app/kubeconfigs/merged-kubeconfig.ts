@@ -15,6 +15,8 @@ export interface MergeOptions {
 export interface MergedKubeconfig {
   readonly text: string;
   readonly currentContext: string;
+  /** The file had the entries of an earlier merge, and only these have changed. */
+  readonly isRenewal: boolean;
 }
 
 /**
@@ -45,8 +47,8 @@ export function mergedKubeconfig(
   }
   refuseNamesake(clusters, entries, { path, context });
   const earlier = entryOf(clusters, context);
-  if (earlier?.hasIn(['cluster', 'tls-server-name']) === true && cluster['tls-server-name'] === undefined)
-    earlier.deleteIn(['cluster', 'tls-server-name']);
+  const hadAll = ![earlier, entryOf(users, userName), entryOf(contexts, context)].includes(undefined);
+  if (cluster['tls-server-name'] === undefined) dropServerName(earlier);
   const { extensions = [], ...fields } = cluster;
   const others = extensionsOf(earlier).filter((each) => !extensions.some(({ name }) => name === each?.name));
   put(document, clusters, context, {
@@ -60,7 +62,12 @@ export function mergedKubeconfig(
   return {
     text: isJson(text) ? `${JSON.stringify(document.toJS(), undefined, 2)}\n` : document.toString({ lineWidth: 0 }),
     currentContext: currentContext ?? context,
+    isRenewal: hadAll && currentContext !== undefined,
   };
+}
+
+function dropServerName(entry: YAMLMap | undefined): void {
+  if (entry?.hasIn(['cluster', 'tls-server-name']) === true) entry.deleteIn(['cluster', 'tls-server-name']);
 }
 
 /** kubectl reads JSON and YAML. A JSON file stays JSON for tools that read nothing else. */
