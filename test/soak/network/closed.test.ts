@@ -63,7 +63,9 @@ async function connected(selector: string): Promise<number> {
   const logs = await kubectl(operator, ...IN_NAMESPACE, 'logs', selector);
   const failed = ended.filter((phase) => phase === 'Failed').length;
   // A pod that could not start proves nothing.
-  expect(logs.match(/^(TIMEOUT|REFUSED|DNS|OTHER)/gm) ?? [], logs).toHaveLength(failed);
+  const reasons = '{range .items[*]}{.metadata.name} {.status.reason} {..state.terminated.reason} {..message}{"\\n"}{end}';
+  const ends = await kubectl(operator, ...IN_NAMESPACE, 'get', 'pods', selector, '-o', `jsonpath=${reasons}`);
+  expect(logs.match(/^(TIMEOUT|REFUSED|DNS|OTHER)/gm) ?? [], `${ends}${logs}`).toHaveLength(failed);
   console.log(`${selector}: ${ended.length - failed} of ${ended.length} connected. ${logs}`);
   return ended.length - failed;
 }
