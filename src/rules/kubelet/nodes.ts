@@ -8,20 +8,34 @@ import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 
 const roleOf = (node: NodeFact): ExpectedNode['role'] => (node.isControlPlane ? 'control-plane' : 'worker');
 
-function judgeNodes(found: Readonly<Record<string, NodeFact>>, expected: readonly ExpectedNode[]): readonly Verdict[] {
+const MISSING = {
+  title: 'a node of the cluster file is not in the cluster',
+  fix: 'run kubewright apply, which joins or registers it. If it should stay out, remove it from the cluster file',
+  command: 'kubewright apply',
+};
+
+const UNMARKED = {
+  title: 'a control plane has lost its label',
+  fix: 'run kubewright apply, which marks it again',
+  command: 'kubewright apply',
+};
+
+function judgeNodes(
+  { nodes: found, etcdMembers }: ClusterFacts,
+  expected: readonly ExpectedNode[],
+): readonly Verdict[] {
+  const members = etcdMembers.state === 'known' ? etcdMembers.value.map(({ name }) => name) : [];
   const names = new Set(expected.map(({ name }) => name));
   const missing = expected.flatMap(({ name, role }): readonly Verdict[] => {
     const node = found[name];
-    if (node === undefined)
-      return complainOf(['the cluster has no node of this name'], {
-        node: name,
-        title: 'a node of the cluster file is not in the cluster',
-      });
+    if (node === undefined) return complainOf(['the cluster has no node of this name'], { node: name, ...MISSING });
     return roleOf(node) === role
       ? []
       : complainOf([`it is a ${roleOf(node)}, and a ${role} in the cluster file`], {
           node: name,
           title: 'a node has another role than in the cluster file',
+          // Any other change of the role is an edit of the file, and makes the node leave.
+          ...(role === 'control-plane' && members.includes(name) && UNMARKED),
         });
   });
   const extra = Object.keys(found)
@@ -46,7 +60,7 @@ export const nodeSet: VerifyRule = defineRule({
   why: 'the cluster differs from the file, so capacity and quorum are not what you expect',
   fix: 'run kubewright plan to see what kubewright apply would change. If the cluster file is wrong, correct it',
   judge: ({ snapshot, expected }: VerifyInput) =>
-    judgeSeen(snapshot.cluster, { what: 'nodes of the cluster' }, ({ nodes }) => judgeNodes(nodes, expected.nodes)),
+    judgeSeen(snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) => judgeNodes(cluster, expected.nodes)),
 });
 
 const fixOfUnready = (node: string): string =>

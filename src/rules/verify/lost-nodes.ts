@@ -19,6 +19,13 @@ export function lostNodes({ snapshot, expected }: Pick<VerifyInput, 'snapshot' |
     .filter((name) => cluster.value.nodes[name]?.isSilent === true && isUnreachable(name));
 }
 
+/** Nodes of the cluster file without a Node object. The rule `node-set` reports them. */
+export function absentNodes({ snapshot, expected }: Pick<VerifyInput, 'snapshot' | 'expected'>): readonly string[] {
+  const { cluster } = snapshot;
+  if (cluster.state !== 'known') return [];
+  return expected.nodes.flatMap(({ name }) => (Object.hasOwn(cluster.value.nodes, name) ? [] : name));
+}
+
 /** Nodes that explain a pod that is not ready. */
 export function nodesWithoutPods(input: Pick<VerifyInput, 'snapshot' | 'expected' | 'leftOut'>): readonly string[] {
   return [...new Set([...lostNodes(input), ...heldAndDown(input.expected.nodes, input.snapshot, input.leftOut)])];

@@ -15,7 +15,7 @@ import {
 import { restoreUnfinished } from '../addons/restore-unfinished.ts';
 import { placesOf } from './places.ts';
 import { withoutSymptoms } from './without-symptoms.ts';
-import { lostNodes } from './lost-nodes.ts';
+import { absentNodes, lostNodes } from './lost-nodes.ts';
 import {
   certificateExpiry,
   certificateNotYetValid,
@@ -145,6 +145,7 @@ export function verifyFindings(input: VerifyInput): RuleResult {
         all: input.expected.nodes.map(({ name }) => name),
         lost: lostNodes(input),
         bare: bareNodes(input),
+        absent: absentNodes(input),
       },
     ),
     { findings: [], unknown },

@@ -1,4 +1,5 @@
 import type { Finding, RuleResult, Unseen } from '../finding.ts';
+import { from } from '../subjects.ts';
 import type { Places } from './places.ts';
 
 /** The result of one rule. */
@@ -13,6 +14,8 @@ interface Nodes {
   readonly lost?: readonly string[];
   /** The result of `bareNodes`. */
   readonly bare?: readonly string[];
+  /** The result of `absentNodes`. */
+  readonly absent?: readonly string[];
 }
 
 const ASKING_PODS = ['pod-network', 'pod-service', 'pod-dns'];
@@ -21,7 +24,7 @@ const ASKING_PODS = ['pod-network', 'pod-service', 'pod-dns'];
 export function withoutSymptoms(
   results: readonly Judged[],
   { explains, symptomsOf }: Places,
-  { all = [], lost = [], bare = [] }: Nodes = {},
+  { all = [], lost = [], bare = [], absent = [] }: Nodes = {},
 ): readonly RuleResult[] {
   const causes = results.flatMap(({ code, findings }) => {
     const nodes = new Set(
@@ -35,6 +38,9 @@ export function withoutSymptoms(
     // One finding replaces the others about a machine that is bare or lost.
     if (bare.includes(node ?? '')) return code !== 'machine-bare';
     if (lost.includes(node ?? '')) return code !== 'node-not-ready' && symptomsOf({ code }).length > 0;
+    // Without its Node, a machine gets no pods but the static ones.
+    const needsPods = symptomsOf({ code }).some(({ subject }) => from('pod network').includes(subject));
+    if (absent.includes(node ?? '') && needsPods) return true;
     return causes.some((cause) => explains(cause, { code }) && cause.isOn(node));
   };
   const lacksPod = ({ node }: Unseen): boolean =>
