@@ -4,10 +4,12 @@ import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import { controlPlanesOf, type ExpectedCluster } from '../verify/expected-cluster.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 
+const DEFRAG = { command: 'kubewright etcd defrag' };
+
 export const etcdAlarm: VerifyRule = defineRule({
   ...ALARM_WORDS,
   place: { subject: 'etcd', role: 'cause' },
-  judge: ({ snapshot }) => judgeSeenMembers(snapshot, judgeAlarms),
+  judge: ({ snapshot }) => judgeSeenMembers(snapshot, (members) => judgeAlarms(members, DEFRAG)),
 });
 
 /** Judges the members of etcd if they were seen. */
@@ -62,5 +64,5 @@ export const etcdHealth: VerifyRule = defineRule({
 export const etcdSpace: VerifyRule = defineRule({
   ...SPACE_WORDS,
   judge: ({ snapshot }) =>
-    judgeSeenMembers(snapshot, (members) => judgeSpace(members, ({ database }) => database?.quotaBytes)),
+    judgeSeenMembers(snapshot, (members) => judgeSpace(members, ({ database }) => database?.quotaBytes, DEFRAG)),
 });

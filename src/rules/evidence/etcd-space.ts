@@ -27,14 +27,17 @@ const CORRUPT = {
   fix: 'do not restart the members. Remove this one through another one (etcdctl member remove), disarm the alarm, clean its machine, and let it join again',
 };
 
+/** Only a cluster with a cluster file has a command for the defragmentation. */
+type Defrag = Pick<Complaint, 'command'>;
+
 /** One complaint for each kind of alarm. */
-export function judgeAlarms(members: readonly EtcdMemberFact[]): readonly Complaint[] {
+export function judgeAlarms(members: readonly EtcdMemberFact[], defrag: Defrag = {}): readonly Complaint[] {
   const raisers = (alarm: 'NOSPACE' | 'CORRUPT'): readonly string[] =>
     members
       .filter(({ alarms = [] }) => alarms.includes(alarm))
       .map(({ name, id }) => `member ${name || id} has raised the alarm ${alarm}`);
   return [
-    { ...NO_SPACE, evidence: raisers('NOSPACE') },
+    { ...NO_SPACE, ...defrag, evidence: raisers('NOSPACE') },
     { ...CORRUPT, evidence: raisers('CORRUPT') },
   ].filter(({ evidence }) => evidence.length > 0);
 }
@@ -57,6 +60,7 @@ const DEFRAG = 'run kubewright etcd defrag. Without a cluster file: etcdctl defr
 export function judgeSpace(
   members: readonly EtcdMemberFact[],
   quotaOf: (member: EtcdMemberFact) => number | undefined,
+  defrag: Defrag = {},
 ): readonly Complaint[] {
   if (members.some(({ alarms = [] }) => alarms.includes('NOSPACE'))) return [];
   return members.flatMap((member) => {
@@ -74,7 +78,7 @@ export function judgeSpace(
         severity,
         evidence,
         ...(name !== '' && { node: name }),
-        ...(isWorthDefragmenting({ ...database, quotaBytes: quota }) && { fix: DEFRAG }),
+        ...(isWorthDefragmenting({ ...database, quotaBytes: quota }) && { fix: DEFRAG, ...defrag }),
       },
     ];
   });

@@ -74,3 +74,26 @@ it.each([
   const left = withoutSymptoms(results as never, verifyPlaces);
   expect(left.flatMap(({ findings }) => findings.map(({ code }) => code))).toEqual(codes);
 });
+
+it("puts etcd's alarm after the repair of a machine, and before each cure that writes an object", () => {
+  const damage = (code: string, by: string) => ({ code, evidence: [], fix: { command: 'it' }, cure: { by } });
+  const alarm = { code: 'etcd-alarm', severity: 'error' };
+  const orderOf = (found: readonly object[], damages: readonly object[]): readonly string[] => {
+    const { findings, rank } = afterDamage({ findings: found, unknown: [] } as never, damages as never, []);
+    return findings.toSorted((a, b) => rank(a) - rank(b)).map(({ code }) => code);
+  };
+  const damages = [damage('file-damaged', 'files'), damage('object-damaged', 'objects')];
+  expect(orderOf([alarm], damages)).toEqual(['file-damaged', 'etcd-alarm', 'object-damaged']);
+  const expired = { code: 'certificate-expiry', severity: 'error', isRootCause: true };
+  expect(orderOf([expired, alarm], [])).toEqual(['etcd-alarm', 'certificate-expiry']);
+});
+
+it('a missing Node explains what needs a pod there, but not an API server that is down', () => {
+  const results = ['node-set', 'node-metrics', 'api-not-ready'].map((code) => ({
+    code,
+    findings: [{ code, severity: 'error', node: code === 'node-metrics' ? 'w-1' : 'cp-2' }],
+    unknown: [],
+  }));
+  const left = withoutSymptoms(results as never, verifyPlaces, { absent: ['cp-2', 'w-1'] });
+  expect(left.flatMap(({ findings }) => findings.map(({ code }) => code))).toEqual(['node-set', 'api-not-ready']);
+});

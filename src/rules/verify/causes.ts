@@ -1,5 +1,6 @@
 import { findingOfDamage } from '../damage/damage-findings.ts';
 import type { Damage } from '../damage/damage.ts';
+import { ALARM_WORDS } from '../evidence/etcd-space.ts';
 import type { Finding, RuleResult, Unseen } from '../finding.ts';
 import { from } from '../subjects.ts';
 import { verifyPlaces } from './verify-rules.ts';
@@ -14,6 +15,10 @@ const canCause = ({ lowest, code: own }: Damage, code: string): boolean =>
 
 /** A failure without a known cause may only follow from one in a lower layer, which the probe pods can show. */
 export const mayBeSymptom = ({ lowest, fails }: Damage): boolean => lowest !== undefined && fails !== undefined;
+
+/** Repairs of a machine write no object. A renewal waits for the endpoints that each API server writes. */
+const writesObjects = ({ cure, fix }: Damage): boolean =>
+  fix.command !== undefined && !['files', 'rebuild', 'rollback'].includes(cure.by);
 
 /**
  * Puts the causes first, in the order of a report, and only counts the findings that follow from them.
@@ -44,6 +49,7 @@ export function afterDamage(result: RuleResult, all: readonly Damage[], unreache
     if (isRootCause) roots.add(finding);
     return causeOf(finding) === undefined ? [finding] : [];
   });
+  const firstWriter = damages.findIndex(writesObjects);
   return {
     findings: [...causes, ...others],
     unknown: result.unknown.filter(isOfOwnCause),
@@ -52,6 +58,9 @@ export function afterDamage(result: RuleResult, all: readonly Damage[], unreache
       const damage = damages[place];
       if (damage?.lowest !== undefined && mayBeSymptom(damage)) return rankBefore(damage.lowest);
       if (place >= 0) return place - causes.length;
+      // etcd rejects these cures, and the renewal of an expired certificate, until its alarm has ended.
+      if (finding.code === ALARM_WORDS.code && firstWriter >= 0) return firstWriter - causes.length - 0.5;
+      if (finding.code === ALARM_WORDS.code && roots.size > 0) return -0.5;
       return roots.has(finding) ? 0 : rankOf(finding);
     },
   };
