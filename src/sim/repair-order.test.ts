@@ -113,25 +113,33 @@ it('rolls an edited manifest back if the new one does not help', async () => {
   expect(next).toBe('kubewright apply --allow rebuild=cp-2');
 });
 
-describe('control planes that all lack a binary', () => {
-  function lacking(name: string, nodes = PLANES) {
+describe('control planes that lack a file of containerd', () => {
+  const CONFIG = '/etc/containerd/config.toml';
+
+  function lacking(path: string, nodes = PLANES) {
     const ill = new DamagedCluster();
-    for (const node of nodes) ill.world.machine(node).remove(`/usr/local/bin/${name}`);
+    for (const node of nodes) ill.world.machine(node).remove(path);
     return ill;
   }
 
-  it('take turns, and stop no API server', async () => {
-    const { plan } = await lacking('containerd-shim-runc-v2').plan();
+  it.each(['containerd', 'containerd-shim-runc-v2'])('take turns, and restart nothing for %s', async (name) => {
+    const { plan } = await lacking(`/usr/local/bin/${name}`).plan();
     expect(plan.steps.map(({ needs }) => needs[0]?.step)).toEqual([undefined, 'cp-1/repair', 'cp-2/repair']);
     expect(plan.steps[0]!.actions.at(-1)!.action).toMatchObject({ readers: [], failing: [] });
   });
 
   it('restart containerd only while etcd can spare the member', async () => {
-    const ill = lacking('containerd', ['cp-1', 'cp-2']);
+    const ill = lacking(CONFIG, ['cp-1', 'cp-2']);
     ill.world.machine('cp-3').cut();
     const { done, next } = await ill.apply();
     expect([done, ill.world.violations]).toEqual([[], []]);
-    expect(next).not.toContain('--allow');
+    expect(next).toMatch(/^start cp-3/);
+  });
+
+  it('come after a member that is down, which their restart would wait for', async () => {
+    const ill = lacking(CONFIG, ['cp-1']);
+    ill.world.machine('cp-3').etcdMemberId = undefined;
+    expect((await ill.causes()).map(({ node }) => node)).toEqual(['cp-3', 'cp-1']);
   });
 });
 
@@ -165,5 +173,27 @@ describe('a control plane that serves another cluster', () => {
     expect(causes.map((cause) => cause.command)).toEqual([command]);
     expect(causes[0]!.title).toContain('the control planes serve different clusters');
     expect(await ill.apply()).toMatchObject({ exitCode: 4, done: [] });
+  });
+});
+
+describe('an etcd without a quorum', () => {
+  it('gets no advice to recover while somebody may still have the data of a member', async () => {
+    const ill = new DamagedCluster();
+    for (const name of ['cp-2', 'cp-3']) ill.world.machine(name).etcdMemberId = undefined;
+    ill.world.machine('cp-3').stop('kubelet.service');
+    expect((await ill.causes()).map(({ node, command }) => [node, command])).toEqual([
+      ['cp-3', undefined],
+      ['cp-2', 'kubewright recover --allow recover=demo'],
+    ]);
+  });
+
+  it.each([
+    ['has long waited', '', [expect.stringMatching(/^start cp-2 and cp-3, or repair their network/)]],
+    ['has just started', 'age|kubelet.service|5\n', []],
+  ])('blames machines that are off, but not too early: the last member %s', async (_case, age, advice) => {
+    const ill = new DamagedCluster();
+    for (const name of ['cp-2', 'cp-3']) ill.world.machine(name).cut();
+    ill.answers = (_node, sections) => ({ ...sections, node: `${age}${sections['node']}` });
+    expect((await ill.causes()).map(({ fix }) => fix)).toEqual(advice);
   });
 });

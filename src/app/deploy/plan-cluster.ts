@@ -94,7 +94,7 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
       await sources.refuseUnfit?.(look.input, planned.json.changes ?? []);
       return { ...planned, repaired: repairedIn(context.mode) };
     } catch (error) {
-      throw explainByFaults(error, left, ` -f ${quote(loaded.path)}`);
+      throw explainByFaults(error, left, look.input, ` -f ${quote(loaded.path)}`);
     }
   });
 }

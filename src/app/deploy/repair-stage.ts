@@ -16,7 +16,7 @@ import { planForCrashes, refuseHalfRollback, type Diagnosed } from './crash-roll
 import { lookAgain, type Look } from './look-for-plan.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import { changedIn, repairedIn } from './plan-mode.ts';
-import { chooseRemedy, type Attempt } from '../../rules/damage/choose-remedy.ts';
+import { chooseRemedies, type Attempt } from '../../rules/damage/choose-remedy.ts';
 import { COSTLY_REPAIR } from '../../rules/damage/costs.ts';
 import { allowedIn } from '../consents/consents.ts';
 import { NO_DAMAGE_LEFT, type LeftDamage } from '../../planners/repair/left-damage.ts';
@@ -87,7 +87,7 @@ async function withRepairs(
 ): Promise<RepairStage> {
   const [{ purpose }, repaired] = [context, repairedIn(context.mode)];
   const chosenAfter = (tried: readonly Attempt[]): readonly Damage[] =>
-    found.map((each) => chooseRemedy(each, tried, (remedy) => isAsked(remedy, each.node, context)));
+    chooseRemedies(found, tried, (remedy, { node }) => isAsked(remedy, node, context), seen);
   const chosen = chosenAfter(repaired);
   const { input, obtained } = await inputFor(chosen, { look, seen, source }, context);
   const damages = chosen.length === 0 ? [] : withContentCosts(input, chosen);

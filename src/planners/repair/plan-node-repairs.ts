@@ -158,8 +158,12 @@ function startOf({ context, damage, seen }: Case): NodeStartedAction {
   const components = seen.inspections.get(node)?.components;
   const unit = link && unitOf(link);
   const isRestart = paths.length === 0 && isStarting !== true;
+  // A containerd that works has its program in memory. Its restart would have to wait until etcd can spare the member.
+  const isInUse = (path: string): boolean =>
+    path.endsWith('/bin/containerd') && ownFlaws[path] === 'missing' && link === undefined;
+  const unread = paths.filter((path) => !isInUse(path));
   const readers = [
-    ...READERS.flatMap(([reader, read]) => (paths.some((path) => read.test(path)) ? reader : [])),
+    ...READERS.flatMap(([reader, read]) => (unread.some((path) => read.test(path)) ? reader : [])),
     ...(isRestart ? restartedFor(link) : []),
     ...(Object.values(flaws).includes('foreign') ? pods : []),
   ];

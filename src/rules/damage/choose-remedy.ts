@@ -1,4 +1,7 @@
-import { NO_CURE, type Damage, type Remedy } from './damage.ts';
+import { hostOfNode } from '../../facts/observed.ts';
+import { controlPlanesOf } from '../verify/expected-cluster.ts';
+import { NO_CURE, type Damage, type DamageInput, type Remedy } from './damage.ts';
+import { quorumFirst } from './lost-data.ts';
 
 /** A repair that an earlier plan of this command had. One command tries each once, so it cannot loop. */
 export interface Attempt {
@@ -25,19 +28,52 @@ function covers({ damage: tried }: Attempt, { node, link }: Damage, remedy: Reme
 
 const AFTER_ALL: Remedy = { fix: { text: 'fix what the run reports. Then run kubewright verify' }, cure: NO_CURE };
 
+const attemptOf = (damage: Damage, remedy: Remedy, attempts: readonly Attempt[]): Attempt | undefined =>
+  attempts.find((each) => covers(each, damage, remedy));
+
+const remediesOf = (damage: Damage): readonly Remedy[] => [damage, ...(damage.stronger ?? [])];
+
+function withRemedy(damage: Damage, remedy: Remedy): Damage {
+  const { allow: _allow, costs: _costs, lacksQuorum: _lacksQuorum, stronger: _stronger, ...cause } = damage;
+  return { ...cause, ...remedy };
+}
+
+type IsAsked = (remedy: Remedy, damage: Damage) => boolean;
+
 /** The damage with the remedy whose turn it is: the one that the user asks for, or the mildest that was not tried. */
-export function chooseRemedy(
-  damage: Damage,
-  attempts: readonly Attempt[],
-  isAsked: (remedy: Remedy) => boolean,
-): Damage {
-  const { allow, costs, stronger = [], ...cause } = damage;
-  const all = [damage, ...stronger];
-  const attemptOf = (remedy: Remedy): Attempt | undefined => attempts.find((each) => covers(each, damage, remedy));
-  if (all.some((remedy) => attemptOf(remedy)?.wasBlocked)) return { ...cause, ...AFTER_ALL, isLeftAlone: true };
-  const left = all.slice(all.findLastIndex(attemptOf) + 1);
-  const [remedy = AFTER_ALL, ...rest] = left.slice(Math.max(0, left.findIndex(isAsked)));
+export function chooseRemedy(damage: Damage, attempts: readonly Attempt[], isAsked: IsAsked): Damage {
+  const { allow, costs, node } = damage;
+  const all = remediesOf(damage);
+  const left = all.slice(all.findLastIndex((each) => attemptOf(damage, each, attempts)) + 1);
+  const asked = left.findIndex((each) => isAsked(each, damage));
+  const [remedy = AFTER_ALL, ...rest] = left.slice(Math.max(0, asked));
   // A costly repair that has failed has rolled back, and the ordinary plan must not repeat it.
-  const hasRolledBack = allow !== undefined && costs !== undefined && remedy !== damage && damage.node !== undefined;
-  return { ...cause, ...remedy, stronger: rest, ...(hasRolledBack && { isLeftAlone: true }) };
+  const hasRolledBack = allow !== undefined && costs !== undefined && remedy !== damage && node !== undefined;
+  return { ...withRemedy(damage, remedy), stronger: rest, ...(hasRolledBack && { isLeftAlone: true }) };
+}
+
+/** The repair of a control plane waits until etcd can spare its member. */
+function afterBlock({ node }: Damage, { expected, snapshot }: DamageInput): Remedy {
+  const controlPlanes = controlPlanesOf(expected).map(({ name }) => name);
+  const away = controlPlanes.filter((name) => hostOfNode(snapshot, name).state === 'unreachable');
+  if (away.length === 0 || !controlPlanes.includes(node ?? '')) return AFTER_ALL;
+  const text = `start ${away.join(' and ')}, or repair the network. Then run kubewright verify`;
+  return { fix: { text }, cure: NO_CURE };
+}
+
+/** The damages with their next remedies, in the order in which they can be cured. */
+export function chooseRemedies(
+  damages: readonly Damage[],
+  attempts: readonly Attempt[],
+  isAsked: IsAsked,
+  input: DamageInput,
+): readonly Damage[] {
+  const blocked = damages.filter((damage) =>
+    remediesOf(damage).some((remedy) => attemptOf(damage, remedy, attempts)?.wasBlocked),
+  );
+  const others = damages.flatMap((damage) => (blocked.includes(damage) ? [] : chooseRemedy(damage, attempts, isAsked)));
+  return [
+    ...quorumFirst(others, input),
+    ...blocked.map((damage): Damage => ({ ...withRemedy(damage, afterBlock(damage, input)), isLeftAlone: true })),
+  ];
 }

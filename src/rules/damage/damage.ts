@@ -75,6 +75,8 @@ export interface Remedy {
   readonly allow?: { readonly code: string; readonly name: string };
   /** Why it needs that. Each continues "the repair". */
   readonly costs?: readonly string[];
+  /** It is for an etcd without a quorum, and the repair of another control plane may make it needless. */
+  readonly lacksQuorum?: true;
 }
 
 /** A cause, with its mildest remedy. Its consequences are not listed. */

@@ -4,7 +4,7 @@ import { controlPlanesOf } from '../verify/expected-cluster.ts';
 import { brokenLinkOf, type BrokenLink } from './broken-link.ts';
 import { NO_CURE, seenClusterOf, type Damage, type DamageInput } from './damage.ts';
 import { flawsOf, ownFlawsOf } from './flaws-of-node.ts';
-import type { Links } from './lost-data.ts';
+import { missingMajority, quorumFirst, type Links } from './lost-data.ts';
 import { damageOfNode, damageOfRetired, expiryOn } from './node-damage.ts';
 import { memberNodesOf, retiredNodes } from './member-nodes.ts';
 import { damagedObjects, failingAddon, missingLeaders, rejectedLogin } from './shared-damage.ts';
@@ -66,6 +66,7 @@ export function findDamage(input: DamageInput): readonly Damage[] {
           urgencyOf(a, links) - urgencyOf(b, links),
       ),
     ...(seenClusterOf(input) === undefined ? rejectedLogin(input) : []),
+    ...(onlyWaits(memberNodes, links, input) ? missingMajority(input) : []),
     ...disagreement(input),
     ...retiredNodes(input).map(damageOfRetired),
     ...(hasOwnCause ? [] : ofLeaders),
@@ -73,7 +74,18 @@ export function findDamage(input: DamageInput): readonly Damage[] {
   const areNodesWell = first.every(({ isDown }) => !isDown) && areNodesReady(input);
   const ofObjects = damagedObjects(input, areNodesWell);
   const isExplained = !areNodesWell || ofObjects.some(({ isDown }) => isDown);
-  return [...first, ...ofObjects, ...(isExplained ? [] : failingAddon(input))];
+  return [...quorumFirst(first, input), ...ofObjects, ...(isExplained ? [] : failingAddon(input))];
+}
+
+/** Whether the API is down, and each control plane that is left has only an etcd that has long waited for others. */
+function onlyWaits(memberNodes: readonly Examined[], links: Links, input: DamageInput): boolean {
+  const controlPlanes = memberNodes.filter(({ role }) => role === 'control-plane');
+  const waits = (memberNode: Examined): boolean => {
+    const inspection = input.inspections.get(memberNode.name);
+    const broken = inspection && brokenLinkOf(memberNode, { inspection, cluster: undefined, isDiverged: false });
+    return !links.has(memberNode.name) && broken?.link === 'etcd' && broken.state === 'unready';
+  };
+  return seenClusterOf(input) === undefined && controlPlanes.length > 0 && controlPlanes.every(waits);
 }
 
 const isElected = ({ link }: BrokenLink): boolean => ELECTED.some((name) => name === link);
@@ -86,15 +98,19 @@ const mayHangOnServer = (node: string, links: Links): boolean =>
 const lacksFiles = ({ cure }: Damage): boolean =>
   cure.by === 'files' && Object.keys({ ...cure.flaws, ...cure.ownFlaws }).length > 0;
 
-/** A repair may bring back the quorum that other advice needs. But missing data may be why a node was stopped. */
-function urgencyOf({ node = '', cure, allow, isDown, isStarting }: Damage, links: Links): number {
+/**
+ * A repair may bring back the quorum that other advice needs. But missing data may be why a node was stopped.
+ * A node whose components all work comes later, because its repair may have to wait until etcd can spare it.
+ */
+function urgencyOf({ node = '', link, cure, allow, isDown, isStarting }: Damage, links: Links): number {
   const order = [
     cure.by === 'files' && allow === undefined,
     links.get(node)?.state === 'no-data',
     cure.by === 'files',
     true,
   ];
-  return (isDown && isStarting !== true ? 0 : order.length) + order.indexOf(true);
+  const isBroken = isDown && isStarting !== true;
+  return [isBroken && link !== undefined, isBroken, true].indexOf(true) * order.length + order.indexOf(true);
 }
 
 /** A node without its network plugin is not Ready because of an add-on. */

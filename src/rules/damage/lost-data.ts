@@ -1,8 +1,9 @@
 import { hostOfNode } from '../../facts/observed.ts';
 import { majority } from '../../model/quorum.ts';
+import { isBare } from '../machine/machines.ts';
 import { controlPlanesOf } from '../verify/expected-cluster.ts';
 import type { BrokenLink } from './broken-link.ts';
-import { runAdvice, seenClusterOf, type Advice, type DamageInput } from './damage.ts';
+import { NO_CURE, runAdvice, seenClusterOf, type Advice, type Damage, type DamageInput } from './damage.ts';
 import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 
 /** The broken links of all nodes, by node. */
@@ -37,15 +38,21 @@ export function haveOthersQuorum(node: string, input: DamageInput): boolean {
   return others.length >= majority(voters.length);
 }
 
+function hasBareMachine(node: string, { snapshot }: DamageInput): boolean {
+  const host = hostOfNode(snapshot, node);
+  return host.state === 'known' && isBare(host.value);
+}
+
 /** The way out if a member has lost its data, and the others have no quorum. */
 export function adviceWithoutQuorum(links: Links, input: DamageInput): Advice {
   const controlPlanes = controlPlanesOf(input.expected).map(({ name }) => name);
-  const others = controlPlanes.filter((name) => !hasLostData(links.get(name)));
+  const others = controlPlanes.filter((name) => !hasLostData(links.get(name)) && !hasBareMachine(name, input));
   if (others.length === 0) return restoreAdvice(links, input);
   const unreached = others.filter((name) => hostOfNode(input.snapshot, name).state !== 'known');
+  const [its, it] = unreached.length === 1 ? ['its', 'it'] : ['their', 'them'];
   if (unreached.length > 0)
     return {
-      text: `start ${unreached.join(' and ')}, or repair its network. If that is impossible, kubewright recover shows how etcd can go on without it`,
+      text: `start ${unreached.join(' and ')}, or repair ${its} network. If that is impossible, kubewright recover shows how etcd can go on without ${it}`,
     };
   return others.length >= majority(controlPlanes.length)
     ? { text: `repair ${others.join(' and ')} first, so that etcd has a quorum. Then run kubewright verify again` }
@@ -53,6 +60,39 @@ export function adviceWithoutQuorum(links: Links, input: DamageInput): Advice {
         `kubewright recover --allow recover=${input.expected.name}`,
         `which lets etcd go on with the data of ${others.join(' or ')}. The other control planes then join again, and lose labels and taints that the cluster file does not have`,
       );
+}
+
+/** For members that only wait for a quorum. Their own nodes show no cause if too many machines are off or bare. */
+export function missingMajority(input: DamageInput): readonly Damage[] {
+  const controlPlanes = controlPlanesOf(input.expected);
+  const missing = controlPlanes.flatMap(({ name }) => {
+    const host = hostOfNode(input.snapshot, name);
+    if (host.state === 'unreachable') return { name, line: host.why };
+    return hasBareMachine(name, input) ? { name, line: `the machine of ${name} has no files of Kubernetes` } : [];
+  });
+  if (controlPlanes.length - missing.length >= majority(controlPlanes.length)) return [];
+  return [
+    {
+      code: 'component-down',
+      title: `etcd has no quorum without ${missing.map(({ name }) => name).join(' and ')}`,
+      evidence: missing.map(({ line }) => line),
+      fix: adviceWithoutQuorum(new Map(), input),
+      cure: NO_CURE,
+      lacksQuorum: true,
+      isDown: true,
+    },
+  ];
+}
+
+/** A recovery or a restore loses something, so all that may bring back the quorum comes first. Else the order stays. */
+export function quorumFirst(
+  damages: readonly Damage[],
+  { expected }: Pick<DamageInput, 'expected'>,
+): readonly Damage[] {
+  if (!damages.some(({ lacksQuorum }) => lacksQuorum)) return damages;
+  const mayHelp = ({ node, isDown, isStarting, lacksQuorum }: Damage): boolean =>
+    isDown && !isStarting && !lacksQuorum && controlPlanesOf(expected).some(({ name }) => name === node);
+  return damages.toSorted((a, b) => Number(mayHelp(b)) - Number(mayHelp(a)));
 }
 
 /** A member that has started empty may have taken snapshots of nothing since. */

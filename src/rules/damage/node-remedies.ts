@@ -85,8 +85,11 @@ function byMissingData(memberNode: Examined, fault: Fault, start: Remedy, round:
   const joins = manifest in fault.flaws || textOn(memberNode, manifest)?.includes('cluster-state=existing') === true;
   const isUnfit = Object.keys(fault.flaws).length > 0 || stoppedUnits(memberNode, round.input).includes('containerd');
   const [last] = lastResorts(memberNode, fault, round);
-  const remedy = isUnfit && joins && last.cure.by === 'rebuild' ? start : last;
-  return [{ ...remedy, fix: adviceForMissingData(memberNode.name, remedy.fix, wasStopped(memberNode, round.input)) }];
+  const { lacksQuorum, ...remedy } = isUnfit && joins && last.cure.by === 'rebuild' ? start : last;
+  const isStopped = wasStopped(memberNode, round.input);
+  const fix = adviceForMissingData(memberNode.name, remedy.fix, isStopped);
+  // The person who has stopped the node may still have its data.
+  return [{ ...remedy, fix, ...(lacksQuorum && !isStopped && { lacksQuorum }) }];
 }
 
 /** Creates these files again, and restarts what does not work. Without files, it is only a restart. */
@@ -120,7 +123,8 @@ function lastResorts(memberNode: Examined, broken: BrokenLink, { links, input }:
   const byHand = causeForPerson(memberNode, broken);
   if (byHand !== undefined) return [byPerson(`${byHand}. Then run kubewright verify`)];
   const hasQuorum = haveOthersQuorum(node, input);
-  if (hasLostData(broken) && !hasQuorum) return [{ fix: adviceWithoutQuorum(links, input), cure: NO_CURE }];
+  if (hasLostData(broken) && !hasQuorum)
+    return [{ fix: adviceWithoutQuorum(links, input), cure: NO_CURE, lacksQuorum: true }];
   const alike = [...links].flatMap(([name, other]) =>
     name !== node && other.link === link && other.state === state ? name : [],
   );

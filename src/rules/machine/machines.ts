@@ -11,7 +11,7 @@ import type { ExpectedNode } from '../verify/expected-cluster.ts';
 import { onHost } from '../verify/identity-rule.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 
-function isBare({ units, files, hasEtcdData }: HostFacts): boolean {
+export function isBare({ units, files, hasEtcdData }: HostFacts): boolean {
   // kubeadm reset leaves the unit.
   const gone = units[NODE_SERVICES.kubelet]?.load === 'not-found' ? [KUBELET_CONF] : KUBEADM_TRACES;
   return gone.every((path) => files[path]?.type === 'absent') && !hasEtcdData;
