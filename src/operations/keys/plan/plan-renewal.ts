@@ -81,14 +81,19 @@ export function planRenewal({ cluster, desired, snapshot }: RenewalInput): Renew
   const kubelets = byNode(nodes, (context) =>
     planKubeletLogin(board, context, controlPlanes, after(written.get(context.node.name))),
   );
+  const hasExpired = lost.length > 0 || nodes.some(({ node }) => isPlanned(kubelets.get(node.name)));
+  const absent = absentMembers(cluster, snapshot, controlPlanes);
   const renewed = planRestarts(board, controlPlanes, {
     written,
     kubelets,
     isRecovery: lost.length > 0,
-    stopped: lost.length === 0 ? [] : stoppedMembers(board, controlPlanes, lost),
+    stopped: hasExpired ? stoppedMembers(board, { controlPlanes, lost }, absent) : [],
   });
   const concerned = [...new Set([...controlPlanes, ...nodes.filter(({ node }) => isPlanned(kubelets.get(node.name)))])];
-  planProofs(board, concerned, renewed, kubelets);
+  // A kubelet that keeps running does not create its deleted Node again.
+  const hasNode = ({ node: { name } }: NodeContext): boolean =>
+    snapshot.cluster.state !== 'known' || name in snapshot.cluster.value.nodes || isPlanned(kubelets.get(name));
+  planProofs(board, concerned.filter(hasNode), renewed, kubelets);
   return { plan: board.plan(desired), refused: board.refused() };
 }
 
@@ -167,19 +172,34 @@ const runsEtcdKey = platformKey('whether etcd runs', ({ processes }) =>
   String(processes.some(({ name }) => name === 'etcd')),
 );
 
+/** Control planes whose machines are off or bare. Without the API, each one in the file counts as a member. */
+function absentMembers(
+  { nodes }: Cluster,
+  { cluster }: Snapshot,
+  renewable: readonly NodeContext[],
+): readonly string[] {
+  const members = cluster.state === 'known' ? cluster.value.etcdMembers : cluster;
+  const isDown = (node: string): boolean =>
+    members.state !== 'known' || members.value.some(({ name, isHealthy }) => name === node && !isHealthy);
+  return nodes.flatMap(({ name, role }) =>
+    role === 'control-plane' && renewable.every(({ node }) => node.name !== name) && isDown(name) ? name : [],
+  );
+}
+
 /**
  * The members that do not run although their certificates are valid, if etcd can spare no other one because of them.
  * No renewal brings them back, so the gates would wait in vain.
  */
 function stoppedMembers(
   board: DraftBoard,
-  controlPlanes: readonly NodeContext[],
-  lost: readonly NodeContext[],
+  { controlPlanes, lost }: Members,
+  absent: readonly string[],
 ): readonly string[] {
   const stopped = controlPlanes.filter(
     (context) => !lost.includes(context) && board.read(hostIdOfNode(context), runsEtcdKey) === 'false',
   );
-  return stopped.length >= tolerance(controlPlanes.length) ? stopped.map(({ node }) => node.name) : [];
+  const names = [...stopped.map(({ node }) => node.name), ...absent];
+  return names.length >= tolerance(controlPlanes.length + absent.length) ? names : [];
 }
 
 interface Replaced {

@@ -185,15 +185,16 @@ it('continues after any interruption while everything is expired', async () => {
   expect(problems).toEqual([]);
 });
 
-it('renews two of three control planes while the third is off, and names it', async () => {
+it('renews two of three control planes while the third is off, names it, and does not wait for it', async () => {
   const world = worldWith(everybody, -1);
   world.machine('cp-3').cut();
   const { planned, outcome } = await renewOn(world, loaded);
-  expect(planned.refused.map(({ id, why }) => [id, why])).toEqual([
+  expect(planned.refused.slice(0, 2).map(({ id, why }) => [id, why])).toEqual([
     ['cp-3/certificates', expect.stringContaining('could not be checked')],
+    ['cp-1/certificates', expect.stringContaining('etcd does not run on cp-3')],
   ]);
   expect(world.clusterVia(world.machine('cp-1')).state).toBe('known');
-  expect(outcome?.failed.map(({ step, error }) => [step, error.code])).toEqual([['cp-1/certificates', 'gate-closed']]);
+  expect(outcome?.failed).toEqual([]);
   world.machine('cp-3').boot();
   expect(await goOnRenewing(world)).toEqual([]);
 });
@@ -256,4 +257,18 @@ it('replaces an expired certificate, and does not wait for a member that crashes
   expect(end.planned.refused[0]?.why).toContain('etcd does not run on cp-3');
   world.machine('cp-3').crashes = () => false;
   expect(await goOnRenewing(world)).toEqual([]);
+});
+
+it("replaces a worker's expired certificate, and does not wait for a control plane that is off", async () => {
+  const world = worldWith(['w-1'], -1, (path) => path === KUBELET_CLIENT_CERTIFICATE);
+  world.machine('cp-3').cut();
+  const { outcome } = await renewOn(world, loaded);
+  expect([outcome?.failed, world.isReady('w-1')]).toEqual([[], true]);
+});
+
+it('does not wait for a control plane whose Node was deleted', async () => {
+  const world = worldWith(['cp-2'], -1, (path) => path.endsWith('etcd/peer.crt'));
+  const { 'cp-3': _gone, ...nodes } = world.cluster!.nodes;
+  world.cluster!.nodes = nodes;
+  expect((await renewOn(world, loaded)).outcome).toMatchObject({ result: 'succeeded' });
 });
