@@ -2,7 +2,7 @@ import type { Consent } from '../../app/consents/consents.ts';
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
 import type { Verification } from '../../app/flow/operation.ts';
 import type { PlanJson } from '../../contract/plan.ts';
-import { nextOf, type NextJson } from '../../contract/report.ts';
+import { nextOf, type FindingJson, type NextJson } from '../../contract/report.ts';
 import type { Closing } from '../../render/closing.ts';
 import { renderFileEdit } from '../../render/file-diff.ts';
 import { renderFaults } from '../../render/findings.ts';
@@ -45,9 +45,9 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
       renderSummary(json, { paint, ...summaryViewOf(planned) }),
     notes: holdAdvice,
     unasked: ({ loaded }) => (loaded.edited === undefined ? UNASKED : UNASKED_OF_EDIT),
-    closing: ({ json, refused, snapshot }, { verification }) => ({
+    closing: ({ json, refused, snapshot }, { verification, result }) => ({
       namesResult: true,
-      advice: adviceOf(flags, json, verification),
+      advice: adviceOf(flags, result === 'succeeded' ? withoutCured(flags, json, refused) : json, verification),
       report:
         verification !== undefined && verification.report.findings.length + verification.report.unknown.length > 0
           ? verification.report
@@ -81,6 +81,14 @@ function holdAdvice({ loaded, snapshot: { hosts, cluster }, refused }: PlannedCl
 
 const fileEditOf = ({ path, edited }: PlannedCluster['loaded'], paint: Paint): string =>
   edited === undefined ? '' : renderFileEdit(harmlessValue({ path, edited }), paint);
+
+/** A run that has left out nothing on a node has cured the faults there for which it was the advice. */
+function withoutCured({ allow = [] }: Flags, json: PlanJson, refused: PlannedCluster['refused']): PlanJson {
+  const given = ['', ...allow.map((consent) => consentWords([consent]))].map((words) => `kubewright apply${words}`);
+  const isCured = ({ node, command = '' }: FindingJson): boolean =>
+    node !== undefined && given.includes(command) && refused.every(({ hostId }) => hostId !== node);
+  return { ...json, faults: json.faults?.filter((fault) => !isCured(fault)) ?? [] };
+}
 
 /** The checks after the run know more than the plan. They must not advise the command that has just run. */
 export function adviceOf(flags: Flags, { faults = [] }: PlanJson, verification?: Verification): NextJson | undefined {

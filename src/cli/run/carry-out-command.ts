@@ -109,9 +109,8 @@ function wordingOf<P extends RunnablePlan>(
           report: verification.report,
           keepsNext: true,
           advice:
-            verification.report.next?.command === undefined
-              ? undefined
-              : completeCommand(verification.report.next, `${fileWords(flags.file)}${sudoWords(flags)}`),
+            verification.report.next &&
+            completeCommand(verification.report.next, `${fileWords(flags.file)}${sudoWords(flags)}`),
           checkAgain: `kubewright verify${fileWords(flags.file)}${sudoWords(flags)}`,
         }),
     }),

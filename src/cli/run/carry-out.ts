@@ -16,7 +16,7 @@ import { asLines } from '../../util/progress.ts';
 import { exitWith, type CliContext, type Interruption } from '../context.ts';
 import { answer, progressOn, say, show, type Words } from '../terminal.ts';
 import { canAsk, leaveAll, type Invocation } from './invocation.ts';
-import { sayRefused } from './skipped-steps.ts';
+import { adviceForUnreached, sayRefused } from './skipped-steps.ts';
 import { renderOutline } from '../../render/summary.ts';
 
 /** What a command prints about its operation. */
@@ -119,7 +119,7 @@ function sayNotes<P extends RunnablePlan>({ terminal }: CliContext, planned: P, 
   for (const line of notes?.(planned) ?? []) say(terminal, line);
 }
 
-function showEnd<P>(
+function showEnd<P extends RunnablePlan>(
   context: CliContext,
   { purpose, stats, startedMs }: Invocation,
   end: OperationEnd<P>,
@@ -134,10 +134,18 @@ function showEnd<P>(
   const { planned, outcome } = end;
   if (terminal.format === 'text') {
     const { report, ...words } = closing(planned, outcome);
+    const advice = words.advice ?? (outcome.result === 'succeeded' ? adviceForUnreached(planned, again) : undefined);
     if (report !== undefined) show(terminal, { ...report, next: undefined }, renderReport);
     show(
       terminal,
-      { ...outcome, ...words, again, traffic: stats ? outcome.traffic : undefined, elapsedMs: Date.now() - startedMs },
+      {
+        ...outcome,
+        ...words,
+        advice,
+        again,
+        traffic: stats ? outcome.traffic : undefined,
+        elapsedMs: Date.now() - startedMs,
+      },
       renderClosing,
     );
   }

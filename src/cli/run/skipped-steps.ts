@@ -1,10 +1,21 @@
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
+import type { NextJson } from '../../contract/report.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { say, type Terminal } from '../terminal.ts';
 
 /** Reports steps that are not in the plan, because facts that they need were not seen. */
 export function sayRefused(terminal: Terminal, refused: RunnablePlan['refused']): void {
   for (const line of refusedLines(refused)) say(terminal, line, 'skipped');
+}
+
+/** For a run that has skipped steps on machines that gave no answer at all. `again`: the command that continues. */
+export function adviceForUnreached({ refused, snapshot }: RunnablePlan, again: string): NextJson | undefined {
+  const silent = refused.flatMap(({ hostId }) => {
+    const host = hostId && snapshot.hosts[hostId];
+    return hostId && host?.state === 'unreachable' && host.code === undefined ? hostId : [];
+  });
+  if (silent.length === 0) return undefined;
+  return { text: `start ${nameRanges(silent)}, or repair the network. Then continue with ${again}` };
 }
 
 /** Steps that several nodes lack for the same reason share a line. */
