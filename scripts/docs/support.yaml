@@ -373,6 +373,7 @@ Build and change a cluster:
         damage/restraint,
         lives/machines,
       ]
+    simulated: [src/sim/advice.test.ts]
   - what: Diagnosis of firewalls, links, resolvers and disks
     long: [damage/surroundings]
     simulated: [src/sim/surroundings.test.ts, src/rules/damage/broken-conditions.test.ts]

@@ -26,8 +26,9 @@ export const encodeHashes = (world: SimWorld): string =>
 /** The answer to `etcdScript` for the members at these URLs. */
 export function encodeMembersAt(world: SimWorld, machine: SimMachine, servers: readonly string[]): string {
   const seen = world.clusterVia(machine);
-  const isAnswered =
-    seen.state === 'known' && world.answersAt(servers) && machine.has(`${PKI_DIR}/etcd/healthcheck-client.crt`);
+  // kubeadm writes that certificate with the manifest, but the simulation leaves it out there.
+  const hasLogin = [`${PKI_DIR}/etcd/healthcheck-client.crt`, manifestPath('etcd')].some((path) => machine.has(path));
+  const isAnswered = seen.state === 'known' && world.answersAt(servers) && hasLogin;
   return isAnswered
     ? encodeCluster({ ...seen.value, etcdMembers: known(world.memberFacts()) })
     : encodeNoCluster('context deadline exceeded');

@@ -90,8 +90,22 @@ export const repairEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
     cure(world, machine, 'rebuild');
     if (of === 'containerd') damageIn.get(world)?.emptied.push(machine.name);
   },
+  'member-rebuilt': ({ node, peerURL }, { world, machine }) => {
+    const { cluster } = world;
+    if (cluster === undefined || !world.hasQuorum()) throw new ScriptFailed('context deadline exceeded');
+    if (cluster.members.some((member) => member.peerURL === peerURL))
+      throw new ScriptFailed('etcd still lists the old member, so its data stays');
+    const [id, clientURL] = [world.nextId(), peerURL.replace(':2380', ':2379')];
+    cluster.members = [...cluster.members, { id, name: node, peerURL, clientURL, isLearner: false }];
+    machine.etcdMemberId = id;
+    machine.start(NODE_SERVICES.kubelet);
+    world.done('member added', node);
+    cure(world, machine, 'rebuild');
+  },
   'object-repaired': ({ object, how, content }, work) => {
     const [{ cluster }, objects] = [work.world, damageIn.get(work.world)?.objects];
+    if (cluster?.members.some(({ alarms = [] }) => alarms.length > 0) === true)
+      throw new ScriptFailed('etcdserver: mvcc: database space exceeded');
     const given = JSON.parse(textOf([content], work)) as Parameters<typeof patched>[1] & { readonly data: object };
     const [name, map] = [objectName(object), `${object.namespace}/${object.name}`];
     if (object.kind !== 'ConfigMap') objects?.set(name, how === 'json' ? patched(objects.get(name), given) : given);

@@ -1,96 +1,13 @@
 import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { KUBELET_CLIENT_CERTIFICATE, KUBELET_CONFIG, manifestPath, STATIC_PODS } from '../facts/kubernetes-paths.ts';
-import type { SimFault } from './repair-effects.ts';
-import type { SimMachine } from './sim-machine.ts';
 import { DamagedCluster } from './testing/damaged-cluster.ts';
+import { DAMAGES, DAMAGES_OF_NODES, type Damage } from './testing/damages.ts';
 import { edits } from './testing/edits.ts';
-import { asidePath } from './testing/sim-inspection.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 
 const PLANES = ['cp-1', 'cp-2', 'cp-3'];
-const [KUBELET, CONTAINERD] = ['kubelet.service', 'containerd.service'];
-const CONFIG = '/etc/containerd/config.toml';
-const BINDING = 'clusterrolebinding/kubeadm:kubelet-bootstrap';
-
-/** Damages a node or an object. For the work of a person, returns whether that is still as it was left. */
-type Damage = (machine: SimMachine, ill: DamagedCluster) => (() => boolean) | void;
-
-const lost =
-  (path: string): Damage =>
-  (machine) =>
-    machine.remove(path);
-const fails =
-  (fault: SimFault): Damage =>
-  ({ name }, ill) =>
-    ill.fail(name, fault);
-const folderMoved =
-  (unit: string): Damage =>
-  (machine) => {
-    machine.stop(unit);
-    machine.write(asidePath(unit), 'data');
-    return () => !machine.isRunning(unit);
-  };
-
-const OF_NODES: Record<string, Damage> = {
-  'stopped kubelet': (machine) => machine.stop(KUBELET),
-  'lost containerd': lost('/usr/local/bin/containerd'),
-  'lost shim': lost('/usr/local/bin/containerd-shim-runc-v2'),
-  'lost kubelet settings': lost(KUBELET_CONFIG),
-  'hung containerd': fails({ of: CONTAINERD, state: 'hung', curedBy: 'restart' }),
-  'broken containerd': fails({ of: CONTAINERD, state: 'ending', curedBy: 'rebuild' }),
-  'moved folder of containerd': folderMoved(CONTAINERD),
-  'moved folder of the kubelet': folderMoved(KUBELET),
-  'edited containerd': (machine) => {
-    machine.stop(CONTAINERD);
-    machine.write(CONFIG, `${machine.text(CONFIG)}# mine\n`);
-    return () => machine.text(CONFIG).includes('# mine');
-  },
-  'typo in the kubelet settings': (machine) => {
-    machine.write(KUBELET_CONFIG, `${machine.text(KUBELET_CONFIG)}\nmine: [\n`);
-    return () => machine.text(KUBELET_CONFIG).includes('mine');
-  },
-  quarantine: (machine) => {
-    machine.stop(KUBELET);
-    machine.enable(KUBELET, false);
-    machine.remove(KUBELET_CLIENT_CERTIFICATE);
-    return () => !machine.has(KUBELET_CLIENT_CERTIFICATE) && !machine.isRunning(KUBELET);
-  },
-  maintenance: (machine, { world: { cluster } }) => {
-    cluster!.put({ ...cluster!.nodes[machine.name]!, isCordoned: true });
-    machine.stop(KUBELET);
-    // The repair of an outage cannot see the cordon of a control plane.
-    return () => PLANES.includes(machine.name) || !machine.isRunning(KUBELET);
-  },
-  'parked kube-proxy': (_machine, ill) => (ill.parkKubeProxy(), () => ill.isKubeProxyParked),
-  'closed joins': (_machine, { objects }) => (objects.delete(BINDING), () => !objects.has(BINDING)),
-};
-
-const manifestMoved =
-  (pod: (typeof STATIC_PODS)[number]): Damage =>
-  (machine) => {
-    machine.write(asidePath(pod), machine.text(manifestPath(pod)));
-    machine.remove(manifestPath(pod));
-    return () => !machine.has(manifestPath(pod));
-  };
-
-const ALL: Record<string, Damage> = {
-  ...OF_NODES,
-  ...Object.fromEntries(STATIC_PODS.map((pod) => [`moved ${pod}`, manifestMoved(pod)])),
-  'lost API server': lost(manifestPath('kube-apiserver')),
-  'moved etcd data': (machine) => {
-    machine.stop(KUBELET);
-    machine.etcdMemberId = undefined;
-    return () => !machine.isRunning(KUBELET);
-  },
-  'edited etcd': (machine, ill) => {
-    ill.fail(machine.name, { of: 'etcd', state: 'ending', curedBy: 'manifest' });
-    machine.write(manifestPath('etcd'), `${machine.text(manifestPath('etcd'))}\n# mine\n`);
-    return () => machine.text(manifestPath('etcd')).includes('# mine');
-  },
-};
-
+const ALL: Record<string, Damage> = DAMAGES;
 const CHANGES = [undefined, 'a kubelet setting', 'a flag of etcd', 'an HTTP proxy'] as const;
 
 /** Runs `apply`, and then looks only at the machines and the objects. */
@@ -123,7 +40,7 @@ const ofPlanes = fc.oneof(fc.record({ 'cp-1': some(ALL), 'cp-2': some(ALL), 'cp-
 it('does nothing costly without --allow, and never disrupts two control planes that serve', async () => {
   const property = fc.property(
     ofPlanes,
-    some(OF_NODES),
+    some(DAMAGES_OF_NODES),
     fc.constantFrom(...CHANGES),
     async (planes, worker, change) => {
       expect(await harmOf({ ...planes, 'w-1': worker }, change)).toEqual([]);
@@ -149,7 +66,8 @@ it('notices a mutant that allows everything', async () => {
 });
 
 it('notices a mutant whose steps declare nothing, and take no turns', async () => {
-  const harm = await harmOf(onAll('lost containerd'), undefined, (ill) => {
+  const harm = await harmOf({}, undefined, (ill) => {
+    for (const name of PLANES) ill.world.machine(name).remove('/etc/containerd/config.toml');
     ill.mutate = (step) => ({ ...step, needs: [], gates: [], takesDown: [] });
     return [];
   });

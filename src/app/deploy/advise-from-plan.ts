@@ -19,17 +19,27 @@ interface Request extends Pick<PlanContext, 'fleet' | 'signal' | 'diagnosis'> {
   readonly unexplained?: readonly string[] | undefined;
 }
 
+/** Undefined if the plan would need a download or a build. */
+async function planFromCache(loaded: LoadedCluster, context: PlanContext): Promise<PlannedCluster | undefined> {
+  const sources = await cachedSources(loaded, context);
+  return sources && planWithSources(loaded, sources, context);
+}
+
 /**
  * Checks each advice to run `apply` against its plan, and adds the drift that may explain the first error.
  * If `verify` lacks something for a plan, the report stays.
  */
-export async function adviseFromPlan(report: ReportJson, loaded: LoadedCluster, request: Request): Promise<ReportJson> {
+export async function adviseFromPlan(
+  report: ReportJson,
+  loaded: LoadedCluster,
+  request: Request,
+  planWith = planFromCache,
+): Promise<ReportJson> {
   const signal = AbortSignal.any([request.signal, AbortSignal.timeout(scaled(PLAN_MS))]);
   const context = { ...request, signal, purpose: PREVIEW, mode: firstMode(loaded), onProgress: () => undefined };
   try {
-    const sources = await cachedSources(loaded, context);
-    if (sources === undefined) return report;
-    const planned = await planWithSources(loaded, sources, context);
+    const planned = await planWith(loaded, context);
+    if (planned === undefined) return report;
     const { unexplained } = request;
     return withAdviceOf(planned, unexplained === undefined ? report : withDrift(report, planned.json, unexplained));
   } catch (error) {

@@ -124,7 +124,7 @@ export class DamagedCluster implements SimDamage {
     const { answers, objects } = this;
     objects.set(KUBE_PROXY, mergePatch({ ...objects.get(KUBE_PROXY) }, parked));
     this.answers = (node, { workloads = '', ...rest }) => {
-      const without = workloads.replace(/("name":"kube-proxy".*?"desiredNumberScheduled":)1/, '$10');
+      const without = workloads.replace(/("name":"kube-proxy".*?"desiredNumberScheduled":)\d+/, '$10');
       return answers(node, { ...rest, workloads: this.isKubeProxyParked ? without : workloads });
     };
   }
@@ -198,9 +198,14 @@ export class DamagedCluster implements SimDamage {
     };
   }
 
-  #context(purpose: Purpose, operator = new SimOperator(this.world)): PlanContext {
+  /** The machines as this process of kubewright finds them. */
+  fleetOf(operator: SimOperator): PlanContext['fleet'] {
     settleWorld(this.world);
-    const fleet = new Map([...operator.fleet].map(([name, host]) => [name, this.#answering(name, host)]));
+    return new Map([...operator.fleet].map(([name, host]) => [name, this.#answering(name, host)]));
+  }
+
+  #context(purpose: Purpose, operator = new SimOperator(this.world)): PlanContext {
+    const fleet = this.fleetOf(operator);
     const mode = { kind: 'apply', changed: undefined, repaired: [] } as const;
     const { until, said } = this.world;
     return { fleet, purpose, mode, until, signal: never(), onProgress: asLines((line) => said.push(line)) };

@@ -3,6 +3,7 @@ import { KUBEADM_FILES } from '../../facts/damage/kubeadm-files.ts';
 import { manifestPath, STATIC_PODS, type StaticPod } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { printFileHealth } from '../../facts/testing/damage-answers.ts';
+import { JOIN_MARK } from '../../shell/remote-paths.ts';
 import { damageIn, podWorks, type SimFault } from '../repair-effects.ts';
 import type { SimMachine } from '../sim-machine.ts';
 import type { SimWorld } from '../sim-world.ts';
@@ -32,7 +33,7 @@ export function fileHealthOf(world: SimWorld, machine: SimMachine): string {
     flaws: lost(KUBEADM_FILES.map(({ path }) => path)),
     ownFlaws: lost(own),
     written: Object.values(files).flatMap((file) => /[\da-f]{12}/.exec(JSON.stringify(file))?.[0] ?? []),
-    marks: ['installed'],
+    marks: machine.has(JOIN_MARK) ? ['installed', 'join'] : ['installed'],
   });
 }
 

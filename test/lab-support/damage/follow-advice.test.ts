@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { followAdvice } from './follow-advice.ts';
+
+/** `verify` advises `apply`, and each later command fails with the next of these outputs. */
+function following(stderrOf: (count: number) => string) {
+  let count = 0;
+  const stdout = JSON.stringify({ next: { text: 'run it', command: 'kubewright apply -f a.yaml' } });
+  return followAdvice('a.yaml', {
+    run: async (words) => ({
+      exitCode: 4,
+      seconds: 0,
+      ...(words.includes('json') ? { stdout, stderr: '' } : { stdout: '', stderr: stderrOf((count += 1)) }),
+    }),
+  });
+}
+
+it('ends at a refusal that comes twice', async () => {
+  const followed = await following((count) =>
+    count % 2 === 1 ? 'error: etcd is full\nnext: kubewright etcd defrag\n' : 'error: no\nnext: run kubewright apply\n',
+  );
+  expect(followed).toMatchObject({
+    commands: ['kubewright apply', 'kubewright etcd defrag', 'kubewright apply'],
+    circle: 'error: etcd is full',
+    isHealthy: false,
+  });
+});
+
+it('ends after five commands', async () => {
+  const { commands, circle, lastAdvice } = await following((count) => `error: ${count}\nnext: kubewright apply\n`);
+  expect([commands.length, circle, lastAdvice]).toEqual([5, undefined, 'kubewright apply']);
+});
