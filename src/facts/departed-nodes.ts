@@ -1,6 +1,6 @@
 import { parseReported } from '../model/reported.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
-import { KUBELET_ADDRESSES } from './kubelet-addresses.ts';
+import { NODE_LIST } from './kubelet-addresses.ts';
 
 /**
  * ConfigMap with the names and addresses of nodes that were removed while their machines were unreachable.
@@ -26,6 +26,6 @@ export const departedOf = ({ configMaps }: Pick<ClusterFacts, 'configMaps'>): De
 /** The address of a machine that has departed, if the last `apply` gave its name to a machine at another address. */
 export function replacedAddress(cluster: Pick<ClusterFacts, 'configMaps'>, node: string): string | undefined {
   const old = departedOf(cluster)[node];
-  const listed = cluster.configMaps[`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]?.[node];
+  const listed = cluster.configMaps[NODE_LIST]?.[node];
   return old === undefined || listed === undefined || listed.split(/[, ]/).includes(old) ? undefined : old;
 }

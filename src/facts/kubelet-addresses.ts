@@ -1,8 +1,19 @@
 /**
- * The ConfigMap with the addresses that each node's kubelet may have in its serving certificate. It has one entry for
- * each node. Only administrators can write in kube-system. A kubelet's own report would prove nothing.
+ * The cluster's list of nodes. Only administrators can write in kube-system. A kubelet's own report would prove nothing.
+ * - `NODE`: the addresses that its kubelet may have in its serving certificate. Users may add such entries.
+ * - `own_NODE`: kubewright has joined it. No node has `_` in its name.
+ *
+ * kubewright 0.6.0 replaces the whole list. So a cluster has the marks of all of kubewright's nodes, or none.
  */
 export const KUBELET_ADDRESSES = { namespace: 'kube-system', name: 'kubewright-addresses' } as const;
+export const NODE_LIST = `${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`;
+
+export const OWN_PREFIX = 'own_';
+export const ownEntry = (node: string): string => `${OWN_PREFIX}${node}`;
+
+/** The nodes that kubewright has joined, or was about to join. */
+export const markedIn = (list: Readonly<Record<string, string>> = {}): readonly string[] =>
+  Object.keys(list).flatMap((key) => (key.startsWith(OWN_PREFIX) ? key.slice(OWN_PREFIX.length) : []));
 
 /** File of the kubelet's serving certificate and key. The cluster's CA has signed the certificate. */
 export const KUBELET_SERVING_CERTIFICATE = '/var/lib/kubelet/pki/kubelet-server-current.pem';

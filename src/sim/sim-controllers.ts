@@ -1,4 +1,4 @@
-import { KUBELET_ADDRESSES, KUBELET_SERVING_CERTIFICATE } from '../facts/kubelet-addresses.ts';
+import { KUBELET_SERVING_CERTIFICATE, NODE_LIST } from '../facts/kubelet-addresses.ts';
 import { BOOTSTRAP_KUBELET_CONF, KUBELET_CONF, KUBELET_CONFIG, manifestPath } from '../facts/kubernetes-paths.ts';
 import { KUBELET_APPROVER_UNIT } from '../planners/files/kubelet-approver.ts';
 import { admitKubelet, clientCertificate } from './client-certificate.ts';
@@ -132,7 +132,7 @@ function isListed(
   addresses: readonly string[],
   others: readonly string[],
 ): boolean {
-  const listed = world.cluster?.configMaps[`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]?.[machine.name];
+  const listed = world.cluster?.configMaps[NODE_LIST]?.[machine.name];
   const [own, extra = ''] = listed?.split(' ') ?? [];
   return addresses.join(',') === own && others.every((other) => extra.split(',').includes(`IP:${other}`));
 }

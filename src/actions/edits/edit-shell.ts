@@ -70,8 +70,21 @@ function replacing({ configMap, data }: Extract<Edit, { edit: 'all-entries' }>):
   ];
 }
 
+/** Linux takes no argument of more than 128 KiB. The list of some thousand nodes is longer. */
+const LONGEST_PATCH = 100_000;
+
+/** The commands that the script runs. */
+function sentFor(edit: Edit): readonly string[] {
+  const patch = edit.edit === 'entries' ? JSON.stringify({ data: edit.data }) : '';
+  if (edit.edit !== 'entries' || patch.length <= LONGEST_PATCH) return commandsOf(edit);
+  return [
+    `${command('printf', '%s', patch)} > "$KW_IN/entries.json"`,
+    `${onConfigMap('patch', edit.configMap, '--type=merge', '--patch-file')} "$KW_IN/entries.json"`,
+  ];
+}
+
 function linesOf(edit: Edit, awaitsWebhooks: boolean): readonly string[] {
-  const commands = commandsOf(edit);
+  const commands = sentFor(edit);
   if (edit.edit === 'all-entries') return replacing(edit);
   if (edit.edit === 'untaint' || edit.edit === 'apply') return commands;
   if (edit.edit === 'delete' && edit.skipsWait !== true) {

@@ -20,10 +20,15 @@ type ObjectEdit = Extract<Edit, { edit: 'entries' | 'all-entries' | 'apply' | 'd
 
 const isOfObject = (edit: Edit): edit is ObjectEdit => !('node' in edit || 'nodes' in edit);
 
+const withoutRemovals = (data: Changes): Changes =>
+  Object.fromEntries(Object.entries(data).filter(([, value]) => value !== null));
+
 function objectWrites(edit: ObjectEdit): readonly ApiWrite[] {
   switch (edit.edit) {
     case 'entries':
-      return [(edit.ifMissing === 'create' ? entriesApply : entriesPatch)(edit.configMap, edit.data)];
+      if (edit.ifMissing !== 'create') return [entriesPatch(edit.configMap, edit.data)];
+      // An applied object has no form for a key that goes.
+      return [entriesApply(edit.configMap, withoutRemovals(edit.data))];
     case 'all-entries':
       return [entriesApply(edit.configMap, edit.data)];
     case 'apply':

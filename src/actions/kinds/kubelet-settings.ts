@@ -1,10 +1,11 @@
 import { fileKey } from '../../facts/keys.ts';
-import { KUBELET_ADDRESSES } from '../../facts/kubelet-addresses.ts';
+import { NODE_LIST, ownEntry } from '../../facts/kubelet-addresses.ts';
 import { STARTED_LATER } from '../../facts/unit-inputs.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { command } from '../../shell/quote.ts';
 import { KUBELET_DATA_SHELL, KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
+import { removing, type Changes } from '../edits/edit.ts';
 import { editing } from '../edits/editing.ts';
 import { doneIf, rewriteShell, type Kind } from '../kind.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
@@ -101,29 +102,34 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
     }),
 };
 
-/** The only nodes and addresses for which kubelets may have serving certificates. */
+/** The cluster lists these nodes as kubewright's own, with the addresses of their serving certificates. */
 export interface KubeletAddressesAction {
   readonly kind: 'kubelet-addresses';
   /** By node. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** The unit that reads them. */
-  readonly approver: string;
+  /** Nodes of kubewright that the cluster file lacks. They lose their addresses, and stay its own. */
+  readonly former?: readonly string[];
+  /** The unit that reads the list, if the cluster has it. */
+  readonly approver?: string;
 }
 
-const { namespace, name } = KUBELET_ADDRESSES;
-const FULL_NAME = `${namespace}/${name}`;
+function entriesOf({ addresses, former = [] }: KubeletAddressesAction): Changes {
+  const marks = [...Object.keys(addresses), ...former].map((node) => [ownEntry(node), 'true'] as const);
+  return { ...addresses, ...removing(former), ...Object.fromEntries(marks) };
+}
 
 const listing = editing<KubeletAddressesAction>({
-  goal: () => `${FULL_NAME} lists these nodes`,
-  edits: ({ addresses }) => [{ edit: 'all-entries', configMap: FULL_NAME, data: addresses }],
+  goal: () => `${NODE_LIST} lists these nodes`,
+  edits: (action) => [{ edit: 'entries', configMap: NODE_LIST, data: entriesOf(action), ifMissing: 'create' }],
 });
 
 export const kubeletAddressesKind: Kind<KubeletAddressesAction> = {
   words: ({ addresses }) =>
-    `list the addresses of ${count(Object.keys(addresses).length, 'node')} for the serving certificates of their kubelets`,
+    `list ${count(Object.keys(addresses).length, 'node')} as kubewright's own, with the addresses of their kubelets`,
   ...listing,
-  // The approver looks rarely at requests that stay pending, and often after a start.
-  script: (action) => ({
-    shell: `${listing.script(action).shell}\n${command('systemctl', 'try-restart', action.approver)}`,
-  }),
+  script: (action) => {
+    // The approver looks rarely at requests that stay pending, and often after a start.
+    const restart = action.approver === undefined ? [] : [command('systemctl', 'try-restart', action.approver)];
+    return { shell: [listing.script(action).shell, ...restart].join('\n') };
+  },
 };

@@ -1,7 +1,9 @@
 import { clusterKey } from '../../facts/keys.ts';
+import { NODE_LIST, ownEntry } from '../../facts/kubelet-addresses.ts';
 import { etcdctl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { FINALIZER_SECONDS } from '../deleting.ts';
+import { removing, type Edit } from '../edits/edit.ts';
 import { editing } from '../edits/editing.ts';
 import { DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
@@ -23,6 +25,8 @@ export interface MemberAbsentAction {
 export interface NodeAbsentAction {
   readonly kind: 'node-absent';
   readonly node: string;
+  /** The node does not join again, so it then leaves the cluster's list of nodes. */
+  readonly isForGood?: true;
 }
 
 const STILL_UNSTARTED = `voters=$(printf '%s\\n' "$members" | awk -F', ' '$2 == "started" && $6 == "false"')
@@ -74,11 +78,21 @@ export const memberAbsentKind: Kind<MemberAbsentAction> = {
 
 export const registeredKey = (node: string) => clusterKey(`Node object ${node}`, ({ nodes }) => node in nodes, String);
 
+const unlisting = (node: string): Edit => ({
+  edit: 'entries',
+  configMap: NODE_LIST,
+  data: removing([node, ownEntry(node)]),
+  ifMissing: 'skip',
+});
+
 export const nodeAbsentKind: Kind<NodeAbsentAction> = {
   words: ({ node }) => `delete the Node object of ${node}`,
   ...editing({
-    goal: ({ node }) => `${node} has no Node object`,
-    edits: ({ node }) => [{ edit: 'delete', kind: 'Node', names: [node] }],
+    goal: ({ node, isForGood }) => `${node} has no Node object${isForGood ? ', and is not listed' : ''}`,
+    edits: ({ node, isForGood }) => [
+      { edit: 'delete', kind: 'Node', names: [node] },
+      ...(isForGood ? [unlisting(node)] : []),
+    ],
     // A webhook for the deletion may have had its pod on the node.
     awaitsWebhooks: true,
   }),

@@ -81,12 +81,8 @@ describe('the removal of a member', () => {
   });
 });
 
-describe('the list of the addresses of kubelets', () => {
-  const action: Planned<Action> = means({
-    kind: 'kubelet-addresses',
-    addresses: { 'w-1': '10.0.0.21' },
-    approver: 'approver.service',
-  });
+describe('the list of machines that stay as they are', () => {
+  const action: Planned<Action> = means({ kind: 'departed-nodes', nodes: { 'w-1': '10.0.0.21' } });
 
   it.each([
     ['is replaced', ':', ['replace'], 0],
@@ -98,7 +94,6 @@ describe('the list of the addresses of kubelets', () => {
     ],
     ['is not created after another error', `echo 'Error from server (Forbidden)' >&2; exit 1`, ['replace'], 1],
   ])('%s', (_what, replace, verbs, exitCode) => {
-    root.standIn('systemctl');
     root.standIn('kubectl', `case "$*" in *' replace '*) ${replace};; esac`);
     const run = root.run([action]);
     expect([root.calls().flatMap((call) => / (replace|create) /.exec(call)?.[1] ?? []), run.exitCode]).toEqual([

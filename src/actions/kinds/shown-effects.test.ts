@@ -113,7 +113,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     kubeadm-upgraded | kubeadm upgrade apply --yes --config kubeadm.yaml | restarts kube-apiserver | kubeadm.yaml 0600 root:root
     upgrade-proven | kubectl --server https://10.0.0.11:6443 get --raw /readyz
     kubeconfig-server | server: https://10.0.0.11:6443  ->  server: https://api.demo.kubewright.internal:7443
-    kubelet-addresses | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system replace configmap kubewright-addresses
+    kubelet-addresses | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system patch configmap kubewright-addresses --type=merge -p '{"data":{"cp-1":"10.0.0.11","w-1":"10.0.0.21","own_cp-1":"true","own_w-1":"true"}}'
     kubelet-certificate
     kubeconfig-server | server: https://10.0.0.11:6443  ->  server: https://10.0.0.12:6443 | restarts kubelet.service
     port-certificates

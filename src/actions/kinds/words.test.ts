@@ -89,7 +89,7 @@ it('says each action in words', () => {
     upgrade the control plane of cp-1 to v1.37.2 with kubeadm
     wait until the control plane of cp-1 works with v1.37.2
     point /etc/kubernetes/admin.conf to https://api.demo.kubewright.internal:7443
-    list the addresses of 2 nodes for the serving certificates of their kubelets
+    list 2 nodes as kubewright's own, with the addresses of their kubelets
     wait for the serving certificate of w-1's kubelet
     point /etc/kubernetes/kubelet.conf to https://10.0.0.12:6443, and restart kubelet.service
     check the certificates that cp-2 shows on port 6443

@@ -1,5 +1,5 @@
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
-import { KUBELET_ADDRESSES } from '../../facts/kubelet-addresses.ts';
+import { NODE_LIST } from '../../facts/kubelet-addresses.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { isIPv4Address } from '../../model/ranges.ts';
 import type { Fleet } from '../fleet/fleet.ts';
@@ -18,7 +18,7 @@ export async function recordedAddresses(
   const asked = new Map([...fleet].filter(([hostId]) => controlPlanes.includes(hostId)));
   const { cluster } = await observeFleet(asked, [], { controlPlanes, signal });
   if (cluster.state !== 'known') return new Map();
-  const entries = cluster.value.configMaps[`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`] ?? {};
+  const entries = cluster.value.configMaps[NODE_LIST] ?? {};
   return new Map(
     Object.entries(entries).flatMap(([node, entry]) => {
       const [address = ''] = entry.split(/[, ]/);

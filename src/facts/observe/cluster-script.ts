@@ -7,7 +7,7 @@ import { OWN_MEMBER, etcdctlAt } from '../../shell/kubectl.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { DEPARTED_NODES } from '../departed-nodes.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';
-import { KUBELET_ADDRESSES } from '../kubelet-addresses.ts';
+import { NODE_LIST } from '../kubelet-addresses.ts';
 import { tokenSection } from '../probes/bootstrap-tokens.ts';
 import { OVERVIEW_SECTIONS } from '../probes/cluster-overview.ts';
 import { etcdMemberSections } from '../probes/etcd-members.ts';
@@ -30,7 +30,7 @@ const SHARED_CONFIG_MAPS = [
   'kube-public/cluster-info',
   // These are lists of nodes.
   KEPT_SETTINGS_NAME,
-  `${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`,
+  NODE_LIST,
   `${DEPARTED_NODES.namespace}/${DEPARTED_NODES.name}`,
 ] as const;
 

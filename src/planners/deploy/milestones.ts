@@ -52,7 +52,7 @@ export interface Milestones {
   readonly addons: AddonSteps;
   /** Waits until the cluster works. */
   readonly ready: SomeStep;
-  /** Lists the addresses for which kubelets get certificates. */
+  /** Lists the nodes as kubewright's own, with the addresses for which their kubelets get certificates. */
   readonly addresses: SomeStep;
   readonly settings: SettingsSteps;
   /** Whether control planes get other addresses, and the steps that let etcd connect from both. */

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { KUBELET_ADDRESSES, KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { NO_FEATURES } from '../../model/features.ts';
-import { foreign } from '../../model/foreign.ts';
+import { foreign, type Foreign } from '../../model/foreign.ts';
 import { clusterConfiguration } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
@@ -43,6 +43,8 @@ it('lists the addresses before nodes join, and waits for each certificate', () =
     actions.flatMap(({ action }) => (action.kind === 'kubelet-addresses' ? [action.addresses] : [])),
   );
   expect(list).toEqual(Object.fromEntries(cluster.nodes.map(({ name, address }) => [name, address.openFor(name)])));
+  for (const { needs } of steps.filter(({ id }) => id.endsWith('/join')))
+    expect(needs).toContainEqual({ step: 'cluster/addresses', when: 'succeeded' });
   expect(steps.filter(({ id }) => id.endsWith('/certificate')).map(({ id }) => id)).toEqual(
     cluster.nodes.map(({ name }) => `${name}/certificate`),
   );
@@ -58,11 +60,14 @@ it('plans only the wait where a run died before the certificate came', () => {
   expect(stepsOf(waiting)).toEqual(['w-1/certificate']);
 });
 
-it('takes a node out of the list that the cluster file does not have', () => {
-  const longer = withCluster(running, ({ configMaps }) => ({
-    configMaps: { ...configMaps, [LIST]: { ...configMaps[LIST], 'w-9': foreign('10.0.0.99') } },
-  }));
-  expect(stepsOf(longer)).toEqual(['cluster/addresses']);
+it('takes the address of its own node out of the list, and leaves an entry of the user', () => {
+  const listing = (entries: Record<string, Foreign>): Snapshot =>
+    withCluster(running, ({ configMaps }) => ({
+      configMaps: { ...configMaps, [LIST]: { ...configMaps[LIST], ...entries } },
+    }));
+  const [address, mark] = [{ 'w-9': foreign('10.0.0.99') }, { 'own_w-9': foreign('true') }];
+  expect(stepsOf(listing({ ...address, ...mark }))).toEqual(['cluster/addresses']);
+  expect([stepsOf(listing(address)), stepsOf(listing(mark))]).toEqual([[], []]);
 });
 
 it('waits for metrics-server only if the list of addresses was written', () => {
@@ -75,6 +80,5 @@ it('changes nothing of this in clusters with the first defaults, and joins nodes
   const { steps } = planOf(withFirstDefaults(neverJoined(running, cluster, 'w-1')));
   const text = JSON.stringify(steps);
   expect(steps.map(({ id }) => id)).toContain('w-1/join');
-  for (const word of [KUBELET_APPROVER_UNIT, KUBELET_ADDRESSES.name, 'kubelet-certificate'])
-    expect(text).not.toContain(word);
+  for (const word of [KUBELET_APPROVER_UNIT, 'kubelet-certificate']) expect(text).not.toContain(word);
 });

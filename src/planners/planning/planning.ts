@@ -47,7 +47,7 @@ export interface Planning {
   /** Set if a backup becomes the contents of the new cluster. */
   readonly restoration?: Restoration | undefined;
   /** The parts of that backup that a run also needs if it only continues the restore. */
-  readonly restored?: Pick<Restoration, 'nodeSettings' | 'network' | 'addons' | 'webhooks'> | undefined;
+  readonly restored?: Pick<Restoration, 'nodeSettings' | 'ownNodes' | 'network' | 'addons' | 'webhooks'> | undefined;
   /** Checks that `kubeadm upgrade` ignores, on one node or on all. */
   readonly ignoredChecks?: readonly Pick<FailedCheck, 'check' | 'node'>[] | undefined;
 }

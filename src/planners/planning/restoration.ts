@@ -21,6 +21,8 @@ export interface Restoration {
   readonly waitingPods: readonly string[];
   /** Labels and taints that others had set, by node. Nodes of the same name get them back. */
   readonly nodeSettings?: ReadonlyMap<string, KeptSettings> | undefined;
+  /** The nodes that kubewright had joined, in the backup and in the cluster that it replaces. */
+  readonly ownNodes?: readonly string[];
   readonly network?: FoundNetwork | undefined;
   readonly addons?: readonly AwaitedAddon[];
   /** Undefined if the backup has no webhooks. `allowed`: those without which the pods may start. */

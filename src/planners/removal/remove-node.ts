@@ -212,7 +212,8 @@ export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalO
   const turns = new Turns(board, { needs: [...stopped, ...after(freed, recorded)] });
   commandsOfLeavingNode({ board, wide: order.rules }, { node, purpose: 'removal', turns, pool: others.anyOf });
   notes.risks.push(...finalizersOf(board, node).map((name) => finalizerRisk(node, name)));
-  const forgotten = board.add({ ...forgetDraft(board, node), on: others, needs: turns.needs() });
+  const forget = forgetDraft(board, node, removal.successor !== node);
+  const forgotten = board.add({ ...forget, on: others, needs: turns.needs() });
   return { removal, drain, member, reset, forgotten };
 }
 
@@ -247,13 +248,13 @@ function finalizersOf(board: DraftBoard, node: string): readonly string[] {
 const finalizerRisk = (node: string, name: string): string =>
   `the Node ${node} has the finalizer ${name}. Its controller must be running, and may delete volumes or the machine`;
 
-export function forgetDraft(board: DraftBoard, node: string): Omit<Draft, 'on'> {
+export function forgetDraft(board: DraftBoard, node: string, isForGood = false): Omit<Draft, 'on'> {
   const finalizers = finalizersOf(board, node);
   const wait = finalizers.length === 0 ? '' : `, and wait for the finalizer ${finalizers.join(', ')}`;
   return {
     id: `${node}/forget`,
     title: `delete the Node object of ${node}${wait}`,
-    actions: [goal({ kind: 'node-absent', node })],
+    actions: [goal({ kind: 'node-absent', node, ...(isForGood && { isForGood }) })],
   };
 }
 

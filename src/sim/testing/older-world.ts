@@ -1,7 +1,7 @@
 import { ETCD_SNAPSHOTS_UNIT } from '../../facts/etcd-snapshots.ts';
 import { KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { RENEWAL_TIMER } from '../../facts/renewal-timer.ts';
-import { KUBELET_SERVING_CERTIFICATE, KUBELET_ADDRESSES } from '../../facts/kubelet-addresses.ts';
+import { KUBELET_SERVING_CERTIFICATE, NODE_LIST } from '../../facts/kubelet-addresses.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { PLAIN_TEXT } from '../../model/encryption-config.ts';
 import { NO_FEATURES } from '../../model/features.ts';
@@ -44,8 +44,7 @@ export function makeOlder(world: SimWorld, { wide, nodes }: Cluster): void {
     machine.write(KUBELET_PATCH, withoutReservation(machine.text(KUBELET_PATCH)), { mode: '600' });
     startKubelet(machine, own, kubelet);
   }
-  const { [`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]: _addresses, ...configMaps } =
-    cluster.configMaps;
+  const { [NODE_LIST]: _addresses, ...configMaps } = cluster.configMaps;
   cluster.secrets = { 'default/old': `${PLAIN_TEXT} ` };
   cluster.configMaps = {
     ...configMaps,

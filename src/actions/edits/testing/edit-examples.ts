@@ -2,6 +2,7 @@ import type { Action } from '../../action.ts';
 
 const node = 'w-1';
 const taint = (key: string, value = '') => ({ key, value, effect: 'NoSchedule' });
+const MANY_NODES = Array.from({ length: 3000 }, (_, index) => `worker-of-a-large-cluster-${index}`);
 const NO_SETTINGS = { kind: 'node-settings', node, labels: {}, taints: [], dropLabels: [], dropTaints: [] } as const;
 
 /**
@@ -13,7 +14,10 @@ export const editExamples: readonly Action[] = [
   { kind: 'entry-recorded', entry: 'highest-version', text: '' },
   { kind: 'departed-nodes', nodes: { 'w-7': '10.0.0.27', 'w-8': '10.0.0.28' } },
   { kind: 'departed-nodes', nodes: { 'w-8': '10.0.0.28' } },
-  { kind: 'kubelet-addresses', addresses: { [node]: '10.0.0.21' }, approver: 'approver.service' },
+  { kind: 'kubelet-addresses', addresses: { [node]: '10.0.0.21', 'w-2': '10.0.0.22' }, approver: 'approver.service' },
+  { kind: 'kubelet-addresses', addresses: { [node]: '10.0.0.21' }, former: ['w-2'] },
+  // Too long for an argument.
+  { kind: 'kubelet-addresses', addresses: Object.fromEntries(MANY_NODES.map((name) => [name, '10.0.0.29'])) },
   { kind: 'settings-back', node, labels: {}, taints: [taint('first')] },
   { kind: 'settings-kept', node, labels: { rack: 'a' }, taints: [taint('gpu', 'yes')] },
   { kind: 'settings-kept', node: 'w-2', labels: { rack: 'b' }, taints: [] },
@@ -32,7 +36,7 @@ export const editExamples: readonly Action[] = [
   { kind: 'node-cordon', node, isCordoned: true },
   { kind: 'node-cordon', node, isCordoned: false },
   { kind: 'tokens-absent', ids: ['abcdef', 'ghijkl'] },
-  { kind: 'node-absent', node: 'w-2' },
+  { kind: 'node-absent', node: 'w-2', isForGood: true },
   { kind: 'adoption-state', state: 'finished' },
   { kind: 'adoption-state', state: 'none' },
 ];

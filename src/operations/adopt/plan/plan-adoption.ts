@@ -26,8 +26,8 @@ import { nodeText } from '../../../planners/documents/shared-text.ts';
 import { planEncryption } from '../../../planners/encryption/enable-encryption.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../../../planners/files/kubelet.ts';
 import { fileOfNode } from '../../../planners/machine/file-of-node.ts';
-import { planAddresses } from '../../../planners/nodes/kubelet-certificates.ts';
 import { planKubeVip } from '../../../planners/nodes/plan-kube-vip.ts';
+import { planNodeList } from '../../../planners/nodes/plan-node-list.ts';
 import { planNodeSettings } from '../../../planners/nodes/plan-node-settings.ts';
 import { planSchedulable } from '../../../planners/nodes/plan-schedulable.ts';
 import { planTidy } from '../../../planners/nodes/plan-tidy.ts';
@@ -58,6 +58,8 @@ export interface AdoptionInput extends Pick<
   'cluster' | 'desired' | 'snapshot' | 'artifacts' | 'release' | 'isContent'
 > {
   readonly found: FoundCluster;
+  /** `cluster` with the workers on hold that the adoption leaves out. */
+  readonly file?: DeployInput['cluster'];
 }
 
 const ON_ANY = { anyOf: CONTROL_PLANES } as const;
@@ -78,13 +80,7 @@ export function planAdoption(input: AdoptionInput): {
   const goals = new Map(nodes.map((node) => [node, machineGoals(adoption, node)]));
   const copies = controlPlanes.map((node) => appliedCopyOf(adoption, node));
   turns.waitFor(...planBeginning(adoption));
-  turns.waitFor(
-    planAddresses(
-      planning,
-      nodes.map(({ context }) => context),
-      turns.needs(),
-    ),
-  );
+  turns.waitFor(planNodeList(planning, input.file ?? input.cluster, turns.needs()));
   planEndpoint(adoption, turns);
   planNewMembers(adoption, turns);
   planControlPlanes(adoption, turns);

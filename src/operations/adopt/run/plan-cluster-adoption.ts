@@ -115,7 +115,8 @@ async function planWith(
     await lookAtAll(cluster, [...deployProbes(input), ...adoptionProbes], context),
     check.found.nodes,
   );
-  const { plan, refused } = planAdoption({ ...input, cluster: seenPartOf(cluster, snapshot), snapshot, found });
+  const seen = { cluster: seenPartOf(cluster, snapshot), file: cluster, snapshot, found };
+  const { plan, refused } = planAdoption({ ...input, ...seen });
   if (refused.length > 0)
     throw new AppError('refused', 'not every step of the adoption can run', {
       changed: 'nothing',

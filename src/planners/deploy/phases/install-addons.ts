@@ -5,7 +5,7 @@ import { planBuiltIns } from '../../built-ins/plan-built-ins.ts';
 import { planKubeProxy } from '../../built-ins/plan-kubeadm-built-ins.ts';
 import { appliedSettings } from '../../changes/cluster-record.ts';
 import { appliedSettingsActions } from '../../changes/record-settings.ts';
-import { planAddresses } from '../../nodes/kubelet-certificates.ts';
+import { planNodeList } from '../../nodes/plan-node-list.ts';
 import { awaitPlugin, pluginWorkOf, runningAgents } from '../../planning/plugin-waits.ts';
 import type { Deployment } from '../deployment.ts';
 import { arrivalsOf, type Reached } from '../milestones.ts';
@@ -78,12 +78,15 @@ export function installAddons(
 
 /** Installs everything that needs only an API server. */
 export function installBuiltIns(
-  { planning, contexts, hosts, notes }: Deployment,
+  { planning, cluster, contexts, hosts, leaving, notes }: Deployment,
   { api, prepared, members }: Reached<'api' | 'prepared' | 'members'>,
 ): Reached<'kubeProxy' | 'builtIns' | 'addresses'> {
   const applied = appliedSettings(planning.board);
   if (applied !== undefined && applied.mtu !== planning.wide.network.mtu)
     notes.risks.push('running nodes and pods keep their old MTU. Afterwards, run kubewright node reboot for all nodes');
+  // It comes first, because joins wait for it.
+  const leavers = leaving.all.map(({ node }) => node);
+  const addresses = planNodeList(planning, cluster, api, leavers);
   const kubeProxy = planKubeProxy(planning, hosts, api);
   const builtIns = planBuiltIns(planning, contexts, {
     api,
@@ -91,5 +94,5 @@ export function installBuiltIns(
     record: appliedSettingsActions(planning),
     images: finished(...ofNodes(prepared, members).map(({ images }) => images)),
   });
-  return { kubeProxy, builtIns, addresses: planAddresses(planning, contexts, api) };
+  return { kubeProxy, builtIns, addresses };
 }

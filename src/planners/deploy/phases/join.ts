@@ -29,6 +29,7 @@ type Before = Reached<
   | 'authority'
   | 'proxies'
   | 'api'
+  | 'addresses'
   | 'proofs'
   | 'settings'
   | 'moves'
@@ -57,7 +58,7 @@ export function join(
     proveMember(planning, context, reached),
   );
   const proofs = withSteps(reached.proofs, memberProofs);
-  const shared = [...after(...upgraded), ...api, ...after(...settings.shared)];
+  const shared = [...after(...upgraded), ...api, ...after(reached.addresses, ...settings.shared)];
   const etcd = after(
     ...moves.bothAddresses,
     ...reached.unstarted.map(({ step }) => step),

@@ -15,11 +15,12 @@ export function podTakersOf({ members, unseen, labels, builtIns }: Takers): PodT
 export function remove(
   { planning, contexts, concerned, held, leaving }: Deployment,
   reached: Takers &
-    Reached<'prepared' | 'proxies' | 'joins' | 'proofs' | 'upgraded' | 'addressHeld' | 'removalBasis' | 'removed'>,
+    Reached<'prepared' | 'proxies' | 'joins' | 'proofs' | 'upgraded' | 'addressHeld' | 'removalBasis' | 'removed'> &
+    Reached<'addresses'>,
 ): Reached<'removed'> {
   const removals = leaving.forGood.filter((removal) => reached.removed.every((steps) => steps.removal !== removal));
   const order = {
-    needs: after(...arrivalsOf(reached, concerned), ...reached.upgraded, ...reached.addressHeld),
+    needs: after(...arrivalsOf(reached, concerned), ...reached.upgraded, ...reached.addressHeld, reached.addresses),
     proxies: proxiesOf(reached, concerned),
     takers: podTakersOf(reached),
   };

@@ -15,6 +15,7 @@ export function upgrade(
   { planning, staying, held, leaving, notes, upgrade: choices }: Deployment,
   reached: Reached<
     | 'api'
+    | 'addresses'
     | 'prepared'
     | 'proxies'
     | 'repairs'
@@ -34,7 +35,7 @@ export function upgrade(
     retired.push(
       ...planRemovals(planning.board, old, {
         ...removalBasis,
-        needs: after(...arrivalsOf(reached, members), ...last),
+        needs: after(...arrivalsOf(reached, members), ...last, reached.addresses),
         proxies: proxiesOf(reached, members),
       }),
     );
