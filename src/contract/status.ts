@@ -67,6 +67,7 @@ const node = z.strictObject({
     .describe(
       'silent: its kubelet has stopped reporting; network: its network plugin is not ready. Absent for other reasons',
     ),
+  joinedByOthers: z.literal(true).optional().describe('a worker that kubewright has not joined, and leaves alone'),
   held: z.literal(true).optional().describe('the cluster file has hold: true for the node'),
   schedulable: z
     .boolean()

@@ -11,7 +11,7 @@ export const DEPARTED_NODES = { namespace: 'kube-system', name: 'kubewright-depa
 export type DepartedNodes = Readonly<Record<string, string>>;
 
 /** Only the valid entries, because anybody may have written them. */
-export function departedIn(data: Readonly<Record<string, string>> = {}): DepartedNodes {
+function departedIn(data: Readonly<Record<string, string>> = {}): DepartedNodes {
   return Object.fromEntries(
     Object.entries(data).flatMap(([node, text]) => {
       const [name, address] = [parseReported('node-name', node), parseReported('address', text)];

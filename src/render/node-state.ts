@@ -16,9 +16,14 @@ export function nodeStateWords(status: StatusNodeJson, isApiSeen: boolean): read
     ...fullDisks.map(({ mountPoint }) => `disk ${mountPoint} is full`),
     ...(status.rebootFor === undefined ? [] : ['waits for a reboot']),
     ...(ready === null ? [] : causesOf(status)),
-    ...(inFile ? [] : [reached ? 'removed, but its machine runs again' : 'not in the cluster file']),
+    ...(inFile ? [] : [outsideWords(status)]),
     ...(reached || !inFile ? [] : [slow === true ? 'machine slow' : 'machine unreachable']),
   ];
+}
+
+function outsideWords({ reached, joinedByOthers }: StatusNodeJson): string {
+  if (joinedByOthers === true) return 'joined by others';
+  return reached ? 'removed, but its machine runs again' : 'not in the cluster file';
 }
 
 const REASONS = { silent: 'kubelet does not report', network: 'network plugin is not ready' } as const;

@@ -281,6 +281,8 @@ function changeCluster(action: Action, work: Work): void {
   const cluster = ownCluster(work);
   if (cluster.members.some(({ alarms = [] }) => alarms.length > 0))
     throw new ScriptFailed('etcdserver: mvcc: database space exceeded');
+  if (action.kind === 'node-drained' && !(action.node in cluster.nodes) && action.mayVanish !== true)
+    throw new ScriptFailed(`nodes "${action.node}" not found`);
   if (action.kind === 'node-absent' && action.node in cluster.nodes) work.world.done('node deleted', action.node);
   const { cluster: after } = viewAfter(action, work);
   if (after.state !== 'known') return;

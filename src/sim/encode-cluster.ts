@@ -1,3 +1,4 @@
+import { KUBELET_ADDRESSES } from '../facts/kubelet-addresses.ts';
 import { RESTORE_GATE } from '../facts/restore-gate.ts';
 import { addonRecordName, ADDON_LABEL, type AddonRecord } from '../addons/facts/addon-records.ts';
 import { encodePage } from '../facts/api/testing/encode-lists.ts';
@@ -32,7 +33,9 @@ export function encodeCluster(facts: ClusterFacts): string {
     uid: facts.uid,
     nodes: JSON.stringify({ items: Object.values(facts.nodes).map(node) }),
     system: JSON.stringify({ items: [...configMaps(facts, 'kube-system'), ...services(facts)] }),
-    departed: JSON.stringify({ items: configMaps(facts, DEPARTED_NODES.namespace, DEPARTED_NODES.name) }),
+    departed: JSON.stringify({
+      items: [DEPARTED_NODES, KUBELET_ADDRESSES].flatMap(({ namespace, name }) => configMaps(facts, namespace, name)),
+    }),
     public: JSON.stringify({ items: configMaps(facts, 'kube-public') }),
     gate: facts.hasRestoreGate === true ? RESTORE_GATE : '',
     anonymous: JSON.stringify({ items: facts.isClusterInfoPrivate === true ? [] : [{ kind: 'RoleBinding' }] }),

@@ -1,4 +1,6 @@
 import { VirtualClock } from '../engine/virtual-clock.ts';
+import { NODE_LIST, ownEntry } from '../facts/kubelet-addresses.ts';
+import { foreign } from '../model/foreign.ts';
 import { toHostId } from '../plan/plan.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { settleWorld } from './sim-controllers.ts';
@@ -20,6 +22,11 @@ export function growWorld(small: SimWorld, larger: Cluster, pattern: string): Si
     becomeLike(machine, same ?? from);
     if (same === undefined && node !== undefined)
       small.cluster?.put({ ...node, name: machine.name, internalIPs: [machine.address] });
+  }
+  if (small.cluster !== undefined) {
+    const { configMaps } = small.cluster;
+    const marks = Object.fromEntries(larger.nodes.map(({ name }) => [ownEntry(name), foreign('true')]));
+    small.cluster.configMaps = { ...configMaps, [NODE_LIST]: { ...configMaps[NODE_LIST], ...marks } };
   }
   settleWorld(world);
   return world;

@@ -49,6 +49,8 @@ export class SimWorld {
   readonly violations: string[] = [];
   /** Nodes that the user marks as dead (`--dead`). Their machines stay off. */
   dead: readonly string[] = [];
+  /** Whether each worker runs that others have joined. The simulation has only their Nodes. */
+  readonly otherWorkers = new Map<string, boolean>();
   /** The only worker that gets rolling changes (`--until`). */
   until: string | undefined;
   /** How long the pods of a node take to end in a drain. */
@@ -248,11 +250,14 @@ export class SimWorld {
     const nodes = Object.values(cluster.nodes).map(
       (node) => [node.name, { ...node, isReady: this.isReady(node.name) }] as const,
     );
-    const allReady = nodes.length > 0 && nodes.every(([, { isReady }]) => isReady);
+    const others = nodes.flatMap(([name, { isReady }]) => (this.otherWorkers.has(name) ? isReady : []));
+    const allReady = nodes.length > 0 && nodes.every(([name, { isReady }]) => isReady || this.otherWorkers.has(name));
     const workloads = Object.entries(cluster.workloads).map(([name, { outdated: _seen, ...workload }]) => {
       const outdated = cluster.oldPods[name]?.length ?? 0;
-      const rollout = outdated === 0 ? { isRolledOut: allReady } : { isRolledOut: false, outdated };
-      return [name, { ...workload, ...podsOf(workload, allReady), ...rollout }] as const;
+      const more = name.includes('/DaemonSet/') ? others : [];
+      const rollout =
+        outdated === 0 ? { isRolledOut: allReady && !more.includes(false) } : { isRolledOut: false, outdated };
+      return [name, { ...workload, ...podsOf(workload, allReady, more), ...rollout }] as const;
     });
     return known({
       via: toHostId(machine.name),
@@ -324,9 +329,10 @@ export class SimWorld {
       ) || Object.values(this.cluster?.addonRecords ?? {}).some(({ about }) => about.isNetwork);
     return (
       hasNetwork &&
-      [...this.machines.values()].some(
-        (machine) => machine.name === name && machine.hasKubelet && machine.hasRegistered && this.#reports(machine),
-      )
+      (this.otherWorkers.get(name) ??
+        [...this.machines.values()].some(
+          (machine) => machine.name === name && machine.hasKubelet && machine.hasRegistered && this.#reports(machine),
+        ))
     );
   }
 }
@@ -341,8 +347,15 @@ export function etcdServersOf(machine: SimMachine): readonly string[] | undefine
   return servers === undefined || servers.includes('//127.0.0.1:') ? undefined : servers.split(',');
 }
 
-/** The simulation has no pods. A workload has one, unless the cluster file has scaled it. */
-function podsOf({ annotations, desired }: WorkloadFact, isReady: boolean): Pick<WorkloadFact, 'desired' | 'ready'> {
+/**
+ * The simulation has no pods. A workload has one, unless the cluster file has scaled it.
+ * `more`: whether each of its pods on other workers is ready.
+ */
+function podsOf(
+  { annotations, desired }: WorkloadFact,
+  isReady: boolean,
+  more: readonly boolean[],
+): Pick<WorkloadFact, 'desired' | 'ready'> {
   const count = annotations[DNS_FIELDS_ANNOTATION]?.includes('replicas') === true ? desired : 1;
-  return { desired: count, ready: isReady ? count : 0 };
+  return { desired: count + more.length, ready: (isReady ? count : 0) + more.filter(Boolean).length };
 }

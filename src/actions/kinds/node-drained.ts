@@ -4,6 +4,7 @@ import type { View } from '../../facts/snapshot.ts';
 import type { FactKey } from '../../plan/fact.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { OWN_WARNING } from '../../util/own-words.ts';
 import { doneUnless, type Kind, type WriteContext } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { AWAIT_COREDNS } from '../../addons/actions/addon-rollouts-shell.ts';
@@ -22,6 +23,8 @@ export interface NodeDrainedAction extends Eviction {
    * Nothing shows that such a drain has happened.
    */
   readonly stays?: true;
+  /** Others have joined the node. If it goes down or loses its Node meanwhile, the drain counts as done. */
+  readonly mayVanish?: true;
 }
 
 /** Marks a node that leaves. An empty mark removes the annotation. */
@@ -100,6 +103,19 @@ export function drainShell(action: NodeDrainedAction): string {
   ].join('\n');
 }
 
+/** `set -e` has no effect in a subshell left of `||`. */
+function unlessVanished(node: string, drain: readonly string[]): readonly string[] {
+  const ready = 'jsonpath={.status.conditions[?(@.type=="Ready")].status}';
+  return [
+    'set +e; (set -e',
+    ...drain,
+    '); drained=$?; set -e',
+    '[ "$drained" != 0 ] || exit 0',
+    `ready=$(${kubectl('get', 'node', node, '--ignore-not-found', '-o', ready)})`,
+    `case $ready in '' | Unknown) echo ${quote(`${OWN_WARNING}${node} has vanished during its drain`)} ;; *) exit "$drained" ;; esac`,
+  ];
+}
+
 function podWrites(action: NodeDrainedAction, { nodes, workloads = {} }: WriteContext): readonly ApiWrite[] {
   const { node, keepsSystemPods } = action;
   // After an earlier drain, a webhook may have no pod until the plan uncordons this node.
@@ -133,9 +149,10 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
     }),
     ...podWrites(action, context),
   ],
-  script: (action) => ({
-    shell: [...(action.keepsSystemPods ? [] : [AWAIT_COREDNS]), beginShell(action.node), drainShell(action)].join('\n'),
-  }),
+  script: (action) => {
+    const lines = [...(action.keepsSystemPods ? [] : [AWAIT_COREDNS]), beginShell(action.node), drainShell(action)];
+    return { shell: (action.mayVanish ? unlessVanished(action.node, lines) : lines).join('\n') };
+  },
   predict: (action, view) =>
     withDrained(view, action.node, (now) => ({ isCordoned: true, annotations: annotationsAfter(action, now) })),
 };

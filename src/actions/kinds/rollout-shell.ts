@@ -1,3 +1,4 @@
+import { KUBELET_ADDRESSES, OWN_PREFIX } from '../../facts/kubelet-addresses.ts';
 import { coreRef, deletionOf, MANY, type ApiWrite } from '../../facts/writes/api-write.ts';
 import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
@@ -59,6 +60,16 @@ const REVISION_FIELDS = fieldLines(ofController('name'), '.revision', '.metadata
 const inNamespace = (...words: readonly string[]): string =>
   kubectl(timeFlag('--request-timeout', 30), { shell: '--namespace="$space"' }, ...words);
 
+const LIST_ENTRIES = kubectl(
+  timeFlag('--request-timeout', 30),
+  `--namespace=${KUBELET_ADDRESSES.namespace}`,
+  'get',
+  `configmap/${KUBELET_ADDRESSES.name}`,
+  '--ignore-not-found',
+  '-o',
+  'go-template={{range $key, $value := .data}}{{$key}}{{"\\n"}}{{end}}',
+);
+
 /** The functions of `rollout.sh`. `restartedFor`: the digest of a restart after which no old pod may be left. */
 export function rolloutShell({ excused = [], needsEveryNode }: FollowsRollouts, restartedFor = ''): string {
   const texts = {
@@ -72,10 +83,12 @@ export function rolloutShell({ excused = [], needsEveryNode }: FollowsRollouts, 
       EXCUSED_NODES: excused.join(' '),
       RESTARTED_FOR: restartedFor,
       NEEDS_EVERY_NODE: needsEveryNode ? 'yes' : '',
+      OWN_PREFIX,
       ...texts,
     },
     shell: {
       ROLLOUT_KUBECTL: inNamespace(),
+      LIST_ENTRIES,
       DELETE_PODS: inNamespace('delete', 'pod', '--ignore-not-found', '--wait=false'),
     },
   });

@@ -15,6 +15,7 @@ function first_of(list, word) { return list == "" || word < list ? word : list }
 
 BEGIN { digest = ENVIRON["KW_DIGEST"] }
 part == "unready" { unready[$1] = 1 }
+part == "excused" { excused[$1] = 1 }
 part == "down" { down[$1] = 1 }
 part == "first-down" { was_down[$1] = 1 }
 part == "taken" { taken[$1] = 1 }
@@ -31,7 +32,7 @@ part == "pods" && read_pod() {
   if (is_kept || (is_ending && kind == "Deployment")) next
   if (node in down) {
     if (!is_ready) lost[node] = 1
-    if (index(excused, " " node " ")) { away++; next }
+    if (node in excused) { away++; next }
     # A node that has gone down since, or that has run a new pod, may be down because of the change.
     if (!(node in ill) && (!(node in was_down) || (is_new && has_started && !is_ending))) suspect[node] = 1
     next

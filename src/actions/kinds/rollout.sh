@@ -12,6 +12,7 @@ EXCUSED_NODES=
 RESTARTED_FOR=
 # Set if the rollout must also reach the nodes that are down.
 NEEDS_EVERY_NODE=
+OWN_PREFIX=
 WORKLOAD_FIELDS=
 POD_FIELDS=
 REVISION_FIELDS=
@@ -29,13 +30,31 @@ $workload_line
 LINE
 }
 list_pods() { rollout_api get pods "--selector=${selector%,}" -o "$POD_FIELDS"; }
-# The server's table is a hundred times smaller than the Nodes. In a restart, only excused nodes may keep old pods.
-list_down() {
-  : > "$at/nodes"
-  [ "$kind" = Deployment ] || rollout_api get nodes --no-headers > "$at/nodes" || return 1
+# The server's table is a hundred times smaller than the Nodes.
+# `others` gets the unready workers that others have joined. They come and go at any time, so no plan can name them.
+list_unready() {
+  rollout_api get nodes --no-headers > "$at/nodes" || return 1
   awk '$2 !~ /^Ready(,|$)/ { print $1 }' "$at/nodes" > "$at/unready"
-  { [ -n "$RESTARTED_FOR" ] || cat "$at/unready"; for node in $EXCUSED_NODES; do echo "$node"; done; } > "$at/down"
+  : > "$at/entries"
+  [ ! -s "$at/unready" ] || . "$LIST_ENTRIES" > "$at/entries" || : > "$at/entries"
+  awk -v "mark=^$OWN_PREFIX" 'part == "entries" && sub(mark, "") { own[$1] = 1; marks++ }
+    part == "unready" && marks && !($1 in own)' part=entries "$at/entries" part=unready "$at/unready" > "$at/others"
+}
+# In a restart, only excused nodes may keep old pods.
+list_down() {
+  : > "$at/unready"; : > "$at/others"
+  [ "$kind" = Deployment ] || list_unready || return 1
+  { cat "$at/others"; for node in $EXCUSED_NODES; do echo "$node"; done; } > "$at/excused"
+  { [ -n "$RESTARTED_FOR" ] || cat "$at/unready"; cat "$at/excused"; } > "$at/down"
   [ -e "$at/first-down" ] || cp "$at/down" "$at/first-down"
+}
+# Whether a Deployment lacks only pods on other workers that are down. Kubernetes replaces those after five minutes.
+lacks_only_lost_pods() {
+  [ "$updated" -ge "$wanted" ] && [ "$present" -le "$updated" ] && [ "$available" -gt 0 ] || return 1
+  list_unready && [ -s "$at/others" ] && list_pods > "$at/pods" || return 1
+  lost_pods=$(awk -F'|' 'part == "others" { other[$1] = 1; next } ($6 in other) && $8 == "" && $10 != "True" { sum++ }
+    END { print sum + 0 }' part=others "$at/others" part=pods "$at/pods")
+  [ $((available + lost_pods)) -ge "$wanted" ]
 }
 note_pods() {
   choose_workload "$1"
@@ -47,8 +66,8 @@ judge_pods() {
     rollout_api get controllerrevisions "--selector=${selector%,}" -o "$REVISION_FIELDS" > "$at/revisions" || return 1
   calm_since=; [ "$calm" = 0 ] || calm_since=$(date -u -d "$calm seconds ago" +%FT%TZ)
   KW_DIGEST=$RESTARTED_FOR awk -F'|' -v "kind=$kind" -v "name=$name" -v "wanted=$wanted" -v "present=$present" \
-    -v "strategy=$strategy" -v "most=$most" -v "calm_since=$calm_since" -v "excused= $EXCUSED_NODES " "$ROLLOUT_JUDGE" \
-    part=unready "$at/unready" \
+    -v "strategy=$strategy" -v "most=$most" -v "calm_since=$calm_since" "$ROLLOUT_JUDGE" \
+    part=unready "$at/unready" part=excused "$at/excused" \
     part=down "$at/down" part=first-down "$at/first-down" part=taken "$at/taken" part=revisions "$at/revisions" \
     "partition=$((first + kept))" part=before "$at/before" part=pods "$at/pods" > "$at/verdict"
 }
@@ -62,6 +81,7 @@ look_at_rollout() {
     if [ "$updated" -ge "$wanted" ] && [ "$available" -ge "$wanted" ] && [ "$present" -le "$updated" ]; then
       verdict='done'; return 0
     fi
+    if [ "$kind" = Deployment ] && lacks_only_lost_pods; then verdict='done'; fi
     [ "$kind" = DaemonSet ] && [ -z "$NEEDS_EVERY_NODE" ] || return 0
   fi
   list_down || return 1

@@ -85,7 +85,8 @@ export function planAddonSteps(planning: Planning, before: AddonSteps, turn: Tur
 }
 
 function despiteHolds({ board }: Planning, actions: readonly Planned<Action>[]): readonly Planned<Action>[] {
-  const nodesDown = board.account.stayingDown().length;
+  // Any other worker may go down during the wait.
+  const nodesDown = board.account.stayingDown().length + board.account.otherWorkers.size;
   return actions.map((each) =>
     each.action.kind === 'addon-ready' && nodesDown > 0
       ? means({ ...each.action, nodesDown, ...board.account.excusedFromRollouts() })

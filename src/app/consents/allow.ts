@@ -51,7 +51,7 @@ export const rolloutWords = [
 
 export const addonWords = [
   { code: 'remove-addon', takes: '=ADDON', meaning: 'remove an add-on that is no longer in the cluster file' },
-  { code: 'take-over', takes: '=ADDON', meaning: 'take over a release or objects that kubewright did not install' },
+  { code: 'take-over', takes: '=NAME', meaning: 'take over an add-on or a worker that kubewright did not install' },
   { code: 'replace', takes: '=ADDON', meaning: 'delete and recreate objects whose fields cannot change' },
   { code: 'delete-crds', takes: '=ADDON', meaning: 'delete its CustomResourceDefinitions, with all their objects' },
   { code: 'delete-namespaces', takes: '=ADDON', meaning: 'delete its namespaces, with all that they contain' },

@@ -1,6 +1,8 @@
 import { AppError } from '../../errors/app-error.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { flagsDropped, removedApisUsed } from '../../rules/control-plane/running-cluster.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
 import { isOfPreflight } from './allow-registry.ts';
 import { wordsOfConsent } from './consent-words.ts';
 import type { Consent, Consents } from './consents.ts';
@@ -36,6 +38,16 @@ export function checkDead({ nodes }: Pick<Cluster, 'nodes'>, dead: readonly stri
   if (kept === undefined) return;
   throw new AppError('usage', `--dead ${kept} names a node that is still in the cluster file`, {
     hint: `remove ${kept} from the file first, or use kubewright node remove --dead. To give its name to another machine, write that one into the file and run apply without --dead`,
+  });
+}
+
+/** Throws `usage` if `node remove` names a node that neither the file nor the cluster has. */
+export function checkUnlisted({ path, unlisted = [] }: LoadedCluster, { cluster }: Snapshot): void {
+  const lacking = unlisted.find((name) => cluster.state !== 'known' || !Object.hasOwn(cluster.value.nodes, name));
+  if (lacking === undefined) return;
+  const ofCluster = cluster.state === 'known' ? 'neither has the cluster' : 'no cluster answers';
+  throw new AppError('usage', `${path} has no node ${lacking}, and ${ofCluster}`, {
+    hint: 'correct the command. kubewright status lists the nodes',
   });
 }
 

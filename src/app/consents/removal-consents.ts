@@ -49,8 +49,8 @@ export function checkRemovalConsents(
     consents: missing.map(consentOf),
     details: [
       ...missing.map(
-        ({ node, role, what }) =>
-          `${node}: ${role.replace('-', ' ')}, ${what}. Its pods move to other nodes, and kubewright restores its machine`,
+        ({ node, role, what, keepsMachine }) =>
+          `${node}: ${role.replace('-', ' ')}, ${what}. Its pods move to other nodes${keepsMachine ? '' : ', and kubewright restores its machine'}`,
       ),
       ...consents.allowed.filter(isOfMembership).flatMap((given) => whyUnused(given, removals) ?? []),
     ],

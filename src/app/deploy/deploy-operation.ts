@@ -53,7 +53,7 @@ export function deployOperation(
   const context: PlanContext = { ...request, purpose, mode, onArtifact: artifactNarrator(onProgress) };
   const planner = async (): Promise<PlanWith> => planWith ?? (await verbs.plan()).planCluster;
   // By then, the file has its edits, and the nodes have joined or left.
-  const { edited: _written, ...saved } = loaded;
+  const { edited: _written, unlisted: _removed, ...saved } = loaded;
   const planAgain = async (reached: string | undefined, repaired: readonly Attempt[] = []): Promise<PlannedCluster> => {
     const plan = await planner();
     return reached === undefined

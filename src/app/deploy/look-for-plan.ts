@@ -1,5 +1,6 @@
 import { moreCniArtifacts, optionalArtifacts } from '../../artifacts/artifact.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
+import { otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import { hostTraces } from '../../facts/join-state.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { PREFERRED_RUNC } from '../../facts/runtime-program.ts';
@@ -178,10 +179,10 @@ function isEnough(
 
 /**
  * Nodes of the cluster that are not in the file, or whose name the file gives to a bare machine.
- * Leaves out addresses that a node of the file has.
+ * Leaves out addresses that a node of the file has, and workers that others have joined.
  */
-function leavingMachines({ nodes }: Pick<Cluster, 'nodes'>, snapshot: Snapshot): readonly FormerMachine[] {
-  const { cluster } = snapshot;
+function leavingMachines(file: Pick<Cluster, 'nodes'>, snapshot: Snapshot): readonly FormerMachine[] {
+  const [{ nodes }, { cluster }] = [file, snapshot];
   if (cluster.state !== 'known') return [];
   const isBare = (name: string): boolean => {
     const host = hostOf(snapshot, toHostId(name));
@@ -189,9 +190,10 @@ function leavingMachines({ nodes }: Pick<Cluster, 'nodes'>, snapshot: Snapshot):
   };
   const names = new Set<string>(nodes.map(({ name }) => name));
   const taken = new Set(nodes.map(({ name, address }) => address.openFor(name)));
+  const others = new Set(otherWorkersOf(cluster.value, file).map(({ name }) => name));
   return Object.values(cluster.value.nodes).flatMap(({ name, internalIPs }) => {
     const address = parseReported('address', internalIPs[0]);
-    if (address === undefined || taken.has(address)) return [];
+    if (address === undefined || taken.has(address) || others.has(name)) return [];
     if (names.has(name)) return isBare(name) ? [{ name: formerMachine(name), address }] : [];
     return [{ name, address }];
   });

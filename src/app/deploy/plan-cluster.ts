@@ -14,7 +14,7 @@ import { artifactsForPlan, gettingWords } from '../artifacts/needed-artifacts.ts
 import { artifactRefsOf, filesOf } from '../artifacts/planned-artifact-refs.ts';
 import { wantedBy } from '../artifacts/wanted-artifacts.ts';
 import { checkAddonConsents } from '../consents/addon-consents.ts';
-import { checkConsents, checkDead, checkUntil, consentsForNext } from '../consents/check-consents.ts';
+import { checkConsents, checkDead, checkUnlisted, checkUntil, consentsForNext } from '../consents/check-consents.ts';
 import { wordsOfConsent } from '../consents/consent-words.ts';
 import { allowedIn, SILENT, type Consent } from '../consents/consents.ts';
 import { memberConsents } from '../consents/member-consents.ts';
@@ -72,6 +72,7 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
 
     // 1. Look. Without a lock or a bundle, this also decides the versions of containerd and runc.
     const { sources, look: first } = followEtcd(followRuntime(offered, await firstLook(loaded, offered.last, context)));
+    checkUnlisted(loaded, first.input.snapshot);
     for (const line of [...runtimeNotices(first.input), ...etcdNotices(first.input)])
       context.onProgress(line, 'notice');
 

@@ -1,4 +1,5 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { takenOverBy } from '../../facts/decisions/node-owners.ts';
 import { unknownInRecord, writerOf } from '../../facts/record-writer.ts';
 import { wordsOfRollback } from '../../facts/rolled-back.ts';
 import { OWN_VERSION } from '../../model/own-version.ts';
@@ -25,7 +26,7 @@ interface Objection {
  */
 export function checkRecordConsents(
   { plan, changes }: DeployAnswer,
-  { cluster: { wide }, snapshot }: Pick<DeployInput, 'cluster' | 'snapshot'>,
+  { cluster, snapshot }: Pick<DeployInput, 'cluster' | 'snapshot'>,
   context: PlanContext,
 ): readonly Consent[] {
   if (snapshot.cluster.state !== 'known' || context.mode.kind === 'restore' || plan.steps.length === 0) return [];
@@ -36,7 +37,11 @@ export function checkRecordConsents(
       `the cluster's record has lost the defaults ${lost.join(', ')}, probably to an earlier kubewright. This plan restores them`,
       'notice',
     );
-  const objections = [...ofLaterKubewright(seen, wide.name), ...changes.flatMap((change) => ofRollback(seen, change))];
+  const objections = [
+    ...ofLaterKubewright(seen, cluster.wide.name),
+    ...changes.flatMap((change) => ofRollback(seen, change)),
+    ...takenOverBy(cluster, seen).map(ofTakeOver),
+  ];
   for (const objection of objections) report(objection, context);
   return objections.map(({ consent }) => consent);
 }
@@ -66,6 +71,13 @@ function ofRollback(seen: ClusterFacts, change: Change): readonly Objection[] {
     },
   ];
 }
+
+const ofTakeOver = (node: string): Objection => ({
+  consent: { code: 'take-over', node },
+  what: `this plan takes over ${node}, which others have joined`,
+  details: [`${node} gets kubewright's binaries and settings. A later removal cannot restore its machine`],
+  advice: 'to leave it as it is, remove it from the cluster file. To take it over',
+});
 
 const wordsOfWriter = (version: string | undefined): string =>
   version === undefined || version === OWN_VERSION ? 'a later kubewright' : `kubewright ${version}`;

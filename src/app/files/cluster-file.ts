@@ -52,6 +52,8 @@ export interface LoadedCluster {
   readonly edited?: EditedText;
   /** The cluster before the edits, if it is valid. It has the SSH settings of the machines that leave the file. */
   readonly unedited?: Cluster;
+  /** Nodes that the command removes, and that the file never had. The cluster must have them. */
+  readonly unlisted?: readonly string[];
   /** Nodes whose DNS name has no answer. Their addresses are stand-ins, which no plan may get. */
   readonly unanswered?: readonly string[] | undefined;
 }

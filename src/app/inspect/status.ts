@@ -12,7 +12,7 @@ import { isOursAndDead } from '../locks/lock-owner.ts';
 import type { Fleet, Reach } from '../fleet/fleet.ts';
 import { observeStatus, type StatusSnapshot, STATUS_LOOK_MS } from '../look/observe-status.ts';
 import { journalDirectory, lastRun, unreadWords } from '../journal/run-journal.ts';
-import type { DepartedNodes } from '../../facts/departed-nodes.ts';
+import { departedOf, type DepartedNodes } from '../../facts/departed-nodes.ts';
 import { lookAtDeparted, type ReturnedMachine } from '../look/look-at-departed.ts';
 import { nodeStatuses, returnedStatus, statusProbes } from '../look/status-nodes.ts';
 import { observeAddonHealth } from './observe-addons.ts';
@@ -97,7 +97,8 @@ function departedNodes({ nodes }: ExpectedCluster, { cluster }: StatusSnapshot):
     ...nodes.map(({ address }) => address),
     ...registered.flatMap(({ internalIPs }) => internalIPs),
   ]);
-  return Object.fromEntries(Object.entries(cluster.value.departed ?? {}).filter(([, address]) => !known.has(address)));
+  const departed = departedOf({ configMaps: cluster.value.configMaps ?? {} });
+  return Object.fromEntries(Object.entries(departed).filter(([, address]) => !known.has(address)));
 }
 
 /** Converts what was seen to JSON. */

@@ -2,6 +2,7 @@ import { presumedRelease } from '../../catalogue/catalogue.ts';
 import type { FindingJson, ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
+import { downAmong, otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { imageIn, imageVersion } from '../../facts/node-versions.ts';
@@ -289,7 +290,8 @@ async function addonFacts(
   if (host === undefined || release === undefined)
     return { addons: unknown(`the catalogue has no images for Kubernetes ${seen.version}`) };
   onProgress('checking the add-ons');
-  const heldDown = heldAndDown(cluster.nodes, snapshot, leftOut).length;
+  const heldDown = [...heldAndDown(cluster.nodes, snapshot, leftOut), ...downAmong(otherWorkersOf(seen, cluster))]
+    .length;
   return observeAddons({ cluster, host, heldDown, records: seen.addonRecords ?? {}, signal }, release, withPods);
 }
 

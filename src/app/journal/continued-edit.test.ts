@@ -2,7 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { unknown } from '../../plan/fact.ts';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
+import { checkUnlisted } from '../consents/check-consents.ts';
 import { DEMO_FILE } from '../testing/demo-cluster.ts';
 import { readClusterFile } from './continued-edit.ts';
 import { journalDirectory, lastRun, startJournal } from './run-journal.ts';
@@ -61,10 +63,20 @@ describe.each<[string, readonly NodeEdit[]]>([
 
   it('is an error after a run that has succeeded, and without a journal', async () => {
     const { text, cluster } = await read(DEMO_FILE, edits);
-    await expect(read(text, edits)).rejects.toMatchObject({ code: 'usage' });
+    // A removal fails only when the cluster lacks the node too.
+    const repeated = async () => checkUnlisted(await read(text, edits), { hosts: {}, cluster: unknown('it is down') });
+    await expect(repeated()).rejects.toMatchObject({ code: 'usage' });
     lastRunWas(cluster.wide.name, 'succeeded');
-    await expect(read(text, edits)).rejects.toMatchObject({ code: 'usage' });
+    await expect(repeated()).rejects.toMatchObject({ code: 'usage' });
   });
+});
+
+it('removes the nodes that the file has, and leaves the other names to the cluster', async () => {
+  const { cluster, unlisted } = await read(DEMO_FILE, [
+    { edit: 'remove', name: 'spot-1' },
+    { edit: 'remove', name: 'w-1' },
+  ]);
+  expect([unlisted, cluster.nodes.some(({ name }) => name === 'w-1')]).toEqual([['spot-1'], false]);
 });
 
 it.each([

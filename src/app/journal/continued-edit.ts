@@ -23,7 +23,13 @@ export async function readClusterFile(
     if (edits.length === 0 || !(error instanceof AppError) || error.code !== 'usage') throw error;
     const loaded = await readStrictly(path, signal, { ...options, edits: [] }).catch(() => Promise.reject(error));
     if (hasEdits(loaded.text, edits) && isUnfinished(loaded)) return overridingHolds(loaded, edits);
-    throw error;
+    // Others may have joined such a node.
+    const isUnlisted = (edit: NodeEdit): edit is Extract<NodeEdit, { edit: 'remove' }> =>
+      edit.edit === 'remove' && loaded.cluster.nodes.every(({ name }) => name !== edit.name);
+    const unlisted = edits.filter(isUnlisted).map(({ name }) => name);
+    if (unlisted.length === 0) throw error;
+    const rest = edits.filter((edit) => !isUnlisted(edit));
+    return { ...(await readClusterFile(path, signal, { ...options, edits: rest })), unlisted };
   }
 }
 

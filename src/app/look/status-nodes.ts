@@ -1,5 +1,6 @@
 import type { StatusNodeJson } from '../../contract/status.ts';
 import type { NodeFact } from '../../facts/cluster-facts.ts';
+import { otherWorkersIn } from '../../facts/decisions/node-owners.ts';
 import { lastSnapshotOn, uploadsOn } from '../../facts/etcd-snapshots.ts';
 import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
 import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../../facts/kubernetes-paths.ts';
@@ -52,7 +53,14 @@ export function nodeStatuses(
 ): readonly StatusNodeJson[] {
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   const others = Object.values(seen).filter(({ name }) => !expected.nodes.some((node) => node.name === name));
-  return [...expected.nodes.map((node) => ofFile(node, seen[node.name], snapshot, now)), ...others.map(ofClusterAlone)];
+  const ofOthers = new Set(otherWorkersIn(snapshot, expected));
+  return [
+    ...expected.nodes.map((node) => ofFile(node, seen[node.name], snapshot, now)),
+    ...others.map((node) => ({
+      ...ofClusterAlone(node),
+      ...(ofOthers.has(node) && { joinedByOthers: true as const }),
+    })),
+  ];
 }
 
 function rebootOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'rebootFor'> {

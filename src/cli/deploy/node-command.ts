@@ -97,7 +97,7 @@ const remove = buildCommand<RemoveFlags, string[]>({
   },
   docs: describeCommand({
     brief: 'remove nodes from the cluster file and from the cluster',
-    text: `Removes nodes from the cluster file. ${LIKE_APPLY}\nkubewright drains the nodes first, and then restores their machines to the state before the join.`,
+    text: `Removes nodes from the cluster file. ${LIKE_APPLY}\nkubewright drains the nodes first, and then restores their machines to the state before the join. A worker that others have joined need not be in the file, and its machine stays as it is.`,
     examples: [
       'kubewright node remove w-3',
       'kubewright node remove cp-1 w-2 --yes',

@@ -3,7 +3,8 @@ import type { HostId } from '../../plan/plan.ts';
 import { API_ACCESS } from '../../shell/api-requests.ts';
 import { etcdctl } from '../../shell/kubectl.ts';
 import { addonRecordsSection, parseAddonRecords, type AddonRecords } from '../../addons/facts/addon-records.ts';
-import { DEPARTED_NODES, departedIn, type DepartedNodes } from '../departed-nodes.ts';
+import { DEPARTED_NODES } from '../departed-nodes.ts';
+import { KUBELET_ADDRESSES } from '../kubelet-addresses.ts';
 import { OVERVIEW_SECTIONS, parseOverview, type ClusterOverview } from '../probes/cluster-overview.ts';
 import { etcdMemberSections } from '../probes/etcd-members.ts';
 import { sectionScript, whyUnanswered, type Section } from '../section-script.ts';
@@ -21,8 +22,8 @@ import { leaseSection, parseTies } from '../damage/ties.ts';
  */
 export type StatusView = ClusterOverview & {
   readonly via: HostId;
-  /** Absent if there are none. */
-  readonly departed?: DepartedNodes;
+  /** Only the lists of nodes. */
+  readonly configMaps?: ClusterFacts['configMaps'];
   readonly addonRecords?: AddonRecords;
   readonly plugin?: PluginState;
   readonly renewals?: NonNullable<ClusterFacts['renewals']>;
@@ -41,7 +42,9 @@ export function statusScript(): string {
     {
       name: 'departed',
       form: 'list',
-      paths: [`/api/v1/namespaces/${DEPARTED_NODES.namespace}/configmaps/${DEPARTED_NODES.name}`],
+      paths: [DEPARTED_NODES, KUBELET_ADDRESSES].map(
+        ({ namespace, name }) => `/api/v1/namespaces/${namespace}/configmaps/${name}`,
+      ),
     },
     addonRecordsSection,
     pluginSection,
@@ -58,7 +61,6 @@ export function parseStatusView(answer: string, via: HostId): Fact<StatusView> {
     const sections = sectionsOf(answer);
     const why = whyUnanswered(sections, ['version', 'nodes', 'slices']);
     if (why !== undefined) return unknown(`${via}: ${why}`);
-    const departed = departedIn(configMapsOf(sections.get('departed'))[0]?.[1]);
     return known({
       via,
       ...parseOverview(sections),
@@ -66,7 +68,7 @@ export function parseStatusView(answer: string, via: HostId): Fact<StatusView> {
       ...parsePluginState(sections),
       ...parseTies(sections),
       ...operatedIn(sections),
-      ...(Object.keys(departed).length > 0 && { departed }),
+      configMaps: Object.fromEntries(configMapsOf(sections.get('departed'))),
     });
   } catch (error) {
     // The objects do not have the form of API objects, so the whole answer is rejected.

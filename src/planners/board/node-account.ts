@@ -1,8 +1,9 @@
 import type { Action } from '../../actions/action.ts';
 import type { FollowsRollouts } from '../../actions/kinds/rollout-shell.ts';
 import { attemptsOn, type ChangeAttempt } from '../../facts/attempts.ts';
-import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
+import { DRAINED_ANNOTATION, type NodeFact } from '../../facts/cluster-facts.ts';
 import { isNodeDown } from '../../facts/decisions/down-nodes.ts';
+import { otherWorkersIn } from '../../facts/decisions/node-owners.ts';
 import { FAILED_CHANGE, UNAVAILABLE } from '../../facts/decisions/rollout-stops.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
@@ -82,6 +83,8 @@ export class NodeAccount {
   readonly excused: readonly string[];
   /** Nodes that no limit counts. */
   readonly uncounted: readonly string[];
+  /** Workers that others have joined, by name. They have no entry, and get no steps. */
+  readonly otherWorkers: ReadonlyMap<string, NodeFact>;
   readonly #entries: ReadonlyMap<string, NodeEntry>;
   readonly #groupOf: ReadonlyMap<string, RolloutGroup>;
 
@@ -96,6 +99,8 @@ export class NodeAccount {
     this.withheld = input?.withheld;
     this.excused = [...named(FAILED_CHANGE), ...leaving];
     this.uncounted = named(UNAVAILABLE);
+    const others = input === undefined ? [] : otherWorkersIn(input.snapshot, input.cluster);
+    this.otherWorkers = new Map(others.map((node) => [node.name, node]));
     this.#entries = new Map(input?.cluster.nodes.map((node) => [node.name, entryOf(node, input)]));
     this.#groupOf = new Map(this.groups.flatMap((group) => group.workers.map((name) => [name, group])));
   }
@@ -126,7 +131,7 @@ export class NodeAccount {
     return ['free', 'doubtful'].includes(this.standingOf(name).is);
   }
 
-  /** Nodes that are down, and for which the plan does nothing. No step waits for their pods. */
+  /** Nodes of the file that are down, and for which the plan does nothing. No step waits for their pods. */
   stayingDown(): readonly string[] {
     return this.entries().flatMap(({ name, standing, isDown, isUnreachable }) =>
       isDown && (isUnreachable || ['held', 'left-out'].includes(standing.is)) ? name : [],

@@ -64,7 +64,9 @@ export function removePart(planning: Planning, addon: BuiltInAddon, context: Par
   const { board } = planning;
   // The plan may bring the other nodes back, as when it installs the network plugin.
   const down = board.account.stayingDown().filter((name) => hasNode(planning, name));
-  if (down.length === 0) return [means(replace), means({ ...wait, needsEveryNode: true }), absent];
+  // A worker that others have joined may never come back.
+  const reach = board.account.otherWorkers.size === 0 && ({ needsEveryNode: true } as const);
+  if (down.length === 0) return [means(replace), means({ ...wait, ...reach }), absent];
   // No step needs the skipped one, so the other changes go on.
   const why = `${workload} stays until it has cleaned ${nameRanges(down)}. Run the command again when no node is down`;
   board.refuse(`cluster/${addon.name}-cleanup`, undefined, why);

@@ -12,7 +12,14 @@ export type NodeChange =
   | { readonly change: 'joins'; readonly node: string; readonly role: Role }
   | { readonly change: 'stays'; readonly node: string; readonly role: Role }
   /** The node is in the cluster and not in the file. */
-  | { readonly change: 'leaves'; readonly node: string; readonly role: Role; readonly addresses: readonly string[] }
+  | {
+      readonly change: 'leaves';
+      readonly node: string;
+      readonly role: Role;
+      readonly addresses: readonly string[];
+      /** Others have joined it, and the user has named it. */
+      readonly isOther?: true;
+    }
   /**
    * It has another name, address or role in the file, or its machine is bare. kubeadm cannot change
    * any of these on a node.

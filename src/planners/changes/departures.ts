@@ -12,7 +12,7 @@ import { parseReported } from '../../model/reported.ts';
 import { known, unknown, type FactKey } from '../../plan/fact.ts';
 import { toHostId, type HostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import { authorityOf, whyNotOurs, type OwnAuthority } from '../reset/why-not-ours.ts';
+import { authorityOf, whyMadeByOthers, whyNotOurs, type OwnAuthority } from '../reset/why-not-ours.ts';
 import type { NodeChange, Unsupported } from './change.ts';
 
 /**
@@ -41,6 +41,8 @@ export interface Removal {
   readonly successor?: string;
   /** The address of a machine that stays as it is, because kubewright cannot clean it. */
   readonly abandoned?: string | undefined;
+  /** Others have made its machine a node, so kubewright cannot restore that. It gets no step there. */
+  readonly keepsMachine?: true;
   /** Text that follows the node's name and says what happens to it. */
   readonly what: string;
 }
@@ -109,7 +111,7 @@ const STAYS = 'stays as it is: wipe it before it starts again';
 /** Returns the removal of a node that the file does not have, or why it is impossible. */
 export function judgeLeaving(
   board: DraftBoard,
-  { node, role }: Leaving,
+  { node, role, isOther }: Leaving,
   context: DepartureContext,
 ): Removal | Unsupported {
   const hostId = toHostId(node);
@@ -119,6 +121,7 @@ export function judgeLeaving(
     ...(option !== undefined && { option }),
   });
   const isDead = context.dead.has(node);
+  if (isOther) return judgeOtherWorker(board, node, isDead, refuse);
   const address = addressOf(board, node);
   if (hostTraces(board.reading(hostId)) === 'unknown') {
     if (!isDead)
@@ -142,9 +145,40 @@ export function judgeLeaving(
   if (address !== undefined && address === board.read(undefined, replacedKey(node))) return actsAsNode(node, address);
   if (isDead) return refuse(`its machine answers, although --dead names it. Remove it without --dead`);
   const why = whyNotNode(board, { node, hostId }, context);
-  return why === undefined
-    ? { node, role, hostId, health: healthOf(board, node), consent: 'remove', what: 'leaves the cluster' }
-    : refuse(why);
+  if (why === undefined)
+    return { node, role, hostId, health: healthOf(board, node), consent: 'remove', what: 'leaves the cluster' };
+  const isOfOthers = role === 'worker' && why === whyMadeByOthers(board.reading(hostId));
+  return isOfOthers ? withoutMachine(node, healthOf(board, node)) : refuse(why);
+}
+
+const withoutMachine = (node: string, health: LeavingHealth): Removal => ({
+  node,
+  role: 'worker',
+  hostId: toHostId(node),
+  health,
+  consent: 'remove',
+  keepsMachine: true,
+  what: 'leaves the cluster. Others have set up its machine, which stays as it is: switch it off, or run kubeadm reset there',
+});
+
+/** kubewright does not log in there, so only the user can say that nothing writes to its volumes any more. */
+function judgeOtherWorker(
+  board: DraftBoard,
+  node: string,
+  isDead: boolean,
+  refuse: (why: string, option?: string) => Unsupported,
+): Removal | Unsupported {
+  const alive = board.read(undefined, aliveKey(node));
+  if (isDead)
+    return alive === ''
+      ? { ...withoutMachine(node, 'dead'), consent: 'dead' }
+      : refuse(`it is not known to be dead: ${alive ?? 'the cluster did not answer'}`);
+  return alive === ''
+    ? refuse(
+        'its kubelet does not report, and its pods may still run. If its machine is off, declare it dead',
+        `--dead ${node}`,
+      )
+    : withoutMachine(node, 'healthy');
 }
 
 const refusalOf =

@@ -1,5 +1,6 @@
 import { parse, stringify } from 'yaml';
 import { describe, expect, it } from 'vitest';
+import { NODE_LIST } from '../../facts/kubelet-addresses.ts';
 import { nodeFact } from '../../facts/testing/fact-arbitraries.ts';
 import { foreign } from '../../model/foreign.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
@@ -182,7 +183,10 @@ describe('what differs is refused, by its field', () => {
     const [first] = planDeploy(
       inputFor(
         cluster,
-        withCluster(running(), ({ nodes }) => ({ nodes: { ...nodes, old: nodeFact('old') } })),
+        withCluster(running(), ({ nodes, configMaps }) => ({
+          nodes: { ...nodes, old: nodeFact('old') },
+          configMaps: { ...configMaps, [NODE_LIST]: { ...configMaps[NODE_LIST], own_old: foreign('true') } },
+        })),
       ),
     ).unsupported;
     expect(first).toEqual({

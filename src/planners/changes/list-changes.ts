@@ -45,6 +45,8 @@ import { isOfHeld } from './held-changes.ts';
 interface Listing {
   readonly isRunning: boolean;
   readonly held?: ReadonlySet<string>;
+  /** Nodes that the user has named for a removal. */
+  readonly removed?: ReadonlySet<string>;
   /** That of the file. Without it, a change of the version is not judged as a rollback. */
   readonly release?: Release;
 }
@@ -53,7 +55,7 @@ interface Listing {
 export function listChanges(
   cluster: Cluster,
   board: DraftBoard,
-  { isRunning, held = new Set(), release }: Listing,
+  { isRunning, held = new Set(), removed, release }: Listing,
 ): readonly Change[] {
   if (!isRunning) return nodesOfBeginning(cluster, board);
   const applied = appliedSettings(board);
@@ -67,7 +69,7 @@ export function listChanges(
     ...defaultsChange(cluster.wide, board),
     ...kubeProxyModeChange(cluster.wide, board),
     ...sansOfNodes(cluster.wide, board),
-    ...nodeChanges(cluster, board),
+    ...nodeChanges(cluster, board, removed),
     ...builtInChanges(cluster.wide, board),
     ...nodeSettingChanges(cluster, board),
   ].filter((change) => !isOfHeld(change, held));

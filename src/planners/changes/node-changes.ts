@@ -1,4 +1,5 @@
 import { DRAINED_ANNOTATION, type ClusterFacts } from '../../facts/cluster-facts.ts';
+import { otherWorkersIn } from '../../facts/decisions/node-owners.ts';
 import { hostTraces, isUnrecognised, joinState } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { whyLeftBehind } from '../../facts/left-behind.ts';
@@ -58,13 +59,25 @@ function vanishedMembers(nodes: readonly ClusterNode[], board: DraftBoard): read
   return names.map((name) => ({ name, isControlPlane: true, internalIPs: [], wasLeaving: false, hasVanished: true }));
 }
 
-/** Returns one change for each node of the file or the cluster. Nodes of the cluster come first. */
-export function nodeChanges({ nodes }: Pick<Cluster, 'nodes'>, board: DraftBoard): readonly NodeChange[] {
+/**
+ * Returns one change for each node of the file or the cluster. Nodes of the cluster come first.
+ * A worker that others have joined has none, unless it is among `removed`.
+ */
+export function nodeChanges(
+  file: Pick<Cluster, 'nodes'>,
+  board: DraftBoard,
+  removed: ReadonlySet<string> = new Set(),
+): readonly NodeChange[] {
+  const { nodes } = file;
+  const ofOthers = new Set(otherWorkersIn({ cluster: board.peek() }, file).map(({ name }) => name));
   const members = [...(board.read(undefined, membersKey) ?? []), ...vanishedMembers(nodes, board)];
   const wanted = new Map(nodes.map((node) => [node.name as string, node] as const));
-  const ofMembers = members.map((member): NodeChange => {
-    const node = wanted.get(member.name);
-    return node === undefined ? departure(member, nodes) : changeOfMember(node, member, board);
+  const ofMembers = members.flatMap((member): readonly NodeChange[] => {
+    const { name, internalIPs: addresses } = member;
+    if (ofOthers.has(name))
+      return removed.has(name) ? [{ change: 'leaves', node: name, role: 'worker', addresses, isOther: true }] : [];
+    const node = wanted.get(name);
+    return [node === undefined ? departure(member, nodes) : changeOfMember(node, member, board)];
   });
   const renamed = new Set(ofMembers.flatMap((change) => (change.change === 'rejoins' ? [change.to] : [])));
   const known = new Set(members.map(({ name }) => name));

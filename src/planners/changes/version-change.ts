@@ -1,4 +1,5 @@
 import type { Release } from '../../catalogue/release.ts';
+import { otherWorkersIn } from '../../facts/decisions/node-owners.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { configuredVersionKey, kubeletVersionKey } from '../../facts/node-versions.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -48,11 +49,12 @@ export const kubeProxyKey = clusterKey(
  * So an interrupted upgrade is a change too. `others`: the other changes, which must come before or after an upgrade.
  */
 export function versionChange(
-  { wide, nodes }: Pick<Cluster, 'wide' | 'nodes'>,
+  file: Pick<Cluster, 'wide' | 'nodes'>,
   board: DraftBoard,
   others: readonly Change[],
   release: Release | undefined,
 ): readonly VersionChange[] {
+  const { wide, nodes } = file;
   const to: string = wide.kubernetesVersion;
   const kubelets = board.read(undefined, kubeletsKey(nodes.map(({ name }) => name))) ?? [];
   const shared = [configuredVersionKey, kubeProxyKey].map((key) => board.read(undefined, key) ?? '').filter(isRelease);
@@ -63,7 +65,7 @@ export function versionChange(
   const hasBegun = board.read(undefined, configuredVersionKey) === `v${to}`;
   const rollback = release && rollbackChange(nodes, board, release, running);
   if (rollback !== undefined) {
-    const why = rollback.why ?? (hasBegun ? undefined : whyNotNow(others, 'lower'));
+    const why = rollback.why ?? skewOfOthers(file, board) ?? (hasBegun ? undefined : whyNotNow(others, 'lower'));
     return [{ ...rollback, ...(why !== undefined && { why }) }];
   }
   const other = running.find((version) => compareVersions(version, to) !== 0);
@@ -73,10 +75,11 @@ export function versionChange(
   // Workers that were down during an upgrade must not keep settings from changing.
   const central = [...shared, ...ofControlPlanes.map(({ version }) => version)];
   const isOfControlPlanes = central.some((version) => compareVersions(version, to) !== 0);
+  const whyNotBegin = () => skewOfOthers(file, board) ?? whyNotNow(others, 'raise');
   const why =
     skewOfHeld({ wide, nodes }, board) ??
     whyNotUpgrade(to, { cluster: shared[0] ?? other, central, kubelets }) ??
-    (isOfControlPlanes && !hasBegun ? whyNotNow(others, 'raise') : undefined);
+    (isOfControlPlanes && !hasBegun ? whyNotBegin() : undefined);
   return [{ change: 'version', from: other.slice(1), to, ...(why !== undefined && { why }) }];
 }
 
@@ -90,6 +93,20 @@ export function skewOfHeld({ wide, nodes }: Pick<Cluster, 'wide' | 'nodes'>, boa
   return old.length === 0
     ? undefined
     : `the file asks for ${to}. A kubelet may be ${KUBELET_MAY_BE_BEHIND} minor versions older than the API servers, and ${wordsOf(old)} on hold. Remove the hold first`;
+}
+
+/** Why workers that others have joined cannot work with the version of the file. Only minor versions count. */
+function skewOfOthers(file: Pick<Cluster, 'wide' | 'nodes'>, board: DraftBoard): string | undefined {
+  const to: string = file.wide.kubernetesVersion;
+  const unfit = otherWorkersIn({ cluster: board.peek() }, file).flatMap(({ name, kubeletVersion }) => {
+    // Vendors add a suffix.
+    const [version] = /^v\d+\.\d+\.\d+/.exec(kubeletVersion) ?? [];
+    const behind = version === undefined ? 0 : minorsBetween(version, to);
+    return version !== undefined && (behind < 0 || behind > KUBELET_MAY_BE_BEHIND) ? [{ of: name, version }] : [];
+  });
+  return unfit.length === 0
+    ? undefined
+    : `the file asks for ${to}. A kubelet must have that minor version or one of the ${KUBELET_MAY_BE_BEHIND} before it, and ${wordsOf(unfit)}. Others have joined these workers, so replace or remove them first`;
 }
 
 interface Running {

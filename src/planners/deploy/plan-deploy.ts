@@ -189,7 +189,8 @@ function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> =
   const isRunning = 'running' in start;
   const held = heldNodes(cluster.nodes, snapshot);
   // All this comes before the first draft, because drafts change the predicted facts.
-  const changes = 'unobserved' in start ? [] : listChanges(cluster, board, { isRunning, held, release: input.release });
+  const listing = { isRunning, held, removed: namedForRemoval(input), release: input.release };
+  const changes = 'unobserved' in start ? [] : listChanges(cluster, board, listing);
   const trusted = isRunning ? snapshot.cluster : undefined;
   const { removals, unsupported, leftOut } = sortChanges(changes, board, { cluster, trusted, dead, reinstalled });
   const account = takeAccount(board, cluster, input, {
@@ -249,6 +250,9 @@ function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> =
     ...('unobserved' in start ? { unobserved: start.unobserved, wayToObserve: start.way } : { unobserved: undefined }),
   };
 }
+
+const namedForRemoval = ({ allowed = [], dead = new Set() }: DeployInput): ReadonlySet<string> =>
+  new Set([...dead, ...allowed.flatMap(({ code, node }) => (code === 'remove' && node) || [])]);
 
 function planningOf(input: DeployInput, board: DraftBoard, start: Start, ca: Planning['ca']): Planning {
   const { cluster, artifacts, release, isContent = () => false } = input;

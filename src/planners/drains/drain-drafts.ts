@@ -9,7 +9,7 @@ import type { DraftBoard } from '../board/draft-board.ts';
 /** The parts of the cluster file that protect workloads. */
 export type RolloutRules = Pick<ClusterWide, 'drain' | 'conditions' | 'commands'>;
 
-interface DrainOrder extends Pick<NodeDrainedAction, 'node' | 'isCutOff' | 'keepsSystemPods' | 'stays'> {
+interface DrainOrder extends Pick<NodeDrainedAction, 'node' | 'isCutOff' | 'keepsSystemPods' | 'stays' | 'mayVanish'> {
   readonly id: string;
   /** The control planes that can drain the node. Default: all. */
   readonly pool?: Pool;

@@ -163,7 +163,7 @@ function awaitTakers(
 
 function planDrain(
   board: DraftBoard,
-  { node, hostId, health }: Removal,
+  { node, hostId, health, keepsMachine }: Removal,
   needs: readonly DraftNeed[],
   { takers = NO_TAKERS, areTakersAwaited = false, rules, notes }: RemovalOrder,
 ): StepHandle {
@@ -181,6 +181,7 @@ function planDrain(
     node,
     pool: controlPlanesBut(hostId),
     ...(health !== 'healthy' && { isCutOff: true }),
+    ...(keepsMachine && { mayVanish: true }),
   });
   return board.add({ ...drain, needs: [...takersReady, ...after(held)] });
 }
@@ -196,8 +197,9 @@ export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalO
   if (!mayLeave(board, removal, notes)) return { removal };
   const { node, hostId, health } = removal;
   const others = { anyOf: controlPlanesBut(hostId) } as const;
-  const hasMachine = hostTraces(board.reading(hostId)) === 'some';
-  const drain = hasMachine && needsDrain(removal) ? planDrain(board, removal, beforeDrain, order) : undefined;
+  const hasMachine = removal.keepsMachine !== true && hostTraces(board.reading(hostId)) === 'some';
+  const hasPods = hasMachine || removal.keepsMachine === true;
+  const drain = hasPods && needsDrain(removal) ? planDrain(board, removal, beforeDrain, order) : undefined;
   const isOrderly = hasMachine && !isDown(removal);
   const member = order.downMembers.get(node) ?? planMember(board, removal, { needs, saved, drain, isOrderly });
   const outOfEtcd = [...needs, ...after(drain, member?.step)];

@@ -21,21 +21,31 @@ export function whyNotOurs(
 ): string | undefined {
   const ledger = reading.read(ledgerKey);
   if (ledger.state !== 'known') return undefined;
-  if (!isBegun(ledger.value))
-    return hostTraces(reading) === 'some'
-      ? 'it has a node, but no ledger of kubewright with the earlier state. Other software set it up'
-      : undefined;
+  if (!isBegun(ledger.value)) return whyMadeByOthers(reading);
   if (!hasPreflight(ledger.value))
     return 'its ledger is from an earlier version of kubewright and lacks the earlier state';
-  const before = ledger.value.items.find((item) => OF_KUBEADM.includes(item.path) && wasFilled(item));
-  if (before !== undefined)
-    return `${before.path} had content before the first change by kubewright. Other software created the cluster`;
+  const ofOthers = whyMadeByOthers(reading);
+  if (ofOthers !== undefined) return ofOthers;
   const others = otherClusters(reading, endpoint.host);
   if (others.length > 0) return `it is a machine of another cluster: ${HOSTS_FILE} has ${others.join(', ')}`;
   const { claim } = ledger.value;
   return claim === undefined || claim.cluster === name
     ? undefined
     : `it is a machine of another cluster: its ledger names ${claim.cluster}`;
+}
+
+/** What shows that other software has made the machine a node. */
+export function whyMadeByOthers(reading: Reading<View>): string | undefined {
+  const ledger = reading.read(ledgerKey);
+  if (ledger.state !== 'known') return undefined;
+  if (!isBegun(ledger.value))
+    return hostTraces(reading) === 'some'
+      ? 'it has a node, but no ledger of kubewright with the earlier state. Other software set it up'
+      : undefined;
+  const before = ledger.value.items.find((item) => OF_KUBEADM.includes(item.path) && wasFilled(item));
+  return (
+    before && `${before.path} had content before the first change by kubewright. Other software created the cluster`
+  );
 }
 
 function otherClusters(reading: Reading<View>, own: string): readonly string[] {

@@ -73,7 +73,10 @@ export function planRollback(
   changeKubelets(members.filter(({ node }) => outOfService.has(node.name)));
   upgradeBuiltIns(planning, [...contexts, ...held], turns, []);
   changeKubelets(members.filter(({ node }) => !outOfService.has(node.name)));
-  const newer = board.read(undefined, newerKubeletsKey(wide.kubernetesVersion)) ?? [];
+  // `versionChange` has judged the kubelets of other workers.
+  const newer = (board.read(undefined, newerKubeletsKey(wide.kubernetesVersion)) ?? []).filter(
+    (name) => !board.account.otherWorkers.has(name),
+  );
   if (newer.length > 0) return { last: turns.last(), why: whyNotHalfway(planning, contexts, newer) };
 
   // 3. kubeadm would change each API server before its controller manager and scheduler.

@@ -1,4 +1,5 @@
 import { divergenceOf } from '../../facts/damage/member-hashes.ts';
+import { otherWorkersIn } from '../../facts/decisions/node-owners.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { controlPlanesOf } from '../verify/expected-cluster.ts';
 import { brokenLinkOf, type BrokenLink } from './broken-link.ts';
@@ -100,13 +101,15 @@ function urgencyOf({ node = '', cure, allow, isDown, isStarting }: Damage, links
 /** A node without its network plugin is not Ready because of an add-on. */
 function areNodesReady(input: DamageInput): boolean {
   const cluster = seenClusterOf(input);
+  const others = new Set(otherWorkersIn(input.snapshot, input.expected).map(({ name }) => name));
   return (
     cluster !== undefined &&
     !hasAlarm(input) &&
     input.expected.nodes.every(({ name }) => hostOfNode(input.snapshot, name).state !== 'unreachable') &&
     Object.values(cluster.nodes).every(
-      ({ isReady, lacksNetwork, pressures = [] }) =>
-        (isReady || lacksNetwork === true) && pressures.every((pressure) => pressure === 'NetworkUnavailable'),
+      ({ name, isReady, lacksNetwork, pressures = [] }) =>
+        others.has(name) ||
+        ((isReady || lacksNetwork === true) && pressures.every((pressure) => pressure === 'NetworkUnavailable')),
     )
   );
 }

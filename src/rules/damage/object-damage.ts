@@ -1,3 +1,4 @@
+import { downAmong, otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import { plainLine } from '../../facts/diagnosis/plain-line.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { objectName, type ObjectRef } from '../../model/part-lists.ts';
@@ -41,7 +42,8 @@ export function isFailing(workload: string | undefined, input: DamageInput): boo
   const isUnserved = ({ ref }: WantedObject): boolean =>
     valueAt(liveObject(cluster, ref), 'status', 'conditions', '0', 'status') === 'False';
   const places = workload?.includes('/DaemonSet/') === true ? Object.keys(cluster.nodes) : fact.podNodes;
-  const excused = places.filter((node) => isKnownDown(node, cluster, input)).length;
+  const ofOthers = new Set(downAmong(otherWorkersOf(cluster, input.expected)));
+  const excused = places.filter((node) => ofOthers.has(node) || isKnownDown(node, cluster, input)).length;
   return fact.ready < Math.max(1, fact.desired - excused) || apis.some(isUnserved);
 }
 

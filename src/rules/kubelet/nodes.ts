@@ -1,16 +1,18 @@
 import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
+import { otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import { initializationAdvice, isUninitialized, UNINITIALIZED_TAINT } from '../../model/cloud-provider.ts';
 import { hasQuorum } from '../../model/quorum.ts';
 import { complainOf, defineRule, judgeSeen, type Complaint, type Verdict } from '../rule.ts';
 import { lostNodes } from '../verify/lost-nodes.ts';
-import { ownAddressesOf, type ExpectedNode } from '../verify/expected-cluster.ts';
+import { ownAddressesOf, type ExpectedCluster, type ExpectedNode } from '../verify/expected-cluster.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 
 const roleOf = (node: NodeFact): ExpectedNode['role'] => (node.isControlPlane ? 'control-plane' : 'worker');
 
-function judgeNodes(found: Readonly<Record<string, NodeFact>>, expected: readonly ExpectedNode[]): readonly Verdict[] {
-  const names = new Set(expected.map(({ name }) => name));
-  const missing = expected.flatMap(({ name, role }): readonly Verdict[] => {
+function judgeNodes(cluster: ClusterFacts, expected: ExpectedCluster): readonly Verdict[] {
+  const [found, others] = [cluster.nodes, otherWorkersOf(cluster, expected)];
+  const names = new Set([...expected.nodes, ...others].map(({ name }) => name));
+  const missing = expected.nodes.flatMap(({ name, role }): readonly Verdict[] => {
     const node = found[name];
     if (node === undefined)
       return complainOf(['the cluster has no node of this name'], {
@@ -46,7 +48,7 @@ export const nodeSet: VerifyRule = defineRule({
   why: 'the cluster differs from the file, so capacity and quorum are not what you expect',
   fix: 'run kubewright plan to see what kubewright apply would change. If the cluster file is wrong, correct it',
   judge: ({ snapshot, expected }: VerifyInput) =>
-    judgeSeen(snapshot.cluster, { what: 'nodes of the cluster' }, ({ nodes }) => judgeNodes(nodes, expected.nodes)),
+    judgeSeen(snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) => judgeNodes(cluster, expected)),
 });
 
 const fixOfUnready = (node: string): string =>
@@ -81,20 +83,32 @@ function complaintOf(node: string, cluster: ClusterFacts, input: VerifyInput): C
   };
 }
 
+function ofOtherWorker({ name: node, isReady, isSilent }: NodeFact): readonly Complaint[] {
+  if (isReady) return [];
+  return complainOf([isSilent ? 'its kubelet has stopped reporting' : 'its condition Ready is not True'], {
+    node,
+    severity: 'warning',
+    title: 'a worker that others have joined is not Ready',
+    fix: isSilent ? `if its machine is gone, run kubewright node remove --dead ${node}` : fixOfUnready(node),
+  });
+}
+
 /** Every node of the cluster is Ready. The rule `node-set` reports missing nodes. */
 export const nodeReady: VerifyRule = defineRule({
   code: 'node-not-ready',
   place: { subject: 'pod network', role: 'link' },
   severity: 'error',
+  grades: 'for a worker that others have joined, it is a warning',
   title: 'the node is not Ready',
   why: 'it gets no new pods, and after five minutes Kubernetes moves its pods to other nodes',
   fix: fixOfUnready('NODE'),
   judge: (input: VerifyInput) =>
-    judgeSeen(input.snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) =>
-      input.expected.nodes.flatMap(({ name }) =>
+    judgeSeen(input.snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) => [
+      ...input.expected.nodes.flatMap(({ name }) =>
         cluster.nodes[name]?.isReady === false ? [complaintOf(name, cluster, input)] : [],
       ),
-    ),
+      ...otherWorkersOf(cluster, input.expected).flatMap(ofOtherWorker),
+    ]),
 });
 
 const fixOfCordoned = (node: string): string => `if nobody works on the node any more: kubectl uncordon ${node}`;

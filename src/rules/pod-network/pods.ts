@@ -4,6 +4,7 @@ import { PROBE_NAMESPACE } from '../../facts/pod-view/probe-manifest.ts';
 import { rejecterOf } from '../../facts/pod-view/rejection.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import { bareNodes } from '../machine/machines.ts';
+import { otherWorkersFor } from '../verify/other-workers.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 import { heldAndDown } from '../../facts/decisions/held-nodes.ts';
 
@@ -52,7 +53,8 @@ export const podNetwork: VerifyRule = defineRule({
   why: 'the network plugin does not connect the two nodes, so applications on both fail for a part of their traffic',
   fix: "the packets are lost, and the cause is unknown. Read the logs of the network plugin's pods on both nodes, and follow the packets with tcpdump while kubewright verify runs",
   judge: (input: VerifyInput) =>
-    input.expected.nodes.length -
+    input.expected.nodes.length +
+      otherWorkersFor(input).checked.length -
       new Set([
         ...bareNodes(input),
         ...heldAndDown(input.expected.nodes, input.snapshot),
@@ -122,13 +124,15 @@ export function judgePodView(input: VerifyInput, { asks, words, titleOfAsked = '
   return judgeSeen(input.podView, { what }, (podView) => {
     const { rejection = '' } = podView;
     if (rejecterOf(rejection) === 'policy') return [{ what, why: exemptionWords(PROBE_NAMESPACE, rejection) }];
-    const nodes = input.expected.nodes.map(({ name }) => ({ name, seen: answersOf(podView, name) }));
+    const { checked, spared } = otherWorkersFor(input);
+    const names = [...input.expected.nodes.map(({ name }) => name), ...checked];
+    const nodes = names.map((name) => ({ name, seen: answersOf(podView, name) }));
     const all = nodes.flatMap(({ seen }) =>
       seen.state === 'known' ? seen.value.filter(({ question }) => asks.includes(question.ask)) : [],
     );
     // A node on hold may be cut off on purpose, so those that ask it are not to blame.
     const held = input.expected.nodes.flatMap(({ name, isHeld }) => (isHeld === true ? name : []));
-    const broken = new Set([...brokenNodes(all.filter(({ node }) => !held.includes(node))), ...held]);
+    const broken = new Set([...brokenNodes(all.filter(({ node }) => !held.includes(node))), ...held, ...spared]);
     const isWrong = ({ question, isRight }: PodAnswer): boolean => !isRight && asks.includes(question.ask);
     const wrongAbout = Map.groupBy(all.filter(isWrong), askedNode);
     return [

@@ -1,3 +1,4 @@
+import { otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import { configuredMode, isSwitchDue } from '../../facts/kube-proxy-state.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 import { complainOf, defineRule, judgeSeen } from '../rule.ts';
@@ -13,7 +14,8 @@ export const kubeProxyMode: VerifyRule = defineRule({
   judge: ({ snapshot, expected }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'the mode of kube-proxy' }, (cluster) => {
       const [wanted, found] = [kubeProxyModeOf(expected), configuredMode(cluster)];
-      const due = Object.values(cluster.nodes).filter(isSwitchDue);
+      const others = new Set(otherWorkersOf(cluster, expected));
+      const due = Object.values(cluster.nodes).filter((node) => isSwitchDue(node) && !others.has(node));
       return [
         ...complainOf(
           found === undefined || found === wanted ? [] : [`the cluster has the mode ${found}, the file has ${wanted}`],

@@ -1,3 +1,4 @@
+import { downAmong, otherWorkersIn } from '../../facts/decisions/node-owners.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { VerifyInput } from './verify-input.ts';
 import { heldAndDown } from '../../facts/decisions/held-nodes.ts';
@@ -21,5 +22,7 @@ export function lostNodes({ snapshot, expected }: Pick<VerifyInput, 'snapshot' |
 
 /** Nodes that explain a pod that is not ready. */
 export function nodesWithoutPods(input: Pick<VerifyInput, 'snapshot' | 'expected' | 'leftOut'>): readonly string[] {
-  return [...new Set([...lostNodes(input), ...heldAndDown(input.expected.nodes, input.snapshot, input.leftOut)])];
+  const { snapshot, expected, leftOut } = input;
+  const ofOthers = downAmong(otherWorkersIn(snapshot, expected));
+  return [...new Set([...lostNodes(input), ...heldAndDown(expected.nodes, snapshot, leftOut), ...ofOthers])];
 }

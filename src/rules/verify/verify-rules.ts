@@ -13,6 +13,7 @@ import {
   replicasSpread,
 } from '../addons/addons.ts';
 import { restoreUnfinished } from '../addons/restore-unfinished.ts';
+import { withoutSpared } from './other-workers.ts';
 import { placesOf } from './places.ts';
 import { withoutSymptoms } from './without-symptoms.ts';
 import { lostNodes } from './lost-nodes.ts';
@@ -149,7 +150,7 @@ export function verifyFindings(input: VerifyInput): RuleResult {
     ),
     { findings: [], unknown },
   ]);
-  return afterHolds(result, input);
+  return afterHolds(withoutSpared(result, input), input);
 }
 
 /** The probes that the identity proof needs from a host of this role. */

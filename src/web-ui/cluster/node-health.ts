@@ -20,10 +20,15 @@ export function healthOfNodes({ nodes, via }: StatusJson): readonly NodeHealth[]
   });
 }
 
-function toneOf({ ready, reached, inFile, components }: StatusNodeJson, words: readonly string[]): Tone {
+function toneOf(
+  { ready, reached, inFile, joinedByOthers, components }: StatusNodeJson,
+  words: readonly string[],
+): Tone {
   if (ready === null) return inFile && !reached ? 'bad' : 'quiet';
   if (!ready) return 'bad';
-  return words.length > 1 || components.some(({ running }) => running === false) ? 'warn' : 'good';
+  return words.length > (joinedByOthers === true ? 2 : 1) || components.some(({ running }) => running === false)
+    ? 'warn'
+    : 'good';
 }
 
 export const toneOfExpiry = (daysLeft: number): Tone => (daysLeft < 0 ? 'bad' : daysLeft < SOON_DAYS ? 'warn' : 'good');

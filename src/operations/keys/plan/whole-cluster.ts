@@ -1,5 +1,6 @@
 import type { Action } from '../../../actions/action.ts';
 import { oldPodsWaiver } from '../../../facts/api-clients.ts';
+import { otherWorkersIn } from '../../../facts/decisions/node-owners.ts';
 import { joinState } from '../../../facts/join-state.ts';
 import { clusterKey } from '../../../facts/keys.ts';
 import { contextOf, type Cluster, type NodeContext } from '../../../model/cluster.ts';
@@ -53,7 +54,8 @@ export function wholeCluster(
   const half = joined.find(({ state }) => state !== 'joined');
   if (half !== undefined)
     return obstacle(`${half.context.node.name} has not joined the cluster completely`, APPLY_FIRST);
-  const listed = [...joined.map(({ context }) => context.node.name), ...without];
+  const others = otherWorkersIn({ cluster: board.peek() }, cluster).map(({ name }) => name);
+  const listed = [...joined.map(({ context }) => context.node.name), ...without, ...others];
   const strangers = board.read(undefined, strangersKey(listed)) ?? '';
   if (strangers !== '')
     return obstacle(

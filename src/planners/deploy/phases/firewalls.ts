@@ -27,7 +27,7 @@ export function openFirewalls({ planning, staying, leaving }: Deployment): Reach
   const { board } = planning;
   const rules = rulesByRole(planning, staying);
   if (rules === undefined) return { firewalls: new Map() };
-  const working = leaving.all.filter(({ health }) => health !== 'dead');
+  const working = leaving.all.filter(({ health, keepsMachine }) => health !== 'dead' && keepsMachine !== true);
   const members = staying.filter(
     (context) => joinStateOf(planning, context) === 'joined' && !isLeftOut(planning, context),
   );

@@ -85,7 +85,7 @@ export function installBuiltIns(
   if (applied !== undefined && applied.mtu !== planning.wide.network.mtu)
     notes.risks.push('running nodes and pods keep their old MTU. Afterwards, run kubewright node reboot for all nodes');
   // It comes first, because joins wait for it.
-  const leavers = leaving.all.map(({ node }) => node);
+  const leavers = leaving.all.flatMap(({ node, keepsMachine }) => (keepsMachine ? [] : node));
   const addresses = planNodeList(planning, cluster, api, leavers);
   const kubeProxy = planKubeProxy(planning, hosts, api);
   const builtIns = planBuiltIns(planning, contexts, {

@@ -1,4 +1,5 @@
 import { adoptionStateKey } from '../../../facts/adoption/adoption-state.ts';
+import { downAmong } from '../../../facts/decisions/node-owners.ts';
 import { clusterKey } from '../../../facts/keys.ts';
 import { awaitedWorkloads } from '../../built-ins/part-actions.ts';
 import { planEarlyReady } from '../../../addons/plan/plan-addon-steps.ts';
@@ -105,7 +106,10 @@ function planReady(
 }
 
 /** A workload never counts as rolled out while one of its pods is on a node that is down. */
-const canRollOut = ({ board }: Planning): boolean => board.account.stayingDown().length === 0;
+function canRollOut({ board }: Planning): boolean {
+  const { account } = board;
+  return account.stayingDown().length === 0 && downAmong([...account.otherWorkers.values()]).length === 0;
+}
 
 const outdatedKey = (workload: string) =>
   clusterKey(

@@ -1,0 +1,60 @@
+import { writeFileSync } from 'node:fs';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import type { Action } from '../action.ts';
+import { FakeRoot } from '../testing/run-compiled.ts';
+
+let root: FakeRoot;
+beforeEach(() => {
+  root = new FakeRoot();
+  writeFileSync(root.at('round'), '0\n');
+  // A clock on which each pause takes a minute.
+  root.standIn('sleep', `read -r n < ${root.at('round')}; echo $((n + 1)) > ${root.at('round')}`);
+  root.standIn('date', `read -r n < ${root.at('round')}; echo $((1000 + n * 60))`);
+});
+afterEach(() => root.remove());
+
+const exitCodeOf = (action: Action) => root.run([{ role: 'means', action }]).exitCode;
+
+const OWNERS = { DaemonSet: 'DaemonSet/a|new|', Deployment: 'ReplicaSet/a-1||1' };
+
+/** Both nodes have run the new pod. That of `x-1` is not ready, and from the second look on, its node is down. */
+function rolloutEnd(kind: keyof typeof OWNERS, entries: string) {
+  const pod = (node: string, ready: string): string =>
+    `a-${node}|${node}|${OWNERS[kind]}|${node}|||Running|${ready}|t|t|`;
+  root.standIn(
+    'kubectl',
+    `case "$*" in
+  *' ${kind}/a '*) echo '2|2|2|2|1|2|RollingUpdate|1|0|0|0|app=a,' ;;
+  *' nodes '*) echo 'cp-1 Ready'; grep -qx 0 ${root.at('round')} && echo 'x-1 Ready' || echo 'x-1 NotReady' ;;
+  *' configmap/kubewright-addresses '*) printf '%s\\n' ${entries} ;;
+  *' pods '*) printf '%s\\n' '${pod('cp-1', 'True')}' '${pod('x-1', 'False')}' ;;
+  *' controllerrevisions '*) echo 'a|2|new' ;;
+  esac`,
+  );
+  return exitCodeOf({ kind: 'rolled-out', workload: `ns/${kind}/a`, deadlineSeconds: 100 });
+}
+
+it.each([
+  ['others have joined', 'cp-1 own_cp-1 x-1', 0],
+  ['kubewright has joined', 'cp-1 own_cp-1 own_x-1', 1],
+  ['a cluster without the record has', 'cp-1', 1],
+])('the wait for a Deployment, with a pod on a lost worker that %s', (_whose, entries, exitCode) =>
+  expect(rolloutEnd('Deployment', entries)).toBe(exitCode),
+);
+
+it.each([
+  ['others have joined', 'cp-1 own_cp-1', 0],
+  ['kubewright has joined', 'cp-1 own_cp-1 own_x-1', 1],
+])('the wait for a DaemonSet, during which a worker goes down that %s', (_whose, entries, exitCode) =>
+  expect(rolloutEnd('DaemonSet', entries)).toBe(exitCode),
+);
+
+it.each([
+  ['has lost its Node', '', 0],
+  ['has stopped reporting', 'Unknown', 0],
+  ['still runs', 'True', 1],
+])('a drain that fails on a worker that %s', (_what, ready, exitCode) => {
+  root.standIn('kubectl', `case "$*" in *' --ignore-not-found '*Ready*) printf '${ready}' ;; *) exit 1 ;; esac`);
+  const drain = { kind: 'node-drained', node: 'x-1', keepsSystemPods: true } as const;
+  expect([exitCodeOf({ ...drain, mayVanish: true }), exitCodeOf(drain)]).toEqual([exitCode, 1]);
+});

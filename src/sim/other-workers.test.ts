@@ -1,0 +1,201 @@
+import { beforeAll, describe, expect, it, vi } from 'vitest';
+import type { LoadedCluster } from '../app/files/cluster-file.ts';
+import type { Reach } from '../app/fleet/fleet.ts';
+import { clusterStatus } from '../app/inspect/status.ts';
+import { VirtualClock } from '../engine/virtual-clock.ts';
+import { NODE_LIST } from '../facts/kubelet-addresses.ts';
+import { foreignObjects } from '../model/foreign.ts';
+import { toHostId } from '../plan/plan.ts';
+import { nodeStateWords } from '../render/node-state.ts';
+import { controlPlane } from '../spec/testing/cluster-texts.ts';
+import { asLines } from '../util/progress.ts';
+import { applyOn, carryOut, madeFor, never, planOn } from './deployment.ts';
+import { copyWorld } from './grow-world.ts';
+import { verifyWorld } from './judge-world.ts';
+import { planWithArtifacts } from './plan-with-artifacts.ts';
+import { SimMachine } from './sim-machine.ts';
+import { SimOperator } from './sim-operator.ts';
+import { SimWorld } from './sim-world.ts';
+import { allowing, comeAndGo, comes, goesDown, vanishes } from './testing/other-workers.ts';
+import { fileWith, workerLine } from './testing/small-file.ts';
+
+vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
+
+const NODES = [controlPlane(1), workerLine(1)];
+const fileOf = (spec = '', version?: string): LoadedCluster => fileWith(spec, NODES, version);
+const [plain, withoutWorker] = [fileOf(), fileWith('', [controlPlane(1)])];
+const deployed = new SimWorld(plain.cluster, new VirtualClock());
+beforeAll(async () => void (await applyOn(deployed, plain)));
+
+/** The running cluster with the worker `spot-1`. */
+function withSpot(more?: Parameters<typeof comes>[2]): SimWorld {
+  const world = copyWorld(deployed, plain.cluster);
+  comes(world, 'spot-1', more);
+  return world;
+}
+
+const noLogin: Reach = (machines) => {
+  throw new Error(`kubewright logs in to ${machines.map(({ name }) => name).join(', ')}`);
+};
+
+/** `kubewright apply --yes` with these values of `--allow`. It reaches only the machines of the world. */
+async function apply(world: SimWorld, loaded: LoadedCluster, ...words: readonly string[]) {
+  const onProgress = asLines((line) => world.said.push(line));
+  const request = { signal: never(), onProgress, purpose: allowing(...words), dead: world.dead, reach: noLogin };
+  const { planned, outcome } = await carryOut(world, ({ fleet }) =>
+    world.clock.drive(planWithArtifacts(loaded, madeFor, { ...request, fleet })),
+  );
+  expect([outcome?.failed ?? [], planned.refused]).toEqual([[], []]);
+  return planned.plan.steps.map(({ id }) => id);
+}
+
+const listOf = ({ cluster }: SimWorld) => cluster!.configMaps[NODE_LIST]!;
+function setList({ cluster }: SimWorld, list: Readonly<Record<string, string>>): void {
+  cluster!.configMaps = { ...cluster!.configMaps, ...foreignObjects({ [NODE_LIST]: list }) };
+}
+
+/** As kubewright 0.6.0 wrote it. */
+const OLD_LIST = { 'cp-1': '10.0.0.11', 'w-1': '10.0.0.21' };
+
+describe('a node that kubewright has joined', () => {
+  it('needs --allow remove, and leaves the record with its Node. An entry of the user stays', async () => {
+    const world = withSpot();
+    setList(world, { ...listOf(world), 'spot-1': '10.0.8.1' });
+    await expect(apply(world, withoutWorker)).rejects.toThrow('would remove w-1');
+    await apply(world, withoutWorker, 'remove=w-1');
+    expect(Object.keys(listOf(world)).sort()).toEqual(['cp-1', 'own_cp-1', 'spot-1']);
+  });
+
+  it('is known from the moment at which it has a Node, also if its join is killed', async () => {
+    const world = copyWorld(deployed, plain.cluster);
+    world.machines.set(toHostId('w-2'), new SimMachine('w-2', '10.0.0.22'));
+    world.onMoment = (machine) => {
+      if (machine.name === 'w-2' && 'w-2' in world.cluster!.nodes) machine.cut();
+    };
+    const { outcome } = await applyOn(world, fileWith('', [...NODES, workerLine(2)]));
+    expect(outcome?.failed.map(({ step }) => step)).toEqual(['w-2/join']);
+    await expect(planOn(world, plain)).rejects.toMatchObject({ details: [expect.stringContaining('would remove it')] });
+  });
+
+  it('stays its own if somebody else has deleted its Node, or if it was removed as dead', async () => {
+    for (const isDead of [false, true]) {
+      const world = copyWorld(deployed, plain.cluster);
+      const node = world.cluster!.nodes['w-1']!;
+      world.machine('w-1').cut();
+      if (isDead) world.cluster!.put({ ...node, isSilent: true });
+      else vanishes(world, 'w-1');
+      world.dead = isDead ? ['w-1'] : [];
+      await applyOn(world, withoutWorker);
+      expect(Object.keys(world.cluster!.nodes)).toEqual(['cp-1']);
+      expect(listOf(world)['w-1']).toBeUndefined();
+      world.dead = [];
+      world.cluster!.put(node);
+      await expect(planOn(world, withoutWorker)).rejects.toMatchObject({
+        details: [expect.stringContaining('would remove it')],
+      });
+    }
+  });
+
+  it('is recorded from the file in an older cluster, where an unknown worker is a removal', async () => {
+    const world = withSpot();
+    setList(world, OLD_LIST);
+    await expect(planOn(world, plain)).rejects.toMatchObject({ details: [expect.stringContaining('node spot-1')] });
+    await expect(apply(copyOf(OLD_LIST), withoutWorker)).rejects.toThrow('would remove w-1');
+    vanishes(world, 'spot-1');
+    expect(await apply(world, plain)).toEqual(['cluster/addresses']);
+    comes(world, 'spot-1');
+    expect(await apply(world, plain)).toEqual([]);
+  });
+});
+
+function copyOf(list: Readonly<Record<string, string>>): SimWorld {
+  const world = copyWorld(deployed, plain.cluster);
+  setList(world, list);
+  return world;
+}
+
+it('still rejects an unknown control plane', async () => {
+  await expect(planOn(withSpot({ isControlPlane: true }), plain)).rejects.toMatchObject({ code: 'refused' });
+});
+
+describe('a worker that others have joined', () => {
+  it('causes no step and no login, whether it is up or down', async () => {
+    const world = withSpot();
+    expect(await apply(world, plain)).toEqual([]);
+    goesDown(world, 'spot-1');
+    expect(await apply(world, plain)).toEqual([]);
+  });
+
+  it('is listed by status, and verify says when it is down', async () => {
+    const world = withSpot();
+    goesDown(world, 'spot-1');
+    const { fleet } = new SimOperator(world);
+    const { nodes } = await world.clock.drive(clusterStatus({ cluster: plain.cluster, fleet, signal: never() }));
+    expect(nodeStateWords(nodes.at(-1)!, true)).toEqual(['NotReady', 'kubelet does not report', 'joined by others']);
+    expect(await verifyWorld(world, plain.cluster)).toEqual([
+      'node-not-ready spot-1: its kubelet has stopped reporting',
+    ]);
+  });
+
+  it('comes and goes during an upgrade and its rollback', async () => {
+    const world = withSpot();
+    world.daemonPodMs = 1000;
+    const old = { kubeletVersion: world.cluster!.nodes['w-1']!.kubeletVersion };
+    comeAndGo(world, old);
+    const mirror = 'registries: { registry.k8s.io: { mirrors: ["https://m.io"] } }';
+    await apply(world, fileOf(mirror));
+    expect(await apply(world, fileOf(mirror, '1.37.3'))).toContain('w-1/drain');
+    expect(await apply(world, fileOf(mirror), 'downgrade')).toContain('w-1/drain');
+    expect(world.otherWorkers.size).toBeGreaterThan(10);
+    for (const name of world.otherWorkers.keys()) vanishes(world, name);
+    expect([...world.violations, ...(await verifyWorld(world, plain.cluster))]).toEqual([]);
+  });
+
+  it.each([
+    ['v1.33.0', '1.37.3', true],
+    ['v1.38.1-vendor', '1.37.3', true],
+    ['v1.34.0', '1.37.3', false],
+    ['v1.36.99', '1.36.8', false],
+  ])('with the kubelet %s, stops an upgrade to %s: %s', async (kubeletVersion, version, stops) => {
+    const why = await planOn(withSpot({ kubeletVersion }), fileOf('', version)).then(
+      () => '',
+      (error: { details: string[] }) => error.details.join(),
+    );
+    expect(why).toMatch(stops ? /spot-1 runs/ : /^$/);
+  });
+
+  it('is drained and deleted if the user names it', async () => {
+    const world = withSpot();
+    expect(await apply(world, plain, 'remove=spot-1')).toEqual(['spot-1/drain', 'spot-1/forget']);
+    expect(Object.keys(world.cluster!.nodes).sort()).toEqual(['cp-1', 'w-1']);
+  });
+
+  it('may vanish during that drain', async () => {
+    const world = withSpot();
+    world.onMoment = () => vanishes(world, 'spot-1');
+    expect(await apply(world, plain, 'remove=spot-1')).toContain('spot-1/drain');
+  });
+
+  it('has its volumes released only if it is silent and named as dead', async () => {
+    const world = withSpot();
+    world.dead = ['spot-1'];
+    await expect(apply(world, plain)).rejects.toMatchObject({
+      details: [expect.stringContaining('not known to be dead')],
+    });
+    goesDown(world, 'spot-1');
+    world.dead = [];
+    await expect(apply(world, plain, 'remove=spot-1')).rejects.toMatchObject({
+      hint: expect.stringContaining('--dead spot-1') as string,
+    });
+    world.dead = ['spot-1'];
+    expect(await apply(world, plain)).toEqual(expect.arrayContaining(['spot-1/free', 'spot-1/forget']));
+    expect(Object.keys(world.cluster!.configMaps)).not.toContain('kube-system/kubewright-departed');
+  });
+
+  it('is taken over only with --allow, if the file has it', async () => {
+    const world = copyOf({ 'cp-1': '10.0.0.11', 'own_cp-1': 'true' });
+    await expect(apply(world, plain)).rejects.toThrow('takes over w-1');
+    await apply(world, plain, 'take-over=w-1');
+    await expect(apply(world, withoutWorker)).rejects.toThrow('would remove w-1');
+  });
+});
