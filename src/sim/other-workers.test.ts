@@ -199,3 +199,32 @@ describe('a worker that others have joined', () => {
     await expect(apply(world, withoutWorker)).rejects.toThrow('would remove w-1');
   });
 });
+
+describe('a change that such a worker cannot follow', () => {
+  it.each([
+    ['reaches nodes only over SSH', fileOf('', '1.36.8'), plain],
+    ['the old kube-proxy mode', fileOf('kubeProxy: { mode: nftables }'), plain],
+    ['at a.io', fileOf('endpoint: { external: b.io }'), fileOf('endpoint: { external: a.io }')],
+  ])('needs --allow while it runs: %s', async (reason, after, before) => {
+    const world = withSpot();
+    await apply(world, before);
+    await expect(apply(world, after)).rejects.toMatchObject({
+      what: 'this change cuts off spot-1, which others have joined',
+      details: [expect.stringContaining(reason)],
+    });
+    expect((await planOn(world, after)).json.allow).toEqual(['cut-off']);
+    goesDown(world, 'spot-1');
+    expect((await planOn(world, after)).json.allow).toEqual([]);
+  });
+
+  it.each([
+    ['', ['remove=cp-1', 'cut-off']],
+    ['endpoint: { external: a.io }', ['remove=cp-1']],
+  ])('is the removal of a control plane, unless the API has an address of its own: %s', async (spec, allow) => {
+    const world = withSpot();
+    world.machines.set(toHostId('cp-2'), new SimMachine('cp-2', '10.0.0.12'));
+    await apply(world, fileWith(spec, [...NODES, controlPlane(2)]));
+    const { json } = await planOn(world, fileWith(spec, [controlPlane(2), workerLine(1)]));
+    expect(json.allow?.toSorted()).toEqual(allow.toSorted());
+  });
+});

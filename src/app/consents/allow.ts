@@ -65,6 +65,12 @@ export const newerRecordWord = {
   meaning: 'change a cluster that has defaults or formats of a later kubewright',
 } as const satisfies AllowWord;
 
+export const cutOffWord = {
+  code: 'cut-off',
+  takes: '[=NODE]',
+  meaning: 'continue although workers that others have joined cannot follow',
+} as const satisfies AllowWord;
+
 export const lockAllows: AllowList = {
   commands: ['artifacts lock'],
   words: [{ code: 'digest', takes: '=NAME.SHA256', meaning: 'accept this download from a mirror' }],
@@ -86,6 +92,7 @@ export const applyAllows: AllowList = {
     { code: 'upgrade-again', takes: '=VERSION', meaning: 'upgrade to a release that was rolled back' },
     { code: 'next-minor', takes: '=VERSION', meaning: 'install a minor version that kubewright does not know yet' },
     newerRecordWord,
+    cutOffWord,
     {
       code: 'pod-security',
       takes: '=NAMESPACE',

@@ -38,6 +38,7 @@ import type { ArtifactSource } from '../releases/artifact-source.ts';
 import { etcdNotices, followEtcd } from './choose-etcd.ts';
 import { followRuntime, runtimeNotices } from './choose-runtime.ts';
 import { chooseVersion, type Sources, type Stage } from './choose-version.ts';
+import { checkOtherWorkers } from './cut-off-workers.ts';
 import { lockedSources, presumedSource } from './locked-sources.ts';
 import { firstLook, lookAgain, type Look } from './look-for-plan.ts';
 import { oldPluginNotice } from './old-plugin-notice.ts';
@@ -164,7 +165,10 @@ async function planVersion(
     ...(await checkRollbackConsent(answer.changes, look, context)),
     ...checkEtcdConsent(answer, snapshot, context),
   ];
-  const ofRecord = checkRecordConsents(answer, addons.input, context);
+  const ofRecord = [
+    ...checkRecordConsents(answer, addons.input, context),
+    ...checkOtherWorkers(answer, addons.input, source, context),
+  ];
   const ofPods = await checkPodSecurity(answer.keys, look, context);
   const ofAddons = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
   const notice = oldPluginNotice(addons.input, lastVersion);

@@ -16,7 +16,7 @@ function judge({
     members: nodes.map((node, at) => ({ workload: DB, pod: `db-${at + 1}`, node })),
   };
   const actions = [means({ kind: 'api-clients-restarted', workloads: [DB], digest: 'a', unawaited })];
-  const seen = { without: ['w-3'], unready, clients } as unknown as WholeCluster;
+  const seen = { without: ['w-3'], ofOthers: [], unready, clients } as unknown as WholeCluster;
   return () => refuseEndlessWaits(seen, { plan: { steps: [{ actions }] } as unknown as DeployPlan, isBegun });
 }
 

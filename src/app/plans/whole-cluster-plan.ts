@@ -1,6 +1,8 @@
 import { AppError } from '../../errors/app-error.ts';
 import { API_CLIENT_LISTS, apiClientsOf, oldPodsWaiver, type ApiClients } from '../../facts/api-clients.ts';
+import type { NodeFact } from '../../facts/cluster-facts.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
+import { downAmong, otherWorkersIn } from '../../facts/decisions/node-owners.ts';
 import { plainLine } from '../../facts/diagnosis/plain-line.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
@@ -36,7 +38,9 @@ export interface WholeCluster {
   readonly clients: ApiClients;
   /** Workers that are down, and that the user has named with `--allow unreachable`. */
   readonly without: readonly string[];
-  /** Other workers that are not Ready. */
+  /** Workers that others have joined. The rotation cannot reach them. */
+  readonly ofOthers: readonly NodeFact[];
+  /** Further workers of the file that are not Ready. */
   readonly unready: readonly string[];
   /** Asks the control plane that answered about the cluster. */
   readonly ask: <T>(question: Question<T>) => Promise<T>;
@@ -105,7 +109,7 @@ export async function lookAtWholeCluster(
   const ask: WholeCluster['ask'] = (question) => askNode(asked, question, signal);
   const clients = apiClientsOf(await readLists(asked, API_CLIENT_LISTS, signal));
   warnOfUnusedWaivers(clients, context);
-  return { snapshot, without, unready, clients, ask };
+  return { snapshot, without, ofOthers: otherWorkersIn(snapshot, cluster), unready, clients, ask };
 }
 
 function warnOfUnusedWaivers({ workloads }: ApiClients, { purpose, onProgress }: SettleContext): void {
@@ -128,7 +132,7 @@ function wordsToGoOn(workers: readonly string[]): string {
  * `isBegun`: the earlier run itself may have made a worker NotReady.
  */
 export function refuseEndlessWaits(
-  { without, unready, clients }: WholeCluster,
+  { without, ofOthers, unready, clients }: WholeCluster,
   { plan, isBegun }: { readonly plan: DeployPlan; readonly isBegun: boolean },
 ): void {
   if (!isBegun && unready.length > 0)
@@ -146,9 +150,8 @@ export function refuseEndlessWaits(
   // Kubernetes replaces such a pod only when it is sure to have ended, and no other one before it is ready.
   const members = clients.members.filter(({ workload }) => awaited.includes(workload));
   const running = new Set(members.flatMap(({ workload, node }) => (node === undefined ? [] : workload)));
-  const stuck = members.filter(({ workload, node }) =>
-    node === undefined ? running.has(workload) : without.includes(node),
-  );
+  const down = new Set([...without, ...downAmong(ofOthers)]);
+  const stuck = members.filter(({ workload, node }) => (node === undefined ? running.has(workload) : down.has(node)));
   if (stuck.length === 0) return;
   const flags = [...new Set(stuck.map(({ workload }) => `--allow ${oldPodsWaiver(workload)}`))].join(' ');
   throw new AppError('refused', 'StatefulSets cannot restart while one of their pods cannot run', {

@@ -1,9 +1,10 @@
-import { workloadWords, type AllowList, type AllowWord } from '../../app/consents/allow.ts';
+import { cutOffWord, workloadWords, type AllowList, type AllowWord } from '../../app/consents/allow.ts';
 
 /** What a rotation may leave behind. */
 export const exceptionWords = [
   { code: 'unreachable', takes: '=NODE', meaning: 'continue without this worker, which is down' },
   { code: 'old-pods', takes: '=NAMESPACE.NAME', meaning: 'continue although this workload keeps old pods' },
+  cutOffWord,
 ] as const satisfies readonly AllowWord[];
 
 export const selfSignedWord = {

@@ -1,3 +1,4 @@
+import { SILENT, type Purpose } from '../../../app/consents/consents.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import { judgeMachines } from '../run/restore/judge-machines.ts';
 import type { Restoring } from '../../../app/deploy/restoring.ts';
@@ -13,6 +14,7 @@ import {
 import { ENCRYPTION_CONFIG } from '../../../shell/remote-paths.ts';
 import { sha256 } from '../../../util/sha256.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
+import { expectOthersOff, ownNodesOf } from '../run/restore/other-workers.ts';
 
 const ID = 'ab'.repeat(32);
 
@@ -25,7 +27,7 @@ export function backupOf(
   loaded: LoadedCluster,
   nodeSettings?: Restoration['nodeSettings'],
   defaults = featuresOfVersion(3),
-): () => Restoring {
+): (purpose?: Purpose) => Restoring {
   const from = world.machine(loaded.cluster.nodes.some(({ name }) => name === 'cp-2') ? 'cp-2' : 'cp-1');
   const files = new Map([
     ...SHARED_PKI_FILES.map((file) => [backupKeySlot(file).slot, from.text(`${PKI_DIR}/${file}`)] as const),
@@ -36,7 +38,10 @@ export function backupOf(
     objects: { uid: world.cluster?.uid ?? '' },
     manifest: { authority: sha256(from.text(CLUSTER_CA)), etcd: { clusterId: 'c1' } },
   };
-  const restoration = {
+  const { nodes = {}, configMaps = {} } = world.cluster ?? {};
+  const addresses = Object.values(nodes).map(({ name, internalIPs: [address = ''] }) => [name, address] as const);
+  const objects = { nodes: Object.fromEntries(addresses), configMaps };
+  const ofBackup = {
     backup: ID,
     blob: { artifact: 'snapshot', sha256: 'd7', sizeBytes: 1 },
     sizeBytes: 1,
@@ -46,14 +51,16 @@ export function backupOf(
     keyFiles: SHARED_PKI_FILES,
     defaults,
   } as const;
-  return () => ({
-    restoration,
+  return (purpose = SILENT) => ({
+    restoration: ofBackup,
     secrets: new Map([
       [SNAPSHOT_KEY.slot, Buffer.from('passphrase')],
       ...[...files].map(([slot, text]) => [slot, Buffer.from(text)] as const),
     ]),
     judge: async (snapshot) => {
       const met = judgeMachines(loaded, identity, snapshot);
+      if (met !== 'begun') expectOthersOff(objects, loaded.cluster, snapshot, { purpose, onProgress: () => undefined });
+      const restoration = { ...ofBackup, ownNodes: ownNodesOf(objects, loaded.cluster, snapshot) };
       if (typeof met === 'string') return { snapshot, restoration };
       const replaces = { keptAs: 'before-restore-2026-01-31T120000Z', savedOn: met.savedOn, unknownPods: {} };
       return {

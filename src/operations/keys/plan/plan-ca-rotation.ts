@@ -1,6 +1,7 @@
 import type { Action } from '../../../actions/action.ts';
 import { termsOf } from '../../../actions/kinds/issue-shell.ts';
 import { CA_FILES, caRotationProbes, newCaFile, type TrustState } from '../../../facts/ca-rotation.ts';
+import { otherWorkersIn } from '../../../facts/decisions/node-owners.ts';
 import { joinProbes } from '../../../facts/join-state.ts';
 import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
@@ -11,6 +12,7 @@ import { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
 import { CONTROL_PLANES, goal, means, type DeployPlan, type Draft } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
+import { drainDraft } from '../../../planners/drains/drain-drafts.ts';
 import type { RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../../../planners/files/api-proxy.ts';
 import { keepingPods, oneWorkerFirst } from '../../../planners/machine/keeping-pods.ts';
@@ -86,6 +88,7 @@ export function planCaRotation({
   const { issuersIn, needsApply, retired } = next;
   const isGiven = cluster.wide.companyCa !== undefined;
   const planning: RotationPlanning = { board, standings, apiClients, exceptions, issuersIn, isGiven, retired };
+  if (!onlyPrepares) drainOtherWorkers(board, cluster);
   const trusting = planTrust(planning);
   const issued = onlyPrepares ? [] : planIssue(planning, trusting);
   if (!onlyPrepares)
@@ -97,6 +100,17 @@ export function planCaRotation({
     );
   const isPrepared = standings.filter(isControlPlane).every(({ hasLogin }) => hasLogin);
   return { plan: board.plan(desired), isBegun: standings.some(({ hasNew }) => hasNew), isPrepared, needsApply };
+}
+
+/**
+ * Workers that others have joined lose the cluster, so all later steps wait until their pods have moved.
+ * They stay cordoned. Each has a step of its own, because any may vanish.
+ */
+function drainOtherWorkers(board: DraftBoard, cluster: Cluster): void {
+  const turns = new Turns(board);
+  for (const { name: node, isReady } of otherWorkersIn({ cluster: board.peek() }, cluster))
+    if (isReady) turns.add(drainDraft(cluster.wide, { id: `${node}/drain`, node, stays: true, mayVanish: true }));
+  board.hold(turns.needs());
 }
 
 interface RotationPlanning {

@@ -1,3 +1,4 @@
+import { checkCutOff } from '../../../app/consents/cut-off-consent.ts';
 import type { ApiClients } from '../../../facts/api-clients.ts';
 import { caRotationLook, planCaRotation } from '../plan/plan-ca-rotation.ts';
 import { copiedLogins, copyProbes, type CopiedLogin } from '../../../app/inspect/copied-logins.ts';
@@ -57,6 +58,9 @@ export async function planClusterCaRotation(
   });
   if ('obstacle' in answer) return refuseObstacle(answer.obstacle);
   refuseEndlessWaits(seen, answer);
+  const workers = context.onlyPrepares ? [] : seen.ofOthers.map(({ name }) => name);
+  const reasons = ['they keep the old CA, so kubewright drains them first. Afterwards, replace them with new workers'];
+  checkCutOff({ workers, reasons, advice: 'to continue' }, context);
   if (answer.isBegun) context.onProgress('an earlier run started to replace the CAs. This run continues');
   const needsKey = answer.plan.steps.some(({ actions }) =>
     actions.some(({ action }) => action.kind === 'new-cas' && action.given !== undefined),

@@ -1,3 +1,4 @@
+import { checkCutOff } from '../../../app/consents/cut-off-consent.ts';
 import type { ApiClients } from '../../../facts/api-clients.ts';
 import type { Question } from '../../../facts/question.ts';
 import { TOKEN_SECRETS_SCRIPT, parseTokenSecrets, type TokenSecret } from '../facts/token-secrets.ts';
@@ -61,6 +62,10 @@ export async function planClusterSaKeyRotation(
   if ('obstacle' in answer) return refuseObstacle(answer.obstacle);
   refuseEndlessWaits(seen, answer);
   const { plan, isBegun, restartsClients } = answer;
+  const workers = context.until === 'new' ? seen.ofOthers.flatMap(({ name, isSilent }) => (isSilent ? [] : name)) : [];
+  const reasons = ['their pods lose the API until their kubelets renew the tokens, which can take an hour'];
+  const advice = 'to avoid that, run the command with --keep-old, and wait an hour. Then, or to continue now';
+  checkCutOff({ workers, reasons, advice }, context);
   if (isBegun) context.onProgress('an earlier run started to replace the key. This run continues');
   return {
     ...(await wholeClusterPlan(loaded, seen, plan, context)),

@@ -2,6 +2,7 @@ import { open } from 'node:fs/promises';
 import { addonRecordName, addonRecordsIn, type AddonRecords } from '../../../../addons/facts/addon-records.ts';
 import { tunnelsOf } from '../../../../facts/found-network.ts';
 import { keptOf, type KeptSettings } from '../../../../facts/kept-settings.ts';
+import { NODE_LIST } from '../../../../facts/kubelet-addresses.ts';
 import { RECORD_NAMESPACE, recordName, recordOf } from '../../../../facts/node-record.ts';
 import { agentOf } from '../../../../facts/probes/agent-of.ts';
 import { ciliumTunnelsOf } from '../../../../facts/probes/plugin-state.ts';
@@ -45,7 +46,7 @@ const WORKLOADS: ReadonlySet<string> = new Set([
   'statefulsets',
 ]);
 /** The only ConfigMaps that are read, besides the records of nodes. */
-const CONFIG_MAPS: ReadonlySet<string> = new Set(['kube-system/kubeadm-config', 'kube-system/kubewright']);
+const CONFIG_MAPS: ReadonlySet<string> = new Set(['kube-system/kubeadm-config', 'kube-system/kubewright', NODE_LIST]);
 const SERVICES = 'services/specs/';
 const CILIUM_CONFIG = 'kube-system/cilium-config';
 

@@ -26,6 +26,7 @@ import { boardOf, fitToFile } from './fit-to-file.ts';
 import { judgeMachines, type RunningCluster } from './judge-machines.ts';
 import type { OpenedBackup } from './open-backup.ts';
 import type { JudgedRestoration } from '../../../../app/deploy/restoring.ts';
+import { expectOthersOff, ownNodesOf } from './other-workers.ts';
 import { unknownPods } from './unknown-pods.ts';
 import { judgeRestoredWorkloads } from './restored-workloads.ts';
 import { oldKeyLines, reportOldAddresses } from './report-old-addresses.ts';
@@ -58,7 +59,7 @@ export async function planRestore(
   const withWorkloads = judgeRestoredWorkloads(loaded.cluster, backup.objects, context.purpose);
   const addons = awaitedAddons(loaded.cluster.addonSpecs ?? [], backup.objects);
   const webhooks = webhooksOf(loaded, backup, context);
-  const restoration = {
+  const ofBackup = {
     ...restorationOf(backup, defaults),
     addons,
     webhooks,
@@ -74,6 +75,8 @@ export async function planRestore(
   const judge = async (snapshot: Snapshot): Promise<JudgedRestoration> => {
     const met = judgeMachines(loaded, backup, snapshot, context.dead);
     if (met === 'begun') onProgress('an earlier run began to restore this backup. This run continues it');
+    else expectOthersOff(backup.objects, loaded.cluster, snapshot, { ...context, onProgress });
+    const restoration = { ...ofBackup, ownNodes: ownNodesOf(backup.objects, loaded.cluster, snapshot) };
     if (typeof met === 'string') return { snapshot, restoration };
     expectNamed(loaded, met, { ...context, onProgress });
     const pods = await unknownPods(context.fleet, met.nodes, backup.objects, context.signal);
@@ -86,7 +89,7 @@ export async function planRestore(
       restoration: { ...restoration, replaces },
     };
   };
-  const restoring = { restoration, secrets: secretsOf(backup, defaults), judge };
+  const restoring = { restoration: ofBackup, secrets: secretsOf(backup, defaults), judge };
   const mode = { kind: 'restore', restoring } as const;
   const planned = await planCluster({ ...loaded, cluster: withoutHolds(loaded.cluster) }, { ...context, mode });
   return {

@@ -1,0 +1,84 @@
+import type { Action } from '../../actions/action.ts';
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { otherWorkersOf } from '../../facts/decisions/node-owners.ts';
+import type { ClusterWide } from '../../model/cluster.ts';
+import { DNS_CACHE_WORKLOAD } from '../../model/dns-cache.ts';
+import { allOf } from '../../parts/parts-of.ts';
+import { DraftBoard } from '../../planners/board/draft-board.ts';
+import { SIGNED, startsSigning } from '../../planners/changes/held-changes.ts';
+import { plannedParts, type DeployAnswer, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import { NAME_KEYS } from '../../planners/settings/changed-keys.ts';
+import type { Consent } from '../consents/consents.ts';
+import { checkCutOff } from '../consents/cut-off-consent.ts';
+import type { ArtifactSource } from '../releases/artifact-source.ts';
+import type { PlanContext } from './plan-context.ts';
+
+/** Finds the changes of a plan that running workers of others cannot follow. A restore has its own check. */
+export function checkOtherWorkers(
+  answer: DeployAnswer,
+  input: DeployInput,
+  source: Pick<ArtifactSource, 'bundle'>,
+  context: PlanContext,
+): readonly Consent[] {
+  const { cluster, snapshot } = input;
+  if (snapshot.cluster.state !== 'known' || context.mode.kind === 'restore') return [];
+  const seen = snapshot.cluster.value;
+  const leaving = new Set(answer.removals.map(({ node }) => node));
+  const workers = otherWorkersOf(seen, cluster).flatMap(({ name, isSilent }) =>
+    isSilent === true || leaving.has(name) ? [] : name,
+  );
+  if (workers.length === 0) return [];
+  const actions = answer.plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
+  const isPublic = input.release.imageSet === 'published' && source.bundle === undefined;
+  const reasons = [
+    ...ofEndpoint(answer, cluster.wide),
+    ...(isPublic ? [] : ofImages(actions, input, seen)),
+    ...actions.flatMap(ofAction),
+    ...(startsSigning(new DraftBoard(snapshot), cluster.wide)
+      ? [`with the default ${SIGNED}, the API servers reject the certificates of their kubelets`]
+      : []),
+  ];
+  const advice = 'switch these workers off first. If you have prepared them, or will replace them';
+  return checkCutOff({ workers, reasons, advice }, context);
+}
+
+function ofEndpoint({ keys, removals }: DeployAnswer, wide: ClusterWide): readonly string[] {
+  const lost = keys.filter(({ key, from }) => (key === NAME_KEYS.virtual || key === NAME_KEYS.external) && from);
+  const hasSharedAddress = (wide.external ?? wide.virtualAddress ?? wide.kubeVip) !== undefined;
+  const servers = hasSharedAddress ? [] : removals.filter(({ role }) => role === 'control-plane');
+  return [
+    ...lost.map(({ key, from }) => `they may reach the API at ${String(from)}, which ${key} no longer has`),
+    ...servers.map(
+      ({ node }) => `they may reach the API at ${node}, because the cluster has no virtual IP or load balancer`,
+    ),
+  ];
+}
+
+/** A mirror in the file counts as a registry from which other workers pull too. */
+function ofImages(actions: readonly Action[], input: DeployInput, { workloads }: ClusterFacts): readonly string[] {
+  const changed = new Set(
+    actions.flatMap((action) => {
+      if (action.kind === 'addons-upgraded') return Object.keys(action.images);
+      return action.kind === 'objects' ? [action.digestHolder] : [];
+    }),
+  );
+  const mirrored = input.cluster.wide.registries.filter(({ mirrors, server }) => mirrors.length > 0 || server);
+  return allOf(plannedParts(input)).flatMap(({ artifacts, workloads: [workload] = [] }) => {
+    if (workload === undefined || !changed.has(workload.name)) return [];
+    const images: readonly string[] = (artifacts?.nodeImages ?? []).map((role) => input.release.images[role]);
+    if (images.some((image) => workloads[workload.name]?.images?.includes(image))) return [];
+    return images
+      .filter((image) => !mirrored.some(({ name }) => image.startsWith(`${name}/`)))
+      .map(
+        (image) =>
+          `${workload.name} gets ${image}, which reaches nodes only over SSH. Put it into a mirror of spec.registries`,
+      );
+  });
+}
+
+function ofAction(action: Action): readonly string[] {
+  if (action.kind === 'kube-proxy-due') return ['they keep the rules of the old kube-proxy mode'];
+  return action.kind === 'objects-absent' && action.workload === DNS_CACHE_WORKLOAD
+    ? ['their pods may still ask the DNS cache, which this plan removes']
+    : [];
+}
