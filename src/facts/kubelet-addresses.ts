@@ -2,12 +2,14 @@
  * The cluster's list of nodes. Only administrators can write in kube-system. A kubelet's own report would prove nothing.
  * - `NODE`: the addresses that its kubelet may have in its serving certificate. Users may add such entries.
  * - `own_NODE`: kubewright has joined it. No node has `_` in its name.
+ * - `other_workers`: `spec.otherWorkers` as `PREFIX NETWORK`.
  *
  * kubewright 0.6.0 replaces the whole list. So a cluster has the marks of all of kubewright's nodes, or none.
  */
 export const KUBELET_ADDRESSES = { namespace: 'kube-system', name: 'kubewright-addresses' } as const;
 export const NODE_LIST = `${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`;
 
+export const DECLARED_ENTRY = 'other_workers';
 export const OWN_PREFIX = 'own_';
 export const ownEntry = (node: string): string => `${OWN_PREFIX}${node}`;
 

@@ -15,6 +15,7 @@ export function digestOfCluster(cluster: Cluster): string {
     canonicalJson({
       wide: { ...wide, ...addons },
       nodes: cluster.nodes.map(plainNode),
+      otherWorkers: cluster.otherWorkers,
       controlPlanes: cluster.controlPlanes.members,
       addons: cluster.addonSpecs?.map(plainAddon),
     }),

@@ -12,6 +12,7 @@ import type { KubeletFilter } from './kubelet-filter.ts';
 import type { MachineSettings } from './machines.ts';
 import type { Membership } from './membership.ts';
 import { PLAIN_SYSTEM, type NodeSystem } from './node-system.ts';
+import type { OtherWorkers } from './other-workers.ts';
 import type { PodSettings, PodsOfNode } from './pod-settings.ts';
 import type { DrainPolicy, RolloutCommands, RolloutConditions, RolloutGroup } from './rollout.ts';
 import type { RuntimeVersions } from './runtime-versions.ts';
@@ -336,6 +337,7 @@ export interface Cluster {
     readonly originals: ReadonlyMap<string, string>;
   };
   readonly nodes: readonly ClusterNode[];
+  readonly otherWorkers?: OtherWorkers | undefined;
   readonly controlPlanes: Membership<ControlPlanePeer>;
   /** How many workers an upgrade may change at the same time. Each worker is in exactly one group. */
   readonly rollout: readonly RolloutGroup[];

@@ -38,6 +38,10 @@ const upload = (name: string, variable: string): string =>
 /** The lines of the plan, the new file, and the file that the cluster has. */
 const CASES: readonly (readonly [lines: readonly string[], after: string, before?: string])[] = [
   [['os.packages: not set -> jq'], 'os: { packages: [jq] }'],
+  [
+    ['spec.otherWorkers.namePrefix: not set -> spot-', 'spec.otherWorkers.network: not set -> 10.0.8.0/24'],
+    'otherWorkers: { namePrefix: spot-, network: 10.0.8.0/24 }',
+  ],
   [['os.modules: not set -> iscsi_tcp'], 'os: { modules: [iscsi_tcp] }'],
   [['os.sysctls.net.ipv4.ip_forward: not set -> 1'], 'os: { sysctls: { net.ipv4.ip_forward: 1 } }'],
   [['os.trustedCAs: not set -> '], 'os: { trustedCAs: [0.pem] }'],

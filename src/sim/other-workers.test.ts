@@ -228,3 +228,29 @@ describe('a change that such a worker cannot follow', () => {
     expect(json.allow?.toSorted()).toEqual(allow.toSorted());
   });
 });
+
+describe('spec.otherWorkers', () => {
+  const DECLARED = 'otherWorkers: { namePrefix: spot-, network: 10.0.8.0/24 }';
+
+  it('lets an older cluster keep the workers that it declares, and no others', async () => {
+    const world = withSpot();
+    setList(world, OLD_LIST);
+    await expect(planOn(world, plain)).rejects.toMatchObject({
+      details: [expect.stringContaining('spec.otherWorkers')],
+    });
+    comes(world, 'spot-2', { internalIPs: ['10.0.9.2'] });
+    await expect(planOn(world, fileOf(DECLARED))).rejects.toMatchObject({
+      details: [expect.stringContaining('spot-2')],
+    });
+    vanishes(world, 'spot-2');
+    expect(await apply(world, fileOf(DECLARED))).toContain('cluster/addresses');
+    expect(listOf(world)['other_workers']).toBe('spot- 10.0.8.0/24');
+    await apply(world, plain);
+    expect(Object.keys(listOf(world))).not.toContain('other_workers');
+  });
+
+  it('is among the networks that the firewall admits', () =>
+    expect(fileOf(`${DECLARED}\nmachines: { firewall: open }`).cluster.wide.machines?.firewall?.nodeNetworks).toEqual([
+      '10.0.8.0/24',
+    ]));
+});

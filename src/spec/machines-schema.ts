@@ -17,6 +17,19 @@ const range = z
   .refine(hasNoHostBits, { error: 'network-host-bits' satisfies ProblemCode })
   .overwrite(canonicalIPv6);
 
+/** `spec.otherWorkers`. */
+export const otherWorkersSchema = z.strictObject({
+  namePrefix: z
+    .string()
+    .regex(/^[a-z][a-z0-9.-]{0,61}$/, { error: 'name-prefix-invalid' satisfies ProblemCode })
+    .describe('the start of their node names, like spot-'),
+  network: z
+    .string()
+    .refine((text) => parseRange(text) !== undefined, { error: 'range-invalid' satisfies ProblemCode })
+    .refine(hasNoHostBits, { error: 'network-host-bits' satisfies ProblemCode })
+    .describe('IPv4 CIDR that contains their addresses'),
+});
+
 /** `spec.machines`. */
 export const machinesSchema = z.strictObject({
   swap: z.enum(['keep', 'disable']).default('keep').describe('disable: turn swap off, now and at every boot'),

@@ -255,6 +255,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   ],
   'taint-duplicate': [nodes(worker('taints: ["a=b:NoSchedule", ¦"a=c:NoSchedule"]'))],
 
+  'name-prefix-invalid': [clusterText({ spec: 'otherWorkers: { namePrefix: ¦spot-*, network: 10.0.8.0/24 }' })],
   'pool-name-invalid': [clusterText({ spec: 'pools: { ¦Storage: { role: worker } }' })],
   'max-unavailable-invalid': [
     clusterText({ spec: 'rollout: { workers: { maxUnavailable: ¦0 } }' }),

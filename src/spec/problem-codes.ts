@@ -120,6 +120,11 @@ export const problemCodes = {
     'keep one',
   ),
 
+  'name-prefix-invalid': form(
+    'is not the start of a node name',
+    'kubewright compares it with the names of nodes, and takes no pattern',
+    'a lower-case letter, then lower-case letters, digits, "-" and ".", like spot-',
+  ),
   'pool-name-invalid': form(
     'is not the name of a pool',
     'nodes refer to it',

@@ -87,6 +87,7 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
     ...resolveKubeVipSecrets(spec.endpoint, absolute),
     ...(spec.backup?.upload !== undefined && { uploadLogin: resolveUploadLogin(spec.backup.upload, absolute) }),
     nodes,
+    ...(spec.otherWorkers !== undefined && { otherWorkers: spec.otherWorkers }),
     controlPlanes: membership(spec.nodes.flatMap(controlPlanePeer), (peer) => peer.name),
     rollout: resolveRollout(spec),
   };

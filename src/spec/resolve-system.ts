@@ -90,14 +90,15 @@ export function resolveMachines(spec: ClusterFile['spec']): Pick<ClusterWide, 'm
   return Object.keys(machines).length === 0 ? {} : { machines };
 }
 
-function resolveFirewall({ machines: { nodeNetworks, apiClients }, nodes }: ClusterFile['spec']): FirewallSettings {
+function resolveFirewall({ machines, nodes, otherWorkers }: ClusterFile['spec']): FirewallSettings {
+  const nodeNetworks = [...machines.nodeNetworks, ...(otherWorkers === undefined ? [] : [otherWorkers.network])];
   const outside = nodes
     .flatMap(({ address, ipv6Address }) => [address, ...(ipv6Address === undefined ? [] : [ipv6Address])])
     .filter((address) => !nodeNetworks.some((network) => isWithinRange(address, network)));
   return {
     nodeNetworks: sorted(nodeNetworks),
     otherNodes: membership(outside, String),
-    apiClients: sorted(apiClients),
+    apiClients: sorted(machines.apiClients),
   };
 }
 

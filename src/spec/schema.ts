@@ -10,7 +10,7 @@ import { addonSpecsShape } from './addons-schema.ts';
 import { backup } from './backup-schema.ts';
 import { companyCaSchema } from './company-ca-schema.ts';
 import { dnsSchema } from './dns-schema.ts';
-import { machinesSchema } from './machines-schema.ts';
+import { machinesSchema, otherWorkersSchema } from './machines-schema.ts';
 import { network } from './network-schema.ts';
 import { node, pool, rollout, ssh } from './nodes-schema.ts';
 import type { ProblemCode } from './problem-codes.ts';
@@ -195,6 +195,11 @@ const spec = z.strictObject({
     .record(form('pool-name-invalid', isClusterName), pool)
     .default({})
     .describe('settings for several nodes, by the name of the pool'),
+  otherWorkers: otherWorkersSchema
+    .optional()
+    .describe(
+      'workers that others join, for example an autoscaler. Their kubelets get serving certificates, and machines.firewall admits their network',
+    ),
   nodesFrom: form('ssh-path-invalid', isUsablePath)
     .optional()
     .describe(

@@ -1,5 +1,5 @@
 import { fileKey } from '../../facts/keys.ts';
-import { NODE_LIST, ownEntry } from '../../facts/kubelet-addresses.ts';
+import { DECLARED_ENTRY, NODE_LIST, ownEntry } from '../../facts/kubelet-addresses.ts';
 import { STARTED_LATER } from '../../facts/unit-inputs.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { command } from '../../shell/quote.ts';
@@ -109,13 +109,16 @@ export interface KubeletAddressesAction {
   readonly addresses: Readonly<Record<string, string>>;
   /** Nodes of kubewright that the cluster file lacks. They lose their addresses, and stay its own. */
   readonly former?: readonly string[];
+  /** The entry for the workers that others may join. Null removes it. */
+  readonly declared?: string | null;
   /** The unit that reads the list, if the cluster has it. */
   readonly approver?: string;
 }
 
-function entriesOf({ addresses, former = [] }: KubeletAddressesAction): Changes {
+function entriesOf({ addresses, former = [], declared }: KubeletAddressesAction): Changes {
   const marks = [...Object.keys(addresses), ...former].map((node) => [ownEntry(node), 'true'] as const);
-  return { ...addresses, ...removing(former), ...Object.fromEntries(marks) };
+  const ofOthers = declared !== undefined && { [DECLARED_ENTRY]: declared };
+  return { ...addresses, ...removing(former), ...Object.fromEntries(marks), ...ofOthers };
 }
 
 const listing = editing<KubeletAddressesAction>({

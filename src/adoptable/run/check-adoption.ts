@@ -1,3 +1,4 @@
+import { cutOffWord } from '../../app/consents/allow.ts';
 import { distinctConsents } from '../../app/consents/consent-words.ts';
 import type { Consent } from '../../app/consents/consents.ts';
 import { judgePreflight } from '../../app/deploy/preflight.ts';
@@ -10,10 +11,12 @@ import { gravestFirst, verdictOf, type FindingJson, type ReportJson } from '../.
 import { AppError } from '../../errors/app-error.ts';
 import { recordOn } from '../../facts/adoption/adoption-record.ts';
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
+import { otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { apiPauseReasons, pausesReadiness, untriedParts, type AdoptionTraits } from '../../model/adoption-risks.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { flagsDropped } from '../../rules/control-plane/running-cluster.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 import { adoptionProbes } from '../plan/adoption-probes.ts';
 import { adoptionTraitsOf } from '../plan/checks/adoption-traits.ts';
@@ -61,7 +64,7 @@ export async function checkAdoption(
   const look = await lookAtAll(given.cluster, [...preflightProbes, ...creatorProbes, ...adoptionProbes], context);
   const { snapshot, found } = withSurveys(look, await surveyNodes(given.cluster, look, context));
   const notes = new Notes();
-  checkNodes(found, notes);
+  checkNodes(found, notes, given.cluster);
   const hasOtherNodes = notes.findings().length > 0;
   const resumed = resumedFile(given);
   const isResumed = isContinued(resumed.loaded, found, snapshot);
@@ -85,7 +88,7 @@ export async function checkAdoption(
   const all: readonly FindingJson[] = [
     ...[...notes.findings(), ...moveWarnings(found)].map(({ repair: _repair, ...finding }) => finding),
     ...(isResumed ? [] : untried(traits)),
-    ...(isConverted ? [] : [...pauses(traits), ...readinessPause(traits.version)]),
+    ...(isConverted ? [] : [...pauses(traits), ...readinessPause(traits.version), ...leftWorkers(given, found)]),
     // That rule takes the old path of the key for Secrets for a manual change. `readCluster` has judged every flag.
     ...(preflight?.findings ?? []).filter(({ code }) => code !== flagsDropped.code),
     ...dnsLoop(found),
@@ -186,6 +189,23 @@ function pauses(traits: AdoptionTraits): readonly FindingJson[] {
       evidence,
       why: 'pods keep running, but nothing can change for up to a minute each time',
       fix: `choose a quiet time, and add --allow ${API_PAUSE}`,
+    },
+  ];
+}
+
+/** They get kubewright's endpoint through the settings of kube-proxy, but not its proxy. */
+function leftWorkers({ cluster }: LoadedCluster, { facts }: FoundCluster): readonly FindingJson[] {
+  const names = otherWorkersOf(facts, cluster).map(({ name }) => name);
+  if (names.length === 0) return [];
+  const { host, port } = cluster.wide.endpoint;
+  return [
+    {
+      code: cutOffWord.code,
+      severity: 'warning',
+      title: 'workers of spec.otherWorkers stay as they are, and need the new endpoint',
+      evidence: [nameRanges(names)],
+      why: `their kube-proxy reaches the API only at ${host}:${port} afterwards`,
+      fix: `give them the hosts line and the API proxy (docs/other-workers.md), then add --allow ${cutOffWord.code}`,
     },
   ];
 }

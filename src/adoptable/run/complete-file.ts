@@ -30,7 +30,7 @@ const OF_NODES = 'role|labels|taints|ssh|hold|os\\.(sysctls|hosts|trustedCAs)';
 const CARRIED_OUT = new RegExp(
   `^(apiVersion|kind|metadata|spec\\.(${[
     'kubernetes|ssh|network|dns|proxy|registries|rollout|distribution|defaults|kubeProxy|controlPlane',
-    'cloudProvider|(nodes\\.)?kubelet\\.extraArgs|nodes\\.extraAddresses',
+    'cloudProvider|otherWorkers|(nodes\\.)?kubelet\\.extraArgs|nodes\\.extraAddresses',
     `os\\.files\\.${KUBESPRAYS_RESOLVED}`,
     'os\\.(sysctls|hosts|trustedCAs)|(containerd|kubelet)\\.(config|dataDir)|' +
       'addons\\.metricsServer|endpoint\\.(mode|workerPort|kubeVip|external)',

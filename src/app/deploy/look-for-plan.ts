@@ -181,7 +181,7 @@ function isEnough(
  * Nodes of the cluster that are not in the file, or whose name the file gives to a bare machine.
  * Leaves out addresses that a node of the file has, and workers that others have joined.
  */
-function leavingMachines(file: Pick<Cluster, 'nodes'>, snapshot: Snapshot): readonly FormerMachine[] {
+function leavingMachines(file: Pick<Cluster, 'nodes' | 'otherWorkers'>, snapshot: Snapshot): readonly FormerMachine[] {
   const [{ nodes }, { cluster }] = [file, snapshot];
   if (cluster.state !== 'known') return [];
   const isBare = (name: string): boolean => {

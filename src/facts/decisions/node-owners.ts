@@ -1,3 +1,4 @@
+import { isDeclared, type OtherWorkers } from '../../model/other-workers.ts';
 import type { ClusterFacts, NodeFact } from '../cluster-facts.ts';
 import { departedOf } from '../departed-nodes.ts';
 import { markedIn, NODE_LIST } from '../kubelet-addresses.ts';
@@ -13,6 +14,7 @@ interface Seen<N extends AnyNode> extends Partial<Pick<ClusterFacts, 'configMaps
 
 export interface NodesOfFile {
   readonly nodes: readonly { readonly name: string }[];
+  readonly otherWorkers?: OtherWorkers | undefined;
 }
 
 /** Workers that neither the file nor the cluster's records know as kubewright's. */
@@ -27,7 +29,8 @@ export function otherWorkersOf<N extends AnyNode>(cluster: Seen<N>, file: NodesO
     ...Object.keys(departedOf({ configMaps })),
   ]);
   // Without the record, a worker that the file lacks may be one that the user wants to remove.
-  return Object.values(nodes).filter((node) => !node.isControlPlane && !own.has(node.name) && marked.length > 0);
+  const isKnown = (node: N): boolean => marked.length > 0 || isDeclared(node, file.otherWorkers);
+  return Object.values(nodes).filter((node) => !node.isControlPlane && !own.has(node.name) && isKnown(node));
 }
 
 /** None if the cluster was not seen. */

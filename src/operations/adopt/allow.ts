@@ -1,4 +1,4 @@
-import { newerRecordWord, workloadWords, type AllowList } from '../../app/consents/allow.ts';
+import { cutOffWord, newerRecordWord, workloadWords, type AllowList } from '../../app/consents/allow.ts';
 
 export const adoptAllows: AllowList = {
   commands: ['adopt'],
@@ -13,6 +13,7 @@ export const adoptAllows: AllowList = {
     { code: 'move-etcd', takes: '[=NODE]', meaning: 'move etcd to the control planes, which cannot be undone' },
     { code: 'take-over', takes: '=ADDON', meaning: 'with --hand-over, accept that its objects change' },
     newerRecordWord,
+    cutOffWord,
     ...workloadWords,
   ],
   hasPreflight: true,

@@ -58,7 +58,7 @@ export interface WithheldObjects {
 }
 
 export interface AccountInput {
-  readonly cluster: Pick<Cluster, 'nodes' | 'rollout'>;
+  readonly cluster: Pick<Cluster, 'nodes' | 'rollout' | 'otherWorkers'>;
   readonly snapshot: Snapshot;
   /** The values of `--allow`. */
   readonly allowed?: readonly { readonly code: string; readonly node?: string }[] | undefined;

@@ -4,6 +4,7 @@ import { whyAlive } from '../../facts/decisions/node-death.ts';
 import { departedOf, replacedAddress } from '../../facts/departed-nodes.ts';
 import { hostTraces } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
+import { markedIn, NODE_LIST } from '../../facts/kubelet-addresses.ts';
 import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE } from '../../facts/kubernetes-paths.ts';
 import type { View } from '../../facts/snapshot.ts';
 import { whyUnrecognised } from '../../facts/unrecognised-node.ts';
@@ -106,6 +107,13 @@ const memberKey = (node: string) =>
 export const addressOf = (board: DraftBoard, node: string): string | undefined =>
   parseReported('address', board.read(undefined, addressKey(node)));
 
+const OF_OTHERS = '. If others have joined it, declare it in spec.otherWorkers, and it stays';
+
+function isUnrecorded(board: DraftBoard): boolean {
+  const cluster = board.peek();
+  return cluster.state === 'known' && markedIn(cluster.value.configMaps[NODE_LIST]).length === 0;
+}
+
 const STAYS = 'stays as it is: wipe it before it starts again';
 
 /** Returns the removal of a node that the file does not have, or why it is impossible. */
@@ -126,7 +134,7 @@ export function judgeLeaving(
   if (hostTraces(board.reading(hostId)) === 'unknown') {
     if (!isDead)
       return refuse(
-        'its machine is unreachable, and the node may still run. Make it reachable, or declare it dead if it will not come back',
+        `its machine is unreachable, and the node may still run. Make it reachable, or declare it dead if it will not come back${role === 'worker' && isUnrecorded(board) ? OF_OTHERS : ''}`,
         `--dead ${node}`,
       );
     const alive = board.read(undefined, aliveKey(node));

@@ -64,7 +64,7 @@ function vanishedMembers(nodes: readonly ClusterNode[], board: DraftBoard): read
  * A worker that others have joined has none, unless it is among `removed`.
  */
 export function nodeChanges(
-  file: Pick<Cluster, 'nodes'>,
+  file: Pick<Cluster, 'nodes' | 'otherWorkers'>,
   board: DraftBoard,
   removed: ReadonlySet<string> = new Set(),
 ): readonly NodeChange[] {

@@ -49,7 +49,7 @@ export const kubeProxyKey = clusterKey(
  * So an interrupted upgrade is a change too. `others`: the other changes, which must come before or after an upgrade.
  */
 export function versionChange(
-  file: Pick<Cluster, 'wide' | 'nodes'>,
+  file: Pick<Cluster, 'wide' | 'nodes' | 'otherWorkers'>,
   board: DraftBoard,
   others: readonly Change[],
   release: Release | undefined,
@@ -96,7 +96,7 @@ export function skewOfHeld({ wide, nodes }: Pick<Cluster, 'wide' | 'nodes'>, boa
 }
 
 /** Why workers that others have joined cannot work with the version of the file. Only minor versions count. */
-function skewOfOthers(file: Pick<Cluster, 'wide' | 'nodes'>, board: DraftBoard): string | undefined {
+function skewOfOthers(file: Pick<Cluster, 'wide' | 'nodes' | 'otherWorkers'>, board: DraftBoard): string | undefined {
   const to: string = file.wide.kubernetesVersion;
   const unfit = otherWorkersIn({ cluster: board.peek() }, file).flatMap(({ name, kubeletVersion }) => {
     // Vendors add a suffix.

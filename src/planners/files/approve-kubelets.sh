@@ -1,6 +1,7 @@
 #!/bin/sh
 # Written by kubewright. Approves requests of kubelets for serving certificates:
 # those with the node's own name and its addresses in the ConfigMap below, and nothing else.
+# A declared worker without an entry gets its name and the address of its Node, unless another node has one of them.
 # Others stay pending. "approve-kubelets once" looks once.
 # It compares the bytes of a request with those of the correct one. Comparing openssl's output would not be safe:
 # the signer uses another parser, and somebody could make a request that the two read differently.
@@ -8,6 +9,9 @@
 NAMESPACE=
 CONFIG_MAP=
 ADMIN_CONF=
+OWN_PREFIX=
+DECLARED_ENTRY=
+API_CERTIFICATE=
 # kubeadm's address for them. If etcd does not answer there, the approver does not wait.
 ETCD_METRICS=http://127.0.0.1:2381/metrics
 
@@ -71,6 +75,34 @@ objection() {
   is_right "$1" "$2" "$6" || echo "it does not ask for exactly $1 and $2${6:+, and at most for $6}"
 }
 
+is_declared() {
+  prefix=$(awk -v key="$DECLARED_ENTRY" '$1 == key { print $2 }' "$d/addresses")
+  case $1 in *[!a-z0-9.-]*) return 1;; "$prefix"*) [ -n "$prefix" ];; *) return 1;; esac
+}
+# Only the usual spelling of an address counts, because addresses are compared as texts.
+is_in_network() {
+  awk -v key="$DECLARED_ENTRY" -v address="$1" '
+    function number(text) { split(text, part, "[./]"); return ((part[1] * 256 + part[2]) * 256 + part[3]) * 256 + part[4] }
+    $1 == key { first = number($3); size = 2 ^ (32 - part[5]); own = number(address)
+      usual = sprintf("%d.%d.%d.%d", part[1] % 256, part[2] % 256, part[3] % 256, part[4] % 256)
+      found = usual == address && own >= first && own < first + size }
+    END { exit !found }' "$d/addresses"
+}
+# Whether neither the ConfigMap, nor another Node, nor the API server has it: NODE -checkhost|-checkip NAME
+is_free() {
+  { sed -E "s/^$OWN_PREFIX//; s/(DNS|IP)://g" "$d/addresses"; awk -v node="$1" '$1 != node' "$d/nodes"; } > "$d/taken" &&
+    ! tr -s ' ,' '\n' < "$d/taken" | grep -qxF -e "$3" &&
+    openssl x509 -in "$API_CERTIFICATE" -noout "$2" "$3" 2> /dev/null | grep -q 'does NOT match'
+}
+# Prints the address of a declared worker, or fails and prints why it gets none.
+declared_address() {
+  [ -s "$d/nodes" ] || . "$LIST_NODES" > "$d/nodes" < /dev/null || { : > "$d/nodes"; echo 'the Nodes are unknown'; return 1; }
+  address=$(awk -v node="$1" '$1 == node && $6 ~ /^[0-9.]+$/ { print $6 }' "$d/nodes")
+  is_in_network "$address" || { echo 'its Node has no address in the declared network'; return 1; }
+  is_free "$1" -checkhost "$1" || { echo 'its name belongs to another node, or to the API'; return 1; }
+  is_free "$1" -checkip "$address" || { echo "$address belongs to another node, or to the API"; return 1; }
+  echo "$address"
+}
 # Succeeds if it approved something, or if the cluster does not answer yet.
 look() {
   [ -e "$ADMIN_CONF" ] || return 0
@@ -80,10 +112,14 @@ look() {
   # The newest of each node: one that floods the cluster with requests costs no more than any other.
   sort "$d/requests" | awk '{ newest[$1] = $0 } END { for (user in newest) print newest[user] }' > "$d/newest"
   found=1
+  : > "$d/nodes"
   while read -r user _time request groups usages text; do
     node=${user#system%3Anode%3A}
     addresses=$(awk -v user="$user" '"system%3Anode%3A" $1 == user { print $2 }' "$d/addresses")
     extra=$(awk -v user="$user" '"system%3Anode%3A" $1 == user { print $3 }' "$d/addresses")
+    if [ -z "$addresses" ] && [ "$node" != "$user" ] && is_declared "$node"; then
+      addresses=$(declared_address "$node") || { echo "$request of $node stays pending: $addresses"; continue; }
+    fi
     printf '%s' "$text" | base64 -d > "$d/request"
     why=$(objection "$node" "$addresses" "$request" "$groups" "$usages" "$extra")
     if [ -n "$why" ]; then echo "$request of $node stays pending: $why"

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeRoot } from '../../actions/testing/run-compiled.ts';
 import { addressEntry } from '../../facts/kubelet-addresses.ts';
-import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
+import { ADMIN_CONF, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { kubeletApproverFiles } from './kubelet-approver.ts';
 
 // Starts programs, which takes longer on a busy machine.
@@ -29,7 +29,7 @@ beforeEach(() => {
   writeFileSync(root.at('addresses'), 'cp-1 10.0.0.11\nw-1 10.0.0.21\nw-2 fd00::22,10.0.0.22\n');
   root.standIn(
     'kubectl',
-    `case "$*" in *' configmap '*) cat ${root.at('addresses')};; ` +
+    `case "$*" in *' configmap '*) cat ${root.at('addresses')};; *' nodes '*) cat ${root.at('nodes')};; ` +
       `*certificatesigningrequests*) cat ${root.at('requests')};; esac`,
   );
 });
@@ -59,7 +59,7 @@ const line = ({
 function look(...sent: readonly Sent[]): { readonly approved: readonly string[]; readonly said: string } {
   writeFileSync(root.at('requests'), sent.map(line).join(''));
   const [script] = kubeletApproverFiles;
-  const shell = script?.text.replaceAll(ADMIN_CONF, root.at('admin.conf')) ?? '';
+  const shell = script?.text.replaceAll(ADMIN_CONF, root.at('admin.conf')).replaceAll(PKI_DIR, root.path) ?? '';
   const env = { PATH: `${root.at('bin')}:${process.env['PATH']}`, RUNTIME_DIRECTORY: root.at('run') };
   const said = execFileSync('/bin/sh', ['-s', 'once'], { env, input: shell, encoding: 'utf8' });
   const approved = root.calls().flatMap((call) => / certificate approve (\S+)$/.exec(call)?.[1] ?? []);
@@ -188,4 +188,47 @@ it.each([
   const entry = addressEntry(['10.0.0.21'], ['2001:db8::1', '203.0.113.7', 'a.example.com']);
   writeFileSync(root.at('addresses'), `w-1 ${entry}\nw-2 10.0.0.22 IP:203.0.113.70\n`);
   expect(look({ text: request(W_1, names) }).approved).toEqual(isApproved ? ['csr-abcde'] : []);
+});
+
+describe('a worker that others have joined', () => {
+  const LIST = [
+    'cp-1 10.0.8.11 DNS:spot-cp,IP:10.0.8.12',
+    'other_workers spot- 10.0.8.0/24',
+    'own_cp-1 true',
+    'own_spot-old true',
+  ];
+
+  /** The approver's words about a request of this Node, which has the first address of the request. */
+  function answerTo(user: string, names: string, list = LIST): string {
+    const row = (name: string, address: string): string =>
+      `${name}   Ready    <none>   5m    v1.36.3   ${address}   <none>   Debian GNU/Linux 13 (trixie)   6.12.48   containerd://2.3.3\n`;
+    writeFileSync(root.at('addresses'), `${list.join('\n')}\n`);
+    writeFileSync(root.at('nodes'), row(user, /IP:([^,]+)/.exec(names)![1]!) + row('spot-2', '10.0.8.2'));
+    const ofApi = request('/CN=kube-apiserver', 'DNS:spot-api.example.com,IP:10.0.8.100', '-x509');
+    writeFileSync(root.at('apiserver.crt'), ofApi);
+    const { approved, said } = look({ user, text: request(`/O=system:nodes/CN=system:node:${user}`, names) });
+    return approved.length > 0 ? 'approved' : said;
+  }
+
+  it.each([
+    ['its own name and address', 'spot-1', 'DNS:spot-1,IP:10.0.8.1', 'approved'],
+    ['the last address of the network', 'spot-1', 'DNS:spot-1,IP:10.0.8.255', 'approved'],
+    ['another prefix', 'gpu-1', 'DNS:gpu-1,IP:10.0.8.1', 'is not in the ConfigMap'],
+    ['another network', 'spot-1', 'DNS:spot-1,IP:10.0.9.0', 'no address in the declared network'],
+    ['the name of a control plane', 'spot-1', 'DNS:cp-1,IP:10.0.8.1', 'exactly spot-1'],
+    ['the address of a control plane', 'spot-1', 'DNS:spot-1,IP:10.0.8.11', '10.0.8.11 belongs to another node'],
+    ['that address in another spelling', 'spot-1', 'DNS:spot-1,IP:10.0.8.011', 'no address in the declared network'],
+    ['that address next to its own', 'spot-1', 'DNS:spot-1,IP:10.0.8.1,IP:10.0.8.11', 'exactly spot-1'],
+    ['a further address of a control plane', 'spot-1', 'DNS:spot-1,IP:10.0.8.12', 'belongs to another node'],
+    ['a further name of a control plane', 'spot-cp', 'DNS:spot-cp,IP:10.0.8.1', 'its name belongs to another node'],
+    ['the name of a former node', 'spot-old', 'DNS:spot-old,IP:10.0.8.1', 'its name belongs to another node'],
+    ['the name of another worker', 'spot-1', 'DNS:spot-2,IP:10.0.8.1', 'exactly spot-1'],
+    ['the address of another worker', 'spot-1', 'DNS:spot-1,IP:10.0.8.2', '10.0.8.2 belongs to another node'],
+    ['the virtual IP', 'spot-1', 'DNS:spot-1,IP:10.0.8.100', 'or to the API'],
+    ['a name of the API', 'spot-api.example.com', 'DNS:spot-api.example.com,IP:10.0.8.1', 'or to the API'],
+    ['the name of an entry that is no node', 'other_workers', 'DNS:other_workers,IP:10.0.8.1', 'stays pending'],
+  ])('asks for %s', (_what, user, names, answer) => expect(answerTo(user, names)).toContain(answer));
+
+  it('gets nothing without the declaration', () =>
+    expect(answerTo('spot-1', 'DNS:spot-1,IP:10.0.8.1', ['own_cp-1 true'])).toContain('is not in the ConfigMap'));
 });

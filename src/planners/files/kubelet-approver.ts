@@ -1,5 +1,5 @@
-import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
-import { KUBELET_ADDRESSES } from '../../facts/kubelet-addresses.ts';
+import { ADMIN_CONF, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import { DECLARED_ENTRY, KUBELET_ADDRESSES, OWN_PREFIX } from '../../facts/kubelet-addresses.ts';
 import { OWN_API_SERVER, OWN_URL, kubectl } from '../../shell/kubectl.ts';
 import { APPROVE_KUBELETS, RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import type { NodeFile } from '../documents/patches.ts';
@@ -13,6 +13,7 @@ export const KUBELET_APPROVER_INPUTS: readonly string[] = [APPROVE_KUBELETS, UNI
 
 const { namespace, name } = KUBELET_ADDRESSES;
 const get = (...words: readonly string[]): string => kubectl('--request-timeout=30s', 'get', ...words);
+const API_CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 const ADDRESSES = '{{range $node, $addresses := .data}}{{$node}} {{$addresses}}{{"\\n"}}{{end}}';
 const SERVING_REQUESTS = [
   'certificatesigningrequests',
@@ -35,11 +36,13 @@ const WATCH = kubectl('--request-timeout=60s', 'get', ...SERVING_REQUESTS, '--wa
 
 /** Approves certificate requests of kubelets at any time, also without a run of kubewright. */
 const SCRIPT = shellFile('planners/files/approve-kubelets.sh', {
-  values: { NAMESPACE: namespace, CONFIG_MAP: name, ADMIN_CONF },
+  values: { NAMESPACE: namespace, CONFIG_MAP: name, ADMIN_CONF, OWN_PREFIX, DECLARED_ENTRY, API_CERTIFICATE },
   shell: {
     OWN_API_SERVER,
     LIST_REQUESTS: get(...SERVING_REQUESTS, '-o', `go-template=${REQUESTS}`),
     GET_ADDRESSES: get('-n', namespace, 'configmap', name, '--ignore-not-found', '-o', `go-template=${ADDRESSES}`),
+    // The server's table is a hundred times smaller than the Nodes.
+    LIST_NODES: get('nodes', '--no-headers', '-o', 'wide'),
     APPROVE: kubectl('--request-timeout=30s', 'certificate', 'approve'),
     OWN_URL,
     EXEC_WATCH: `exec ${WATCH}`,

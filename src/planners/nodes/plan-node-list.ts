@@ -1,4 +1,4 @@
-import { addressEntry, markedIn, NODE_LIST } from '../../facts/kubelet-addresses.ts';
+import { addressEntry, DECLARED_ENTRY, markedIn, NODE_LIST } from '../../facts/kubelet-addresses.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
 import type { DraftNeed, StepHandle } from '../board/step-handle.ts';
@@ -12,7 +12,7 @@ import type { Planning } from '../planning/planning.ts';
  */
 export function planNodeList(
   planning: Planning,
-  { nodes }: Pick<Cluster, 'nodes'>,
+  { nodes, otherWorkers }: Pick<Cluster, 'nodes' | 'otherWorkers'>,
   needs: readonly DraftNeed[],
   leaving: readonly string[] = [],
 ): StepHandle {
@@ -32,10 +32,18 @@ export function planNodeList(
         kind: 'kubelet-addresses',
         addresses,
         ...(former.length > 0 && { former }),
+        ...declarationOf(planning, otherWorkers),
         ...(defaults.has('signed-kubelet-certificates') && { approver: KUBELET_APPROVER_UNIT }),
       }),
     ],
   });
+}
+
+function declarationOf({ board }: Planning, wanted: Cluster['otherWorkers']): { readonly declared?: string | null } {
+  if (wanted !== undefined) return { declared: `${wanted.namePrefix} ${wanted.network}` };
+  const cluster = board.peek();
+  const now = cluster.state === 'known' ? cluster.value.configMaps[NODE_LIST]?.[DECLARED_ENTRY] : undefined;
+  return now === undefined ? {} : { declared: null };
 }
 
 /**

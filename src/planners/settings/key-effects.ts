@@ -27,6 +27,7 @@ const EFFECTS: readonly (readonly [RegExp, string])[] = [
   [/^spec\.controlPlane\.clusterInfo/, 'decides who may read the ConfigMap cluster-info'],
   [/^spec\.controlPlane\.(keyType|certificateLifetimeDays)/, 'counts for later joins and renewals'],
   [/^spec\.controlPlane\.certificateRenewalDays/, 'changes when the timer renews certificates'],
+  [/^spec\.otherWorkers/, 'decides which other workers get serving certificates'],
   [/^spec\.machines\./, 'changes the machine at once, and for every boot'],
   [/^spec\.kubelet\.allowedAddresses/, "changes the kubelet's packet filter"],
   [/^labels\.|^taints$/, 'changes the Node object at once'],

@@ -1,6 +1,7 @@
 import type { Action } from '../../actions/action.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { coreDnsStateOf } from '../../facts/coredns-state.ts';
+import { DECLARED_ENTRY, NODE_LIST } from '../../facts/kubelet-addresses.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { NodeContext, Taint } from '../../model/cluster.ts';
 import { settingsInCorefile } from '../../model/corefile.ts';
@@ -49,12 +50,19 @@ const onNode = (name: string, keys: Keys): Keys => keys.map((key) => ({ ...key, 
 
 function actionKeys(action: Action, cluster: ClusterFacts): Keys {
   if (action.kind === 'dns-settings') return dnsKeys(action, cluster);
+  if (action.kind === 'kubelet-addresses')
+    return differences(declaredIn(cluster.configMaps[NODE_LIST]?.[DECLARED_ENTRY]), declaredIn(action.declared));
   if (action.kind === 'node-settings') return onNode(action.node, nodeKeys(action, cluster));
   if (action.kind === 'control-plane-schedulable' && cluster.nodes[action.node] !== undefined)
     return differenceOf('spec.controlPlane.schedulable', !action.isSchedulable, action.isSchedulable);
   if (action.kind !== 'cluster-info-access') return [];
   const [from, to] = action.isPrivate ? ['public', 'private'] : ['private', 'public'];
   return differenceOf('spec.controlPlane.clusterInfo', from, to);
+}
+
+function declaredIn(entry: string | null | undefined): ReturnType<typeof below> {
+  const [namePrefix, network] = entry?.split(' ') ?? [];
+  return below('spec.otherWorkers', { namePrefix, network });
 }
 
 function dnsKeys(action: Extract<Action, { kind: 'dns-settings' }>, cluster: ClusterFacts): Keys {

@@ -1,6 +1,7 @@
 import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
 import { otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import { initializationAdvice, isUninitialized, UNINITIALIZED_TAINT } from '../../model/cloud-provider.ts';
+import { isDeclared } from '../../model/other-workers.ts';
 import { hasQuorum } from '../../model/quorum.ts';
 import { complainOf, defineRule, judgeSeen, type Complaint, type Verdict } from '../rule.ts';
 import { lostNodes } from '../verify/lost-nodes.ts';
@@ -37,13 +38,23 @@ function judgeNodes(cluster: ClusterFacts, expected: ExpectedCluster): readonly 
         title: 'a node of the cluster is not in the cluster file',
       }),
     ),
+    ...others.filter((node) => node.isReady && !isDeclared(node, expected.otherWorkers)).map(ofUndeclared),
   ];
 }
+
+const ofUndeclared = ({ name, internalIPs }: NodeFact): Complaint => ({
+  node: name,
+  severity: 'warning',
+  title: 'others have joined a worker that the cluster file does not declare',
+  evidence: [`spec.otherWorkers does not cover its name and its address ${internalIPs.join(', ')}`],
+  fix: `if it belongs to the cluster, declare it in spec.otherWorkers, and run kubewright apply. Otherwise run kubewright node remove ${name}`,
+});
 
 /** The nodes of the cluster are those of the cluster file, each in its role. */
 export const nodeSet: VerifyRule = defineRule({
   code: 'node-set',
   severity: 'error',
+  grades: 'an undeclared worker that others have joined is a warning',
   title: 'the cluster does not consist of the nodes in the cluster file',
   why: 'the cluster differs from the file, so capacity and quorum are not what you expect',
   fix: 'run kubewright plan to see what kubewright apply would change. If the cluster file is wrong, correct it',

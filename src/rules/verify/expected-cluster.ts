@@ -3,6 +3,7 @@ import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 import { hasOwnDnsAddress, type DnsSettings } from '../../model/dns.ts';
 import type { NodeSystem } from '../../model/node-system.ts';
 import type { ControlPlaneFile, FileSources } from '../../model/control-plane-files.ts';
+import type { OtherWorkers } from '../../model/other-workers.ts';
 import { scheduleOf } from '../../model/snapshot-schedule.ts';
 import { sha256 } from '../../util/sha256.ts';
 
@@ -35,6 +36,7 @@ export interface ExpectedCluster {
   readonly name: string;
   readonly endpoint: { readonly host: string; readonly port: number };
   readonly nodes: readonly ExpectedNode[];
+  readonly otherWorkers?: OtherWorkers | undefined;
   /** Hours between two snapshots of etcd. Absent if control planes take none. */
   readonly snapshotsEveryHours?: number;
   /** Where control planes upload their snapshots. */
@@ -55,7 +57,7 @@ export interface ExpectedCluster {
   readonly registryCas?: Readonly<Record<string, string>>;
 }
 
-export function expectedOf({ wide, nodes, fileSources }: Cluster): ExpectedCluster {
+export function expectedOf({ wide, nodes, otherWorkers, fileSources }: Cluster): ExpectedCluster {
   const cas = wide.registries.flatMap(({ name, ca }) => (ca === undefined ? [] : [[name, ca] as const]));
   const schedule = scheduleOf(wide);
   return {
@@ -74,6 +76,7 @@ export function expectedOf({ wide, nodes, fileSources }: Cluster): ExpectedClust
         ...(isHeld && { isHeld }),
       };
     }),
+    otherWorkers,
     ...((wide.dns !== undefined || hasOwnDnsAddress(wide.network)) &&
       wide.dns?.provider !== 'none' && { dns: { address: wide.network.dnsAddress, settings: wide.dns ?? {} } }),
     ...(cas.length > 0 && { registryCas: Object.fromEntries(cas) }),

@@ -24,7 +24,11 @@ function withSpot(more: Partial<NodeFact> = {}): VerifyInput {
     },
   });
   const pod = { ...healthyPodView.probePods[0]!, node: 'spot-1', isReady: false, obstacle: 'ErrImagePull' };
-  return { ...input, podView: known({ ...healthyPodView, probePods: [...healthyPodView.probePods, pod] }) };
+  return {
+    ...input,
+    expected: { ...input.expected, otherWorkers: { namePrefix: 'spot-', network: '10.0.8.0/24' } },
+    podView: known({ ...healthyPodView, probePods: [...healthyPodView.probePods, pod] }),
+  };
 }
 
 function reportOf(input: VerifyInput): readonly string[] {
@@ -42,3 +46,6 @@ it('checks the pods of a worker that runs, but not after a run', () => {
   expect(reportOf(withSpot())).toEqual(['error pod-not-started spot-1']);
   expect(reportOf({ ...withSpot(), isAfterRun: true })).toEqual([]);
 });
+
+it('warns of a worker outside the declared network', () =>
+  expect(reportOf(withSpot({ internalIPs: ['10.0.9.1'] }))).toContain('warning node-set spot-1'));

@@ -1,4 +1,5 @@
 import { familyOf } from '../../../catalogue/distributions.ts';
+import { otherWorkersOf, type NodesOfFile } from '../../../facts/decisions/node-owners.ts';
 import {
   KUBELET_CLIENT_CERTIFICATE,
   SUPER_ADMIN_CONF,
@@ -27,9 +28,10 @@ interface ListedNodes extends Pick<FoundCluster, 'facts'> {
  * Compares the nodes of the file with those of the cluster.
  * This must hold for every run of an adoption, also for one that continues, undoes or finishes it.
  */
-export function checkNodes({ facts, nodes }: ListedNodes, notes: Notes): void {
+export function checkNodes({ facts, nodes }: ListedNodes, notes: Notes, file: NodesOfFile): void {
+  const named = new Set([...nodes, ...otherWorkersOf(facts, file)].map(({ name }) => name));
   for (const { name, internalIPs } of Object.values(facts.nodes))
-    if (!nodes.some((node) => node.name === name))
+    if (!named.has(name))
       notes.reject('adopt-nodes', `the cluster has ${name} at ${internalIPs.join(', ')}, and the file does not`);
   for (const { name, role, address, host } of nodes) {
     const seen = facts.nodes[name];

@@ -8,7 +8,7 @@ const REASONS = {
   'adopt-nodes': [
     'the nodes of the file are not those of the cluster',
     'apply would remove these nodes, or let them join again',
-    'list every node with its name, role and address',
+    'list every node with its name, role and address, or declare workers in spec.otherWorkers',
   ],
   'adopt-version': [
     'the cluster does not run one supported version',

@@ -77,7 +77,7 @@ function refuseOtherNodes({ cluster, path }: LoadedCluster, { facts, snapshot }:
     return host === undefined ? [] : [{ name, role, address: address.openFor(name), host }];
   });
   const notes = new Notes();
-  checkNodes({ facts, nodes }, notes);
+  checkNodes({ facts, nodes }, notes, cluster);
   const details = notes
     .findings()
     .flatMap(({ node, evidence }) => evidence.map((line) => (node === undefined ? line : `${node}: ${line}`)));

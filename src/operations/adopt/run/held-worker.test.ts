@@ -3,6 +3,7 @@ import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import { applyOn, planOn } from '../../../sim/deployment.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
+import { comes } from '../../../sim/testing/other-workers.ts';
 import {
   adoptOn,
   completedFile,
@@ -12,6 +13,7 @@ import {
   nodeEntry,
   NODES,
   preview,
+  reasonsAgainst,
   run,
   undoOn,
 } from '../testing/adopting.ts';
@@ -70,4 +72,17 @@ it('apply leaves that worker as it is when its hold ends too early, and says wha
   const { planned } = await applyOn(world, released);
   expect(world.machine('w-2').facts.files).toEqual(files);
   expect(planned.refused.map(({ why }) => why).join()).toContain('reset it with your old tool');
+});
+
+it('leaves a declared worker of others as it is, after a warning', async () => {
+  const world = copyWorld(before, plain.cluster);
+  comes(world, 'spot-1');
+  expect(await reasonsAgainst(world, plain)).toContain('the cluster has spot-1');
+  const declared = await edited(plain, (file) =>
+    file.setIn(['spec', 'otherWorkers'], { namePrefix: 'spot-', network: '10.0.8.0/24' }),
+  );
+  const loaded = await completedFile(world, declared);
+  expect((await preview(world, loaded)).json.allow).toContain('cut-off');
+  expect([...(await run(adoptOn, world, loaded)), ...(await run(finishOn, world, loaded))]).toEqual([]);
+  expect((await planOn(world, loaded)).json.changes).toEqual([]);
 });

@@ -110,6 +110,7 @@ const OF_KEYS: readonly Choice[] = [
   at('podSecurity', 'baseline'),
   at('backup', {}),
   at('machines.swap', 'disable'),
+  at('otherWorkers', { namePrefix: 'spot-', network: '10.0.8.0/24' }),
   at('os', { packages: ['jq'], modules: ['iscsi_tcp'], files: { '/etc/a.conf': { content: 'a' } } }),
   [{ pools: { a: { os: { packages: ['nfs-common'] } } }, nodes: { 'w-1': { pool: 'a' } } }],
 ];

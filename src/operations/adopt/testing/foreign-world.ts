@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 import { ETCD_CERTIFICATE_FILES } from '../../../adoptable/facts/etcd-certificate-files.ts';
+import { NODE_LIST } from '../../../facts/kubelet-addresses.ts';
 import {
   ADMIN_CONF,
   KUBELET_CONF,
@@ -75,7 +76,7 @@ export function makeForeign(world: SimWorld, cluster: Cluster, layout: Layout): 
     machine.start('kubelet.service');
     machine.hasRegistered = true;
   }
-  const { 'kube-system/kubewright': _own, ...others } = objects.configMaps;
+  const { 'kube-system/kubewright': _own, [NODE_LIST]: _list, ...others } = objects.configMaps;
   const proxy = {
     ...parseYamlOnce<object>(present(others['kube-system/kube-proxy']?.['config.conf'])),
     ...(layout === 'kubespray' && { mode: 'ipvs', ipvs: { strictARP: true }, hostnameOverride: 'cp-1' }),

@@ -36,10 +36,13 @@ export function expectOthersOff(
 ): void {
   if (snapshot.cluster.state !== 'known') {
     const advice = 'switch off all workers that others have joined. When they are off';
-    checkCutOff(
-      { workers: othersOfBackup(objects, cluster), reasons: [`unless they are off, ${HARM}`], advice },
-      context,
-    );
+    const { otherWorkers: declared } = cluster;
+    // More may have joined after the backup.
+    const workers = [
+      ...othersOfBackup(objects, cluster),
+      ...(declared === undefined ? [] : [`${declared.namePrefix}*`]),
+    ];
+    checkCutOff({ workers, reasons: [`unless they are off, ${HARM}`], advice }, context);
     return;
   }
   const running = otherWorkersIn(snapshot, cluster).flatMap(({ name, isSilent }) => (isSilent ? [] : name));
