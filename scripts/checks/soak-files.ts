@@ -33,6 +33,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'lives/nodes': { releases: ['1.36.8', '1.37.3'] },
   'network/firewalled-ipvs': { vm: true },
   'network/ipvs': { vm: true },
+  'nodes/other-worker': { releases: ['1.36.8'] },
   'nodes/upkeep': { sharedCluster: true },
   'outages/power-cut': { sharedCluster: true },
   'releases/catalogue': { releases: knownVersions() },

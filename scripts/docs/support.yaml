@@ -248,6 +248,9 @@ Build and change a cluster:
   - what: Workers that others join, during upgrades, rollbacks, rotations and restores
     simulated: [src/sim/other-workers.test.ts, src/planners/files/kubelet-approver.test.ts]
     note: The simulation has only their Nodes. A take-over has never run on a machine that other software set up.
+  - what: The example for cloud-init
+    long: [nodes/other-worker]
+    note: One Debian worker, next to one control plane with a virtual IP.
   - what: Reserved CPU and memory on machines of different sizes, and after a resize
     simulated: [src/sim/reservations.test.ts]
   - what: Change settings of components and kubelets

@@ -34,6 +34,7 @@ export const verbs = {
   verify: () => import('./inspect/verify.ts'),
   verifyApplied: () => import('./deploy/verify-applied.ts'),
   reset: () => import('./reset/plan-cluster-reset.ts'),
+  joinValues: () => import('./kubeconfigs/join-values.ts'),
   kubeconfig: async () => ({
     ...(await import('./kubeconfigs/kubeconfig.ts')),
     ...(await import('./kubeconfigs/merge-kubeconfig.ts')),

@@ -27,6 +27,7 @@ type PlainId =
   | 'installed-names'
   | 'installed-objects'
   | 'inventory'
+  | 'join-token'
   | 'key-files'
   | 'listen'
   | 'live-addons'

@@ -66,6 +66,7 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   // Simulated pods need no time to start after a boot.
   'boot-age': () => '86400\n',
   'client-certificate': nothing,
+  'join-token': nothing,
   cluster: ofCluster,
   conditions: (world) => world.conditions(),
   'confirmed-servers': nothing,

@@ -15,9 +15,9 @@ const SETTINGS = {
   disable_root: false,
   ssh_genkeytypes: ['ed25519'],
   users: [],
-  cloud_init_modules: ['update_etc_hosts', 'ssh'],
+  cloud_init_modules: ['write_files', 'update_etc_hosts', 'ssh'],
   cloud_config_modules: ['runcmd'],
-  cloud_final_modules: ['package-update-upgrade-install', 'power-state-change'],
+  cloud_final_modules: ['package-update-upgrade-install', 'scripts-user', 'power-state-change'],
 };
 
 /** Like an upgrade of OpenSSH, it holds dpkg's lock and restarts sshd. It is the machine's only source of packages. */

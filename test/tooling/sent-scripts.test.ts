@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { findingsIn } from '../../src/actions/testing/shellcheck.ts';
 import { issueScript } from '../../src/app/kubeconfigs/issue-login.ts';
+import { joinTokenScript } from '../../src/app/kubeconfigs/join-values.ts';
 import { adminConfScript } from '../../src/app/kubeconfigs/kubeconfig.ts';
 import { apiAdditionsAfter } from '../../src/catalogue/api-additions.ts';
 import { OWN_ADDRESSES } from '../../src/facts/decisions/node-address.ts';
@@ -148,6 +149,7 @@ function textsOf(path: string, name: string, exported: unknown): readonly string
 const scripts: Record<string, string> = {
   adminConf: adminConfScript(SERVER, 'api.example.com', 'shared.example.com'),
   issue: issueScript('request', 3600),
+  joinToken: joinTokenScript(3600),
   keyFiles: keyFilesShell(['ca.key']),
   member: MEMBER_SHELL,
   ownAddresses: OWN_ADDRESSES,

@@ -47,7 +47,8 @@ export function loginOf({ user, group = [], ttl }: LoginFlags): LoginWish | unde
   return { user, groups: [...new Set(group)], seconds: secondsOf(ttl ?? '8h') };
 }
 
-function secondsOf(ttl: string): number {
+/** Reads `--ttl`. Throws `usage`. */
+export function secondsOf(ttl: string): number {
   const [, number, unit = ''] = /^(\d{1,6})([mhd])$/.exec(ttl) ?? [];
   const seconds = Number(number) * (UNITS[unit] ?? 0);
   if (seconds >= SHORTEST_SECONDS && seconds <= LONGEST_SECONDS) return seconds;

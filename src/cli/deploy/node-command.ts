@@ -3,12 +3,13 @@ import { applyAllows } from '../../app/consents/allow.ts';
 import { maintenanceRoutes } from '../../operations/reboot/cli/maintenance-commands.ts';
 import type { CliContext } from '../context.ts';
 import { allowFlag, yesAliases as aliases } from '../flags/consent-flags.ts';
-import { sourceFlag } from '../flags/flags.ts';
-import { bootTimeoutFlag, hostKeysFlag } from '../flags/login-flags.ts';
+import { fileFlag, sourceFlag } from '../flags/flags.ts';
+import { bootTimeoutFlag, hostKeysFlag, sudoFlags } from '../flags/login-flags.ts';
 import { nodeParameter } from '../flags/node-parameter.ts';
 import { parsePlaced, type Placed } from '../flags/parse-placed.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
+import type { TokenFlags } from './node-token.ts';
 import type { AddFlags, NodeFlags, RemoveFlags, ReplaceFlags } from './node.ts';
 import { carryOutFlags } from '../flags/carry-out-flags.ts';
 
@@ -166,7 +167,29 @@ const replace = buildCommand<ReplaceFlags, [string]>({
   }),
 });
 
-/** Each command of this file edits the list of nodes in the cluster file and applies the file. */
+const token = buildCommand<TokenFlags, []>({
+  loader: async () => (await import('./node-token.ts')).token,
+  parameters: {
+    flags: {
+      ...fileFlag,
+      ...sudoFlags,
+      ttl: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'TIME',
+        brief: 'how long the token is valid, from 10m to 365d; by default 1h',
+      },
+    },
+    aliases: { f: 'file' },
+  },
+  docs: describeCommand({
+    brief: 'print the values with which others join a worker',
+    text: 'Creates a bootstrap token, and prints it with the other values that the example for cloud-init needs. Whoever reads the token can act as any node until it expires. The cluster needs spec.endpoint.virtualAddress or spec.endpoint.external.',
+    examples: ['kubewright node token', 'kubewright node token --ttl 7d'],
+  }),
+});
+
 export const nodeCommands = buildRouteMap<string, CliContext>({
   routes: {
     add,
@@ -174,6 +197,7 @@ export const nodeCommands = buildRouteMap<string, CliContext>({
     replace,
     move,
     ...maintenanceRoutes,
+    token,
   },
   docs: describeCommand({
     brief: 'add, remove, replace, move, reboot and drain nodes',

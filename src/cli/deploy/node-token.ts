@@ -1,0 +1,23 @@
+import { secondsOf } from '../../app/kubeconfigs/login-flags.ts';
+import { quote } from '../../shell/quote.ts';
+import type { CliContext } from '../context.ts';
+import type { FileFlag } from '../flags/flags.ts';
+import type { SudoFlags } from '../flags/login-flags.ts';
+import { withFleet } from '../run/with-fleet.ts';
+import { say } from '../terminal.ts';
+
+export interface TokenFlags extends FileFlag, SudoFlags {
+  readonly ttl?: string;
+}
+
+export async function token(this: CliContext, { file, ttl = '1h', ...sudo }: TokenFlags): Promise<void> {
+  const seconds = secondsOf(ttl);
+  const { joinValues } = await this.verbs.joinValues();
+  await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded: { cluster }, fleet }) => {
+    const values = await joinValues({ cluster, fleet, signal: this.interruption.signal }, seconds);
+    for (const [name, value] of Object.entries(values)) this.terminal.stdout.write(`${name}=${quote(value)}\n`);
+    say(this.terminal, `the token expires in ${ttl}. Until then, whoever reads it can act as any node of the cluster`);
+    if (cluster.otherWorkers === undefined)
+      say(this.terminal, 'warning: without spec.otherWorkers, new workers get no serving certificates');
+  });
+}
