@@ -47,6 +47,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'upgrade/etcd-folder': { releases: ['1.37.3'] },
   'upgrade/newest-minor': { releases: ['1.37.3', '1.38.0-rc.0'] },
   'upgrade/next-minor': { releases: ['1.37.3'] },
+  'upgrade/plain-kubeadm': { releases: ['1.36.8'] },
   'upgrade/rollback': { releases: ['1.37.3'] },
   'upgrade/rollback-one-node': { releases: ['1.37.3'] },
   'upgrade/rollback-small': { releases: ['1.35.12', '1.36.8'] },

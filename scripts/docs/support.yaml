@@ -251,6 +251,9 @@ Build and change a cluster:
   - what: The example for cloud-init
     long: [nodes/other-worker]
     note: One Debian worker, next to one control plane with a virtual IP.
+  - what: Joins, renewals and a patch upgrade with plain kubeadm, after leaving kubewright
+    long: [upgrade/plain-kubeadm]
+    note: One control plane and one worker, which joins again. No control plane joins.
   - what: Reserved CPU and memory on machines of different sizes, and after a resize
     simulated: [src/sim/reservations.test.ts]
   - what: Change settings of components and kubelets
