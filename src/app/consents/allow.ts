@@ -51,7 +51,7 @@ export const rolloutWords = [
 
 export const addonWords = [
   { code: 'remove-addon', takes: '=ADDON', meaning: 'remove an add-on that is no longer in the cluster file' },
-  { code: 'take-over', takes: '=ADDON', meaning: 'take over a release or objects that kubewright did not install' },
+  { code: 'take-over', takes: '=NAME', meaning: 'take over an add-on or a worker that kubewright did not install' },
   { code: 'replace', takes: '=ADDON', meaning: 'delete and recreate objects whose fields cannot change' },
   { code: 'delete-crds', takes: '=ADDON', meaning: 'delete its CustomResourceDefinitions, with all their objects' },
   { code: 'delete-namespaces', takes: '=ADDON', meaning: 'delete its namespaces, with all that they contain' },
@@ -63,6 +63,12 @@ export const newerRecordWord = {
   code: 'newer-record',
   takes: '=CLUSTER',
   meaning: 'change a cluster that has defaults or formats of a later kubewright',
+} as const satisfies AllowWord;
+
+export const cutOffWord = {
+  code: 'cut-off',
+  takes: '[=NODE]',
+  meaning: 'continue although workers that others have joined cannot follow',
 } as const satisfies AllowWord;
 
 export const lockAllows: AllowList = {
@@ -86,6 +92,7 @@ export const applyAllows: AllowList = {
     { code: 'upgrade-again', takes: '=VERSION', meaning: 'upgrade to a release that was rolled back' },
     { code: 'next-minor', takes: '=VERSION', meaning: 'install a minor version that kubewright does not know yet' },
     newerRecordWord,
+    cutOffWord,
     {
       code: 'pod-security',
       takes: '=NAMESPACE',

@@ -14,7 +14,7 @@ import { artifactsForPlan, gettingWords } from '../artifacts/needed-artifacts.ts
 import { artifactRefsOf, filesOf } from '../artifacts/planned-artifact-refs.ts';
 import { wantedBy } from '../artifacts/wanted-artifacts.ts';
 import { checkAddonConsents } from '../consents/addon-consents.ts';
-import { checkConsents, checkDead, checkUntil, consentsForNext } from '../consents/check-consents.ts';
+import { checkConsents, checkDead, checkUnlisted, checkUntil, consentsForNext } from '../consents/check-consents.ts';
 import { wordsOfConsent } from '../consents/consent-words.ts';
 import { allowedIn, SILENT, type Consent } from '../consents/consents.ts';
 import { memberConsents } from '../consents/member-consents.ts';
@@ -38,6 +38,7 @@ import type { ArtifactSource } from '../releases/artifact-source.ts';
 import { etcdNotices, followEtcd } from './choose-etcd.ts';
 import { followRuntime, runtimeNotices } from './choose-runtime.ts';
 import { chooseVersion, type Sources, type Stage } from './choose-version.ts';
+import { checkOtherWorkers } from './cut-off-workers.ts';
 import { lockedSources, presumedSource } from './locked-sources.ts';
 import { firstLook, lookAgain, type Look } from './look-for-plan.ts';
 import { oldPluginNotice } from './old-plugin-notice.ts';
@@ -72,6 +73,7 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
 
     // 1. Look. Without a lock or a bundle, this also decides the versions of containerd and runc.
     const { sources, look: first } = followEtcd(followRuntime(offered, await firstLook(loaded, offered.last, context)));
+    checkUnlisted(loaded, first.input.snapshot);
     for (const line of [...runtimeNotices(first.input), ...etcdNotices(first.input)])
       context.onProgress(line, 'notice');
 
@@ -163,7 +165,10 @@ async function planVersion(
     ...(await checkRollbackConsent(answer.changes, look, context)),
     ...checkEtcdConsent(answer, snapshot, context),
   ];
-  const ofRecord = checkRecordConsents(answer, addons.input, context);
+  const ofRecord = [
+    ...checkRecordConsents(answer, addons.input, context),
+    ...checkOtherWorkers(answer, addons.input, source, context),
+  ];
   const ofPods = await checkPodSecurity(answer.keys, look, context);
   const ofAddons = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
   const notice = oldPluginNotice(addons.input, lastVersion);

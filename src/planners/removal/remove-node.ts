@@ -163,7 +163,7 @@ function awaitTakers(
 
 function planDrain(
   board: DraftBoard,
-  { node, hostId, health }: Removal,
+  { node, hostId, health, keepsMachine }: Removal,
   needs: readonly DraftNeed[],
   { takers = NO_TAKERS, areTakersAwaited = false, rules, notes }: RemovalOrder,
 ): StepHandle {
@@ -181,6 +181,7 @@ function planDrain(
     node,
     pool: controlPlanesBut(hostId),
     ...(health !== 'healthy' && { isCutOff: true }),
+    ...(keepsMachine && { mayVanish: true }),
   });
   return board.add({ ...drain, needs: [...takersReady, ...after(held)] });
 }
@@ -196,8 +197,9 @@ export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalO
   if (!mayLeave(board, removal, notes)) return { removal };
   const { node, hostId, health } = removal;
   const others = { anyOf: controlPlanesBut(hostId) } as const;
-  const hasMachine = hostTraces(board.reading(hostId)) === 'some';
-  const drain = hasMachine && needsDrain(removal) ? planDrain(board, removal, beforeDrain, order) : undefined;
+  const hasMachine = removal.keepsMachine !== true && hostTraces(board.reading(hostId)) === 'some';
+  const hasPods = hasMachine || removal.keepsMachine === true;
+  const drain = hasPods && needsDrain(removal) ? planDrain(board, removal, beforeDrain, order) : undefined;
   const isOrderly = hasMachine && !isDown(removal);
   const member = order.downMembers.get(node) ?? planMember(board, removal, { needs, saved, drain, isOrderly });
   const outOfEtcd = [...needs, ...after(drain, member?.step)];
@@ -212,7 +214,8 @@ export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalO
   const turns = new Turns(board, { needs: [...stopped, ...after(freed, recorded)] });
   commandsOfLeavingNode({ board, wide: order.rules }, { node, purpose: 'removal', turns, pool: others.anyOf });
   notes.risks.push(...finalizersOf(board, node).map((name) => finalizerRisk(node, name)));
-  const forgotten = board.add({ ...forgetDraft(board, node), on: others, needs: turns.needs() });
+  const forget = forgetDraft(board, node, removal.successor !== node);
+  const forgotten = board.add({ ...forget, on: others, needs: turns.needs() });
   return { removal, drain, member, reset, forgotten };
 }
 
@@ -247,13 +250,13 @@ function finalizersOf(board: DraftBoard, node: string): readonly string[] {
 const finalizerRisk = (node: string, name: string): string =>
   `the Node ${node} has the finalizer ${name}. Its controller must be running, and may delete volumes or the machine`;
 
-export function forgetDraft(board: DraftBoard, node: string): Omit<Draft, 'on'> {
+export function forgetDraft(board: DraftBoard, node: string, isForGood = false): Omit<Draft, 'on'> {
   const finalizers = finalizersOf(board, node);
   const wait = finalizers.length === 0 ? '' : `, and wait for the finalizer ${finalizers.join(', ')}`;
   return {
     id: `${node}/forget`,
     title: `delete the Node object of ${node}${wait}`,
-    actions: [goal({ kind: 'node-absent', node })],
+    actions: [goal({ kind: 'node-absent', node, ...(isForGood && { isForGood }) })],
   };
 }
 

@@ -1,9 +1,11 @@
 import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
+import { otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import { initializationAdvice, isUninitialized, UNINITIALIZED_TAINT } from '../../model/cloud-provider.ts';
+import { isDeclared } from '../../model/other-workers.ts';
 import { hasQuorum } from '../../model/quorum.ts';
 import { complainOf, defineRule, judgeSeen, type Complaint, type Verdict } from '../rule.ts';
 import { lostNodes } from '../verify/lost-nodes.ts';
-import { ownAddressesOf, type ExpectedNode } from '../verify/expected-cluster.ts';
+import { ownAddressesOf, type ExpectedCluster, type ExpectedNode } from '../verify/expected-cluster.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 
 const roleOf = (node: NodeFact): ExpectedNode['role'] => (node.isControlPlane ? 'control-plane' : 'worker');
@@ -20,13 +22,12 @@ const UNMARKED = {
   command: 'kubewright apply',
 };
 
-function judgeNodes(
-  { nodes: found, etcdMembers }: ClusterFacts,
-  expected: readonly ExpectedNode[],
-): readonly Verdict[] {
+function judgeNodes(cluster: ClusterFacts, expected: ExpectedCluster): readonly Verdict[] {
+  const { nodes: found, etcdMembers } = cluster;
   const members = etcdMembers.state === 'known' ? etcdMembers.value.map(({ name }) => name) : [];
-  const names = new Set(expected.map(({ name }) => name));
-  const missing = expected.flatMap(({ name, role }): readonly Verdict[] => {
+  const others = otherWorkersOf(cluster, expected);
+  const names = new Set([...expected.nodes, ...others].map(({ name }) => name));
+  const missing = expected.nodes.flatMap(({ name, role }): readonly Verdict[] => {
     const node = found[name];
     if (node === undefined) return complainOf(['the cluster has no node of this name'], { node: name, ...MISSING });
     return roleOf(node) === role
@@ -49,18 +50,28 @@ function judgeNodes(
         title: 'a node of the cluster is not in the cluster file',
       }),
     ),
+    ...others.filter((node) => node.isReady && !isDeclared(node, expected.otherWorkers)).map(ofUndeclared),
   ];
 }
+
+const ofUndeclared = ({ name, internalIPs }: NodeFact): Complaint => ({
+  node: name,
+  severity: 'warning',
+  title: 'others have joined a worker that the cluster file does not declare',
+  evidence: [`spec.otherWorkers does not cover its name and its address ${internalIPs.join(', ')}`],
+  fix: `if it belongs to the cluster, declare it in spec.otherWorkers, and run kubewright apply. Otherwise run kubewright node remove ${name}`,
+});
 
 /** The nodes of the cluster are those of the cluster file, each in its role. */
 export const nodeSet: VerifyRule = defineRule({
   code: 'node-set',
   severity: 'error',
+  grades: 'an undeclared worker that others have joined is a warning',
   title: 'the cluster does not consist of the nodes in the cluster file',
   why: 'the cluster differs from the file, so capacity and quorum are not what you expect',
   fix: 'run kubewright plan to see what kubewright apply would change. If the cluster file is wrong, correct it',
   judge: ({ snapshot, expected }: VerifyInput) =>
-    judgeSeen(snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) => judgeNodes(cluster, expected.nodes)),
+    judgeSeen(snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) => judgeNodes(cluster, expected)),
 });
 
 const fixOfUnready = (node: string): string =>
@@ -95,20 +106,32 @@ function complaintOf(node: string, cluster: ClusterFacts, input: VerifyInput): C
   };
 }
 
+function ofOtherWorker({ name: node, isReady, isSilent }: NodeFact): readonly Complaint[] {
+  if (isReady) return [];
+  return complainOf([isSilent ? 'its kubelet has stopped reporting' : 'its condition Ready is not True'], {
+    node,
+    severity: 'warning',
+    title: 'a worker that others have joined is not Ready',
+    fix: isSilent ? `if its machine is gone, run kubewright node remove --dead ${node}` : fixOfUnready(node),
+  });
+}
+
 /** Every node of the cluster is Ready. The rule `node-set` reports missing nodes. */
 export const nodeReady: VerifyRule = defineRule({
   code: 'node-not-ready',
   place: { subject: 'pod network', role: 'link' },
   severity: 'error',
+  grades: 'for a worker that others have joined, it is a warning',
   title: 'the node is not Ready',
   why: 'it gets no new pods, and after five minutes Kubernetes moves its pods to other nodes',
   fix: fixOfUnready('NODE'),
   judge: (input: VerifyInput) =>
-    judgeSeen(input.snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) =>
-      input.expected.nodes.flatMap(({ name }) =>
+    judgeSeen(input.snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) => [
+      ...input.expected.nodes.flatMap(({ name }) =>
         cluster.nodes[name]?.isReady === false ? [complaintOf(name, cluster, input)] : [],
       ),
-    ),
+      ...otherWorkersOf(cluster, input.expected).flatMap(ofOtherWorker),
+    ]),
 });
 
 const fixOfCordoned = (node: string): string => `if nobody works on the node any more: kubectl uncordon ${node}`;
