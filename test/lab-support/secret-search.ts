@@ -99,6 +99,7 @@ export async function rightPlacesOn(machine: Machine, needles: readonly string[]
 /** All files of a machine that contain a needle, on its disks and in its memory file systems. */
 export function filesWith(machine: Machine, needles: readonly string[], below = '/'): Promise<readonly string[]> {
   const all = `find ${below} \\( -path /proc -o -path /sys -o -path "$d" \\) -prune -o -type f -print0`;
-  const search = `${all} 2> /dev/null | xargs -0 -r -P 2 -n 200 grep -aslF -f "$needles"`;
+  // On a lab machine, `/dev/kmsg` is mounted on a regular file, and never ends.
+  const search = `${all} 2> /dev/null | xargs -0 -r -P 2 -n 200 grep -D skip -aslF -f "$needles"`;
   return readLines(machine, withNeedles(needles, search), { isSecret: true, deadlineMs: 600_000 });
 }
