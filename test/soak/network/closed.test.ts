@@ -39,6 +39,13 @@ const targets = (): readonly string[] => [...[...far!, ...near!].map(withPort), 
 const twenty = (seconds: number) =>
   Array.from({ length: 20 }, (_, index) => connect(targets()[index % targets().length]!, seconds));
 
+const manifests = new Map<string, object>();
+async function createPods(names: readonly string[]): Promise<void> {
+  const items = names.map((name) => manifests.get(name));
+  writeFileSync(join(directory, `${names[0]}.json`), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  await kubectl(operator, ...IN_NAMESPACE, 'create', '--filename', join(directory, `${names[0]}.json`));
+}
+
 let batches = 0;
 /** Starts a pod with this label for each command, on the worker. Returns the selector of these pods. */
 async function startPods(role: string, commands: readonly (readonly string[])[]): Promise<string> {
@@ -50,22 +57,33 @@ async function startPods(role: string, commands: readonly (readonly string[])[])
       containers: [{ name: 'client', image: release(defaultVersion).images.agnhost, command }],
     },
   }));
-  writeFileSync(join(directory, 'pods.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
-  await kubectl(operator, ...IN_NAMESPACE, 'create', '--filename', join(directory, 'pods.json'));
+  for (const item of items) manifests.set(item.metadata.name, item);
+  await createPods(items.map(({ metadata }) => metadata.name));
   return `--selector=batch=${labels.batch}`;
 }
 
-/** Waits for the end of the pods, and counts those that have connected. */
+/**
+ * Waits for the end of the pods, and returns their phases. With cgroup v1, runc on a busy host sometimes cannot freeze
+ * a new container. Its program has not run then, so a new pod takes its place.
+ */
+async function endsOf(selector: string, tries = 5): Promise<readonly string[]> {
+  const get = (path: string) => kubectl(operator, ...IN_NAMESPACE, 'get', 'pods', selector, '-o', `jsonpath=${path}`);
+  await expect.poll(() => get('{..status.phase}'), SOON).not.toMatch(/Pending|Running/);
+  const reasons = await get('{range .items[*]}{.metadata.name} {..state.terminated.message}{"\\n"}{end}');
+  const unstarted = reasons.match(/^\S+(?= .*unable to freeze)/gm);
+  if (unstarted === null || tries === 1) return (await get('{..status.phase}')).split(' ');
+  await kubectl(operator, ...IN_NAMESPACE, 'delete', 'pods', ...unstarted);
+  await createPods(unstarted);
+  return endsOf(selector, tries - 1);
+}
+
+/** Counts the pods that have connected. */
 async function connected(selector: string): Promise<number> {
-  const phases = () => kubectl(operator, ...IN_NAMESPACE, 'get', 'pods', selector, '-o', 'jsonpath={..status.phase}');
-  await expect.poll(phases, SOON).not.toMatch(/Pending|Running/);
-  const ended = (await phases()).split(' ');
+  const ended = await endsOf(selector);
   const logs = await kubectl(operator, ...IN_NAMESPACE, 'logs', selector);
   const failed = ended.filter((phase) => phase === 'Failed').length;
   // A pod that could not start proves nothing.
-  const reasons = '{range .items[*]}{.metadata.name} {.status.reason} {..state.terminated.reason} {..message}{"\\n"}{end}';
-  const ends = await kubectl(operator, ...IN_NAMESPACE, 'get', 'pods', selector, '-o', `jsonpath=${reasons}`);
-  expect(logs.match(/^(TIMEOUT|REFUSED|DNS|OTHER)/gm) ?? [], `${ends}${logs}`).toHaveLength(failed);
+  expect(logs.match(/^(TIMEOUT|REFUSED|DNS|OTHER)/gm) ?? [], logs).toHaveLength(failed);
   console.log(`${selector}: ${ended.length - failed} of ${ended.length} connected. ${logs}`);
   return ended.length - failed;
 }
