@@ -67,7 +67,7 @@ it(
     const proxies = ['cp-2/proxy', 'cp-3/proxy', 'w-1/proxy'];
     expect(steps.filter(({ id }) => id.endsWith('/prepare'))).toEqual([]);
     expect(proxies.map(needsOf)).toEqual([[], [], ['cp-2/proxy', 'cp-3/proxy']]);
-    expect(needsOf('cp-1/drain')).toEqual([]);
+    expect(needsOf('cp-1/drain')).toEqual(['cluster/addresses']);
     expect(needsOf('cp-1/retire')).toEqual(expect.arrayContaining(proxies));
   },
 );
