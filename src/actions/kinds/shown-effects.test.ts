@@ -120,7 +120,9 @@ it('shows of each action what it runs, restarts and writes', () => {
     kubelet-prepared | kubeadm upgrade node --config kubeadm.yaml | kubeadm.yaml 0600 root:root
     kubelet-version | kubectl get node w-1
     kubelet-settings | restarts kubelet.service | /var/lib/kubelet/config.yaml same mode same owner
-    ledger-closed | rm -rf /var/lib/kubewright/backup /var/lib/kubewright/blobs /var/lib/kubewright/snapshots /var/lib/kubewright/etcd-snapshots /var/lib/kubewright/upgrade /run/kubewright/inputs /run/kubewright/kubectl-cache
+    ledger-closed | rm -rf /var/lib/kubewright/snapshots
+    rm -rf /var/lib/kubewright/etcd-snapshots
+    rm -rf /var/lib/kubewright/backup /var/lib/kubewright/blobs /var/lib/kubewright/upgrade /run/kubewright/inputs /run/kubewright/kubectl-cache
     rm -rf /var/lib/kubewright/way-back
     rm -f /var/lib/kubewright/init-begun /var/lib/kubewright/join-begun /var/lib/kubewright/upgrade-unproven /var/lib/kubewright/renewal-begun /var/lib/kubewright/renewal-result /var/lib/kubewright/salt /var/lib/kubewright/ledger.jsonl
     leftovers-cleared | ip link delete cni0
