@@ -36,6 +36,7 @@ export const verbs = {
   reset: () => import('./reset/plan-cluster-reset.ts'),
   joinValues: () => import('./kubeconfigs/join-values.ts'),
   kubeconfig: async () => ({
+    ...(await import('./kubeconfigs/find-api.ts')),
     ...(await import('./kubeconfigs/kubeconfig.ts')),
     ...(await import('./kubeconfigs/merge-kubeconfig.ts')),
   }),

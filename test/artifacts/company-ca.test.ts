@@ -7,7 +7,7 @@ import type { Action } from '../../src/actions/action.ts';
 import { termsOf } from '../../src/actions/kinds/issue-shell.ts';
 import { readClusterFile } from '../../src/app/files/cluster-file.ts';
 import { issueLogin } from '../../src/app/kubeconfigs/issue-login.ts';
-import { adminConfScript } from '../../src/app/kubeconfigs/kubeconfig.ts';
+import { adminConfScript } from '../../src/app/kubeconfigs/find-api.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { newCaFile } from '../../src/facts/ca-rotation.ts';

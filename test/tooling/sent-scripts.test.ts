@@ -4,7 +4,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { findingsIn } from '../../src/actions/testing/shellcheck.ts';
 import { issueScript } from '../../src/app/kubeconfigs/issue-login.ts';
 import { joinTokenScript } from '../../src/app/kubeconfigs/join-values.ts';
-import { adminConfScript } from '../../src/app/kubeconfigs/kubeconfig.ts';
+import { adminConfScript } from '../../src/app/kubeconfigs/find-api.ts';
 import { apiAdditionsAfter } from '../../src/catalogue/api-additions.ts';
 import { OWN_ADDRESSES } from '../../src/facts/decisions/node-address.ts';
 import { mergeProbes, type ProbeRequest } from '../../src/facts/probe-request.ts';

@@ -12,7 +12,8 @@ import { toHostId } from '../../plan/plan.ts';
 import { childEnvironment } from '../../process/child-environment.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { throughTunnel, tlsProbeOf, tunnelPortOf } from './from-workstation.ts';
-import { findApi, withLogin, writeKubeconfig, type IssuedKubeconfig, type KubeconfigRequest } from './kubeconfig.ts';
+import { findApi, type KubeconfigRequest } from './find-api.ts';
+import { withLogin, writeKubeconfig, type IssuedKubeconfig } from './kubeconfig.ts';
 
 const TIMEOUT_MS = 30_000;
 const KILLED_BY_SIGNAL = 128;

@@ -2,7 +2,7 @@ import type { TlsProbe } from '../../hosts/try-tls.ts';
 import { API_SERVER_PORT, type Cluster } from '../../model/cluster.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { OpenFleet } from '../fleet/open-fleet.ts';
-import { atPlace, type WayToApi, type KubeconfigRequest } from './kubeconfig.ts';
+import { atPlace, type WayToApi, type KubeconfigRequest } from './find-api.ts';
 
 const TIMEOUT_MS = 4000;
 /** Below the ports that kernels and Kubernetes hand out. */

@@ -7,7 +7,7 @@ import { certificateBlocks } from '../../model/pem.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { command } from '../../shell/quote.ts';
 import { askNode } from '../fleet/ask-node.ts';
-import { findApi, type KubeconfigRequest } from './kubeconfig.ts';
+import { findApi, type KubeconfigRequest } from './find-api.ts';
 
 /** `apply` revokes only the tokens with its own description. */
 const DESCRIPTION = 'workers that others join';
