@@ -28,7 +28,8 @@ export async function checkOutRelease(version: keyof typeof COMMITS, directory: 
 }
 
 async function outputOf(program: string, words: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await start(program, words).ended;
+  // Otherwise today's predictions would judge the steps of the earlier release.
+  const { exitCode, stdout, stderr } = await start(program, words, { env: { NODE_OPTIONS: '' } }).ended;
   if (exitCode !== 0) throw new Error(`${program} ${words.join(' ')} ended with ${exitCode}\n${stderr}\n${stdout}`);
   return stdout;
 }
