@@ -193,7 +193,11 @@ export class FakeRoot {
     mkdirSync(this.#inputs);
     for (const input of compileActions(actions).inputs)
       writeFileSync(join(this.#inputs, inputName(input)), values['text' in input ? input.text : input.slot] ?? '');
-    return ['-c', `exec 2>&1\n${this.scriptOf(actions)}`];
+    const script = `exec 2>&1\n${this.scriptOf(actions)}`;
+    // Linux takes no argument of more than 128 KiB.
+    if (Buffer.byteLength(script) < 128 * 1024) return ['-c', script];
+    writeFileSync(this.at('script.sh'), script);
+    return [this.at('script.sh')];
   }
 
   remove(): void {

@@ -24,7 +24,7 @@ it.each([
   [2, undefined],
 ])('looks again at a ready pod only if the count of %i ready pods is outdated', (ready, name) => {
   const workload = 'kube-system/Deployment/web';
-  const cluster = known({ workloads: { [workload]: { ready, desired: 2, podNodes: [] } } });
+  const cluster = known({ nodes: {}, workloads: { [workload]: { ready, desired: 2, podNodes: [] } } });
   const inspections = new Map([['cp-1', { pods: { [workload]: { ...POD, isReady: true } } }]]);
   const input = { expected: { nodes: [] }, snapshot: { hosts: {}, cluster }, objects: [], inspections };
   expect(startingPod(input as unknown as DamageInput)).toBe(name);
