@@ -23,7 +23,7 @@ export interface NodeDrainedAction extends Eviction {
    * Nothing shows that such a drain has happened.
    */
   readonly stays?: true;
-  /** Others have joined the node. If it goes down or loses its Node meanwhile, the drain counts as done. */
+  /** Others have joined the node. If it loses its Node meanwhile, the drain counts as done. */
   readonly mayVanish?: true;
 }
 
@@ -103,8 +103,11 @@ export function drainShell(action: NodeDrainedAction): string {
   ].join('\n');
 }
 
-/** `set -e` has no effect in a subshell left of `||`. */
-function unlessVanished(node: string, drain: readonly string[]): readonly string[] {
+/**
+ * The pods of a silent kubelet may still run, so its Node must not be deleted. Only a node that stays may go silent.
+ * `set -e` has no effect in a subshell left of `||`.
+ */
+function unlessVanished({ node, stays }: NodeDrainedAction, drain: readonly string[]): readonly string[] {
   const ready = 'jsonpath={.status.conditions[?(@.type=="Ready")].status}';
   return [
     'set +e; (set -e',
@@ -112,7 +115,7 @@ function unlessVanished(node: string, drain: readonly string[]): readonly string
     '); drained=$?; set -e',
     '[ "$drained" != 0 ] || exit 0',
     `ready=$(${kubectl('get', 'node', node, '--ignore-not-found', '-o', ready)})`,
-    `case $ready in '' | Unknown) echo ${quote(`${OWN_WARNING}${node} has vanished during its drain`)} ;; *) exit "$drained" ;; esac`,
+    `case $ready in ''${stays ? ' | Unknown' : ''}) echo ${quote(`${OWN_WARNING}${node} has vanished during its drain`)} ;; *) exit "$drained" ;; esac`,
   ];
 }
 
@@ -151,7 +154,7 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
   ],
   script: (action) => {
     const lines = [...(action.keepsSystemPods ? [] : [AWAIT_COREDNS]), beginShell(action.node), drainShell(action)];
-    return { shell: (action.mayVanish ? unlessVanished(action.node, lines) : lines).join('\n') };
+    return { shell: (action.mayVanish ? unlessVanished(action, lines) : lines).join('\n') };
   },
   predict: (action, view) =>
     withDrained(view, action.node, (now) => ({ isCordoned: true, annotations: annotationsAfter(action, now) })),

@@ -50,11 +50,12 @@ it.each([
 );
 
 it.each([
-  ['has lost its Node', '', 0],
-  ['has stopped reporting', 'Unknown', 0],
-  ['still runs', 'True', 1],
-])('a drain that fails on a worker that %s', (_what, ready, exitCode) => {
+  ['has lost its Node', '', {}, 0],
+  ['has stopped reporting, and stays', 'Unknown', { stays: true }, 0],
+  ['has stopped reporting, and would lose its Node', 'Unknown', {}, 1],
+  ['still runs', 'True', { stays: true }, 1],
+] as const)('a drain that fails on a worker that %s', (_what, ready, more, exitCode) => {
   root.standIn('kubectl', `case "$*" in *' --ignore-not-found '*Ready*) printf '${ready}' ;; *) exit 1 ;; esac`);
-  const drain = { kind: 'node-drained', node: 'x-1', keepsSystemPods: true } as const;
+  const drain = { kind: 'node-drained', node: 'x-1', keepsSystemPods: true, ...more } as const;
   expect([exitCodeOf({ ...drain, mayVanish: true }), exitCodeOf(drain)]).toEqual([exitCode, 1]);
 });

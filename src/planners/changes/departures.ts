@@ -156,7 +156,10 @@ export function judgeLeaving(
   if (why === undefined)
     return { node, role, hostId, health: healthOf(board, node), consent: 'remove', what: 'leaves the cluster' };
   const isOfOthers = role === 'worker' && why === whyMadeByOthers(board.reading(hostId));
-  return isOfOthers ? withoutMachine(node, healthOf(board, node)) : refuse(why);
+  if (!isOfOthers) return refuse(why);
+  return healthOf(board, node) === 'healthy'
+    ? withoutMachine(node, 'healthy')
+    : refuse(`${why}. Its pods may still run, so switch it off, and declare it dead`, `--dead ${node}`);
 }
 
 const withoutMachine = (node: string, health: LeavingHealth): Removal => ({
