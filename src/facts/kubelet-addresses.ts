@@ -4,7 +4,8 @@
  * - `own_NODE`: kubewright has joined it. No node has `_` in its name.
  * - `other_workers`: `spec.otherWorkers` as `PREFIX NETWORK`.
  *
- * kubewright 0.6.0 replaces the whole list. So a cluster has the marks of all of kubewright's nodes, or none.
+ * kubewright 0.6.0 replaces the whole list, and so leaves no marks. Without signed kubelet certificates it ignores the
+ * list, and a worker that it joins then counts as that of others until a run takes it over.
  */
 export const KUBELET_ADDRESSES = { namespace: 'kube-system', name: 'kubewright-addresses' } as const;
 export const NODE_LIST = `${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`;

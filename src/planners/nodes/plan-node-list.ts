@@ -8,7 +8,7 @@ import type { Planning } from '../planning/planning.ts';
 
 /**
  * Drafts the list that says which nodes are kubewright's own, and which serving certificates their kubelets may have.
- * Joins and removals need it. `leaving`: kubewright's nodes that leave in this plan.
+ * Joins need it, and removals come after it. `leaving`: kubewright's nodes that leave in this plan.
  */
 export function planNodeList(
   planning: Planning,

@@ -1,4 +1,4 @@
-import { after, isRefused } from '../../board/step-handle.ts';
+import { after, finished, isRefused } from '../../board/step-handle.ts';
 import { planForgottenConnections } from '../../removal/forget-connections.ts';
 import { planRemoval, planRemovals, type PodTakers } from '../../removal/remove-node.ts';
 import type { Deployment } from '../deployment.ts';
@@ -20,7 +20,11 @@ export function remove(
 ): Reached<'removed'> {
   const removals = leaving.forGood.filter((removal) => reached.removed.every((steps) => steps.removal !== removal));
   const order = {
-    needs: after(...arrivalsOf(reached, concerned), ...reached.upgraded, ...reached.addressHeld, reached.addresses),
+    needs: [
+      ...after(...arrivalsOf(reached, concerned), ...reached.upgraded, ...reached.addressHeld),
+      // The removal may be the cure for a webhook that rejects this write.
+      ...finished(reached.addresses),
+    ],
     proxies: proxiesOf(reached, concerned),
     takers: podTakersOf(reached),
   };

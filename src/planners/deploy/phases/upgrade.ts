@@ -1,4 +1,4 @@
-import { after, isPlanned, type StepHandle, type SomeStep } from '../../board/step-handle.ts';
+import { after, finished, isPlanned, type StepHandle, type SomeStep } from '../../board/step-handle.ts';
 import { planRemovals, type RemovalSteps } from '../../removal/remove-node.ts';
 import { whyNoRewrite } from '../../upgrade/carried-changes.ts';
 import { planUpgrade } from '../../upgrade/plan-upgrade.ts';
@@ -35,7 +35,7 @@ export function upgrade(
     retired.push(
       ...planRemovals(planning.board, old, {
         ...removalBasis,
-        needs: after(...arrivalsOf(reached, members), ...last, reached.addresses),
+        needs: [...after(...arrivalsOf(reached, members), ...last), ...finished(reached.addresses)],
         proxies: proxiesOf(reached, members),
       }),
     );
