@@ -59,3 +59,21 @@ it.each([
   const drain = { kind: 'node-drained', node: 'x-1', keepsSystemPods: true, ...more } as const;
   expect([exitCodeOf({ ...drain, mayVanish: true }), exitCodeOf(drain)]).toEqual([exitCode, 1]);
 });
+
+it.each([
+  ['is down', 'NotReady', 0],
+  ['runs', 'Ready', 1],
+])('the wait for an add-on that lacks one pod, while a worker of others %s', (_what, state, exitCode) => {
+  root.standIn(
+    'kubectl',
+    `case "$*" in
+  *' DaemonSet/a '*) echo '2|2|2|2|2|2|RollingUpdate|1|0|0|0|app=a,' ;;
+  *' nodes '*) printf '%s\\n' 'cp-1 Ready' 'x-1 ${state}' ;;
+  *' configmap/kubewright-addresses '*) echo own_cp-1 ;;
+  *' -f - '*) cat > /dev/null; echo 'DaemonSet|ns|a|2|2|2|2|1|||||' ;;
+  esac`,
+  );
+  const workloads = [{ apiVersion: 'apps/v1', kind: 'DaemonSet', namespace: 'ns', name: 'a' }];
+  const wait = { kind: 'addon-ready', addon: 'a', namespace: 'ns', deadlineSeconds: 100, workloads } as const;
+  expect(exitCodeOf({ ...wait, hasOtherWorkers: true })).toBe(exitCode);
+});

@@ -19,6 +19,8 @@ export interface AddonReadyAction extends OfAddon, FollowsRollouts {
   readonly workloads: readonly ObjectRef[];
   /** So many pods of each DaemonSet need not be ready, because their nodes are on hold and down. */
   readonly nodesDown?: number;
+  /** Workers that others have joined may go down at any time, so each look counts those that are. */
+  readonly hasOtherWorkers?: true;
 }
 
 /** The fields of `not-ready.awk`, in its order. No kind has both fields of a pair. */
@@ -59,7 +61,7 @@ const JOB_EVENTS = kubectl(
 /** Shell function `has_progressed`. If a Job has deleted itself, only its events show how it ended. */
 const PROGRESS = String.raw`has_progressed() {
   ${command('awk', AS_OBJECTS)} awaited | ${LIST} > live 2> error || return
-  ${command('awk', JUDGE)} down="$down" 'FS=|' part=live live 'FS=\t' part=awaited awaited > states || return
+  ${command('awk', JUDGE)} down="$((down + $(count_lost_others)))" 'FS=|' part=live live 'FS=\t' part=awaited awaited > states || return
   while read -r state space name words; do
     [ "$state" = gone ] || { echo "$state $space $words"; continue; }
     ${JOB_EVENTS} > events 2> error || return
@@ -80,7 +82,14 @@ sort -u -o awaited awaited; rm "$KW_IN/listing"`;
 /** Nodes that are down would stop the controller of a DaemonSet. */
 function passDownNodes(action: AddonReadyAction): string {
   const daemonSets = action.workloads.filter(({ kind }) => kind === 'DaemonSet').map(workloadName);
-  return [rolloutShell(action), ...daemonSets.map((each) => awaitRollout(each, action.deadlineSeconds))].join('\n');
+  const [some] = action.hasOtherWorkers ? daemonSets : [];
+  const counting = (workload: string): string =>
+    `count_lost_others() { { ${command('choose_workload', workload)}; list_unready && wc -l < "$at/others"; } 2> /dev/null || echo 0; }`;
+  return [
+    rolloutShell(action),
+    ...(some === undefined ? [] : [counting(some)]),
+    ...daemonSets.map((each) => awaitRollout(each, action.deadlineSeconds)),
+  ].join('\n');
 }
 
 function readyShell(action: AddonReadyAction): string {
@@ -88,7 +97,8 @@ function readyShell(action: AddonReadyAction): string {
   return `mkdir -p "$KW_IN/ready"; cd "$KW_IN/ready"; : > open; down=${nodesDown}
 ${command('printf', '%s', refLines(workloads))} > awaited
 ${workloads.some(({ kind }) => kind === 'Job' || kind === 'Pod') ? appliedJobsShell(namespace) : ''}
-${nodesDown === 0 ? '' : passDownNodes(action)}
+count_lost_others() { echo 0; }
+${nodesDown === 0 && !action.hasOtherWorkers ? '' : passDownNodes(action)}
 ${PROGRESS}
 left=$(wc -l < awaited)
 while [ "$left" -gt 0 ]; do

@@ -85,11 +85,11 @@ export function planAddonSteps(planning: Planning, before: AddonSteps, turn: Tur
 }
 
 function despiteHolds({ board }: Planning, actions: readonly Planned<Action>[]): readonly Planned<Action>[] {
-  // Any other worker may go down during the wait.
-  const nodesDown = board.account.stayingDown().length + board.account.otherWorkers.size;
+  const nodesDown = board.account.stayingDown().length;
+  const ofOthers = board.account.otherWorkers.size > 0 && ({ hasOtherWorkers: true } as const);
   return actions.map((each) =>
-    each.action.kind === 'addon-ready' && nodesDown > 0
-      ? means({ ...each.action, nodesDown, ...board.account.excusedFromRollouts() })
+    each.action.kind === 'addon-ready' && (nodesDown > 0 || ofOthers !== false)
+      ? means({ ...each.action, nodesDown, ...ofOthers, ...board.account.excusedFromRollouts() })
       : each,
   );
 }

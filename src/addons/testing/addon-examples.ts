@@ -39,7 +39,7 @@ export const addonExamples: readonly Action[] = [
   },
   { kind: 'addon-objects', ...ofAddon, objects: EXAMPLE_BYTES, forces: false, crds: ['carts.example.com'] },
   { kind: 'addon-patched', ...ofAddon, objects: [web], patches: EXAMPLE_BYTES },
-  { kind: 'addon-ready', ...ofAddon, workloads: [web], nodesDown: 1 },
+  { kind: 'addon-ready', ...ofAddon, workloads: [web], nodesDown: 1, hasOtherWorkers: true },
   { kind: 'addon-recorded', addon: 'shop', state: 'applied', about: EXAMPLE_ABOUT, digest: '0123' },
   {
     kind: 'helm-release',

@@ -80,7 +80,10 @@ function planReady(
   changes: readonly SomeStep[],
 ): SomeStep {
   if (planning.parts.network.owner === 'user') return undefined;
-  const workloads = canRollOut(planning) ? awaitedWorkloads(planning, { isUpgrade: upgrade !== undefined }) : [];
+  // The Node of another worker stays until somebody deletes it, but Deployments move their pods away from it.
+  const isAwaited = (workload: string): boolean =>
+    workload.includes('/DaemonSet/') ? canRollOut(planning) : planning.board.account.stayingDown().length === 0;
+  const workloads = awaitedWorkloads(planning, { isUpgrade: upgrade !== undefined }).filter(isAwaited);
   return planning.board.add({
     id: 'cluster/ready',
     reach: 'joining',
