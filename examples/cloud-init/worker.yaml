@@ -124,7 +124,13 @@ write_files:
         - name: ''
           cluster: { server: 'https://$API_NAME:$API_PORT', certificate-authority-data: '$CLUSTER_CA' }
       END
-      kubeadm join --discovery-file discovery.conf --tls-bootstrap-token "$TOKEN" $JOIN_FLAGS
+      # Pods cannot reach the stub of systemd-resolved.
+      mkdir -p /etc/kubernetes/patches
+      if systemctl is-active -q systemd-resolved; then
+        echo 'resolvConf: /run/systemd/resolve/resolv.conf' > /etc/kubernetes/patches/kubeletconfiguration+merge.yaml
+      fi
+      kubeadm join --discovery-file discovery.conf --tls-bootstrap-token "$TOKEN" \
+        --patches /etc/kubernetes/patches $JOIN_FLAGS
       rm /etc/kubernetes-join.env
 
 runcmd:
