@@ -16,7 +16,10 @@ export async function token(this: CliContext, { file, ttl = '1h', ...sudo }: Tok
   await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded: { cluster }, fleet }) => {
     const values = await joinValues({ cluster, fleet, signal: this.interruption.signal }, seconds);
     for (const [name, value] of Object.entries(values)) this.terminal.stdout.write(`${name}=${quote(value)}\n`);
-    say(this.terminal, `the token expires in ${ttl}. Whoever reads it before that can act as any node until the next CA rotation`);
+    say(
+      this.terminal,
+      `the token expires in ${ttl}. Whoever reads it before that can act as any node until the next CA rotation`,
+    );
     if (cluster.otherWorkers === undefined)
       say(this.terminal, 'warning: without spec.otherWorkers, new workers get no serving certificates');
   });

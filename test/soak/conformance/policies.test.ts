@@ -6,7 +6,11 @@ import { runUpstreamCases, SUITE_MS } from '../../lab-support/upstream-cases.ts'
 const PASSES = 45;
 
 it('passes every case that needs no SCTP', { timeout: SUITE_MS }, async () => {
-  const { passed = [], ...others } = await runUpstreamCases(['--suite=policies'], '[Feature:NetworkPolicy]', console.log);
+  const { passed = [], ...others } = await runUpstreamCases(
+    ['--suite=policies'],
+    '[Feature:NetworkPolicy]',
+    console.log,
+  );
   expect({ passed: passed.length, ...others }).toEqual({
     passed: PASSES,
     skipped: Array(3).fill(expect.stringContaining('[Feature:SCTPConnectivity]')),
