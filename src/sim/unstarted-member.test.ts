@@ -4,7 +4,9 @@ import { planWithArtifacts } from './plan-with-artifacts.ts';
 import type { Consent } from '../app/consents/consents.ts';
 import { clusterStatus } from '../app/inspect/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
+import { NODE_LIST, ownEntry } from '../facts/kubelet-addresses.ts';
 import type { Cluster } from '../model/cluster.ts';
+import { foreignObjects } from '../model/foreign.ts';
 import { clusterOf, plainEntry, type NodeEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, madeFor, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
@@ -36,6 +38,9 @@ function afterDeath(wanted: Cluster, { hasNode = false } = {}): SimWorld {
     { id: world.nextId(), name: '', peerURL: 'https://10.0.0.14:2380', clientURL: '', isLearner: true },
   ];
   if (hasNode) cluster.put({ ...cluster.nodes['w-1']!, name: 'cp-4', internalIPs: [cp4.address] });
+  // The run had listed it before the join.
+  const list = { ...cluster.configMaps[NODE_LIST], 'cp-4': cp4.address, [ownEntry('cp-4')]: 'true' };
+  cluster.configMaps = { ...cluster.configMaps, ...foreignObjects({ [NODE_LIST]: list }) };
   settleWorld(world);
   return world;
 }
