@@ -38,8 +38,8 @@ function afterDeath(wanted: Cluster, { hasNode = false } = {}): SimWorld {
     { id: world.nextId(), name: '', peerURL: 'https://10.0.0.14:2380', clientURL: '', isLearner: true },
   ];
   if (hasNode) cluster.put({ ...cluster.nodes['w-1']!, name: 'cp-4', internalIPs: [cp4.address] });
-  // The run had listed it before the join.
-  const list = { ...cluster.configMaps[NODE_LIST], 'cp-4': cp4.address, [ownEntry('cp-4')]: 'true' };
+  // The run had marked it before the join.
+  const list = { ...cluster.configMaps[NODE_LIST], [ownEntry('cp-4')]: 'true' };
   cluster.configMaps = { ...cluster.configMaps, ...foreignObjects({ [NODE_LIST]: list }) };
   settleWorld(world);
   return world;
