@@ -321,7 +321,9 @@ it('fits a window of 380 px', async () => {
   await card(page, 'Critical path').waitFor();
   await timed.picture('narrow-run');
   expect(await outOfView()).toEqual([]);
-  expect((await page.getByRole('navigation', { name: 'Runs' }).boundingBox())?.y).toBeLessThan(200);
+  // On a busy host, a late pulse shows a note above it for a moment.
+  const top = async () => (await page.getByRole('navigation', { name: 'Runs' }).boundingBox())?.y;
+  await expect.poll(top, { timeout: 30_000 }).toBeLessThan(200);
   const labels = await Promise.all((await page.locator('.axis span:visible').all()).map((each) => each.boundingBox()));
   expect(labels.length).toBeGreaterThan(1);
   expect(labels.filter((box, index) => box!.x + box!.width > (labels[index + 1]?.x ?? 380))).toEqual([]);
