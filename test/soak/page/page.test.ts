@@ -128,12 +128,15 @@ describe('the page, the reports and the archive of a real cluster', () => {
 
   it('shows a plan with its estimate, and the output of its failed step', async () => {
     const worker = machines[1]!;
+    // An estimate needs a similar step, and a member gets a change in another way than a new machine.
+    await read(worker, `rm ${SYSCTLS}/90-kubewright.conf`);
+    await mustKubewright(['apply', '--yes', '--no-verify', ...planning]);
     await read(
       worker,
       `rm ${SYSCTLS}/90-kubewright.conf && mount --bind ${SYSCTLS} ${SYSCTLS} && mount -o remount,bind,ro ${SYSCTLS}`,
     );
     await watched.page.keyboard.press('2');
-    await watched.page.getByText('From 1 earlier run').waitFor();
+    await watched.page.getByText('From 2 earlier runs').waitFor();
     await keep('plan');
     await watched.page.keyboard.press('3');
     const { exitCode, stdout } = await kubewright(['apply', '--yes', '--no-verify', ...planning]);
@@ -195,7 +198,7 @@ describe('the page, the reports and the archive of a real cluster', () => {
     expect(JSON.parse(files.get('status.json')!)).toMatchObject({ via: null });
     expect(files.get('findings.json')).toContain('api-not-ready');
     await watched.page.keyboard.press('1');
-    await heading('The API does not answer');
+    await heading('The API server is crash-looping on cp-1');
     await keep('api-down');
   });
 
