@@ -423,6 +423,9 @@ Data and keys:
     simulated: [src/operations/backup/run/restore-in-place.test.ts]
   - what: Default snapshots, and their restore after all members have lost their data
     long: [backup/default-snapshots]
+  - what: No key and no database on a removed control plane, and `recover` with a database ahead of its log
+    long: [backup/leaving-secrets]
+    simulated: [src/facts/ledger/secret-copies.test.ts, test/artifacts/recovery.test.ts]
   - what: Scheduled snapshots and uploads
     long: [backup/uploaded-snapshots]
     note: With s3rver, behind a server that has AWS's rules.
