@@ -114,6 +114,19 @@ function copyOf(list: Readonly<Record<string, string>>): SimWorld {
   return world;
 }
 
+it('removes a listed worker whose machine others have set up only while its kubelet reports', async () => {
+  const world = copyWorld(deployed, plain.cluster);
+  const machine = world.machine('w-1');
+  machine.ledger = { ...machine.ledger, lines: [] };
+  const steps = (await planOn(world, withoutWorker)).plan.steps.map(({ id }) => id);
+  expect(steps.filter((id) => id.startsWith('w-1/'))).toEqual(['w-1/drain', 'w-1/forget']);
+  machine.stop('kubelet.service');
+  world.cluster!.put({ ...world.cluster!.nodes['w-1']!, isSilent: true });
+  await expect(planOn(world, withoutWorker)).rejects.toMatchObject({
+    details: [expect.stringContaining('Its pods may still run')],
+  });
+});
+
 it('still rejects an unknown control plane', async () => {
   await expect(planOn(withSpot({ isControlPlane: true }), plain)).rejects.toMatchObject({ code: 'refused' });
 });

@@ -1,15 +1,12 @@
-import { writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { useFastClock } from '../testing/fast-clock.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
 import type { PluginReadyAction } from './plugin-ready.ts';
 
 let root: FakeRoot;
 beforeEach(() => {
   root = new FakeRoot();
-  writeFileSync(root.at('round'), '0\n');
-  // A clock on which each pause takes a minute.
-  root.standIn('sleep', `read -r n < ${root.at('round')}; echo $((n + 1)) > ${root.at('round')}`);
-  root.standIn('date', `read -r n < ${root.at('round')}; echo $((1000 + n * 60))`);
+  useFastClock(root);
 });
 afterEach(() => root.remove());
 

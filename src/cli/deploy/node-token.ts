@@ -18,7 +18,7 @@ export async function token(this: CliContext, { file, ttl = '1h', ...sudo }: Tok
     for (const [name, value] of Object.entries(values)) this.terminal.stdout.write(`${name}=${quote(value)}\n`);
     say(
       this.terminal,
-      `the token expires in ${ttl}. Whoever reads it before that can act as any node until the next CA rotation`,
+      `the token expires in ${ttl}. A stolen token gives the rights of any node, and these last until the next CA rotation`,
     );
     if (cluster.otherWorkers === undefined)
       say(this.terminal, 'warning: without spec.otherWorkers, new workers get no serving certificates');
