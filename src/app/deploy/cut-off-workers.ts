@@ -1,4 +1,5 @@
 import type { Action } from '../../actions/action.ts';
+import { recordIn } from '../../addons/facts/addon-records.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
@@ -7,6 +8,7 @@ import { allOf } from '../../parts/parts-of.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
 import { SIGNED, startsSigning } from '../../planners/changes/held-changes.ts';
 import { plannedParts, type DeployAnswer, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import type { AddonWork } from '../../planners/planning/addon-work.ts';
 import { NAME_KEYS } from '../../planners/settings/changed-keys.ts';
 import type { Consent } from '../consents/consents.ts';
 import { checkCutOff } from '../consents/cut-off-consent.ts';
@@ -32,7 +34,10 @@ export function checkOtherWorkers(
   const isPublic = input.release.imageSet === 'published' && source.bundle === undefined;
   const reasons = [
     ...ofEndpoint(answer, cluster.wide),
-    ...(isPublic ? [] : ofImages(actions, input, seen)),
+    ...[
+      ...(isPublic ? [] : imagesOfParts(actions, input, seen)),
+      ...(source.bundle === undefined ? [] : imagesOfAddons(input.addonWork ?? [], seen)),
+    ].flatMap((image) => ofImage(image, cluster.wide)),
     ...actions.flatMap(ofAction),
     ...(startsSigning(new DraftBoard(snapshot), cluster.wide)
       ? [`with the default ${SIGNED}, the API servers reject the certificates of their kubelets`]
@@ -54,25 +59,49 @@ function ofEndpoint({ keys, removals }: DeployAnswer, wide: ClusterWide): readon
   ];
 }
 
+interface NewImage {
+  readonly owner: string;
+  readonly image: string;
+}
+
 /** A mirror in the file counts as a registry from which other workers pull too. */
-function ofImages(actions: readonly Action[], input: DeployInput, { workloads }: ClusterFacts): readonly string[] {
+function ofImage({ owner, image }: NewImage, { registries }: ClusterWide): readonly string[] {
+  const mirrored = registries.filter(({ mirrors, server }) => mirrors.length > 0 || server);
+  return mirrored.some(({ name }) => image.startsWith(`${name}/`))
+    ? []
+    : [`${owner} gets ${image}, which reaches nodes only over SSH. Put it into a mirror of spec.registries`];
+}
+
+function imagesOfParts(
+  actions: readonly Action[],
+  input: DeployInput,
+  { workloads }: ClusterFacts,
+): readonly NewImage[] {
   const changed = new Set(
     actions.flatMap((action) => {
       if (action.kind === 'addons-upgraded') return Object.keys(action.images);
       return action.kind === 'objects' ? [action.digestHolder] : [];
     }),
   );
-  const mirrored = input.cluster.wide.registries.filter(({ mirrors, server }) => mirrors.length > 0 || server);
   return allOf(plannedParts(input)).flatMap(({ artifacts, workloads: [workload] = [] }) => {
     if (workload === undefined || !changed.has(workload.name)) return [];
     const images: readonly string[] = (artifacts?.nodeImages ?? []).map((role) => input.release.images[role]);
     if (images.some((image) => workloads[workload.name]?.images?.includes(image))) return [];
-    return images
-      .filter((image) => !mirrored.some(({ name }) => image.startsWith(`${name}/`)))
-      .map(
-        (image) =>
-          `${workload.name} gets ${image}, which reaches nodes only over SSH. Put it into a mirror of spec.registries`,
-      );
+    return images.map((image) => ({ owner: workload.name, image }));
+  });
+}
+
+/** The new images of charts and manifests that run on every node. A plugin's operator makes its DaemonSet itself. */
+export function imagesOfAddons(
+  work: readonly AddonWork[],
+  { addonRecords }: Pick<ClusterFacts, 'addonRecords'>,
+): readonly NewImage[] {
+  return work.flatMap((each) => {
+    const { name, about } = each;
+    if (!('entry' in each) || !(about.isNetwork || each.workloads.some(({ kind }) => kind === 'DaemonSet'))) return [];
+    const before = recordIn(addonRecords, name)?.about;
+    const known = new Set([...(before?.images ?? []), ...(before?.pinned ?? [])]);
+    return about.pinned.filter((image) => !known.has(image)).map((image) => ({ owner: name, image }));
   });
 }
 
