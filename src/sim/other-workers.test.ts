@@ -66,6 +66,15 @@ describe('a node that kubewright has joined', () => {
     expect(Object.keys(listOf(world)).sort()).toEqual(['cp-1', 'own_cp-1', 'spot-1']);
   });
 
+  it('is removed also if that list cannot be written, because the removal may be the cure', async () => {
+    const world = withSpot();
+    setList(world, OLD_LIST);
+    vanishes(world, 'spot-1');
+    const { plan } = await planOn(world, withoutWorker);
+    const needs = plan.steps.find(({ id }) => id === 'w-1/drain')!.needs;
+    expect(needs.find(({ step }) => step === 'cluster/addresses')).toMatchObject({ when: 'finished' });
+  });
+
   it('is known from the moment at which it has a Node, also if its join is killed', async () => {
     const world = copyWorld(deployed, plain.cluster);
     world.machines.set(toHostId('w-2'), new SimMachine('w-2', '10.0.0.22'));
@@ -148,6 +157,16 @@ describe('a worker that others have joined', () => {
     expect(await verifyWorld(world, plain.cluster)).toEqual([
       'node-not-ready spot-1: its kubelet has stopped reporting',
     ]);
+  });
+
+  it('does not end the wait for Deployments while its Node is stale', async () => {
+    const world = withSpot();
+    goesDown(world, 'spot-1');
+    const { plan } = await planOn(world, fileOf('', '1.36.8'));
+    const actions = plan.steps.find(({ id }) => id === 'cluster/ready')!.actions.map(({ action }) => action);
+    expect(actions).toContainEqual(
+      expect.objectContaining({ kind: 'rolled-out', workload: 'kube-system/Deployment/coredns' }),
+    );
   });
 
   it('comes and goes during an upgrade and its rollback', async () => {
