@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -22,9 +23,11 @@ import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { clearLab, raiseLab, readClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 import { fillShelf } from '../../lab-support/upstream-mirror.ts';
 
-/** cp-2 replaces cp-1, and w-1 joins by itself. */
-const LAB: TestLab = { name: 'kwothers', subnet: '10.88.181.0/24', controlPlanes: 2, workers: 1 };
+/** Three control planes replace the first three, and w-1 joins by itself. */
+const LAB: TestLab = { name: 'kwothers', subnet: '10.88.181.0/24', controlPlanes: 6, workers: 1 };
 const [FROM, TO] = ['1.36.3', '1.36.8'];
+const SUCCESSORS = { 'cp-1': 'cp-4', 'cp-2': 'cp-5', 'cp-3': 'cp-6' };
+const FIRST = Object.keys(SUCCESSORS);
 const SOON = { timeout: 600_000, interval: 5000 };
 
 const directory = scratchDirectory();
@@ -81,9 +84,9 @@ function userData(values: string): object {
   };
   const [ofValues, ...others] = example.write_files;
   const more = `KUBERNETES_SITE=${site}/dl.k8s.io GITHUB_SITE=${site}/github.com
-JOIN_FLAGS='--patches /etc/lab-patches --ignore-preflight-errors SystemVerification'\n`;
+JOIN_FLAGS='--ignore-preflight-errors SystemVerification'\n`;
   const ofLab = Object.entries({
-    '/etc/lab-patches/kubeletconfiguration+merge.yaml': 'failCgroupV1: false\nfailSwapOn: false\n',
+    '/etc/kubernetes/patches/kubeletconfiguration1+merge.yaml': 'failCgroupV1: false\nfailSwapOn: false\n',
     '/etc/containerd/conf.d/lab.toml':
       "version = 3\n[plugins.'io.containerd.cri.v1.runtime']\nrestrict_oom_score_adj = true\n",
     '/etc/containerd/certs.d/_default/hosts.toml': `[host."${site}"]\ncapabilities = ["pull", "resolve"]\n`,
@@ -110,12 +113,38 @@ async function expectWorking(): Promise<void> {
   }, SOON);
 }
 
+async function create(object: object, ...words: readonly string[]): Promise<void> {
+  writeFileSync(join(directory, 'object.json'), JSON.stringify(object));
+  await kubectl(operator, 'create', '-f', join(directory, 'object.json'), ...words);
+}
+
+/** Asks as the kubelet of `node`, and waits for the decision of the approvers. */
+async function isApproved(node: string, name: string, address: string): Promise<boolean> {
+  const script = String.raw`cd "$(mktemp -d)"; printf '[req]\ndistinguished_name=dn\nstring_mask=nombstr\n[dn]\n' > cnf
+openssl req -new -config cnf -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout key 2> /dev/null \
+  -subj /O=system:nodes/CN=system:node:${node} -addext subjectAltName=DNS:${name},IP:${address} | base64 -w0`;
+  const metadata = { name: `csr-${randomBytes(4).toString('hex')}` };
+  const request = await read(named('cp-1'), script);
+  const spec = { signerName: 'kubernetes.io/kubelet-serving', usages: ['digital signature', 'server auth'], request };
+  const asNode = ['--as', `system:node:${node}`, '--as-group', 'system:nodes', '--validate=false'];
+  await create({ apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest', metadata, spec }, ...asNode);
+  const status = (): Promise<string> => kubectl(operator, 'get', 'csr', metadata.name, '-o', 'jsonpath={.status}');
+  await vi.waitFor(async () => {
+    const said = await read(named('cp-1'), 'journalctl -u kubewright-kubelet-approver --no-pager');
+    expect(`${said}${await status()}`).toMatch(new RegExp(`${metadata.name} of ${node} stays pending|"Approved"`));
+  }, SOON);
+  const decided = await status();
+  await kubectl(operator, 'delete', 'csr', metadata.name);
+  return decided !== '{}';
+}
+
 beforeAll(async () => {
   for (const version of [FROM, TO]) await shelve(version);
   await clearLab(LAB);
   machines = await raiseLab(LAB);
   site = await serve();
-  for (const name of ['cp-1', 'cp-2']) await installPackage(named(name), 'keepalived', join(directory, name));
+  for (const name of Object.entries(SUCCESSORS).flat())
+    await installPackage(named(name), 'keepalived', join(directory, name));
   const file = await readClusterFile(LAB.name);
   const spec = {
     ...file.spec,
@@ -123,7 +152,7 @@ beforeAll(async () => {
     endpoint: { virtualAddress: LAB.subnet.replace('0/24', '200') },
     otherWorkers: { namePrefix: 'w-', network: LAB.subnet },
     registries: { 'registry.k8s.io': { mirrors: [site] } },
-    nodes: file.spec.nodes.filter((node) => node['name'] === 'cp-1'),
+    nodes: file.spec.nodes.filter((node) => FIRST.includes(String(node['name']))),
   };
   writeFileSync(clusterFile, stringify({ ...file, spec }));
   await change('apply');
@@ -146,6 +175,31 @@ describe('a worker that cloud-init joins with the example', () => {
     expect((await run('status')).stdout).toContain('joined by others');
   });
 
+  it('gets no serving certificate with the name or the address of another node', async () => {
+    const [own, ofControlPlane] = [named('w-1').address, named('cp-1').address];
+    const ofOther = LAB.subnet.replace('0/24', '199');
+    // w-8 is honest. The Nodes of the two others claim addresses that are taken.
+    const claims = { 'w-8': ofOther, 'w-7': ofControlPlane, 'w-6': own };
+    const register = async (name: keyof typeof claims): Promise<void> => {
+      const status = { addresses: [{ type: 'InternalIP', address: claims[name] }] };
+      await create({ apiVersion: 'v1', kind: 'Node', metadata: { name }, status });
+    };
+    try {
+      await register('w-8');
+      expect(await isApproved('w-1', 'w-1', own)).toBe(true);
+      expect(await isApproved('w-1', 'cp-1', own)).toBe(false);
+      expect(await isApproved('w-1', 'w-1', ofControlPlane)).toBe(false);
+      expect(await isApproved('w-1', 'w-8', own)).toBe(false);
+      expect(await isApproved('w-1', 'w-1', ofOther)).toBe(false);
+      for (const name of ['w-7', 'w-6'] as const) {
+        await register(name);
+        expect(await isApproved(name, name, claims[name])).toBe(false);
+      }
+    } finally {
+      await kubectl(operator, 'delete', 'node', '--ignore-not-found', ...Object.keys(claims));
+    }
+  });
+
   it('keeps working during a patch upgrade', async () => {
     const document = parseDocument(readFileSync(clusterFile, 'utf8'));
     document.setIn(['spec', 'kubernetes', 'version'], TO);
@@ -158,7 +212,8 @@ describe('a worker that cloud-init joins with the example', () => {
   it('during os update', async () => {
     packages = await startMirror(directory, gatewayOf(LAB.subnet));
     packages.offer('1');
-    await read(named('cp-1'), `${packages.use}; apt-get update && apt-get install -y ${MIRRORED_PACKAGE}`);
+    for (const name of FIRST)
+      await read(named(name), `${packages.use}; apt-get update && apt-get install -y ${MIRRORED_PACKAGE}`);
     packages.offer('2');
     await run('os', 'update', '--all', '--yes');
     await expectWorking();
@@ -166,8 +221,8 @@ describe('a worker that cloud-init joins with the example', () => {
   });
 
   it('and during the replacement of every control plane', async () => {
-    await change('node', 'add', `cp-2=${named('cp-2').address}`, '--role', 'control-plane');
-    await change('node', 'remove', 'cp-1');
+    for (const [old, name] of Object.entries(SUCCESSORS))
+      await change('node', 'replace', old, '--with', `${name}=${named(name).address}`);
     await expectWorking();
     expect(existsSync(join(machinePaths(LAB.name, 'w-1').upper, 'var/lib/kubewright'))).toBe(false);
   });
@@ -178,6 +233,6 @@ describe('a worker that cloud-init joins with the example', () => {
     await change('apply');
     expect((await findings())[0]).toBe('node-not-ready w-1');
     await change('node', 'remove', '--dead', 'w-1');
-    expect(await kubectl(operator, 'get', 'nodes', '-o', 'name')).toBe('node/cp-2\n');
+    expect(await kubectl(operator, 'get', 'nodes', '-o', 'name')).toBe('node/cp-4\nnode/cp-5\nnode/cp-6\n');
   });
 });
