@@ -27,6 +27,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'charts/presets': { vm: true },
   'conformance/all': { releases: ['1.36.8'] },
   'damage/advice': { sharedCluster: true },
+  'damage/guards': { releases: ['1.36.8'] },
   'install/cluster': { image: true },
   'install/executable': { image: true },
   'lives/adoption': { releases: ['1.36.8'] },

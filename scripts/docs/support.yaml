@@ -388,6 +388,12 @@ Build and change a cluster:
         lives/machines,
       ]
     simulated: [src/sim/advice.test.ts]
+  - what: Two faults at once, and cures that the fault itself hinders
+    long: [damage/pairs, damage/ways-out]
+    simulated: [src/sim/advice.test.ts, src/sim/late-crashes.test.ts]
+  - what: Guards for manual kubelet settings, rejected pods, and joins after a failed change
+    long: [damage/guards]
+    simulated: [src/sim/manual-values.test.ts, src/sim/until.test.ts]
   - what: Diagnosis of firewalls, links, resolvers and disks
     long: [damage/surroundings]
     simulated: [src/sim/surroundings.test.ts, src/rules/damage/broken-conditions.test.ts]

@@ -10,7 +10,7 @@ import { scratchDirectory } from './scratch-directory.ts';
 import { KEPT_IN, isControlPlane } from './shared-cluster.ts';
 import { clearLab, raiseLab, readClusterFile, type Machine, type TestLab } from './test-lab.ts';
 
-interface Beginning {
+export interface Beginning {
   /** The cluster starts with the first one. All are built beforehand. */
   readonly versions: readonly [string, ...string[]];
   /** Default: `NODES`. */
@@ -75,7 +75,7 @@ export class UpgradedCluster {
   }
 
   /** `key`: a path below `spec`, with dots. */
-  set(key: string, value: string | boolean): void {
+  set(key: string, value: unknown): void {
     const document = parseDocument(readFileSync(this.file, 'utf8'));
     document.setIn(['spec', ...key.split('.')], value);
     writeFileSync(this.file, String(document));

@@ -21,6 +21,8 @@ export interface Damage {
   readonly shell: string;
   /** Undoes a damage that has broken nothing. */
   readonly undo: string;
+  /** Prints something else when the damaged thing has changed. */
+  readonly state: string;
 }
 
 /** The ledger has kubewright's own files, and the folders in which other programs make theirs. */
@@ -71,6 +73,7 @@ async function damagesOfFiles(machine: Machine): Promise<readonly Damage[]> {
         effect: 'boot',
         shell: `set -e; ${file}; rm -rf ${COPY}; cp -a "$f" ${COPY}; ${WAYS[way]}`,
         undo: `${file}; [ -s "$f" ] && [ ${way} != garble ] || case $f in /var/*) ;; *) cp -a ${COPY} "$f" ;; esac`,
+        state: `${file}; find "$f" -type f -exec cksum {} +`,
       };
     }),
   );
@@ -143,6 +146,7 @@ async function damagesOfObjects(machine: Machine): Promise<readonly Damage[]> {
   return made.flatMap((object) => {
     const { kind, metadata } = object;
     const names = `set -- -n ${metadata.namespace ?? 'default'} ${quote(`${kind}/${metadata.name}`)}`;
+    const copy = quote(`${COPY}-${metadata.name}.yaml`);
     const portable = `grep -vE '^  (resourceVersion|uid):'`;
     return Object.entries({ delete: 'delete "$@"', ...editsOf(object) }).map(([way, words]): Damage => ({
       name: `${way} ${kind} ${metadata.name}`,
@@ -150,8 +154,9 @@ async function damagesOfObjects(machine: Machine): Promise<readonly Damage[]> {
       subject: metadata.name,
       machine,
       effect: 'new-pods',
-      shell: `set -e; ${names}; ${KUBECTL} get "$@" -o yaml | ${portable} > ${COPY}.yaml; ${KUBECTL} ${words}`,
-      undo: `${KUBECTL} replace --force -f ${COPY}.yaml`,
+      shell: `set -e; ${names}; ${KUBECTL} get "$@" -o yaml | ${portable} > ${copy}; ${KUBECTL} ${words}`,
+      undo: `${KUBECTL} replace --force -f ${copy}`,
+      state: `${names}; ${KUBECTL} get "$@" -o 'jsonpath={.metadata.labels}{.data}{.spec}{.subjects}{.rules}{.kind}'`,
     }));
   });
 }
@@ -165,6 +170,18 @@ export async function listDamages(machines: readonly Machine[]): Promise<readonl
   ];
   const lists = await Promise.all([...chosen.map(damagesOfFiles), damagesOfObjects(controlPlanes[0]!)]);
   return lists.flat();
+}
+
+/** As in the simulation, the two damages of a pair are on different machines or objects. */
+export function inSeededPairs(damages: readonly Damage[], seed: string): readonly (readonly [Damage, Damage])[] {
+  const left = [...inSeededOrder(damages, seed)];
+  const pairs: (readonly [Damage, Damage])[] = [];
+  while (left.length > 1) {
+    const first = left.shift()!;
+    const at = left.findIndex(({ subject }) => subject !== first.subject);
+    if (at >= 0) pairs.push([first, left.splice(at, 1)[0]!]);
+  }
+  return pairs;
 }
 
 /** The same order for the same seed, also if the list grows. The groups take turns. */

@@ -35,7 +35,7 @@ export async function meetDamages(ward: Ward, { damages, count, folder }: Sample
   return counted();
 }
 
-async function restore(ward: Ward): Promise<void> {
+export async function restore(ward: Pick<Ward, 'machines'>): Promise<void> {
   const [first] = ward.machines;
   const beganMs = Date.now();
   await mustKubewright(['lab', 'restore', '--name', first!.lab]);

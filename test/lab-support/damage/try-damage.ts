@@ -47,19 +47,33 @@ async function serves(controlPlane: Machine): Promise<boolean> {
   return asked.exitCode === 0 && !/False|Unknown/.test(asked.stdout);
 }
 
-async function inflict({ machine, shell, effect }: Damage): Promise<void> {
-  await read(machine, shell);
-  if (effect === 'boot') {
-    await mustKubewright(['lab', 'cut', `${machine.lab}/${machine.name}`]);
-    await mustKubewright(['lab', 'start', `${machine.lab}/${machine.name}`]);
-    return;
+/** These would keep the driver from making another damage. */
+const latenessOf = ({ name }: Damage): number => (/cluster-admins/.test(name) ? 2 : Number(/ Namespace /.test(name)));
+
+/** Returns the `state` of each damage, before anything has started again. */
+export async function inflict(...damages: readonly Damage[]): Promise<ReadonlyMap<Damage, string>> {
+  const states = new Map<Damage, string>();
+  for (const damage of damages.toSorted((a, b) => latenessOf(a) - latenessOf(b))) {
+    await read(damage.machine, damage.shell);
+    states.set(damage, (await ask(damage.machine, damage.state)).stdout);
   }
+  const ofObject = damages.find(({ effect }) => effect === 'new-pods');
   // This fails if the damage has taken the rights of admin.conf.
   const pods = `delete pods -l '!tier' --grace-period=1`;
-  await ask(
-    machine,
-    `${KUBECTL} -n kube-system ${pods}; ${KUBECTL} -n kube-flannel delete pods --all --grace-period=1`,
-  );
+  if (ofObject !== undefined)
+    await ask(
+      ofObject.machine,
+      `${KUBECTL} -n kube-system ${pods}; ${KUBECTL} -n kube-flannel delete pods --all --grace-period=1`,
+    );
+  for (const verb of ['cut', 'start'])
+    for (const { machine } of damages.filter(({ effect }) => effect === 'boot'))
+      await mustKubewright(['lab', verb, `${machine.lab}/${machine.name}`]);
+  return states;
+}
+
+export function servesSoon(controlPlane: Machine): Promise<boolean> {
+  const late = { what: 'the cluster to serve', deadlineMs: 60_000, everyMs: 2000 };
+  return pollUntil(async () => (await serves(controlPlane)) || undefined, late).catch(() => false);
 }
 
 /** Damages a healthy cluster, and follows kubewright's advice. `onOutput` gets all that kubewright has printed. */
@@ -76,8 +90,7 @@ export async function tryDamage(damage: Damage, ward: Ward, onOutput: (text: str
   const [cause] = errors;
   const about = { damage: damage.name, group: damage.group, reportSeconds: Math.round(reportSeconds), commands };
   if (report.ok) {
-    const late = { what: 'the cluster to serve', deadlineMs: 60_000, everyMs: 2000 };
-    const isWell = await pollUntil(async () => (await serves(witness)) || undefined, late).catch(() => false);
+    const isWell = await servesSoon(witness);
     await ask(damage.machine, damage.undo);
     return {
       ...about,
