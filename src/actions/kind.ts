@@ -1,12 +1,10 @@
-import type { ClusterFacts } from '../facts/cluster-facts.ts';
 import type { ProbeRequest } from '../facts/probe-request.ts';
 import type { View } from '../facts/snapshot.ts';
-import type { ApiWrite, RejectionCause } from '../facts/writes/api-write.ts';
 import type { Fact, Reading } from '../plan/fact.ts';
 import type { ReportedKind } from '../model/reported.ts';
 import type { Content, Slot, TextRef } from '../plan/plan.ts';
 import { quote } from '../shell/quote.ts';
-import type { Disruption } from './disruption.ts';
+import type { Effects } from './effects.ts';
 
 /** Exit code of a script that finds its host different from what the plan saw. */
 export const DRIFTED_EXIT = 75;
@@ -76,20 +74,12 @@ export interface Subject {
   readonly advice: string;
 }
 
-/** The texts of the plan, and the nodes as they are before its first step. */
-export interface WriteContext {
-  readonly texts: Readonly<Record<string, string>>;
-  readonly nodes: ClusterFacts['nodes'];
-  readonly workloads?: ClusterFacts['workloads'] | undefined;
-}
-
-/** In `startsAgain`, a reboot. */
-export const MACHINE = 'machine';
-
 /** A kind whose result no fact shows, so its actions are only means. */
 export interface MeansKind<A> {
   readonly words: (action: A) => string;
   readonly details: (action: A) => ActionDetails;
+  /** Guards see only what is declared here. */
+  readonly effects: Effects<A> | 'none';
   /** The probes that it needs, besides those of every look. */
   readonly probes?: (action: A) => readonly ProbeRequest[];
   readonly script: (action: A) => ActionScript;
@@ -101,40 +91,6 @@ export interface MeansKind<A> {
   readonly lasts?: (action: A) => Duration;
   readonly blobs?: (action: A) => readonly BlobRef[];
   readonly provides?: (action: A) => readonly ProvidedSlot[];
-  /**
-   * Only for kinds that disturb a control plane that works.
-   * Kinds that stop all of them on purpose, as in a reset, have none.
-   */
-  readonly disrupts?: (action: A) => readonly Disruption[];
-  /**
-   * The units that the action restarts, or `MACHINE`. Their files on the disk are checked before the run.
-   * Kinds that only repair, or that make a machine a node, have none.
-   */
-  readonly startsAgain?: (action: A) => readonly string[];
-  /**
-   * What the action writes through the API, and the pods that it needs. A run tries these before its first change.
-   * A test rejects a kind that writes without this, or without `untriedWrites`.
-   */
-  readonly writes?: (action: A, context: WriteContext) => readonly ApiWrite[];
-  /** Why a run does not try what the action writes. */
-  readonly untriedWrites?:
-    | 'the action goes on without them'
-    | 'add-ons have dry runs of their own'
-    | 'only repairs have the action'
-    | 'the cluster does not run yet';
-  /** The action may end rejections with these causes. They are no reason to refuse the writes that follow it. */
-  readonly cures?: (action: A, context: WriteContext) => readonly RejectionCause[];
-  /** Workloads whose present pod template does not matter, because the action replaces or deletes it. */
-  readonly rewritesPodsOf?: (action: A) => readonly string[];
-  /**
-   * The action changes nothing, except that it may delete old pods in place of their controller (`rollout.sh`).
-   * A step that has only such actions ends with its run.
-   */
-  readonly onlyWaits?: true;
-  /** A service of the node does not answer for a moment, although nothing restarts. */
-  readonly pausesService?: true;
-  /** The action adds a member to etcd without `kubeadm init` or `kubeadm join`. */
-  readonly addsEtcdMember?: true;
   /** Facts after the action, as far as they are known before it. Absent if they stay the same. */
   readonly predict?: (action: A, view: View) => View;
 }

@@ -14,14 +14,17 @@ import type {
   Progress,
   ProvidedSlot,
   Subject,
-  WriteContext,
 } from './kind.ts';
 import { registry } from './registry.ts';
+import type { Effects, NodeEffect, Overwrite, WriteContext } from './effects.ts';
+import type { Planned } from '../plan/plan.ts';
 
 /** The registry with each kind under the name that its actions have. Another name does not compile. */
 const kinds: { readonly [K in ActionKind]: AnyKind<ActionByKind[K]> } = registry;
 
 type AnyKind<A> = MeansKind<A> & Partial<Kind<A>>;
+
+const NO_EFFECTS: Effects<Action> = {};
 
 export const actionKinds = Object.keys(kinds) as readonly ActionKind[];
 
@@ -31,13 +34,19 @@ export function kindOf<K extends ActionKind>(action: ActionByKind[K] & { readonl
   return new BoundKind(kind as AnyKind<Action>, action);
 }
 
+/** What these actions do to nodes, in their order. */
+export const nodeEffectsOf = (actions: readonly Planned<Action>[]): readonly NodeEffect[] =>
+  actions.flatMap(({ action }) => kindOf(action).nodes());
+
 /** `Kind` with the action filled in. It creates no closures, because plans bind hundreds of thousands of actions. */
 export class BoundKind {
   readonly #kind: AnyKind<Action>;
+  readonly #effects: Effects<Action>;
   readonly #action: Action;
 
   constructor(kind: AnyKind<Action>, action: Action) {
     this.#kind = kind;
+    this.#effects = kind.effects === 'none' ? NO_EFFECTS : kind.effects;
     this.#action = action;
   }
 
@@ -77,40 +86,56 @@ export class BoundKind {
     return this.#kind.provides?.(this.#action) ?? [];
   }
 
-  disrupts(): readonly Disruption[] {
-    return this.#kind.disrupts?.(this.#action) ?? [];
-  }
-
-  startsAgain(): readonly string[] {
-    return this.#kind.startsAgain?.(this.#action) ?? [];
-  }
-
   advice(): string | undefined {
     return this.#kind.advice?.(this.#action);
   }
 
+  nodes(): readonly NodeEffect[] {
+    return this.#effects.nodes?.(this.#action) ?? [];
+  }
+
+  restarts(): readonly string[] {
+    return this.#effects.restarts?.(this.#action) ?? [];
+  }
+
+  overwrites(): readonly Overwrite[] {
+    return this.#effects.overwrites?.(this.#action) ?? [];
+  }
+
+  disrupts(): readonly Disruption[] {
+    return this.#effects.disrupts?.(this.#action) ?? [];
+  }
+
+  members(): number {
+    return this.#effects.members?.(this.#action) ?? 0;
+  }
+
+  interrupts(): Effects<Action>['interrupts'] {
+    return this.#effects.interrupts;
+  }
+
   writes(context: WriteContext): readonly ApiWrite[] {
-    return this.#kind.writes?.(this.#action, context) ?? [];
+    return this.#effects.writes?.(this.#action, context) ?? [];
   }
 
   cures(context: WriteContext): readonly RejectionCause[] {
-    return this.#kind.cures?.(this.#action, context) ?? [];
+    return this.#effects.cures?.(this.#action, context) ?? [];
+  }
+
+  admitsPods(): boolean {
+    return this.#effects.admitsPods === true;
   }
 
   rewritesPodsOf(): readonly string[] {
-    return this.#kind.rewritesPodsOf?.(this.#action) ?? [];
+    return this.#effects.rewritesPodsOf?.(this.#action) ?? [];
+  }
+
+  rewritesSecrets(): string | undefined {
+    return this.#effects.rewritesSecrets?.(this.#action);
   }
 
   onlyWaits(): boolean {
-    return this.#kind.onlyWaits === true;
-  }
-
-  pausesService(): boolean {
-    return this.#kind.pausesService === true;
-  }
-
-  addsEtcdMember(): boolean {
-    return this.#kind.addsEtcdMember === true;
+    return this.#effects.onlyWaits === true;
   }
 
   predict(view: View): View {

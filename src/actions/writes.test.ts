@@ -4,12 +4,13 @@ import { resourceOfKind, type ApiWrite } from '../facts/writes/api-write.ts';
 import { below } from '../model/api-object.ts';
 import type { Action } from './action.ts';
 import { editExamples } from './edits/testing/edit-examples.ts';
-import type { MeansKind, WriteContext } from './kind.ts';
+import type { MeansKind } from './kind.ts';
 import { actionKinds } from './kinds.ts';
 import { predictedNode } from './predict.ts';
 import { registry } from './registry.ts';
 import { actionExamples } from './testing/action-examples.ts';
 import { anyAction } from './testing/any-action.ts';
+import type { Effects, WriteContext } from './effects.ts';
 
 const VERBS =
   'create|apply|patch|replace|delete|label|annotate|taint|cordon|uncordon|drain|set|scale|edit|expose|run|certificate|rollout (?:restart|undo)';
@@ -44,11 +45,15 @@ const context: WriteContext = {
   nodes: { 'w-1': predictedNode('w-1', { isControlPlane: false }) },
 };
 
+const effectsOf = <A>({ effects }: MeansKind<A>): Effects<A> => (effects === 'none' ? {} : effects);
+const declaring = (...fields: readonly (keyof Effects<Action>)[]): typeof actionKinds =>
+  actionKinds.filter((name) => fields.some((field) => field in effectsOf(registry[name] as MeansKind<Action>)));
+
 /** The commands of the action's script that write what its kind does not declare. */
 function undeclared<A>(kind: MeansKind<A>, action: A): readonly string[] {
-  if (kind.untriedWrites !== undefined) return [];
+  if (effectsOf(kind).untriedWrites !== undefined) return [];
   const { shell, undo = '' } = kind.script(action);
-  const declared: readonly ApiWrite[] = kind.writes?.(action, context) ?? [];
+  const declared: readonly ApiWrite[] = effectsOf(kind).writes?.(action, context) ?? [];
   return writingCommands(`${shell}\n${undo}`).filter((command) => {
     const resource = command.startsWith('kubectl') ? RESOURCE.exec(command)?.[1] : undefined;
     return !declared.some(({ object }) => resource === undefined || resourceOfKind(object.kind) === `${resource}s`);
@@ -62,26 +67,28 @@ it.each(actionKinds)('%s declares what it writes through the API', async (name) 
   expect(actions.flatMap((action) => undeclared(kind, action))).toEqual([]);
 });
 
-it.each(actionKinds.filter((name) => 'writes' in registry[name] || 'untriedWrites' in registry[name]))(
-  '%s fails this test without its declaration',
-  async (name) => {
-    const { writes: _writes, untriedWrites: _why, ...kind } = registry[name] as MeansKind<Action>;
-    const actions = [...actionExamples, ...(await fc.sample(anyAction(name), { numRuns: 5, seed: 1 }))];
-    expect(actions.flatMap((action) => (action.kind === name ? undeclared(kind, action) : []))).not.toEqual([]);
-  },
-);
+it.each(declaring('writes', 'untriedWrites'))('%s fails this test without its declaration', async (name) => {
+  const kind: MeansKind<Action> = { ...(registry[name] as MeansKind<Action>), effects: 'none' };
+  const actions = [...actionExamples, ...(await fc.sample(anyAction(name), { numRuns: 5, seed: 1 }))];
+  expect(actions.flatMap((action) => (action.kind === name ? undeclared(kind, action) : []))).not.toEqual([]);
+});
 
 it('fails for a kind that declares only one of its objects', () => {
   const kind = registry['node-settings'];
   const action = actionExamples.find((each) => each.kind === 'node-settings')!;
-  const onlyRecord: typeof kind = { ...kind, writes: (...given) => kind.writes!(...given).slice(1) };
+  const onlyRecord: typeof kind = {
+    ...kind,
+    effects: { writes: (...given) => effectsOf(kind).writes!(...given).slice(1) },
+  };
   expect(undeclared(onlyRecord, action)).toContainEqual(expect.stringContaining(' label node w-1 '));
 });
 
-it.each(actionKinds.filter((name) => 'writes' in registry[name]))('the dry run of %s has its taints', (name) => {
+it.each(declaring('writes'))('the dry run of %s has its taints', (name) => {
   const kind = registry[name] as MeansKind<Action>;
   for (const action of [...actionExamples, ...editExamples].filter((each) => each.kind === name)) {
-    const isTried = kind.writes!(action, context).some(({ body }) => below(body, 'spec', 'taints') !== undefined);
+    const isTried = effectsOf(kind).writes!(action, context).some(
+      ({ body }) => below(body, 'spec', 'taints') !== undefined,
+    );
     expect(isTried || !kind.script(action).shell.includes(' taint node ')).toBe(true);
   }
 });

@@ -22,7 +22,7 @@ export function plan(verbs: Verbs, cluster: Cluster, options: PlanOptions = {}):
     await using open = await openCluster(verbs, cluster, { ...running, accepting }, 'plan');
     const operation = deployOperation(open.loaded, { ...requestOf(open, running, options), purpose: PREVIEW }, verbs);
     const planned = await estimated(operation, verbs).plan();
-    await warnIfDoomed(planned, operation.command, { fleet: open.fleet, signal: running.signal }, running.onProgress);
+    await warnIfDoomed(planned, { fleet: open.fleet, signal: running.signal }, running.onProgress);
     return planResultOf(planned);
   });
 }

@@ -1,5 +1,6 @@
 import type { AllowList } from '../app/consents/allow.ts';
 import { adoptAllows } from './adopt/allow.ts';
+import { auditAllows } from './audit/allow.ts';
 import { restoreAllows, recoverAllows } from './backup/allow.ts';
 import { rotateCaAllows, rotateSaKeyAllows } from './keys/allow.ts';
 import { maintenanceAllows } from './reboot/allow.ts';
@@ -8,6 +9,7 @@ import { maintenanceAllows } from './reboot/allow.ts';
 export const operationAllows: readonly AllowList[] = [
   // Each operation has lines of its own.
   adoptAllows,
+  auditAllows,
   restoreAllows,
   recoverAllows,
   rotateCaAllows,

@@ -114,18 +114,16 @@ it('knows every kind that restarts containerd or the kubelet, unless it repairs,
     actionExamples.some(
       (action) =>
         action.kind === kind &&
-        kindOf(action).startsAgain().length === 0 &&
+        kindOf(action).restarts().length === 0 &&
         /(?<!run )systemctl (reboot|\S*start (kubelet|containerd))/.test(kindOf(action).script().shell),
     ),
   );
   expect(silent.toSorted()).toEqual([
-    'certificates-written',
     'etcd-alone',
     'etcd-set-aside',
     'given-back',
     'kubeadm-join',
     'member-rebuilt',
-    'node-registered',
     'node-set-aside',
   ]);
 });

@@ -7,9 +7,9 @@ import {
   nodePatch,
   type ApiWrite,
 } from '../../facts/writes/api-write.ts';
-import type { WriteContext } from '../kind.ts';
 import { commandsOf } from './edit-shell.ts';
 import { ALL_NODES, removing, taintsAfter, type Changes, type Edit, type NodeTaint } from './edit.ts';
+import type { WriteContext } from '../effects.ts';
 
 interface NodePatch {
   readonly metadata?: { readonly labels?: Changes; readonly annotations?: Changes };

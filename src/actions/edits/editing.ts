@@ -6,12 +6,15 @@ import { areMade, factsAfter } from './edit-facts.ts';
 import { commandsOf, shellOf } from './edit-shell.ts';
 import { writesOf } from './edit-writes.ts';
 import type { Edit } from './edit.ts';
+import type { Effects } from '../effects.ts';
 
 interface Sending<A> {
   /** In the order in which the script makes them. */
   readonly edits: (action: A) => readonly Edit[];
   /** For edits that may come while the pod of a webhook starts again. */
   readonly awaitsWebhooks?: true;
+  /** Those besides its writes. */
+  readonly effects?: Omit<Effects<A>, 'writes'>;
 }
 
 interface Editing<A> extends Sending<A> {
@@ -26,16 +29,16 @@ type Parts<A, Name extends keyof Kind<A>> = Required<Pick<Kind<A>, Name>>;
 export const detailsOf = (edits: readonly Edit[]): ActionDetails => ({ command: edits.flatMap(commandsOf).join('\n') });
 
 /** The parts of a means that only edits objects in the API. */
-export function sending<A>({ edits, awaitsWebhooks }: Sending<A>): Parts<A, 'details' | 'writes' | 'script'> {
+export function sending<A>({ edits, awaitsWebhooks, effects }: Sending<A>): Parts<A, 'details' | 'effects' | 'script'> {
   return {
     details: (action) => detailsOf(edits(action)),
-    writes: (action, context) => writesOf(edits(action), context),
+    effects: { ...effects, writes: (action, context) => writesOf(edits(action), context) },
     script: (action) => ({ shell: shellOf(edits(action), awaitsWebhooks) }),
   };
 }
 
 /** The parts of a goal that only edits objects in the API. They cannot differ, because all follow from its edits. */
-export function editing<A>(of: Editing<A>): Parts<A, 'details' | 'writes' | 'script' | 'progress' | 'predict'> {
+export function editing<A>(of: Editing<A>): Parts<A, 'details' | 'effects' | 'script' | 'progress' | 'predict'> {
   const { edits, goal, isMet = (action, cluster) => areMade(edits(action), cluster) } = of;
   return {
     ...sending(of),

@@ -16,7 +16,7 @@ export interface AbsentAction {
 /** The goal of every kind that removes one file. */
 export const fileGone = <A extends { readonly kind: string; readonly path: string }>(): Omit<
   Kind<A>,
-  'words' | 'script'
+  'words' | 'effects' | 'script'
 > => ({
   details: ({ path }) => ({ command: command('rm', '-f', path) }),
   probes: ({ path }) => [{ probe: 'file', path, text: false }],
@@ -26,6 +26,7 @@ export const fileGone = <A extends { readonly kind: string; readonly path: strin
 
 export const absentKind: Kind<AbsentAction> = {
   words: ({ path, because }) => `remove ${path}: ${because}`,
+  effects: 'none',
   ...fileGone(),
   script: ({ path, secret }) => ({
     shell: `${command('kw_ledger', path, secret ? 'secret' : 'removed')}\n${command('rm', '-f', '--', path)}`,

@@ -64,6 +64,16 @@ const rollBackProxy = (image: string | undefined): readonly string[] =>
 export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
   words: ({ images, isRollback }) =>
     `${isRollback ? 'roll back' : 'upgrade'} CoreDNS and kube-proxy: ${Object.values(images).join(', ')}`,
+  effects: {
+    // An upgrade changes little besides the image, so the present pod stands for the next one.
+    rewritesPodsOf: ({ isRollback }) => (isRollback ? [KUBE_PROXY] : []),
+    writes: ({ images }, context) => [
+      ...Object.keys(images).map((workload) => patchOf(workloadRef(workload))),
+      entriesPatch(KUBEADM_ADDONS['kube-proxy'].configMap),
+      ...[COREDNS, KUBE_PROXY].map(newPodOf),
+      ...rolloutWrites(context),
+    ],
+  },
   details: ({ config, isRollback }) =>
     isRollback
       ? { command: 'kubectl -n kube-system set image deployment/coredns daemonset/kube-proxy' }
@@ -71,8 +81,6 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
           command: `kubectl -n kube-system set image deployment/coredns; kubeadm ${PHASE} kube-proxy --config kubeadm.yaml`,
           file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
         },
-  // An upgrade changes little besides the image, so the present pod stands for the next one.
-  rewritesPodsOf: ({ isRollback }) => (isRollback ? [KUBE_PROXY] : []),
   progress: ({ images }, reading) =>
     doneIf(
       reading.read(
@@ -88,12 +96,6 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
       (value) => value.length === 0,
     ),
   lasts: () => ({ followsProgress: true }),
-  writes: ({ images }, context) => [
-    ...Object.keys(images).map((workload) => patchOf(workloadRef(workload))),
-    entriesPatch(KUBEADM_ADDONS['kube-proxy'].configMap),
-    ...[COREDNS, KUBE_PROXY].map(newPodOf),
-    ...rolloutWrites(context),
-  ],
   script: ({ images, config, dnsConfig, kubeProxyPatch, isRollback, ...rollouts }) => ({
     shell: [
       rolloutShell(rollouts),

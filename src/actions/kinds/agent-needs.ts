@@ -11,6 +11,7 @@ const RELOAD = 'nmcli general reload conf';
 
 export const networkManagerReloadedKind: MeansKind<NetworkManagerReloadedAction> = {
   words: () => 'reload NetworkManager',
+  effects: 'none',
   details: () => ({ command: RELOAD }),
   script: () => ({ shell: RELOAD }),
 };
@@ -27,6 +28,7 @@ const LINK = `ln -sfnT pki ${KUBESPRAYS_PKI}`;
 
 export const pkiLinkedKind: MeansKind<PkiLinkedAction> = {
   words: () => `link ${KUBESPRAYS_PKI}, which the network plugin mounts`,
+  effects: 'none',
   details: () => ({ command: LINK }),
   script: () => ({ shell: `kw_ground; kw_mkdir ${KUBERNETES_DIR}\n[ -d ${KUBESPRAYS_PKI} ] || ${LINK}` }),
 };

@@ -30,6 +30,7 @@ const ENDPOINTS = ['-n', 'default', 'get', 'endpointslices', '-l', 'kubernetes.i
 export const apiServingKind: Kind<ApiServingAction> = {
   words: ({ node, address }) =>
     `wait until the API server of ${node} is ready and ${address} is an endpoint of the service kubernetes`,
+  effects: { onlyWaits: true },
   details: ({ server }) => ({
     command: `${kubectl('--server', server, 'get', '--raw', '/readyz')}\n${kubectl(...ENDPOINTS)}`,
   }),
@@ -44,7 +45,6 @@ export const apiServingKind: Kind<ApiServingAction> = {
       ),
     ),
   lasts: ({ awaitsLeaders }) => ({ mostSeconds: 2 * DEADLINE_SECONDS + (awaitsLeaders ? LEADER_SECONDS : 0) }),
-  onlyWaits: true,
   script: ({ node, address, server, awaitsLeaders }) => ({
     shell: [
       `ask() { ${kubectl(timeFlag('--request-timeout', 5))} "$@" --server ${quote(server)} 2>/dev/null; }`,

@@ -31,8 +31,8 @@ const [REQUEST_SECONDS, NOTED_SECONDS] = [5, 15];
 
 export const attemptNotedKind: MeansKind<AttemptNotedAction> = {
   words: ({ node, attempt }) => `note that ${node} ${attempt.hasPassed ? 'works with' : 'gets'} the change`,
+  effects: { untriedWrites: 'the action goes on without them' },
   details: () => ({}),
-  untriedWrites: 'the action goes on without them',
   script: ({ node, attempt, asAdmin }) => {
     const ask = (...words: readonly Word[]): string =>
       asAdmin

@@ -32,11 +32,11 @@ export const certificatesRenewedKind: Kind<CertificatesRenewedAction> = {
     areWritten === true
       ? `restart the components of ${node} that still use old certificates`
       : `renew the certificates of ${node}`,
+  effects: { disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)) },
   details: ({ components, areWritten }) => ({
     ...(areWritten !== true && { command: 'kubeadm certs renew all' }),
     restarts: components.map(({ name }) => name).join(', '),
   }),
-  disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)),
   probes: () => expiryProbes,
   progress: ({ days }, reading) => {
     const [expiry, mark] = [reading.read(firstExpiryKey(days)), reading.read(renewalMarkKey)];

@@ -51,9 +51,9 @@ export const HIDING_WRITE = deletionOf(refOf(PUBLIC_BINDING));
 
 export const clusterInfoAccessKind: Kind<ClusterInfoAccessAction> = {
   words: ({ isPrivate }) => `let ${isPrivate ? 'nobody' : 'everybody'} read cluster-info without a login`,
+  effects: { writes: ({ isPrivate }) => [HIDING_WRITE, ...(isPrivate ? [] : [applyOf(PUBLIC_BINDING)])] },
   details: ({ isPrivate }) => ({ command: isPrivate ? HIDE_CLUSTER_INFO : PUBLISH }),
   progress: ({ isPrivate }, reading) => doneIf(reading.read(privateInfoKey), (value) => value === isPrivate),
-  writes: ({ isPrivate }) => [HIDING_WRITE, ...(isPrivate ? [] : [applyOf(PUBLIC_BINDING)])],
   script: ({ isPrivate }) => ({ shell: [deleting(HIDE_CLUSTER_INFO), ...(isPrivate ? [] : [PUBLISH])].join('\n') }),
   predict: ({ isPrivate }, view) => withCluster(view, () => ({ isClusterInfoPrivate: isPrivate })),
 };

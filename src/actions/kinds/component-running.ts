@@ -42,6 +42,7 @@ export const hasCommand = ({ args }: ProcessFact, command: readonly string[]): b
 export const componentRunningKind: Kind<ComponentRunningAction> = {
   words: ({ component }) =>
     `wait until ${component} runs with the flags of its manifest, because its process has others`,
+  effects: { onlyWaits: true },
   details: () => ({}),
   progress: ({ component, command }, reading) =>
     doneIf(
@@ -50,7 +51,6 @@ export const componentRunningKind: Kind<ComponentRunningAction> = {
       ),
     ),
   lasts: () => ({ mostSeconds: STARTED_SECONDS }),
-  onlyWaits: true,
   script: ({ component, command }) => ({
     shell: `${STATIC_POD_SHELL}
 ${awaitPod(

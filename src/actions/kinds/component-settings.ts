@@ -108,20 +108,23 @@ const withoutOtherFlags = (manifest: string): string =>
 export const componentSettingsKind: Kind<ComponentSettingsAction> = {
   words: ({ component, path, isDown }) =>
     `write ${path}; the kubelet starts ${component} with it${isDown ? ', after a restart if needed' : ''}`,
+  effects: {
+    overwrites: ({ path, content, was }) => [{ path, content: [content], before: was.text }],
+    disrupts: ({ component }) => restartOf(component),
+    untriedWrites: 'the action goes on without them',
+    cures: ({ component, content, was }, { texts }) =>
+      component === 'kube-apiserver' && withoutOtherFlags(was.text) !== withoutOtherFlags(texts[content.text] ?? '')
+        ? ['no-answer', 'plugin']
+        : [],
+  },
   details: ({ component, path, content, was }) => ({
     file: { path, mode: 'same mode', owner: 'same owner', content: [content], before: was.text },
     restarts: component,
   }),
   advice: ({ component }) => `fix what ${component} reports, or its settings if you changed them in the cluster file`,
-  disrupts: ({ component }) => restartOf(component),
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
   progress: ({ path, content }, reading) =>
     doneIf(reading.read(fileKey(path)), (value) => value.type === 'file' && value.sha256 === content.text),
-  untriedWrites: 'the action goes on without them',
-  cures: ({ component, content, was }, { texts }) =>
-    component === 'kube-apiserver' && withoutOtherFlags(was.text) !== withoutOtherFlags(texts[content.text] ?? '')
-      ? ['no-answer', 'plugin']
-      : [],
   script: (action) => ({ shell: changeShell(action), inputs: [action.content] }),
   predict: ({ component, path, content, command: args }, view) => {
     const now = view.host.state === 'known' ? view.host.value.files[path] : undefined;

@@ -118,16 +118,18 @@ export function withEntry(
 
 export const configMapEntryKind: Kind<ConfigMapEntryAction> = {
   words: ({ configMap, key, keptAs }) => `change ${key} of ConfigMap ${configMap}; the old value is kept as ${keptAs}`,
+  effects: {
+    writes: (action, { texts }) => [
+      ...objectsIn(texts[action.kept.text]).map(applyOf),
+      ...restartDueWrites(action),
+      entriesPatch(action.configMap, { [action.key]: action.text }),
+    ],
+  },
   details: ({ configMap, key, content, was }) => ({
     file: { path: `${configMap}: ${key}`, mode: 'ConfigMap', owner: 'of all nodes', content: [content], before: was },
   }),
   progress: ({ configMap, key, text }, reading) =>
     doneIf(reading.read(configMapEntryKey(configMap, key)), (value) => value === foreign(text)),
-  writes: (action, { texts }) => [
-    ...objectsIn(texts[action.kept.text]).map(applyOf),
-    ...restartDueWrites(action),
-    entriesPatch(action.configMap, { [action.key]: action.text }),
-  ],
   script: (action) => ({
     shell: [
       `${kubectl('get', ...namesOf(action), '-o', `go-template={{index .data ${JSON.stringify(action.key)}}}`)} ` +

@@ -46,8 +46,8 @@ for pid in ${PROGRAMS.map((program) => `$(kw_pids ${program})`).join(' ')}; do k
 export const controlPlaneRetiredKind: Kind<ControlPlaneRetiredAction> = {
   words: ({ node }) =>
     `hand over the leadership of etcd, and stop the API server, controller manager and scheduler of ${node}`,
+  effects: { disrupts: () => ['membership'] },
   details: () => ({}),
-  disrupts: () => ['membership'],
   probes: () => SERVED.map((path) => ({ probe: 'file', path, text: false }) as const),
   progress: ({ isSilent }, reading) => {
     const fact = reading.read(fileKey(API_SERVER));

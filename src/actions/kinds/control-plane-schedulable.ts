@@ -37,11 +37,11 @@ export const controlPlaneSchedulableKind: Kind<ControlPlaneSchedulableAction> = 
       ? `let ${node} run applications`
       : `keep new pods of applications away from ${node}; running pods stay`,
   ...editing({
+    effects: { cures: ({ isSchedulable }) => (isSchedulable ? ['no-answer'] : []) },
     goal: ({ node, isSchedulable }) => `${node} is ${isSchedulable ? 'open' : 'closed'} for applications`,
     edits: editsOf,
     // The label is not compared, so users can keep load balancers away from a node again.
     isMet: ({ node, isSchedulable }, { nodes: { [node]: now } }) =>
       isSchedulable ? wasOpened(now) && now?.taints.some(isControlPlaneTaint) === false : !wasOpened(now),
   }),
-  cures: ({ isSchedulable }) => (isSchedulable ? ['no-answer'] : []),
 };

@@ -18,6 +18,7 @@ const otherEntries = (path: string, names: readonly string[]): string =>
 
 export const dataFolderKind: MeansKind<DataFolderAction> = {
   words: ({ path }) => `record the data folder ${path} in the ledger`,
+  effects: 'none',
   details: () => ({}),
   script: ({ path, only }) => ({
     shell: [

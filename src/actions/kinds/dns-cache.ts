@@ -31,9 +31,9 @@ const awaitOrSay = (seconds: number, what: string, test: string): string =>
 
 export const dnsCacheAnswersKind: MeansKind<DnsCacheAnswersAction> = {
   words: ({ name }) => `wait until the DNS cache resolves ${name}`,
+  effects: { onlyWaits: true },
   details: () => ({}),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
-  onlyWaits: true,
   advice: () =>
     `read kubectl describe and kubectl logs for the node's pod of kube-system/${DNS_CACHE_NAME}. It needs its image, the kernel module dummy, port 53 of ${DNS_CACHE_ADDRESS}, and a way from the node to the DNS service over TCP. To go on without it, remove spec.dns.cache`,
   // Without the interface, the query would go to the node's router.
@@ -50,9 +50,9 @@ ${awaitOrSay(deadlineSeconds, 'the DNS cache', 'answers')}`,
 
 export const dnsCacheUnusedKind: MeansKind<DnsCacheUnusedAction> = {
   words: () => 'check that no pod uses the DNS cache',
+  effects: { onlyWaits: true },
   details: () => ({}),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
-  onlyWaits: true,
   advice: () => 'the cache stays. Recreate these pods, then run the command again',
   script: ({ deadlineSeconds }) => ({
     shell: `users() {

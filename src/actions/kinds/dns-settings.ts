@@ -131,6 +131,14 @@ done`;
 
 export const dnsSettingsKind: Kind<DnsSettingsAction> = {
   words: ({ changes }) => `change CoreDNS: ${changes.join(', ')}`,
+  effects: {
+    writes: ({ corefile, patch }, { texts }) => [
+      ...(corefile === undefined ? [] : [entriesPatch(CONFIG_MAP, { Corefile: corefile.text })]),
+      patchOf(workloadRef(WORKLOAD), readYaml(texts[patch.text] ?? '{}')),
+      newPodOf(WORKLOAD),
+    ],
+    rewritesPodsOf: ({ resources, placement }) => ((resources ?? placement) === undefined ? [] : [WORKLOAD]),
+  },
   details: ({ corefile, patch }) => ({
     file:
       corefile === undefined
@@ -163,11 +171,6 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
     return doneIf(reading.read(isMet));
   },
   lasts: ({ isProven }) => (isProven ? { usualSeconds: 15 } : {}),
-  writes: ({ corefile, patch }, { texts }) => [
-    ...(corefile === undefined ? [] : [entriesPatch(CONFIG_MAP, { Corefile: corefile.text })]),
-    patchOf(workloadRef(WORKLOAD), readYaml(texts[patch.text] ?? '{}')),
-    newPodOf(WORKLOAD),
-  ],
   script: ({ corefile, patch, isProven }) => ({
     shell: [
       ...(isProven
@@ -186,7 +189,6 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
     ].join('\n'),
     inputs: [patch, ...(corefile === undefined ? [] : [corefile.content])],
   }),
-  rewritesPodsOf: ({ resources, placement }) => ((resources ?? placement) === undefined ? [] : [WORKLOAD]),
   predict: ({ corefile, replicas, fields }, view) =>
     withCluster(view, ({ workloads, configMaps, objects }) => {
       const now = workloads[WORKLOAD] ?? { annotations: {}, desired: 0, ready: 0, podNodes: [] };
@@ -229,9 +231,9 @@ const dnsAddressKey = clusterKey(
 
 export const dnsAddressKind: Kind<DnsAddressAction> = {
   words: ({ address }) => `create the service kube-dns again, with the address ${address}`,
+  effects: { writes: () => [deletionOf(coreRef('Service', DNS_SERVICE))] },
   details: () => ({ command: `${kubectl('delete', ...SERVICE)}; ${kubectl('create', '-f', 'kube-dns.yaml')}` }),
   progress: ({ address }, reading) => doneIf(reading.read(dnsAddressKey), (value) => value === address),
-  writes: () => [deletionOf(coreRef('Service', DNS_SERVICE))],
   script: ({ address, config }) => ({
     shell: `now=$(${kubectl('get', ...SERVICE, '-o', 'jsonpath={.spec.clusterIP}')})
 if [ "$now" != ${quote(address)} ]; then

@@ -63,6 +63,7 @@ function writeConfig({ path, keys, given }: EncryptionKeysAction): string {
 
 export const encryptionKeysKind: Kind<EncryptionKeysAction> = {
   words: ({ keys }) => wordsOf(keys),
+  effects: 'none',
   details: () => ({}),
   probes: () => [{ probe: 'encryption-keys' }],
   progress: ({ keys }, reading) =>
@@ -102,6 +103,7 @@ const MAKE = `
 
 export const encryptionKeyKind: MeansKind<EncryptionKeyAction> = {
   words: () => 'make the key that encrypts Secrets',
+  effects: 'none',
   details: () => ({}),
   script: ({ path }) => ({
     shell: `(umask 077; ${MAKE} > "$KW_IN/new")\n${command('kw_put_secret', path, '600', 'root:root')}`,
@@ -119,6 +121,7 @@ export interface EncryptionSecretAction {
 
 export const encryptionSecretKind: MeansKind<EncryptionSecretAction> = {
   words: ({ key, from }) => (from === undefined ? `make ${key}` : `read ${key}`),
+  effects: 'none',
   details: () => ({}),
   script: ({ key, slot, from }) => ({
     shell:

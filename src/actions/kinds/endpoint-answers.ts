@@ -25,9 +25,9 @@ const TRY_SECONDS = 5;
 export const endpointAnswersKind: MeansKind<EndpointAnswersAction> = {
   words: ({ host, port }) =>
     `wait until ${host}:${port} answers with a certificate of the cluster for this ${isAddress(host) ? 'address' : 'name'}`,
+  effects: { onlyWaits: true },
   details: (action) => ({ command: `${handshake(action)} -CAfile ca.crt` }),
   lasts: () => ({ mostSeconds: DEADLINE_SECONDS }),
-  onlyWaits: true,
   script: (action) => ({
     shell: [
       "command -v openssl > /dev/null || { printf 'openssl is missing on this machine, " +
@@ -78,6 +78,7 @@ const SLICES = kubectl(
 
 export const endpointAbsentKind: Kind<EndpointAbsentAction> = {
   words: ({ node }) => `wait until the service kubernetes no longer contains ${node}`,
+  effects: { onlyWaits: true },
   details: () => ({ command: SLICES }),
   progress: ({ address }, reading) =>
     doneUnless(
@@ -86,7 +87,6 @@ export const endpointAbsentKind: Kind<EndpointAbsentAction> = {
       ),
     ),
   lasts: () => ({ mostSeconds: GONE_WITHIN_SECONDS }),
-  onlyWaits: true,
   script: ({ address }) => ({
     // If the list cannot be read, the address counts as present.
     shell: `left=${limit(GONE_WITHIN_SECONDS)}

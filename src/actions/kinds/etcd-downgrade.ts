@@ -26,6 +26,7 @@ const isLowered = (to: string): string =>
 export const etcdDowngradeKind: MeansKind<EtcdDowngradeAction> = {
   words: ({ to }) =>
     to === undefined ? 'cancel the downgrade of etcd' : `convert the data of all etcd members for etcd ${to}`,
+  effects: 'none',
   details: (action) => ({ command: command('etcdctl', ...requestOf(action)) }),
   lasts: () => ({ mostSeconds: SETTLED_SECONDS }),
   // Only the status counts: etcd rejects a second `enable`, and reports success for a `cancel` that has failed.

@@ -27,6 +27,7 @@ done`;
 
 export const etcdFoundedKind: MeansKind<EtcdFoundedAction> = {
   words: ({ node }) => `create the data of a new etcd cluster on ${node}`,
+  effects: 'none',
   details: ({ node, peerURL }) => ({ command: command('etcd', '--initial-cluster', `${node}=${peerURL}`) }),
   script: (action) => ({
     shell: [

@@ -94,6 +94,7 @@ function restoreShell(action: EtcdRestoredAction): readonly string[] {
 
 export const etcdRestoredKind: Kind<EtcdRestoredAction> = {
   words: ({ node }) => `restore the snapshot of etcd on ${node}, without the nodes and pods of before`,
+  effects: { unguarded: 'only cures and restores have the action' },
   details: ({ bumpRevisions, waitingPods, entries = [] }) => ({
     command: [
       command(
@@ -184,6 +185,7 @@ fi`;
 export const etcdSetAsideKind: Kind<EtcdSetAsideAction> = {
   words: ({ node, directory }) =>
     `stop the control plane of ${node}, and move the data of its etcd member to ${directory}`,
+  effects: { unguarded: 'only cures and restores have the action' },
   details: ({ node, directory }) => ({
     command: command('mv', `${ETCD_DATA}/member`, directory),
     restarts: `the control plane of ${node}, which stops until it joins again`,

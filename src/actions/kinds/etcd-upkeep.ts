@@ -17,6 +17,7 @@ export interface EtcdAlarmAbsentAction {
 
 export const etcdAlarmAbsentKind: Kind<EtcdAlarmAbsentAction> = {
   words: () => 'disarm the alarm NOSPACE of etcd, so that it accepts changes again',
+  effects: 'none',
   details: () => ({ command: 'etcdctl alarm disarm' }),
   progress: (_action, reading) => {
     const fact = reading.read(
@@ -52,6 +53,7 @@ export interface EtcdFolderAction {
 
 export const etcdFolderKind: Kind<EtcdFolderAction> = {
   words: ({ folder }) => `make ${ETCD_DATA} a link to ${folder}`,
+  effects: 'none',
   details: ({ folder }) => ({ command: command('ln', '-sT', folder, ETCD_DATA) }),
   probes: () => [{ probe: 'file', path: ETCD_DATA, text: false }],
   progress: ({ folder }, reading) =>
@@ -84,6 +86,7 @@ export interface EtcdHandedOverAction {
 
 export const etcdHandedOverKind: MeansKind<EtcdHandedOverAction> = {
   words: ({ node }) => `hand over the leadership of etcd, if ${node} has it`,
+  effects: 'none',
   details: () => ({ command: 'etcdctl move-leader ID' }),
   script: ({ node }) => ({ shell: handOverShell(node) }),
 };
@@ -112,6 +115,7 @@ rmdir ${OLD_SNAPSHOT_DIR} 2> /dev/null || :`;
 
 export const etcdSavedKind: MeansKind<EtcdSavedAction> = {
   words: (action) => `save etcd in ${pathOf(action)} on ${action.node}, and check the snapshot`,
+  effects: 'none',
   details: (action) => ({ command: fixedEtcdctlAt(action.server ?? OWN_MEMBER, 'snapshot', 'save', pathOf(action)) }),
   lasts: () => ({ mostSeconds: SNAPSHOT_SECONDS }),
   script: ({ name, keepsOnly, canWait, server = OWN_MEMBER }) => ({

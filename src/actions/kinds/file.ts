@@ -93,6 +93,12 @@ function wordOf(action: FileAction, field: 'mode' | 'owner', format: string): Wo
 
 export const fileKind: Kind<FileAction> = {
   words: ({ path, was }) => `write ${path}${'link' in was ? ` in place of the link to ${was.link}` : ''}`,
+  effects: {
+    overwrites: ({ path, content, was, replaces }) => [
+      { path, content, before: ('text' in was ? was.text : undefined) ?? replaces },
+    ],
+    cures: ({ path }) => (path === ADMISSION_CONFIG ? ['plugin'] : []),
+  },
   details: ({ path, mode, owner, content, was, replaces }) => ({
     file: {
       path,
@@ -117,7 +123,6 @@ export const fileKind: Kind<FileAction> = {
       ? 'done'
       : 'absent';
   },
-  cures: ({ path }) => (path === ADMISSION_CONFIG ? ['plugin'] : []),
   script: (action) => {
     const { path, content, was, followsPackages } = action;
     const [mode, owner] = [wordOf(action, 'mode', '%a'), wordOf(action, 'owner', '%u:%g')];

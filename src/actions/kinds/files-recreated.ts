@@ -124,6 +124,7 @@ function phaseShell(action: FilesRecreatedAction, phase: string, written: readon
 
 export const filesRecreatedKind: MeansKind<FilesRecreatedAction> = {
   words: ({ paths }) => `recreate ${paths.join(', ')}, and keep old content in ${DAMAGED_DIR}-TIME`,
+  effects: { unguarded: 'only cures and restores have the action' },
   details: ({ paths, config }) => {
     const phases = [...phasesOf(paths).keys()].map((phase) => `kubeadm init phase ${phase} --config kubeadm.yaml`);
     const file = { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config };

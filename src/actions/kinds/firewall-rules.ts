@@ -140,6 +140,7 @@ export const firewallRulesKind: Kind<FirewallRulesAction> = {
       ...(add.length === 0 ? [] : [`add ${count(add.length, 'rule')}`]),
       ...(remove.length === 0 ? [] : [`remove ${count(remove.length, 'rule')}`]),
     ].join(' and ') + ` in ${firewall}`,
+  effects: 'none',
   details: (action) => ({
     command: [
       ...(action.firewall === 'firewalld'

@@ -197,6 +197,7 @@ export const givenBackKind: Kind<GivenBackAction> = {
       (copies.length === 0 ? '' : `; delete copies of secrets: ${copies.join(', ')}`)
     );
   },
+  effects: { unguarded: 'it restores files that the ledger has kept' },
   details: ({ items, copies = [] }) => ({
     command: [...copies.map((path) => command('rm', '-rf', path)), ...inOrder(items).map(shownOf)].join('\n'),
   }),

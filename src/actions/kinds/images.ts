@@ -95,6 +95,7 @@ function proofOfPull(name: string): string {
 export const imagesKind: Kind<ImagesAction> = {
   words: ({ archive, images: list, isPulled }) =>
     `${isPulled === true ? 'pull' : 'import'} ${count(list.length, 'image')} (${archive})`,
+  effects: 'none',
   details: ({ images: list, isPulled }) => ({
     command:
       isPulled === true
@@ -155,11 +156,13 @@ function labelling(label: string): Pick<MeansKind<ImagesPinnedAction | ImagesRel
 
 export const imagesPinnedKind: MeansKind<ImagesPinnedAction> = {
   words: ({ images }) => `pin ${count(images.length, 'image')}, so that a full disk does not remove them`,
+  effects: 'none',
   ...labelling(PINNED),
 };
 
 export const imagesReleasedKind: MeansKind<ImagesReleasedAction> = {
   words: ({ images }) => `unpin ${count(images.length, 'image')} that no add-on needs any more`,
+  effects: 'none',
   // An empty value removes the label.
   ...labelling('io.cri-containerd.pinned='),
 };

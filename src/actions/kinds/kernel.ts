@@ -17,6 +17,7 @@ export interface ModuleAction {
 
 export const moduleKind: Kind<ModuleAction> = {
   words: ({ name }) => `load kernel module ${name}`,
+  effects: 'none',
   details: ({ name }) => ({ command: command('modprobe', name) }),
   progress: ({ name }, reading) => doneIf(reading.read(modulesKey), (value) => value.includes(name)),
   script: ({ name }) => ({
@@ -64,6 +65,7 @@ const REJECTED = 'the kernel does not accept this setting. If it is in os.sysctl
 
 export const sysctlKind: Kind<SysctlAction> = {
   words: ({ name, value }) => `set ${name} = ${value}`,
+  effects: 'none',
   details: ({ name, value }) => ({ command: command('sysctl', '-w', `${name}=${value}`) }),
   probes: ({ name }) => [{ probe: 'sysctl', name }],
   progress: (action, reading) => {
@@ -99,6 +101,7 @@ const RESTORE =
 
 export const sysctlRestoredKind: MeansKind<SysctlRestoredAction> = {
   words: ({ name }) => `give ${name} its earlier value back`,
+  effects: 'none',
   details: () => ({}),
   // A setting exists only while its module is loaded.
   script: ({ name, except = [] }) => ({

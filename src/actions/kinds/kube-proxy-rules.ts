@@ -43,15 +43,17 @@ const deletion = ({ node }: KubeProxyReplacedAction): string =>
 
 export const kubeProxyReplacedKind: MeansKind<KubeProxyReplacedAction> = {
   words: ({ node }) => `replace the pod of kube-proxy on ${node}`,
+  effects: {
+    writes: ({ node }) => [
+      {
+        ...deletionOf(coreRef('Pod', MANY)),
+        among: { labels: 'k8s-app=kube-proxy', fields: `spec.nodeName=${node}` },
+      },
+      newPodOf(KUBEADM_ADDONS['kube-proxy'].workload),
+    ],
+  },
   details: (action) => ({ command: deletion(action), restarts: `kube-proxy on ${action.node}` }),
   lasts: () => ({ mostSeconds: WAIT_SECONDS }),
-  writes: ({ node }) => [
-    {
-      ...deletionOf(coreRef('Pod', MANY)),
-      among: { labels: 'k8s-app=kube-proxy', fields: `spec.nodeName=${node}` },
-    },
-    newPodOf(KUBEADM_ADDONS['kube-proxy'].workload),
-  ],
   script: (action) => ({ shell: `${deletion(action)} --timeout=${limit(WAIT_SECONDS)}s` }),
 };
 
@@ -103,6 +105,7 @@ export const kubeProxyRulesKind: MeansKind<KubeProxyRulesAction> = {
     mode === 'none'
       ? 'remove the rules of kube-proxy'
       : `wait for the rules of kube-proxy in the mode ${mode}, and remove those of other modes`,
+  effects: 'none',
   details: () => ({ command: `${CLEANUP}   # if old rules are left` }),
   lasts: () => ({ mostSeconds: 2 * WAIT_SECONDS }),
   script: ({ mode, image }) => ({
@@ -158,6 +161,7 @@ done`;
 
 export const connectionsForgottenKind: MeansKind<ConnectionsForgottenAction> = {
   words: ({ node }) => `forget connections to the API server of ${node}`,
+  effects: 'none',
   details: ({ address }) => ({ command: forget(address) }),
   script: ({ address }) => ({ shell: forgetAll(address) }),
 };

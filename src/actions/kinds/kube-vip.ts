@@ -37,6 +37,7 @@ const STEADY_SECONDS = 5;
 
 export const kubeVipAbsentKind: Kind<KubeVipAbsentAction> = {
   words: ({ path }) => `remove ${path}, and wait until kube-vip has ended`,
+  effects: 'none',
   ...fileGone(),
   // kube-vip deletes the address when it ends, also if keepalived has added it. One that is killed leaves it behind.
   script: ({ path, address }) => ({
@@ -51,10 +52,10 @@ systemctl is-active -q ${VIRTUAL_ADDRESS_UNIT} || ${command('ip', '-4', 'address
 
 export const kubeVipRunningKind: MeansKind<KubeVipRunningAction> = {
   words: () => 'wait until kube-vip runs',
+  effects: { onlyWaits: true },
   details: () => ({}),
   advice: () => 'check spec.endpoint.kubeVip, and that the node can pull its image',
   lasts: () => ({ usualSeconds: STEADY_SECONDS, mostSeconds: STARTED_SECONDS }),
-  onlyWaits: true,
   script: ({ settings }) => ({
     shell: `${STATIC_POD_SHELL}
 vip_pid= vip_since=0

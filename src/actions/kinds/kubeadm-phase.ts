@@ -43,6 +43,16 @@ const configFile = (content: Content) => ({ path: 'kubeadm.yaml', mode: '0600', 
 
 export const kubeadmAddonKind: Kind<KubeadmAddonAction> = {
   words: ({ addon }) => `create ${ADDON_WORDS[addon]} again`,
+  effects: {
+    // kubeadm makes the objects on the node.
+    writes: ({ addon }) => [
+      { ...entriesApply(KUBEADM_ADDONS[addon].configMap), isRough: true },
+      patchOf(workloadRef(KUBEADM_ADDONS[addon].workload)),
+    ],
+    cures: () => ['no-answer'],
+    // A Deployment of CoreDNS that exists stays as it is.
+    rewritesPodsOf: ({ addon }) => (addon === 'coredns' ? [] : [KUBEADM_ADDONS[addon].workload]),
+  },
   details: ({ addon, config }) => ({ command: command(`addon ${addon}`, 'kubeadm.yaml'), file: configFile(config) }),
   progress: ({ addon }, reading) =>
     doneIf(
@@ -55,24 +65,17 @@ export const kubeadmAddonKind: Kind<KubeadmAddonAction> = {
       ),
       (value) => value.length === 0,
     ),
-  // kubeadm makes the objects on the node.
-  writes: ({ addon }) => [
-    { ...entriesApply(KUBEADM_ADDONS[addon].configMap), isRough: true },
-    patchOf(workloadRef(KUBEADM_ADDONS[addon].workload)),
-  ],
-  cures: () => ['no-answer'],
   script: ({ addon, config, dnsAddress }) => ({
     shell: addon === 'coredns' ? createMissingCoreDns(config, dnsAddress) : phaseScript(`addon ${addon}`, config),
     inputs: inputsOf(config),
   }),
-  // A Deployment of CoreDNS that exists stays as it is.
-  rewritesPodsOf: ({ addon }) => (addon === 'coredns' ? [] : [KUBEADM_ADDONS[addon].workload]),
   predict: ({ addon }, view) =>
     withCluster(view, (cluster) => (missingParts(cluster, addon).length === 0 ? {} : withAddon(cluster, addon))),
 };
 
 export const kubeadmManifestKind: Kind<KubeadmManifestAction> = {
   words: ({ component }) => `write ${manifestPath(component)} again; the kubelet starts ${component} with it`,
+  effects: { overwrites: ({ component }) => [{ path: manifestPath(component) }] },
   details: ({ component, config }) => ({
     command: command(MANIFEST_PHASES[component], 'kubeadm.yaml'),
     file: configFile(config),

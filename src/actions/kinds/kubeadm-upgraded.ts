@@ -176,6 +176,17 @@ function podsShell(action: KubeadmUpgradedAction): string {
 export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
   words: ({ node, version, isRollback }) =>
     `${isRollback ? 'roll back' : 'upgrade'} the control plane of ${node} to ${version} with kubeadm`,
+  effects: {
+    overwrites: ({ pods }) =>
+      [KUBELET_CONFIG, ...pods.map(({ name }) => manifestPath(name))].map((path) => ({ path, isOfUpgrade: true })),
+    disrupts: ({ pods }) => restartOf(...pods.map(({ name }) => name)),
+    writes: ({ node, isFirst, hidesClusterInfo }) => [
+      nodePatch(node),
+      { ...patchOf(coreRef('Pod', `kube-system/kube-apiserver-${node}`)), isRough: true },
+      ...(isFirst ? ['kube-system/kubeadm-config', 'kube-system/kubelet-config'].map((map) => entriesPatch(map)) : []),
+      ...(hidesClusterInfo ? [HIDING_WRITE] : []),
+    ],
+  },
   details: (action) => ({
     command: `kubeadm ${verb(action)} --config kubeadm.yaml`,
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: action.config },
@@ -183,7 +194,6 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       .map(({ name }) => name)
       .join(', '),
   }),
-  disrupts: ({ pods }) => restartOf(...pods.map(({ name }) => name)),
   probes: ({ pods }) => [
     upgradeProbe,
     ...pods.map(({ name }) => ({ probe: 'file', path: manifestPath(name), text: true }) as const),
@@ -201,12 +211,6 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
     return areNew && (!isFirst || configured.value === version) ? 'done' : 'absent';
   },
   lasts: () => ({ mostSeconds: MOST_SECONDS }),
-  writes: ({ node, isFirst, hidesClusterInfo }) => [
-    nodePatch(node),
-    { ...patchOf(coreRef('Pod', `kube-system/kube-apiserver-${node}`)), isRough: true },
-    ...(isFirst ? ['kube-system/kubeadm-config', 'kube-system/kubelet-config'].map((map) => entriesPatch(map)) : []),
-    ...(hidesClusterInfo ? [HIDING_WRITE] : []),
-  ],
   script: (action) => ({
     shell: [
       ...(action.isFirst ? [AWAIT_LEADERS] : []),

@@ -286,13 +286,17 @@ function initialCluster({ node, lacksKubeProxy }: KubeadmInitAction): ClusterFac
 
 export const kubeadmInitKind: Kind<KubeadmInitAction> = {
   words: ({ node }) => `create the cluster on ${node} with kubeadm init`,
+  effects: {
+    nodes: ({ node }) => [{ does: 'founds', node }],
+    members: () => 1,
+    untriedWrites: 'the cluster does not run yet',
+  },
   details: ({ config }) => ({
     command: 'kubeadm init --config kubeadm.yaml --skip-token-print',
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
   }),
   probes: () => [...joinProbes, { probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   progress: ({ node }, reading) => progressOf[initState(node, reading)],
-  untriedWrites: 'the cluster does not run yet',
   script: ({ config, keepsDns, dnsImage, etcdImage }) =>
     kubeadmScript(keepsDns === true ? 'init without DNS' : 'init', config, {
       meanwhile: [memberPatchesShell(etcdImage)],
@@ -308,22 +312,26 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
 
 export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
   words: ({ node, role }) => `join ${node} as ${role === 'worker' ? 'a worker' : 'a control plane'} with kubeadm join`,
+  effects: {
+    nodes: ({ node }) => [{ does: 'joins', node }],
+    members: ({ role }) => (role === 'control-plane' ? 1 : 0),
+    disrupts: ({ role }) => (role === 'control-plane' ? ['membership'] : []),
+    writes: ({ node }, { nodes }) => [
+      // The kubelet creates the Node, and controllers update it. Only a Node that exists can show an update.
+      { ...applyOf({ apiVersion: 'v1', kind: 'Node', metadata: { name: node } }), isRough: true },
+      ...Object.keys(nodes)
+        .slice(0, 1)
+        .map((other) => ({ ...nodePatch(other), isRough: true as const })),
+      NEW_NODE_AGENTS,
+    ],
+    cures: () => ['no-answer'],
+  },
   details: ({ config }) => ({
     command: 'kubeadm join --config kubeadm.yaml',
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
   }),
-  disrupts: ({ role }) => (role === 'control-plane' ? ['membership'] : []),
   probes: () => joinProbes,
   progress: ({ node, role }, reading) => progressOf[joinState(node, role, reading)],
-  writes: ({ node }, { nodes }) => [
-    // The kubelet creates the Node, and controllers update it. Only a Node that exists can show an update.
-    { ...applyOf({ apiVersion: 'v1', kind: 'Node', metadata: { name: node } }), isRough: true },
-    ...Object.keys(nodes)
-      .slice(0, 1)
-      .map((other) => ({ ...nodePatch(other), isRough: true as const })),
-    NEW_NODE_AGENTS,
-  ],
-  cures: () => ['no-answer'],
   lasts: ({ role }) => (role === 'control-plane' ? { followsProgress: true } : {}),
   script: (action) =>
     kubeadmScript('join', action.config, {
@@ -356,6 +364,7 @@ const RESET_PROGRESS = { none: 'done', some: 'absent', unknown: 'unknown' } as c
 
 export const kubeadmResetKind: Kind<KubeadmResetAction> = {
   words: ({ node }) => `remove what kubeadm has left on ${node}`,
+  effects: { unguarded: 'the node has left, has not joined, or is reset' },
   details: () => ({ command: 'kubeadm reset --force --skip-phases=remove-etcd-member' }),
   probes: () => joinProbes,
   progress: (_action, reading) => RESET_PROGRESS[hostTraces(reading)],

@@ -105,12 +105,14 @@ const readerName = (reader: KubeconfigReader): string => ('unit' in reader ? rea
 export const kubeconfigServerKind: Kind<KubeconfigServerAction> = {
   words: ({ path, to, reader }) =>
     `point ${path} to ${to}${reader === undefined ? '' : `, and restart ${readerName(reader)}`}`,
+  effects: {
+    restarts: ({ reader }) => (reader !== undefined && 'unit' in reader ? [reader.unit] : []),
+    disrupts: ({ reader }) => (reader !== undefined && 'program' in reader ? restartOf(reader.program) : []),
+  },
   details: ({ from, to, reader }) => ({
     command: `server: ${from}  ->  server: ${to}`,
     ...(reader !== undefined && { restarts: readerName(reader) }),
   }),
-  startsAgain: ({ reader }) => (reader !== undefined && 'unit' in reader ? [reader.unit] : []),
-  disrupts: ({ reader }) => (reader !== undefined && 'program' in reader ? restartOf(reader.program) : []),
   probes: ({ path }) => [{ probe: 'kubeconfig', path }],
   progress: ({ path, to }, reading) => doneIf(reading.read(kubeconfigKey(path)), (value) => value === to),
   script: ({ path, from, to, reader }) => ({

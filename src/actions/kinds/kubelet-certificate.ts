@@ -65,6 +65,7 @@ function isForNodeShell(node: string, { own, extra }: CloudAddresses): string {
 
 export const kubeletCertificateKind: Kind<KubeletCertificateAction> = {
   words: ({ node }) => `wait for the serving certificate of ${node}'s kubelet`,
+  effects: { onlyWaits: true },
   details: () => ({}),
   probes: () => [{ probe: 'certificate', path: KUBELET_SERVING_CERTIFICATE }],
   progress: ({ address, cloud }, reading) => {
@@ -79,7 +80,6 @@ export const kubeletCertificateKind: Kind<KubeletCertificateAction> = {
     return fact.value ? 'done' : 'absent';
   },
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
-  onlyWaits: true,
   script: ({ node, address, deadlineSeconds, cloud }) => ({
     shell: [
       IS_FOR,

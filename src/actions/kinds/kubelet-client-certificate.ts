@@ -48,6 +48,7 @@ const RUNS_SECONDS = 60;
 
 export const kubeletKeyKind: MeansKind<KubeletKeyAction> = {
   words: ({ node }) => `make a new key for the kubelet of ${node}`,
+  effects: 'none',
   details: () => ({}),
   script: ({ slot }) => ({
     shell: [
@@ -77,6 +78,7 @@ function extensionsOf({ node, serves }: KubeletSignatureAction): readonly string
 export const kubeletSignatureKind: MeansKind<KubeletSignatureAction> = {
   words: ({ node, serves, isShortLived }) =>
     `sign a ${serves === undefined ? 'client' : 'serving'} certificate for the kubelet of ${node}${isShortLived ? ', for 24 hours' : ''}`,
+  effects: 'none',
   details: () => ({}),
   script: (action) => {
     const { node, publicKey, slot, isShortLived } = action;
@@ -141,7 +143,7 @@ export const restartKubelet = (node: string): string =>
 
 export const kubeletClientCertificateKind: Kind<KubeletClientCertificateAction> = {
   words: ({ node }) => `give the kubelet of ${node} a new client certificate, and restart it`,
-  startsAgain: () => [NODE_SERVICES.kubelet],
+  effects: { restarts: () => [NODE_SERVICES.kubelet] },
   details: () => ({ restarts: 'kubelet' }),
   probes: () => kubeletExpiryProbes,
   progress: (_action, reading) => {

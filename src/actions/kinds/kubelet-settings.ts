@@ -61,11 +61,14 @@ const ofDropIn = (path: string, line: string): readonly string[] => (path === KU
 export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
   words: ({ node, states = [] }) =>
     `change the settings of ${node}'s kubelet${states.length === 0 ? '' : `, and remove its ${states.join(' and ')}`}`,
+  effects: {
+    overwrites: ({ path, content, was }) => [{ path, content: [content], before: was.text }],
+    restarts: () => [UNIT],
+  },
   details: ({ path, content, was }) => ({
     file: { path, mode: 'same mode', owner: 'same owner', content: [content], before: was.text },
     restarts: UNIT,
   }),
-  startsAgain: () => [UNIT],
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
   progress: ({ path, content }, reading) =>
     doneIf(reading.read(fileKey(path)), (value) => value.type === 'file' && value.sha256 === content.text),

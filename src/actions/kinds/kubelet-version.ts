@@ -26,6 +26,7 @@ const ask = (node: string): string => askAsKubelet(5, 'get', 'node', node, '-o',
 
 export const kubeletVersionKind: Kind<KubeletVersionAction> = {
   words: ({ node, version }) => `wait until the kubelet of ${node} runs ${version} and the node is Ready`,
+  effects: 'none',
   details: ({ node }) => ({ command: `kubectl get node ${node}` }),
   progress: ({ node, version }, reading) => doneIf(reading.read(kubeletVersionKey(node)), (value) => value === version),
   lasts: () => ({ mostSeconds: READY_SECONDS }),
@@ -53,6 +54,7 @@ export interface KubeletPreparedAction {
 
 export const kubeletPreparedKind: MeansKind<KubeletPreparedAction> = {
   words: ({ node }) => `write the configuration for the new kubelet of ${node} with kubeadm`,
+  effects: { overwrites: () => [{ path: KUBELET_CONFIG, isOfUpgrade: true }] },
   details: ({ config }) => ({
     command: 'kubeadm upgrade node --config kubeadm.yaml',
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },

@@ -63,6 +63,7 @@ function keep(names: readonly string[]): readonly string[] {
 
 export const ledgerClosedKind: Kind<LedgerClosedAction> = {
   words: ({ stays }) => `close the ledger; what stays here: ${stays.join('; ') || 'nothing'}`,
+  effects: 'none',
   details: (action) => ({
     command: [
       ...action.keeps.map((name) => command('mv', `${BACKUP_DIR}/${name}`, KEPT_DIR)),

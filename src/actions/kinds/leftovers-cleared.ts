@@ -32,6 +32,7 @@ export const leftoversClearedKind: Kind<LeftoversClearedAction> = {
     ];
     return `remove leftovers of an earlier installation: ${what.join('; ')}`;
   },
+  effects: 'none',
   details: ({ links, directories }) => ({
     command: [
       ...links.map((link) => command('ip', 'link', 'delete', link)),

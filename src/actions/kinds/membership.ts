@@ -34,8 +34,12 @@ const STILL_UNSTARTED = `voters=$(printf '%s\\n' "$members" | awk -F', ' '$2 == 
 
 export const memberAbsentKind: Kind<MemberAbsentAction> = {
   words: ({ node }) => `remove the etcd member of ${node}`,
+  effects: {
+    nodes: ({ node }) => [{ does: 'leaves', node }],
+    members: () => -1,
+    disrupts: () => ['membership'],
+  },
   details: () => ({ command: 'etcdctl member remove ID' }),
-  disrupts: () => ['membership'],
   progress: ({ node, peerURL }, reading) => {
     const fact = reading.read(
       clusterKey(
@@ -88,6 +92,7 @@ const unlisting = (node: string): Edit => ({
 export const nodeAbsentKind: Kind<NodeAbsentAction> = {
   words: ({ node }) => `delete the Node object of ${node}`,
   ...editing({
+    effects: { nodes: ({ node }) => [{ does: 'leaves', node }] },
     goal: ({ node, isForGood }) => `${node} has no Node object${isForGood ? ', and is not listed' : ''}`,
     edits: ({ node, isForGood }) => [
       { edit: 'delete', kind: 'Node', names: [node] },

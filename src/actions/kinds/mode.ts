@@ -22,6 +22,7 @@ function withMode(file: FileFact | undefined, { path, mode: wanted }: ModeAction
 
 export const modeKind: Kind<ModeAction> = {
   words: (action) => `set the mode of ${action.path} to ${action.mode}`,
+  effects: 'none',
   details: (action) => ({ command: command('chmod', action.mode, action.path) }),
   probes: ({ path }) => [{ probe: 'file', path, text: false }],
   progress: (action, reading) => {

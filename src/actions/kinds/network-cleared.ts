@@ -57,6 +57,7 @@ const IS_EMPTY =
 export const networkClearedKind: Kind<NetworkClearedAction> = {
   words: ({ links, chains }) =>
     `remove the network of the cluster: ${count(links.length, 'interface')}, ${count(chains.length, 'chain')} of the packet filter`,
+  effects: { unguarded: 'the node has left, has not joined, or is reset' },
   details: ({ links, chains, tables }) => ({
     command: [
       ...pluginCleanup([...links, ...chains, ...tables]).shown,

@@ -5,7 +5,7 @@ import type { FactKey } from '../../plan/fact.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
-import { doneUnless, type Kind, type WriteContext } from '../kind.ts';
+import { doneUnless, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { AWAIT_COREDNS } from '../../addons/actions/addon-rollouts-shell.ts';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
@@ -14,6 +14,7 @@ import { TELL, awaitDetached } from './node-pods-shell.ts';
 import { recordWith } from '../../util/record-with.ts';
 import { nodePatch, coreRef, MANY, replacementOf, type ApiWrite } from '../../facts/writes/api-write.ts';
 import { ADMITTED } from './admitted-shell.ts';
+import type { WriteContext } from '../effects.ts';
 
 /** Evicts the pods of workloads from a node within their disruption budgets, and waits for their volumes to detach. */
 export interface NodeDrainedAction extends Eviction {
@@ -136,6 +137,16 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
     `move the pods of ${node} to other nodes${TIMED_OUT[policy.podsThatStay]}` +
     (keeps === undefined ? '' : `, except those with the label ${keeps.join(' or ')}`) +
     (ends === undefined ? '' : `, and end ${ends.join(', ')}`),
+  effects: {
+    nodes: ({ node, keepsSystemPods, keeps, isCutOff }) => [{ does: 'evicts', node, keepsSystemPods, keeps, isCutOff }],
+    writes: (action, context) => [
+      nodePatch(action.node, {
+        metadata: { annotations: { [DRAINED_ANNOTATION]: 'begun' } },
+        spec: { unschedulable: true },
+      }),
+      ...podWrites(action, context),
+    ],
+  },
   details: (action) => ({
     command: drainCommand(action, `--timeout=${(action.policy ?? DEFAULT_DRAIN).timeoutSeconds}s`),
   }),
@@ -145,13 +156,6 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
   lasts: ({ policy: { timeoutSeconds, volumeTimeoutSeconds, podsThatStay } = DEFAULT_DRAIN }) => ({
     mostSeconds: timeoutSeconds + volumeTimeoutSeconds + (podsThatStay === 'delete' ? DELETE_SECONDS : 0),
   }),
-  writes: (action, context) => [
-    nodePatch(action.node, {
-      metadata: { annotations: { [DRAINED_ANNOTATION]: 'begun' } },
-      spec: { unschedulable: true },
-    }),
-    ...podWrites(action, context),
-  ],
   script: (action) => {
     const lines = [...(action.keepsSystemPods ? [] : [AWAIT_COREDNS]), beginShell(action.node), drainShell(action)];
     return { shell: (action.mayVanish ? unlessVanished(action, lines) : lines).join('\n') };

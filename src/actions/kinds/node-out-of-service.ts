@@ -61,6 +61,10 @@ fi`;
 
 export const nodeOutOfServiceKind: Kind<NodeOutOfServiceAction> = {
   words: ({ node }) => `let the pods and volumes of ${node}, which is down, start elsewhere`,
+  effects: {
+    nodes: ({ node }) => [{ does: 'releases', node }],
+    untriedWrites: 'the action goes on without them',
+  },
   details: ({ node }) => ({ command: taint(node) }),
   subject: ({ node }) => ({
     node,
@@ -77,7 +81,6 @@ export const nodeOutOfServiceKind: Kind<NodeOutOfServiceAction> = {
         ),
       ),
     ),
-  untriedWrites: 'the action goes on without them',
   script: ({ node }) => ({
     // An earlier run may have deleted the node without knowing its end.
     shell: `[ -n "$(${kubectl('get', 'node', node, '--ignore-not-found', '-o', 'name')})" ] || exit 0

@@ -7,6 +7,7 @@ import { editing } from '../edits/editing.ts';
 import { doneIf, type Kind } from '../kind.ts';
 import { predictedNode, withCluster } from '../predict.ts';
 import { kubeletKubectl } from '../kubelet-kubectl.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
 
 /** The node has its Node object again. A kubelet registers only when it starts (kubernetes 71398). */
 export interface NodeRegisteredAction {
@@ -58,13 +59,17 @@ function endPods(node: string): readonly string[] {
 
 export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
   words: ({ node }) => `restart the kubelet of ${node}, which then registers the node again`,
+  effects: {
+    interrupts: 'node',
+    restarts: () => [NODE_SERVICES.kubelet],
+    untriedWrites: 'only repairs have the action',
+  },
   details: () => ({
     command: 'systemctl restart kubelet.service',
     restarts: 'kubelet.service, after the pods of the deleted Node object have ended',
   }),
   progress: ({ node }, reading) =>
     doneIf(reading.read(clusterKey(`Node object ${node}`, ({ nodes }) => node in nodes, String))),
-  untriedWrites: 'only repairs have the action',
   script: ({ node, hasFlannel }) => ({
     shell: [
       `is_registered() { ${kubeletKubectl('get', 'node', node)} > /dev/null 2>&1; }`,

@@ -88,9 +88,14 @@ export const nodeSettingsKind: Kind<NodeSettingsAction> = {
       ...(set === '' && removed !== '' ? [] : [`set ${set || 'no label and no taint'} on ${node}`]),
     ].join(', ');
   },
-  ...editing({ goal: ({ node }) => `labels and taints of ${node} are as wanted`, edits: editsOf }),
-  // The node may then take the pod of a webhook.
-  cures: ({ dropTaints }) => (dropTaints.length > 0 ? ['no-answer'] : []),
+  ...editing({
+    effects: {
+      // The node may then take the pod of a webhook.
+      cures: ({ dropTaints }) => (dropTaints.length > 0 ? ['no-answer'] : []),
+    },
+    goal: ({ node }) => `labels and taints of ${node} are as wanted`,
+    edits: editsOf,
+  }),
 };
 
 function editsOf(action: NodeSettingsAction): readonly Edit[] {

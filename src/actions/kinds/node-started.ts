@@ -75,6 +75,9 @@ function startedShell({ pods, readers, failing = [], hasNewHosts }: NodeStartedA
 
 export const nodeStartedKind: MeansKind<NodeStartedAction> = {
   words: ({ node }) => `start the components of ${node}, and wait until they work`,
+  effects: {
+    restarts: ({ readers, failing = [] }) => [...readers, ...failing].filter((name) => name.endsWith('.service')),
+  },
   details: ({ readers, failing = [] }) => {
     const restarts = [...new Set([...readers, ...failing])].join(', ').replaceAll('.service', '');
     return restarts === '' ? {} : { restarts };

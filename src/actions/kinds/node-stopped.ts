@@ -7,6 +7,7 @@ import { limit } from '../../shell/time-limit.ts';
 import { doneIf, DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { asPlanned } from './as-planned.ts';
+import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 
 /**
  * Stops everything of a cluster on the host: the kubelet, all containers, and kubewright's runtime.
@@ -121,6 +122,12 @@ export const nodeStoppedKind: Kind<NodeStoppedAction> = {
     [...units, 'every container of Kubernetes', ...others.map((one) => `container ${one} of other software`)].join(
       ', ',
     ),
+  effects: {
+    unguarded: 'the node has left, has not joined, or is reset',
+    interrupts: 'node',
+    // The ledger lists the data of etcd only where it is.
+    members: ({ items }) => (items.some(({ path }) => path === ETCD_DATA) ? -1 : 0),
+  },
   details: ({ units }) => ({
     command: [...units.map((unit) => command('systemctl', 'stop', unit)), command(...REMOVE_PODS)].join('\n'),
   }),

@@ -36,6 +36,7 @@ kw_pause=2 kw_until ${deadlineSeconds} ${quote(`the cloud controller to initiali
 
 export const nodeInitializedKind: Kind<NodeInitializedAction> = {
   words: ({ node }) => `wait until the cloud controller has initialised ${node}`,
+  effects: { onlyWaits: true },
   details: () => ({}),
   subject: ({ node, addresses }) => ({ node, advice: initializationAdvice(node, addresses) }),
   progress: ({ node }, reading) => {
@@ -45,7 +46,6 @@ export const nodeInitializedKind: Kind<NodeInitializedAction> = {
     return doneIf(reading.read(clusterKey(`${node} is initialised`, ({ nodes }) => isDone(nodes[node]), String)));
   },
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
-  onlyWaits: true,
   script: (action) => ({ shell: waitShell(action) }),
   predict: ({ node, addresses }, view) =>
     withNode(view, node, (now) => {
@@ -73,9 +73,9 @@ const DEADLINE_SECONDS = 120;
 
 export const nodeReportingKind: MeansKind<NodeReportingAction> = {
   words: ({ node }) => `wait until ${node} and its pods are Ready again`,
+  effects: { onlyWaits: true },
   details: ({ node }) => ({ command: kubectl('get', ...podsOn(node)) }),
   lasts: () => ({ mostSeconds: DEADLINE_SECONDS }),
-  onlyWaits: true,
   script: ({ node, workloads = [], goesOn }) => ({
     shell: `${nodeWorksShell(node, workloads)}
 kw_pause=2 kw_until ${DEADLINE_SECONDS} ${quote(`${node} and its pods to be Ready again`)} works || {
@@ -93,6 +93,20 @@ export interface NodeReturnedAction {
 
 export const nodeReturnedKind: Kind<NodeReturnedAction> = {
   words: ({ node }) => `let ${node}, which an earlier run drained, accept pods again`,
+  effects: {
+    nodes: ({ node }) => [{ does: 'returns', node }],
+    // The script decides by the mark that it finds, so it does not follow from these.
+    writes: ({ node }, context) =>
+      writesOf(
+        [
+          { edit: 'cordon', node, isCordoned: false },
+          { edit: 'untaint', node, id: `${OUT_OF_SERVICE}:NoExecute` },
+          { edit: 'unannotate', nodes: [node], keys: [DRAINED_ANNOTATION] },
+        ],
+        context,
+      ),
+    cures: ({ node }, { nodes }) => (nodes[node]?.isCordoned === true ? ['no-answer'] : []),
+  },
   details: ({ node }) => ({ command: kubectl('uncordon', node) }),
   progress: ({ node }, reading) =>
     doneUnless(
@@ -104,17 +118,6 @@ export const nodeReturnedKind: Kind<NodeReturnedAction> = {
         ),
       ),
     ),
-  // The script decides by the mark that it finds, so it does not follow from these.
-  writes: ({ node }, context) =>
-    writesOf(
-      [
-        { edit: 'cordon', node, isCordoned: false },
-        { edit: 'untaint', node, id: `${OUT_OF_SERVICE}:NoExecute` },
-        { edit: 'unannotate', nodes: [node], keys: [DRAINED_ANNOTATION] },
-      ],
-      context,
-    ),
-  cures: ({ node }, { nodes }) => (nodes[node]?.isCordoned === true ? ['no-answer'] : []),
   script: ({ node }) => ({
     shell: [
       ADMITTED,
@@ -147,9 +150,9 @@ export interface DaemonPodsReadyAction {
 
 export const daemonPodsReadyKind: MeansKind<DaemonPodsReadyAction> = {
   words: ({ node }) => `wait until the pods of the network run on ${node}`,
+  effects: { onlyWaits: true },
   details: ({ node }) => ({ command: kubectl('get', ...podsOn(node)) }),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
-  onlyWaits: true,
   script: ({ node, workloads, deadlineSeconds }) => ({
     shell: `${nodeWorksShell(node, workloads)}
 kw_pause=1 kw_until ${deadlineSeconds} ${quote(`the pods of the network on ${node}`)} works \

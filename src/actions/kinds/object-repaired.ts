@@ -65,11 +65,11 @@ export const objectRepairedKind: MeansKind<ObjectRepairedAction> = {
     how === 'create'
       ? `create the ${kind} ${name} again`
       : `restore the ${kind} ${name}, and keep the old one in ${DAMAGED_DIR}-TIME on the control plane`,
+  effects: { untriedWrites: 'only repairs have the action' },
   details: (action) => ({
     command: `${repairCommand(action)} object.json`,
     file: { mode: '0600', owner: 'root:root', ...shownOf(action) },
   }),
-  untriedWrites: 'only repairs have the action',
   script: (action) => ({
     shell: `${action.how === 'create' ? '' : keepShell(action)}
 ${repairCommand(action)} ${inputWords([action.content])}`,
@@ -108,13 +108,13 @@ function restartAll(workload: string): string {
 
 export const podsReplacedKind: MeansKind<PodsReplacedAction> = {
   words: () => 'replace the pods of add-ons that could not work',
+  effects: { untriedWrites: 'only repairs have the action' },
   details: ({ restarted, woken, node }) => ({
     restarts: [
       ...restarted.map((name) => (node === undefined ? `the pods of ${name}` : `the pod of ${name} on ${node}`)),
       ...(woken.length === 0 ? [] : ['pods of add-ons that are not ready']),
     ].join(', '),
   }),
-  untriedWrites: 'only repairs have the action',
   script: ({ restarted, woken, node }) => ({
     shell: [
       ':',
@@ -168,10 +168,10 @@ kw_until 20 'admin.conf to have its rights' has_rights`;
 
 export const adminBindingKind: MeansKind<AdminBindingAction> = {
   words: () => `create the binding for administrators, with a credential that lasts ${CREDENTIAL_MINUTES} minutes`,
+  effects: { untriedWrites: 'only repairs have the action' },
   details: ({ binding }) => ({
     command: 'kubectl replace --force -f binding.json',
     file: { path: 'binding.json', mode: '0600', owner: 'root:root', content: [binding] },
   }),
-  untriedWrites: 'only repairs have the action',
   script: (action) => ({ shell: emergencyShell(action), inputs: [action.binding] }),
 };

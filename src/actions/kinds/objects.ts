@@ -69,6 +69,16 @@ sed "$scaled"`;
 export const objectsKind: Kind<ObjectsAction> = {
   words: ({ title, changed = [] }) =>
     `apply ${title}${changed.length === 0 ? '' : `, because ${changed.join(', ')} was changed`}`,
+  effects: {
+    writes: ({ objects }, { texts }) => {
+      const applied = objectsIn(texts[objects.text]).map(applyOf);
+      const workloads = applied.filter(({ object }) => isWorkload(object));
+      return [...applied, ...workloads.map((write): ApiWrite => ({ ...write, verb: 'start' }))];
+    },
+    // Webhooks need the network plugin.
+    cures: ({ digestHolder }) => (digestHolder.includes('/DaemonSet/') ? ['no-answer'] : []),
+    rewritesPodsOf: ({ digestHolder }) => [digestHolder],
+  },
   details: ({ title, objects: content }) => ({
     command: kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
     file: { path: `${title}.yaml`, mode: '0600', owner: 'root:root', content: [content] },
@@ -89,20 +99,12 @@ export const objectsKind: Kind<ObjectsAction> = {
       ? 'done'
       : 'absent';
   },
-  writes: ({ objects }, { texts }) => {
-    const applied = objectsIn(texts[objects.text]).map(applyOf);
-    const workloads = applied.filter(({ object }) => isWorkload(object));
-    return [...applied, ...workloads.map((write): ApiWrite => ({ ...write, verb: 'start' }))];
-  },
-  // Webhooks need the network plugin.
-  cures: ({ digestHolder }) => (digestHolder.includes('/DaemonSet/') ? ['no-answer'] : []),
   script: ({ objects: content, digestHolder }) => ({
     shell:
       `${withItsReplicas(digestHolder)} ${inputWords([content])} | ` +
       kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
     inputs: [content],
   }),
-  rewritesPodsOf: ({ digestHolder }) => [digestHolder],
   predict: ({ digestHolder, digest, changed = [] }, view) =>
     withCluster(view, ({ workloads, configMaps, objects: seen }) => {
       // Removes the changed objects from the facts. Their new state is known only after the next look.
@@ -148,15 +150,17 @@ function deletion({ workload, others }: ObjectsAbsentAction): string {
 
 export const objectsAbsentKind: Kind<ObjectsAbsentAction> = {
   words: ({ title }) => `delete ${title}`,
+  effects: {
+    rewritesPodsOf: ({ workload }) => [workload],
+    writes: ({ workload, others }) => {
+      const object = workloadRef(workload);
+      const maps = others.flatMap((other) => /^configmap\/(.*)/i.exec(other)?.[1] ?? []);
+      return [...maps.map((name) => coreRef('ConfigMap', `${object.namespace}/${name}`)), object].map(deletionOf);
+    },
+  },
   details: (action) => ({ command: deletion(action) }),
-  rewritesPodsOf: ({ workload }) => [workload],
   progress: ({ workload }, reading) =>
     doneUnless(reading.read(clusterKey(`presence of ${workload}`, ({ workloads }) => workload in workloads, String))),
-  writes: ({ workload, others }) => {
-    const object = workloadRef(workload);
-    const maps = others.flatMap((other) => /^configmap\/(.*)/i.exec(other)?.[1] ?? []);
-    return [...maps.map((name) => coreRef('ConfigMap', `${object.namespace}/${name}`)), object].map(deletionOf);
-  },
   script: (action) => ({ shell: deleting(deletion(action)) }),
   predict: ({ workload }, view) =>
     withCluster(view, ({ workloads }) => {

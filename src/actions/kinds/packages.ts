@@ -42,8 +42,8 @@ function collectIfMissing({ isInstalled }: PackageManagerShell, name: string): s
 
 export const packagesKind: Kind<PackagesAction> = {
   words: ({ names, from }) => `install packages ${names.join(' ')}${from === undefined ? '' : ' from the bundle'}`,
+  effects: { disrupts: () => ['runtime'] },
   details: ({ names, manager }) => ({ command: managers[manager].installCommand(names) }),
-  disrupts: () => ['runtime'],
   probes: ({ names }) => names.map((name) => ({ probe: 'package', name })),
   progress: ({ names }, reading) => {
     const facts = names.map((name) => reading.read(packageKey(name)));

@@ -56,6 +56,7 @@ export const peerCertificateKind: Kind<PeerCertificateAction> = {
     temporary.length === 0
       ? `remove temporary addresses from the etcd peer certificate of ${node}`
       : `issue the etcd peer certificate of ${node} with ${temporary.join(', ')} too, until all control planes have their new addresses`,
+  effects: 'none',
   details: () => ({ command: `openssl x509 -req -CA ${CA}.crt -CAkey ${CA}.key -out ${ETCD_PEER_CERTIFICATE}` }),
   probes: () => [{ probe: 'certificate', path: ETCD_PEER_CERTIFICATE }],
   progress: ({ temporary, names }, reading) => {

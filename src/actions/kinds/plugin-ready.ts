@@ -56,10 +56,12 @@ export const pluginReadyKind: MeansKind<PluginReadyAction> = {
   words: ({ agents, servesServices }) =>
     `wait until the pods of ${agents.join(', ')} ` +
     (servesServices === true ? 'serve the services' : 'are new and ready'),
+  effects: {
+    onlyWaits: true,
+    untriedWrites: 'the action goes on without them',
+  },
   details: () => ({}),
   lasts: () => ({ followsProgress: true }),
   advice: () => "correct the network plugin's settings, or read kubectl logs for its pods. Then run the command again",
-  onlyWaits: true,
-  untriedWrites: 'the action goes on without them',
   script: (action) => ({ shell: readyShell(action) }),
 };

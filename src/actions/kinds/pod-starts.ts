@@ -51,6 +51,7 @@ else ${say(`${words}, but no new pod starts there`)}; fi`;
 
 export const podTriedKind: MeansKind<PodTriedAction> = {
   words: ({ node }) => `start a pod on ${node} before the change`,
+  effects: 'none',
   details: () => ({}),
   lasts: () => LASTS,
   script: ({ node, image, isUpgrade }) => ({
@@ -67,6 +68,7 @@ const tracesOf = ({ isUpgrade }: PodStartsAction): readonly string[] =>
 
 export const podStartsKind: Kind<PodStartsAction> = {
   words: ({ node }) => `check that ${node} still starts a pod`,
+  effects: 'none',
   details: () => ({}),
   probes: (action) => tracesOf(action).map((path) => ({ probe: 'file', path, text: false })),
   progress: (action, reading) => {

@@ -33,6 +33,7 @@ const list = (node: string): string =>
 
 export const podsNotedKind: MeansKind<PodsNotedAction> = {
   words: ({ node }) => `note the running pods of ${node}`,
+  effects: 'none',
   details: () => ({}),
   // The restart may be what repairs the node, so it goes on without an answer.
   script: ({ node }) => ({
@@ -83,6 +84,7 @@ function keptShell({ node, expected = [] }: PodsKeptAction): string {
 
 export const podsKeptKind: MeansKind<PodsKeptAction> = {
   words: ({ node }) => `check that the kubelet of ${node} has kept its pods`,
+  effects: 'none',
   details: () => ({}),
   script: (action) => ({ shell: keptShell(action) }),
 };

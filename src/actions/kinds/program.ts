@@ -36,6 +36,7 @@ function fetchShell(
 
 export const programKind: Kind<ProgramAction> = {
   words: ({ path, version }) => `install ${path} ${version}`,
+  effects: 'none',
   details: (action) => ({
     command: [
       ...(action.fetch === undefined ? [] : [fetchCommand(action.fetch)]),

@@ -12,6 +12,7 @@ import { EVICTION_SHELL } from '../../shell/eviction-shell.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 import { NETWORKS } from './node-stopped.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
 
 /** Gives a control plane a new etcd member, with the data of the others. An earlier step removes the old one. */
 export interface MemberRebuiltAction {
@@ -72,6 +73,11 @@ function memberShell({ node, peerURL, servers }: MemberRebuiltAction): string {
 
 export const memberRebuiltKind: MeansKind<MemberRebuiltAction> = {
   words: ({ node }) => `move the data of etcd on ${node} aside, and add a new member`,
+  effects: {
+    unguarded: 'only cures and restores have the action',
+    disrupts: () => ['membership'],
+    members: () => 1,
+  },
   details: ({ node, peerURL }) => ({
     command: [
       `mv ${ETCD_DATA}/member ${DAMAGED_DIR}-TIME`,
@@ -79,8 +85,6 @@ export const memberRebuiltKind: MeansKind<MemberRebuiltAction> = {
     ].join('\n'),
     restarts: 'the control plane',
   }),
-  disrupts: () => ['membership'],
-  addsEtcdMember: true,
   lasts: () => ({ usualSeconds: 15, followsProgress: true }),
   script: (action) => ({ shell: memberShell(action) }),
 };
@@ -116,8 +120,11 @@ const containerdShell = (): string =>
 
 export const stateSetAsideKind: MeansKind<StateSetAsideAction> = {
   words: ({ node, of }) => `move the state of ${of} on ${node} aside`,
+  effects: {
+    restarts: ({ of }) => [NODE_SERVICES.kubelet, ...(of === 'containerd' ? [NODE_SERVICES.containerd] : [])],
+    disrupts: ({ of }) => (of === 'containerd' ? ['runtime'] : []),
+  },
   details: ({ of }) => ({ restarts: of === 'kubelet' ? 'kubelet.service' : 'all pods' }),
-  disrupts: ({ of }) => (of === 'containerd' ? ['runtime'] : []),
   script: ({ of }) => ({ shell: of === 'kubelet' ? OF_KUBELET : containerdShell() }),
 };
 
@@ -161,8 +168,8 @@ done`;
 
 export const budgetsAskedKind: MeansKind<BudgetsAskedAction> = {
   words: ({ node }) => `ask the disruption budgets whether the pods of ${node} may end`,
+  effects: { onlyWaits: true },
   details: ({ node }) => ({ command: tryDrain(node, `--timeout=${BUDGET_SECONDS}s`) }),
   advice: ({ node }) => `add a replica or change the budget. To end the pods anyway, add --allow blocked-drain=${node}`,
-  onlyWaits: true,
   script: ({ node }) => ({ shell: `${tryDrain(node, timeFlag('--timeout', BUDGET_SECONDS))}\n${countShell(node)}` }),
 };

@@ -21,8 +21,8 @@ const RECORDED_SECONDS = 30;
 
 export const authorsRecordedKind: MeansKind<AuthorsRecordedAction> = {
   words: () => `write your user name, your workstation's name and the time to ConfigMap ${OWN_CONFIG_MAP}`,
+  effects: { untriedWrites: 'the action goes on without them' },
   details: () => ({}),
-  untriedWrites: 'the action goes on without them',
   script: ({ entries }) => {
     const patch = JSON.stringify({ data: Object.fromEntries(entries.map((entry) => [entry, '@AUTHOR@'])) });
     return {

@@ -4,7 +4,7 @@ import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { programText, shellFile } from '../../shell/shell-file.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import type { WriteContext } from '../kind.ts';
+import type { WriteContext } from '../effects.ts';
 
 /** Annotation of a workload and its pods with the digest for which they were last restarted. */
 export const RESTARTED_ANNOTATION = 'kubewright.dev/restarted-for';

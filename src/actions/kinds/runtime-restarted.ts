@@ -40,9 +40,11 @@ const SERVES =
 
 export const runtimeRestartedKind: Kind<RuntimeRestartedAction> = {
   words: () => `restart ${UNIT}, and wait until it serves`,
+  effects: {
+    restarts: () => [UNIT],
+    disrupts: () => ['runtime'],
+  },
   details: (action) => unitKind.details(asUnit(action)),
-  startsAgain: () => [UNIT],
-  disrupts: () => ['runtime'],
   lasts: () => ({ usualSeconds: 2 }),
   probes: (action) => unitKind.probes?.(asUnit(action)) ?? [],
   progress: (action, reading) => unitKind.progress(asUnit(action), reading),

@@ -73,9 +73,12 @@ kw_pass() {
 
 export const secretsEncryptedKind: MeansKind<SecretsEncryptedAction> = {
   words: ({ key }) => `encrypt all other Secrets with ${key}`,
+  effects: {
+    rewritesSecrets: ({ key }) => key,
+    writes: () => [patchOf(coreRef('Secret', MANY))],
+  },
   details: () => ({ command: PATCH }),
   lasts: () => ({ followsProgress: true }),
-  writes: () => [patchOf(coreRef('Secret', MANY))],
   script: ({ key }) => ({
     shell: [
       READ_PAGE,

@@ -23,6 +23,7 @@ export const selinuxKind: Kind<SelinuxAction> = {
     want === 'labelled'
       ? 'install the SELinux module kubewright, and label the programs'
       : 'set SELinux to permissive mode',
+  effects: 'none',
   details: ({ want }) => ({ command: COMMANDS[want] }),
   probes: () => [{ probe: 'machine' }],
   progress: ({ want }, reading) => {

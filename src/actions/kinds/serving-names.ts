@@ -43,6 +43,7 @@ const RELOAD_SECONDS = 150;
 export const servingNamesKind: Kind<ServingNamesAction> = {
   words: ({ names, without = [], certificate }) =>
     `issue ${certificate} again ${namesWords(names, without)}; the API server loads it by itself`,
+  effects: 'none',
   details: ({ config }) => ({
     command: 'kubeadm init phase certs apiserver --config kubeadm.yaml',
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: [config] },

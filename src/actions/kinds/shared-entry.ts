@@ -43,16 +43,18 @@ function applyEntry({ configMap, key }: SharedEntryAction, name: string, file: s
 export const sharedEntryKind: Kind<SharedEntryAction> = {
   words: (action) =>
     `change ${action.key} of ConfigMap ${action.configMap}; the old value is kept as ${keptAs(action)}`,
+  effects: {
+    writes: (action) => [
+      entriesApply(`${action.configMap.split('/')[0] ?? ''}/${keptAs(action)}`, { [action.key]: action.text }),
+      ...restartDueWrites(action),
+      entriesApply(action.configMap, { [action.key]: action.text }),
+    ],
+  },
   details: ({ configMap, key, content }) => ({
     file: { path: `${configMap}: ${key}`, mode: 'ConfigMap', owner: 'of all nodes', content: [content] },
   }),
   progress: ({ configMap, key, text }, reading) =>
     doneIf(reading.read(configMapEntryKey(configMap, key)), (value) => (value as string | undefined) === text),
-  writes: (action) => [
-    entriesApply(`${action.configMap.split('/')[0] ?? ''}/${keptAs(action)}`, { [action.key]: action.text }),
-    ...restartDueWrites(action),
-    entriesApply(action.configMap, { [action.key]: action.text }),
-  ],
   script: (action) => {
     const { configMap, key, content, was } = action;
     const [namespace = '', name = ''] = configMap.split('/');

@@ -77,11 +77,14 @@ function changeShell(action: StaticPodAction): string {
 
 export const staticPodKind: Kind<StaticPodAction> = {
   words: ({ component, path }) => `write ${path}; the kubelet starts ${component} with it`,
+  effects: {
+    overwrites: ({ path, content, was }) => [{ path, content: [content], before: was.text }],
+    disrupts: ({ component, isDown }) => (isDown ? [] : restartOf(component)),
+  },
   details: ({ component, path, mode, owner, content, was, kill }) => ({
     file: { path, mode, owner, content: [content], ...(was.text !== undefined && { before: was.text }) },
     restarts: kill === undefined ? component : `${component} by killing it, because ${kill}`,
   }),
-  disrupts: ({ component, isDown }) => (isDown ? [] : restartOf(component)),
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
   progress: ({ component, path, mode, owner, content, flags }, reading) => {
     const fact = reading.read(fileKey(path));

@@ -49,6 +49,7 @@ function keepShell({ keeps = [] }: RollbackArmedAction): string {
 export const rollbackArmedKind: MeansKind<RollbackArmedAction> = {
   words: ({ node, keeps = [] }) =>
     `prepare ${node} to undo the change by itself${keeps.length > 0 ? `, and copy the old files to ${DAMAGED_DIR}-TIME` : ''}`,
+  effects: 'none',
   details: () => ({}),
   script: (action) => ({
     shell: keepShell(action) + armShell(action.back),
@@ -61,6 +62,7 @@ ${proofShell(action)}`,
 
 export const changeKeptKind: MeansKind<ChangeKeptAction> = {
   words: () => 'keep the change',
+  effects: 'none',
   details: () => ({}),
   script: () => ({ shell: `sh ${SETTLE} keep` }),
 };
@@ -69,6 +71,7 @@ const MARK = `"$KW_IN/${LOGIN_MARK}"`;
 
 export const loginCheckedKind: MeansKind<LoginCheckedAction> = {
   words: () => 'check that a new SSH login works',
+  effects: 'none',
   details: () => ({}),
   lasts: () => ({ usualSeconds: 1, mostSeconds: LOGIN_SECONDS }),
   script: () => ({

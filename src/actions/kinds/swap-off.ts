@@ -12,6 +12,7 @@ const SWAP_OFF = 'swapoff -a';
 
 export const swapOffKind: Kind<SwapOffAction> = {
   words: () => 'turn swap off',
+  effects: 'none',
   details: () => ({ command: SWAP_OFF }),
   progress: (_action, reading) => doneUnless(reading.read(swapKey)),
   script: () => ({ shell: [NOT_IN_CONTAINER, recordState('swap'), SWAP_OFF].join('\n') }),

@@ -35,6 +35,7 @@ const random = (length: number): string => `$(tr -dc a-z0-9 < /dev/urandom | hea
 
 export const tokenGenerateKind: MeansKind<TokenGenerateAction> = {
   words: () => 'make a bootstrap token',
+  effects: 'none',
   details: () => ({}),
   script: ({ slot }) => ({
     shell: `printf '%s.%s' "${random(6)}" "${random(16)}" | kw_slot ${inputName(slot).slice('slot-'.length)}`,
@@ -60,10 +61,10 @@ edit="/^ *tls-server-name:/d; s|^\( *\)server: .*|\1server: $own\n\1tls-server-n
 export const tokenCreateKind: MeansKind<TokenCreateAction> = {
   words: ({ minutes }) =>
     `make a bootstrap token for ${minutes % 60 === 0 ? count(minutes / 60, 'hour') : count(minutes, 'minute')}`,
+  effects: { writes: () => [{ verb: 'create', object: refOf(TRIED_TOKEN), body: TRIED_TOKEN }] },
   details: ({ minutes }) => ({
     command: command('kubeadm', 'token', 'create', '--ttl', `${minutes}m`, '--description', TOKEN_DESCRIPTION),
   }),
-  writes: () => [{ verb: 'create', object: refOf(TRIED_TOKEN), body: TRIED_TOKEN }],
   script: ({ slot, minutes }) => ({
     shell:
       `${OWN_KUBECONFIG}\ntoken=$(env -i PATH="$PATH" HOME=/root ` +
@@ -100,6 +101,11 @@ const REVOKE = [
 
 export const tokensRevokedKind: Kind<TokensRevokedAction> = {
   words: () => 'revoke the bootstrap tokens of kubewright',
+  effects: {
+    writes: () => [
+      { ...deletionOf(coreRef('Secret', MANY)), among: { fields: `type=${TRIED_TOKEN.type}` }, isRough: true },
+    ],
+  },
   details: () => ({ command: 'kubectl -n kube-system delete secret bootstrap-token-ID' }),
   progress: (_action, reading) =>
     doneIf(
@@ -113,9 +119,6 @@ export const tokensRevokedKind: Kind<TokensRevokedAction> = {
       ),
       (value) => value.length === 0,
     ),
-  writes: () => [
-    { ...deletionOf(coreRef('Secret', MANY)), among: { fields: `type=${TRIED_TOKEN.type}` }, isRough: true },
-  ],
   script: () => ({ shell: REVOKE }),
   predict: (_action, view) =>
     withCluster(view, ({ bootstrapTokens }) => ({
@@ -141,6 +144,7 @@ function valueOfFile(path: string): ReportedKind {
 
 export const readFilesKind: MeansKind<ReadFilesAction> = {
   words: ({ title }) => `read ${title}`,
+  effects: 'none',
   details: ({ files }) => ({ command: command('cat', ...files.map(({ path }) => path)) }),
   script: ({ files, pin }) => ({
     shell: [
@@ -172,6 +176,7 @@ export interface PlaceSecretAction {
 
 export const placeSecretKind: MeansKind<PlaceSecretAction> = {
   words: ({ path, slot }) => `place ${path} (${slot.shown})`,
+  effects: 'none',
   details: ({ path, slot }) => ({
     file: { path, mode: '0600', owner: 'root:root', content: [{ ...slot, type: 'text' }] },
   }),

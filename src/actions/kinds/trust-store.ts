@@ -11,6 +11,7 @@ export interface TrustStoreAction {
 
 export const trustStoreKind: MeansKind<TrustStoreAction> = {
   words: () => 'update the trust store',
+  effects: 'none',
   details: () => ({}),
   lasts: () => ({ usualSeconds: 2 }),
   script: ({ anchors, bundle }) => ({

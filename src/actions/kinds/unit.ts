@@ -85,12 +85,14 @@ function enableNew(unit: string): string {
 
 export const unitKind: Kind<UnitAction> = {
   words: (action) => (action.want === 'enabled' ? `enable ${action.unit}` : `${verb(action)} ${action.unit}`),
+  effects: {
+    restarts: ({ unit, want }) => (want === 'running' ? [unit] : []),
+    disrupts: ({ unit, want }) => (unit === NODE_SERVICES.containerd && want === 'running' ? ['runtime'] : []),
+  },
   details: (action) =>
     action.want === 'enabled'
       ? { command: command('systemctl', 'enable', action.unit) }
       : { command: command('systemctl', verb(action), action.unit), restarts: action.unit },
-  startsAgain: ({ unit, want }) => (want === 'running' ? [unit] : []),
-  disrupts: ({ unit, want }) => (unit === NODE_SERVICES.containerd && want === 'running' ? ['runtime'] : []),
   probes: (action) => [
     { probe: 'unit', unit: action.unit },
     ...action.inputs.map((path) => ({ probe: 'file', path, text: false }) as const),
@@ -135,6 +137,7 @@ export interface UnitAbsentAction {
 
 export const unitAbsentKind: Kind<UnitAbsentAction> = {
   words: ({ unit }) => `remove ${unit}`,
+  effects: 'none',
   details: ({ unit, files }) => ({
     command: [
       command('systemctl', 'disable', '--now', unit),

@@ -29,13 +29,13 @@ kw_until ${ADOPTED_SECONDS} 'the kubelet to take over the static pods' are_adopt
 
 export const upgradeProvenKind: MeansKind<UpgradeProvenAction> = {
   words: ({ node, version }) => `wait until the control plane of ${node} works with ${version}`,
+  effects: { onlyWaits: true },
   details: ({ pods }) => ({
     command: pods
       .map(({ health: { server, path } }) => command('kubectl', '--server', server, 'get', '--raw', path))
       .join('\n'),
   }),
   lasts: ({ pods }) => ({ mostSeconds: (pods.length + 1) * READY_SECONDS }),
-  onlyWaits: true,
   script: (action) => ({
     shell:
       `${adoptedShell(action)}\n${proofShell(action)}\nkw_works || ` +

@@ -16,6 +16,7 @@ export interface UploadTriedAction {
 
 export const uploadTriedKind: MeansKind<UploadTriedAction> = {
   words: ({ url }) => `try the access key with an upload to ${url}`,
+  effects: 'none',
   details: () => ({}),
   advice: () => 'correct the access key or spec.backup.upload. The node still uploads with its earlier settings',
   script: ({ url, region, login, environment }) => ({

@@ -43,6 +43,7 @@ esac`;
 
 export const userCommandKind: MeansKind<UserCommandAction> = {
   words: ({ run }) => `run ${run.trim().replaceAll(/\s*\n\s*/g, '; ')}`,
+  effects: { unguarded: 'the command belongs to the user' },
   details: ({ run }) => ({ command: run }),
   advice: () => 'fix the cause, or correct the command in spec.rollout',
   lasts: ({ timeoutSeconds }) => ({ mostSeconds: timeoutSeconds }),

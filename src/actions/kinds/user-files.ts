@@ -40,6 +40,7 @@ forget() {
 
 export const fileRecordedKind: MeansKind<FileRecordedAction> = {
   words: ({ path }) => `keep a copy of ${path}, if it exists`,
+  effects: 'none',
   details: () => ({}),
   // kubewright 0.3.0 kept the record of an entry after its removal.
   script: ({ path, isSecret }) => ({
@@ -54,6 +55,7 @@ const RESTORE = shellFile('actions/kinds/file-restored.sh', { values: { LEDGER, 
 
 export const fileRestoredKind: MeansKind<FileRestoredAction> = {
   words: ({ path }) => `remove ${path}, or give it its earlier content back`,
+  effects: 'none',
   details: () => ({}),
   script: ({ path }) => ({ shell: `${GIVE_BACK_SHELL}\npath=${quote(path)}\n${FORGET}\n${RESTORE}` }),
 };
@@ -73,8 +75,8 @@ const namesOf = ({ units, ifRunning }: UnitsRestartedAction): string => [...unit
 
 export const unitsRestartedKind: MeansKind<UnitsRestartedAction> = {
   words: (action) => (namesOf(action) === '' ? 'let systemd read its files again' : `restart ${namesOf(action)}`),
+  effects: { restarts: ({ units, ifRunning }) => [...units, ...ifRunning] },
   details: (action) => (namesOf(action) === '' ? {} : { restarts: namesOf(action) }),
-  startsAgain: ({ units, ifRunning }) => [...units, ...ifRunning],
   advice: () => 'correct the file or the name of its unit in os.files',
   script: ({ units, ifRunning }) => ({
     shell: [

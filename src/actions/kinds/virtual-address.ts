@@ -55,6 +55,7 @@ const ANY_API_SERVER = `kubernetes:${API_SERVER_PORT}`;
 
 export const addressHandedOverKind: MeansKind<AddressHandedOverAction> = {
   words: ({ node }) => `move the virtual address to another control plane, if ${node} holds it`,
+  effects: 'none',
   details: () => ({ command: RESTART }),
   // The address comes from the node, because the cluster file may have the next one already.
   // keepalived announces its end, so another one takes over at once.
@@ -73,6 +74,7 @@ fi`,
 
 export const addressGivenUpKind: Kind<AddressGivenUpAction> = {
   words: ({ node }) => `leave the virtual address to other control planes than ${node}`,
+  effects: 'none',
   details: () => ({ command: STOP }),
   probes: () => [{ probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT }],
   progress: (_action, reading) =>
@@ -89,6 +91,7 @@ export const addressGivenUpKind: Kind<AddressGivenUpAction> = {
 
 export const addressFreeKind: MeansKind<AddressFreeAction> = {
   words: ({ address }) => `check that no machine has ${address}`,
+  effects: 'none',
   details: ({ address, interface: name }) => ({
     command: command('ip', 'neighbour', 'show', 'to', address, 'dev', name),
   }),
@@ -119,9 +122,9 @@ Write a free address as spec.endpoint.virtualAddress\\n' "$mac" ${quote(address)
 
 export const addressServedKind: MeansKind<AddressServedAction> = {
   words: ({ address }) => `wait until an API server answers at ${address}`,
+  effects: { onlyWaits: true },
   details: ({ address }) => ({ command: readyAt(`${address}:${API_SERVER_PORT}`, '2') }),
   lasts: () => ({ usualSeconds: ELECTION_SECONDS, mostSeconds: SERVED_SECONDS }),
-  onlyWaits: true,
   script: ({ address }) => ({
     shell: `answers() { ${readyAt(`${address}:${API_SERVER_PORT}`, limitWord(2))}; }
 is_served() { started=$(stat -c %Y ${KEEPALIVED_PID} 2> /dev/null) \

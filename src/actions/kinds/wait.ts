@@ -29,6 +29,7 @@ const MOST_LISTED = 10;
 export const nodesReadyKind: Kind<NodesReadyAction> = {
   words: ({ nodes }) =>
     `wait until ${nodes.length > MOST_LISTED ? nameRanges(nodes) : nodes.join(', ')} ${nodes.length === 1 ? 'is' : 'are'} Ready`,
+  effects: { onlyWaits: true },
   details: ({ nodes, deadlineSeconds }) => ({
     command: kubectl('wait', '--for=condition=Ready', `--timeout=${deadlineSeconds}s`, 'node', ...nodes),
   }),
@@ -44,7 +45,6 @@ export const nodesReadyKind: Kind<NodesReadyAction> = {
       (value) => value.length === 0,
     ),
   lasts: () => ({ followsProgress: true }),
-  onlyWaits: true,
   script: ({ nodes, deadlineSeconds }) => ({
     shell: shellFile('actions/kinds/nodes-ready.sh', {
       values: { AWAITED_NODES: nodes.join(' '), STILL_SECONDS: deadlineSeconds },
@@ -63,6 +63,10 @@ export function resourceOf(workload: string): readonly [namespace: string, resou
 
 export const rolledOutKind: Kind<RolledOutAction> = {
   words: ({ workload }) => `wait until ${workload} is rolled out`,
+  effects: {
+    onlyWaits: true,
+    untriedWrites: 'the action goes on without them',
+  },
   details: ({ workload }) => {
     const [namespace, resource] = resourceOf(workload);
     return { command: kubectl('-n', namespace, 'get', resource) };
@@ -74,8 +78,6 @@ export const rolledOutKind: Kind<RolledOutAction> = {
       ),
     ),
   lasts: () => ({ followsProgress: true }),
-  onlyWaits: true,
-  untriedWrites: 'the action goes on without them',
   script: (action) => {
     const { workload, deadlineSeconds } = action;
     const [namespace] = resourceOf(workload);

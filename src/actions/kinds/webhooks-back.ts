@@ -51,9 +51,12 @@ export const webhooksBackKind: MeansKind<WebhooksBackAction> = {
   words: ({ allowed }) =>
     'wait until the webhooks of the backup answer, then let their pods start' +
     (allowed.length === 0 ? '' : `, if necessary without ${allowed.join(', ')}`),
+  effects: {
+    admitsPods: true,
+    untriedWrites: 'only repairs have the action',
+  },
   details: () => ({ command: kubectl('delete', 'validatingadmissionpolicy', RESTORE_GATE) }),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds + MOST_POD_SECONDS }),
-  untriedWrites: 'only repairs have the action',
   advice: () =>
     'repair the pods of that webhook, or add that flag to start the restored pods without its changes and checks',
   script: ({ allowed, graceSeconds = 0, deadlineSeconds }) => ({

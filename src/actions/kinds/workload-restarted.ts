@@ -42,6 +42,7 @@ function patchCommand(action: WorkloadRestartedAction): string {
 
 export const workloadRestartedKind: Kind<WorkloadRestartedAction> = {
   words: ({ workload }) => `restart the pods of ${workload}`,
+  effects: { writes: ({ workload, digest }) => restartWrites(workload, digest) },
   details: (action) => ({
     command: patchCommand(action),
     restarts: `the pods of ${action.workload}, one after another`,
@@ -57,7 +58,6 @@ export const workloadRestartedKind: Kind<WorkloadRestartedAction> = {
       ),
       (value) => value === digest,
     ),
-  writes: ({ workload, digest }) => restartWrites(workload, digest),
   script: (action) => ({ shell: patchCommand(action) }),
   predict: ({ workload, digest }, view) =>
     withCluster(view, ({ workloads }) => {

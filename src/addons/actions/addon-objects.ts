@@ -60,11 +60,13 @@ const applyWords = ({ addon, forces, isForHelm }: AddonObjectsAction): readonly 
 
 export const addonObjectsKind: MeansKind<AddonObjectsAction> = {
   words: ({ objects }) => `apply ${objects.shown}`,
+  effects: {
+    untriedWrites: 'add-ons have dry runs of their own',
+    cures: () => EVERY_CAUSE,
+  },
   details: (action) => ({ command: kubectl(...applyWords(action), '-') }),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: 2 * deadlineSeconds }),
   advice: ({ addon }) => addonAdvice(addon),
-  untriedWrites: 'add-ons have dry runs of their own',
-  cures: () => EVERY_CAUSE,
   script: (action) => {
     const { namespace, deadlineSeconds, objects, crds } = action;
     const established = kubectl(
@@ -128,10 +130,12 @@ export const addonObjectAbsentKind: MeansKind<AddonObjectAbsentAction> = {
   words: ({ object, ownPods, keepsPods }) =>
     `delete ${objectWords(object)}${ownPods === undefined ? '' : ' and the pods that mount it'}` +
     (keepsPods === true ? ' without its pods' : ''),
+  effects: {
+    writes: ({ object }) => [deletionOf(object)],
+    cures: () => EVERY_CAUSE,
+  },
   details: ({ path, uid }) => ({ command: `${kubectl('delete', '--raw', path)}   # only with the UID ${uid}` }),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
-  writes: ({ object }) => [deletionOf(object)],
-  cures: () => EVERY_CAUSE,
   script: ({ namespace, object, path, uid, unlessApplied, ownPods, keepsPods, deadlineSeconds }) => {
     const why = isClaim(object) ? 'It stays while a pod mounts it' : 'Its finalizers need their controller';
     const options = JSON.stringify({
@@ -173,11 +177,13 @@ const PATCH = kubectl('patch', '--type=merge', '--field-manager=helm');
 
 export const addonPatchedKind: MeansKind<AddonPatchedAction> = {
   words: ({ addon }) => `prepare the live objects of ${addon}`,
+  effects: {
+    untriedWrites: 'add-ons have dry runs of their own',
+    cures: () => EVERY_CAUSE,
+  },
   details: ({ objects }) => ({ command: `${PATCH}   # ${objects.map(objectWords).join(', ')}` }),
   lasts: ({ deadlineSeconds, objects }) => ({ mostSeconds: deadlineSeconds + objects.length }),
   advice: ({ addon }) => addonAdvice(addon),
-  untriedWrites: 'add-ons have dry runs of their own',
-  cures: () => EVERY_CAUSE,
   script: ({ namespace, deadlineSeconds, patches }) => ({
     shell: `${patientShell(namespace, deadlineSeconds)}
 split -l 1 -a 5 ${inputWords(patches)} "$KW_IN/patch."

@@ -113,10 +113,12 @@ done`;
 
 export const addonReadyKind: MeansKind<AddonReadyAction> = {
   words: ({ addon }) => `wait until the workloads of ${addon} are rolled out`,
+  effects: {
+    onlyWaits: true,
+    untriedWrites: 'the action goes on without them',
+  },
   details: () => ({}),
   lasts: () => ({ followsProgress: true }),
   advice: ({ addon }) => addonAdvice(addon),
-  onlyWaits: true,
-  untriedWrites: 'the action goes on without them',
   script: (action) => ({ shell: readyShell(action) }),
 };

@@ -79,13 +79,15 @@ export const addonBegunKind: MeansKind<AddonBegunAction> = {
     (namespace === undefined
       ? ''
       : `, and ensure the ${namespace === 'plain' ? '' : 'privileged '}namespace ${about.namespace}`),
+  effects: {
+    writes: ({ addon, about, pending, namespace }) => [
+      ...objectsIn(recordText(addon, about, { digest: '', pending: refLines(pending) })).map(applyOf),
+      ...(namespace === undefined || about.namespace === RECORD_NAMESPACE
+        ? []
+        : [namespaceWrite(about.namespace, namespace)]),
+    ],
+  },
   details: () => ({}),
-  writes: ({ addon, about, pending, namespace }) => [
-    ...objectsIn(recordText(addon, about, { digest: '', pending: refLines(pending) })).map(applyOf),
-    ...(namespace === undefined || about.namespace === RECORD_NAMESPACE
-      ? []
-      : [namespaceWrite(about.namespace, namespace)]),
-  ],
   script: ({ addon, about, pending, namespace }) => ({
     shell: [
       `${command('printf', '%s', recordText(addon, about, { digest: '', pending: refLines(pending) }))} | ` +
@@ -127,16 +129,18 @@ export const addonRecordedKind: Kind<AddonRecordedAction> = {
     state === 'gone'
       ? `end the add-on ${addon}`
       : `bring the add-on ${addon} to ${about.version === '' ? '' : `${about.version}, `}digest ${digest}`,
+  effects: {
+    writes: ({ addon, state, about, digest }) =>
+      objectsIn(recordText(addon, about, { digest, pending: '' }))
+        .map(applyOf)
+        .map((applied) => (state === 'gone' ? deletionOf(applied.object) : applied)),
+  },
   details: () => ({}),
   progress: ({ addon, state, digest }, reading) => {
     const fact = reading.read(currentKey(addon));
     if (fact.state !== 'known') return 'unknown';
     return fact.value === (state === 'gone' ? undefined : digest) ? 'done' : 'absent';
   },
-  writes: ({ addon, state, about, digest }) =>
-    objectsIn(recordText(addon, about, { digest, pending: '' }))
-      .map(applyOf)
-      .map((applied) => (state === 'gone' ? deletionOf(applied.object) : applied)),
   script: (action) => ({ shell: recordedShell(action) }),
   predict: ({ addon, state, about, digest }, view) =>
     withCluster(view, ({ addonRecords = {} }) => {

@@ -94,14 +94,16 @@ function pluginShell(kustomization: string): string {
 
 export const helmReleaseKind: MeansKind<HelmReleaseAction> = {
   words: ({ release, namespace }) => `install or upgrade the release ${namespace}/${release}`,
+  effects: {
+    untriedWrites: 'add-ons have dry runs of their own',
+    cures: () => EVERY_CAUSE,
+  },
   details: (action) => ({
     command: command('helm', 'upgrade', '--install', action.release, 'CHART', ...upgradeFlags(action)),
   }),
   advice: ({ release }) => addonAdvice(release),
   // Hooks before, the objects and hooks after each have the limit.
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: 3 * deadlineSeconds }),
-  untriedWrites: 'add-ons have dry runs of their own',
-  cures: () => EVERY_CAUSE,
   script: (action) => {
     const { release, namespace, chart, values, secretValues, takesOver, withoutIgnored, deadlineSeconds } = action;
     const flags = [
@@ -160,10 +162,12 @@ function oldJobShell({ kind, name, namespace = 'default' }: ObjectRef, runsHooks
 export const helmReleaseAbsentKind: MeansKind<HelmReleaseAbsentAction> = {
   words: ({ release, namespace, hooks }) =>
     `uninstall the release ${namespace}/${release}${hooks?.run === false ? ' without its hooks' : ''}`,
+  effects: {
+    untriedWrites: 'add-ons have dry runs of their own',
+    cures: () => EVERY_CAUSE,
+  },
   details: (action) => ({ command: command(...uninstallWords(action)) }),
   lasts: ({ deadlineSeconds, crds }) => ({ mostSeconds: (crds.length === 0 ? 3 : 4) * deadlineSeconds }),
-  untriedWrites: 'add-ons have dry runs of their own',
-  cures: () => EVERY_CAUSE,
   script: (action) => {
     const { release, namespace, crds, hooks, deadlineSeconds } = action;
     const timeout = timeFlag('--timeout', deadlineSeconds);

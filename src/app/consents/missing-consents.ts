@@ -1,6 +1,29 @@
 import { AppError } from '../../errors/app-error.ts';
 import { allowFlags } from './consent-words.ts';
-import type { MissingConsent, Purpose } from './consents.ts';
+import type { OnProgress } from '../../util/progress.ts';
+import { allowedIn, type Consent, type MissingConsent, type Purpose } from './consents.ts';
+
+export interface Objection {
+  readonly consent: Consent;
+  readonly what: string;
+  readonly details?: readonly string[];
+  /** The better way, and what the flag is for. */
+  readonly advice: string;
+  /** Whether a flag with the same code permits it. Default: if it has the same name. */
+  readonly isCoveredBy?: (given: Consent) => boolean;
+}
+
+/** Rejects a run without the consent. Otherwise reports the objection. */
+export function raise(
+  { consent, what, details = [], advice, isCoveredBy = ({ node }) => node === consent.node }: Objection,
+  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: OnProgress },
+): void {
+  const flag = allowFlags(consent);
+  const isAllowed = allowedIn(purpose).some((given) => given.code === consent.code && isCoveredBy(given));
+  if (purpose.kind === 'run' && !isAllowed)
+    requireFlags(purpose, { what, details, consents: [consent], hint: `${advice}, add ${flag}` });
+  else for (const line of [isAllowed ? what : `${what}; apply needs ${flag}`, ...details]) onProgress(line);
+}
 
 /**
  * Rejects a run that lacks these flags. Within `withOneRefusal`, planning continues first,

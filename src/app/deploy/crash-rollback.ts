@@ -42,6 +42,7 @@ import type { Look } from './look-for-plan.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import { repairedIn } from './plan-mode.ts';
 import { checkRollbackConsent } from './rollback-consent.ts';
+import { OF_CURE } from '../consents/harms.ts';
 
 export interface Diagnosed extends Diagnosis {
   readonly loaded: LoadedCluster;
@@ -188,6 +189,7 @@ async function plannedOf(
   };
   return {
     ...runnableFor(cluster, snapshot),
+    intends: OF_CURE,
     loaded,
     obtained,
     fleet: look.fleet,

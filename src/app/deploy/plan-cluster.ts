@@ -30,7 +30,6 @@ import { checkWellFormed, toJson } from '../plans/plan-json.ts';
 import { runnableFor } from '../plans/runnable-plan.ts';
 import { transferSize } from '../plans/transfer-size.ts';
 import { doubtLines } from '../refusals/refuse-disputed.ts';
-import { refuseFullEtcd } from '../refusals/refuse-full-etcd.ts';
 import { refuseWhatCannotBe, unseenMachines } from '../refusals/refuse-plan.ts';
 import { refuseUnallowed } from '../refusals/refuse-unallowed.ts';
 import { refuseOlderRelease, refuseUnknownEtcd } from '../refusals/refuse-versions.ts';
@@ -51,7 +50,7 @@ import { explainByFaults, faultsLeft } from './left-faults.ts';
 import { checkRecordConsents } from './record-consents.ts';
 import { planRepairStage } from './repair-stage.ts';
 import { repairWithRest } from './repair-with-rest.ts';
-import { checkEtcdConsent, checkRollbackConsent } from './rollback-consent.ts';
+import { checkRollbackConsent, intendedHarm } from './rollback-consent.ts';
 import { withConsents } from './with-consents.ts';
 import { END_OF_ROLLOUT } from '../../planners/board/rollout-rule.ts';
 
@@ -157,14 +156,9 @@ async function planVersion(
   const answer = planDeploy(input);
   refuseWhatCannotBe(loaded, snapshot, answer);
   checkWellFormed(answer.plan, new Set(addons.given.keys()));
-  if (context.mode.kind !== 'restore')
-    await refuseFullEtcd({ plan: answer.plan, cluster, snapshot, appliesFile: true }, { ...context, fleet });
 
   // 7. Find the harm that needs `--allow`.
-  const ofRollback = [
-    ...(await checkRollbackConsent(answer.changes, look, context)),
-    ...checkEtcdConsent(answer, snapshot, context),
-  ];
+  const ofRollback = await checkRollbackConsent(answer.changes, look, context);
   const ofRecord = [
     ...checkRecordConsents(answer, addons.input, context),
     ...checkOtherWorkers(answer, addons.input, source, context),
@@ -174,7 +168,8 @@ async function planVersion(
   const notice = oldPluginNotice(addons.input, lastVersion);
   if (notice !== undefined) context.onProgress(notice, 'notice');
   sayUnknownNodes(look.input, answer.removals, context);
-  const judged = await refuseUnallowed(answer, cluster, snapshot, { ...context, fleet });
+  const intends = intendedHarm(answer.changes, context);
+  const judged = await refuseUnallowed(answer, { cluster, snapshot, intends }, { ...context, fleet });
   const { plan, workloads, dependents } = judged;
   const ofMembers = [...removalConsents(answer.removals), ...memberConsents(answer.unstarted)];
   const consentsNeeded =
@@ -201,6 +196,8 @@ async function planVersion(
     loaded,
     consentsNeeded,
     allowed: allowedIn(context.purpose),
+    intends,
+    isJudged: true,
     plan,
     json,
     snapshot,

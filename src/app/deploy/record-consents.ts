@@ -7,18 +7,9 @@ import { DraftBoard } from '../../planners/board/draft-board.ts';
 import type { Change } from '../../planners/changes/change.ts';
 import { lostDefaults } from '../../planners/changes/cluster-record.ts';
 import type { DeployAnswer, DeployInput } from '../../planners/deploy/plan-deploy.ts';
-import { allowFlags } from '../consents/consent-words.ts';
-import { allowedIn, type Consent } from '../consents/consents.ts';
-import { requireFlags } from '../consents/missing-consents.ts';
+import type { Consent } from '../consents/consents.ts';
+import { raise, type Objection } from '../consents/missing-consents.ts';
 import type { PlanContext } from './plan-context.ts';
-
-interface Objection {
-  readonly consent: Consent;
-  readonly what: string;
-  readonly details?: readonly string[];
-  /** The better way, and what the flag is for. */
-  readonly advice: string;
-}
 
 /**
  * Reports where the plan goes against the cluster's record. Returns the consents that it needs, and rejects a run
@@ -42,7 +33,7 @@ export function checkRecordConsents(
     ...changes.flatMap((change) => ofRollback(seen, change)),
     ...takenOverBy(cluster, seen).map(ofTakeOver),
   ];
-  for (const objection of objections) report(objection, context);
+  for (const objection of objections) raise(objection, context);
   return objections.map(({ consent }) => consent);
 }
 
@@ -81,11 +72,3 @@ const ofTakeOver = (node: string): Objection => ({
 
 const wordsOfWriter = (version: string | undefined): string =>
   version === undefined || version === OWN_VERSION ? 'a later kubewright' : `kubewright ${version}`;
-
-function report({ consent, what, details = [], advice }: Objection, { purpose, onProgress }: PlanContext): void {
-  const flag = allowFlags(consent);
-  const isAllowed = allowedIn(purpose).some(({ code, node }) => code === consent.code && node === consent.node);
-  if (purpose.kind === 'run' && !isAllowed)
-    requireFlags(purpose, { what, details, consents: [consent], hint: `${advice}, add ${flag}` });
-  else for (const line of [isAllowed ? what : `${what}; apply needs ${flag}`, ...details]) onProgress(line);
-}

@@ -21,6 +21,7 @@ import { COSTLY_REPAIR } from '../../rules/damage/costs.ts';
 import { allowedIn } from '../consents/consents.ts';
 import { NO_DAMAGE_LEFT, type LeftDamage } from '../../planners/repair/left-damage.ts';
 import { distinctConsents, wordsOfConsent } from '../consents/consent-words.ts';
+import { OF_CURE } from '../consents/harms.ts';
 
 /** What follows from the search for damage. */
 export type RepairStage =
@@ -188,6 +189,7 @@ function plannedOf(
   const allow = consentsNeeded.map(wordsOfConsent);
   return {
     ...runnableFor(cluster, snapshot),
+    intends: OF_CURE,
     ...rest,
     fleet: look.fleet,
     plan,

@@ -1,27 +1,23 @@
 import { apiAdditionsAfter } from '../../catalogue/api-additions.ts';
-import { manifestPath } from '../../facts/kubernetes-paths.ts';
-import { imageIn, imageVersion, podImageKey } from '../../facts/node-versions.ts';
+import { imageVersion, podImageKey } from '../../facts/node-versions.ts';
 import type { Observed } from '../../facts/observed.ts';
 import type { Question } from '../../facts/question.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
 import { lossesScript, parseLosses } from '../../facts/upgrade/rollback-losses.ts';
 import type { ApiAddition } from '../../model/api-addition.ts';
-import { ETCD_KEY } from '../../model/etcd.ts';
-import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
+import { minorsBetween } from '../../model/kubernetes-version.ts';
 import type { Fact } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
 import { rollbackIn, type Change } from '../../planners/changes/change.ts';
-import type { DeployAnswer } from '../../planners/deploy/plan-deploy.ts';
 import { allowFlags } from '../consents/consent-words.ts';
 import { allowedIn, type Consent } from '../consents/consents.ts';
 import { requireFlags } from '../consents/missing-consents.ts';
 import { askNode } from '../fleet/ask-node.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
-import { writtenManifests } from '../workloads/written-manifests.ts';
 import type { Look } from './look-for-plan.ts';
 import type { PlanContext } from './plan-context.ts';
 import { repairedIn } from './plan-mode.ts';
+import { OF_RESTORE, type Harm } from '../consents/harms.ts';
 
 const SHOWN = 50;
 
@@ -60,28 +56,11 @@ export async function checkRollbackConsent(
   return [consent];
 }
 
-/**
- * Returns the consent for a plan that gives etcd members an earlier release, and rejects a run without it. A rollback
- * of Kubernetes has its own. If a member has crashed with the later release, this command is its cure and needs none.
- */
-export function checkEtcdConsent(
-  { plan, changes }: Pick<DeployAnswer, 'plan' | 'changes'>,
-  { hosts }: Snapshot,
-  { purpose, mode, onProgress }: PlanContext,
-): readonly Consent[] {
-  const lowered = writtenManifests(plan, hosts)
-    .filter(({ path }) => path === manifestPath('etcd'))
-    .map(({ before, text }) => ({ from: imageVersion(imageIn(before)), to: imageVersion(imageIn(text)) }))
-    .find(({ from, to }) => isRelease(from) && isRelease(to) && compareVersions(to, from) < 0);
+/** A rollback of Kubernetes has its own consent. If an etcd member has crashed with a later release, this is its cure. */
+export function intendedHarm(changes: readonly Change[], { mode }: PlanContext): readonly Harm[] {
+  if (mode.kind === 'restore') return OF_RESTORE;
   const isCure = repairedIn(mode).some(({ damage }) => damage.link === 'etcd' && damage.cure.by === 'rollback');
-  if (lowered === undefined || isCure || rollbackIn(changes) !== undefined) return [];
-  const consent = { code: 'downgrade' };
-  const [what, flag] = [`this plan rolls etcd back from ${lowered.from} to ${lowered.to}`, allowFlags(consent)];
-  const isAllowed = allowedIn(purpose).some(({ code }) => code === consent.code);
-  if (purpose.kind === 'run' && !isAllowed)
-    requireFlags(purpose, { what, consents: [consent], hint: `check ${ETCD_KEY}. To roll back, add ${flag}` });
-  else onProgress(isAllowed ? what : `${what}; apply needs ${flag}`);
-  return [consent];
+  return isCure || rollbackIn(changes) !== undefined ? ['downgrade'] : [];
 }
 
 type Losses = Observed<readonly string[]> | undefined;

@@ -11,6 +11,7 @@ import type { ApplyOutcome } from '../run/apply-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import type { Operation } from './operation.ts';
 import { runOperation, warnIfDoomed } from './run-operation.ts';
+import { OF_CURE, OF_RESTORE } from '../consents/harms.ts';
 
 const via = toHostId('cp-1');
 const cordon = {
@@ -18,10 +19,14 @@ const cordon = {
   actions: [goal({ kind: 'node-cordon', node: 'w-1', isCordoned: true })],
 };
 
-function planOf(steps: readonly object[], json: object = {}): Promise<RunnablePlan> {
+function planOf(
+  steps: readonly object[],
+  json: object = {},
+  intends: RunnablePlan['intends'] = [],
+): Promise<RunnablePlan> {
   const nodes = { 'w-1': predictedNode('w-1', { isControlPlane: false }) };
   const snapshot = { hosts: {}, cluster: known({ via, nodes, configMaps: {} }) };
-  const planned = { plan: { steps, texts: {} }, json: { steps, ...json }, refused: [], snapshot };
+  const planned = { plan: { steps, texts: {} }, json: { steps, ...json }, refused: [], snapshot, intends };
   return Promise.resolve(planned as unknown as RunnablePlan);
 }
 
@@ -76,7 +81,6 @@ it.each([
   const { signal } = new AbortController();
   await warnIfDoomed(
     await planOf([cordon]),
-    'node drain',
     { fleet, signal },
     asLines((line) => lines.push(line)),
   );
@@ -86,15 +90,18 @@ it.each([
 it('makes no dry run for a plan without changes', async () =>
   expect(await eventsOf({ command: 'apply', plan: () => planOf([]) })).toEqual(['ran']));
 
-it.each(['restore', 'recover'])('does not ask before %s', async (command) =>
-  expect(await eventsOf({ command, plan: () => planOf([cordon]) })).toEqual(['ran']),
+it.each([
+  ['restore', OF_RESTORE],
+  ['recover', OF_CURE],
+])('does not ask before %s', async (command, intends) =>
+  expect(await eventsOf({ command, plan: () => planOf([cordon], {}, intends) })).toEqual(['ran']),
 );
 
 it('asks only after a repair', async () =>
   expect(
     await eventsOf({
       command: 'apply',
-      plan: () => planOf([cordon], { isRepair: true }),
+      plan: () => planOf([cordon], { isRepair: true }, OF_CURE),
       planRest: () => planOf([cordon]),
     }),
   ).toEqual(['ran', 'asked', `a repair has run, and the rest stopped: ${REJECTS}; nothing else was changed`]));

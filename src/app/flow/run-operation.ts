@@ -60,7 +60,7 @@ async function runPlans<P extends RunnablePlan>(
   runner: Runner,
 ): Promise<OperationEnd<P>> {
   const { command, runsDuringAdoption = false } = operation;
-  const checked = (planned: P): Promise<P> => unlessDoomed(planned, command, runner, requester.onProgress);
+  const checked = (planned: P): Promise<P> => unlessDoomed(planned, runner, requester.onProgress);
   const carryOut = async (planned: P, reached?: string, repair?: VerifiedOutcome): Promise<OperationEnd<P>> => {
     const hasSteps = planned.json.steps.length > 0;
     if (hasSteps && !runsDuringAdoption) refuseDuringAdoption(planned.snapshot);
@@ -105,46 +105,23 @@ async function runPlans<P extends RunnablePlan>(
 type Asker = Pick<Runner, 'fleet' | 'signal'>;
 
 /** For a plan that is only shown: asks what its run would ask first, and reports a refusal as a warning. */
-export async function warnIfDoomed(
-  planned: RunnablePlan,
-  command: string,
-  asker: Asker,
-  onProgress: OnProgress,
-): Promise<void> {
-  await unlessDoomed(planned, command, asker, onProgress).catch((cause: unknown) => {
+export async function warnIfDoomed(planned: RunnablePlan, asker: Asker, onProgress: OnProgress): Promise<void> {
+  await unlessDoomed(planned, asker, onProgress).catch((cause: unknown) => {
     if (!(cause instanceof AppError) || cause.code !== 'refused') throw cause;
     onProgress(`this plan would not run: ${cause.what}`, 'warning');
     for (const line of [...cause.details, `fix: ${cause.hint}`]) onProgress(`  ${line}`);
   });
 }
 
-/** Like repairs, they end an outage, and the webhooks may be down because of it. */
-const RESCUES = ['restore', 'recover'];
-
-/** Throws `refused` if the cluster would reject the plan's writes, or a node would not survive one of its restarts. */
 async function unlessDoomed<P extends RunnablePlan>(
   planned: P,
-  command: string,
-  runner: Asker,
+  { fleet, signal }: Asker,
   onProgress: OnProgress,
 ): Promise<P> {
-  const { json, plan, snapshot } = planned;
-  if (json.steps.length === 0 || json.isRepair === true || RESCUES.includes(command)) return planned;
-  if (snapshot.cluster.state !== 'known') return planned;
-  const { via, nodes, workloads } = snapshot.cluster.value;
-  const [fleet, { signal }] = [planned.fleet ?? runner.fleet, runner];
-  // The gate of an unfinished restore rejects pods until this action removes it.
-  const endsRestore = plan.steps.some(({ actions }) => actions.some(({ action }) => action.kind === 'webhooks-back'));
-  const host = endsRestore ? undefined : fleet.get(via);
-  // They need all kinds of actions, which the start of a command must not load.
-  const { refuseRejectedWrites } = await import('../refusals/refuse-rejected-writes.ts');
-  const { refuseFailingStarts } = await import('../refusals/refuse-failing-starts.ts');
-  const ends = await Promise.allSettled([
-    host && refuseRejectedWrites({ plan, nodes, workloads, allowed: planned.allowed ?? [], host, signal, onProgress }),
-    refuseFailingStarts(planned, { fleet, signal, onProgress }),
-  ]);
-  for (const end of ends) if (end.status === 'rejected') throw end.reason;
-  return planned;
+  if (planned.json.steps.length === 0) return planned;
+  // The guards need all kinds of actions, which the start of a command must not load.
+  const { guardPlan } = await import('./guard-plan.ts');
+  return guardPlan(planned, { fleet: planned.fleet ?? fleet, signal, onProgress });
 }
 
 /** An error may say that nothing was changed. That is true only of the plan that could not be made. */

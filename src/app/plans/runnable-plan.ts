@@ -9,6 +9,7 @@ import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { expectedOf, type ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import type { Harm } from '../consents/harms.ts';
 
 /** A plan with everything that is needed to run it. It was made for a cluster file or for the findings of an audit. */
 export interface RunnablePlan {
@@ -37,8 +38,12 @@ export interface RunnablePlan {
   readonly desiredCluster?: Cluster;
   /** Given if the plan needs machines that are not in the cluster file, such as those of nodes that leave. */
   readonly fleet?: Fleet;
-  /** What the user has permitted. Only for plans that move or restart the user's pods. */
+  /** What the user has permitted. */
   readonly allowed?: readonly Consent[];
+  /** The harm that is the purpose of a cure, a restore or a reset. The guards do not look for it. */
+  readonly intends?: readonly Harm[];
+  /** The command has called `judgeEffects` already, so that its preview can list the harm and the flags. */
+  readonly isJudged?: true;
   /** Values of slots that no step provides: the user's own secrets. */
   readonly given?: ReadonlyMap<SlotId, Uint8Array>;
 }

@@ -1,6 +1,4 @@
-import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
-import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 import type { DeployStep } from '../../planners/board/step-types.ts';
 
 /** The effect of a step on users of the cluster, for programs that read a plan. */
@@ -11,26 +9,9 @@ export interface StepEffect {
 }
 
 export function effectOf({ actions }: Pick<DeployStep, 'actions'>): StepEffect {
-  const all = actions.map(({ action }) => action);
-  return { disruption: disruptionBy(all), etcdMembers: all.reduce((sum, action) => sum + membersBy(action), 0) };
-}
-
-function disruptionBy(actions: readonly Action[]): StepEffect['disruption'] {
-  if (actions.some(({ kind }) => kind === 'node-stopped' || kind === 'node-registered')) return 'node';
-  if (actions.some((action) => kindOf(action).pausesService())) return 'service';
-  return actions.some((action) => kindOf(action).details().restarts !== undefined) ? 'service' : 'none';
-}
-
-function membersBy(action: Action): -1 | 0 | 1 {
-  if (
-    action.kind === 'kubeadm-init' ||
-    kindOf(action).addsEtcdMember() ||
-    (action.kind === 'kubeadm-join' && action.role === 'control-plane')
-  )
-    return 1;
-  // The ledger lists the data of etcd only where it is.
-  return action.kind === 'member-absent' ||
-    (action.kind === 'node-stopped' && action.items.some(({ path }) => path === ETCD_DATA))
-    ? -1
-    : 0;
+  const kinds = actions.map(({ action }) => kindOf(action));
+  const etcdMembers = kinds.reduce((sum, kind) => sum + kind.members(), 0);
+  if (kinds.some((kind) => kind.interrupts() === 'node')) return { disruption: 'node', etcdMembers };
+  const pauses = kinds.some((kind) => (kind.interrupts() ?? kind.details().restarts) !== undefined);
+  return { disruption: pauses ? 'service' : 'none', etcdMembers };
 }

@@ -22,13 +22,13 @@ import { unseenLines } from '../look/unseen-fact.ts';
 import { runnableFor, type RunnablePlan } from './runnable-plan.ts';
 import { checkWellFormed, toJson } from './plan-json.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
-import { judgeWorkloads } from '../workloads/judge-workloads.ts';
 import { checkConsentedNodes } from '../consents/check-consents.ts';
 import { allowFlags, wordsOfConsent } from '../consents/consent-words.ts';
 import { allowedIn } from '../consents/consents.ts';
 import { refuseHeld } from '../refusals/refuse-held.ts';
 import { authorityProbes, expiredAuthorityOn } from '../../facts/expiring-certificates.ts';
 import { EXPIRED_CA_ADVICE } from '../../model/certificates.ts';
+import { judgeEffects } from '../refusals/judge-effects.ts';
 
 const UNREACHABLE = 'unreachable';
 
@@ -173,9 +173,10 @@ export async function wholeClusterPlan(
 ): Promise<RunnablePlan> {
   const { fleet } = context;
   checkWellFormed(drafted, new Set(given?.keys()));
-  const { plan, workloads } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
+  const { plan, workloads } = await judgeEffects(drafted, { cluster, snapshot }, context);
   return {
     ...runnableFor(cluster, snapshot),
+    isJudged: true,
     allowed: allowedIn(context.purpose),
     // While the CAs are replaced, the files of control planes differ. All of them were checked.
     controlPlanes: controlPlaneIds(cluster.nodes).filter(

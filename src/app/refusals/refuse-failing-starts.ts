@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import type { Action } from '../../actions/action.ts';
-import { MACHINE } from '../../actions/kind.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { minors } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -21,11 +20,10 @@ import type { OnProgress } from '../../util/progress.ts';
 import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
+import { MACHINE } from '../../actions/effects.ts';
 
 const MOST_LINES = 20;
 const CHECKED: readonly string[] = [NODE_SERVICES.containerd, NODE_SERVICES.kubelet, MACHINE];
-/** With these, a node starts from nothing, as in a restore. */
-const JOINING: ReadonlySet<Action['kind']> = new Set(['kubeadm-init', 'kubeadm-join']);
 
 const nextStartQuestion = (
   units: readonly string[],
@@ -104,6 +102,12 @@ function refusalOf(refusals: readonly { node: string; line: string; reboots: boo
   );
 }
 
+/** As in a restore. */
+const startsFromNothing = (action: Action): boolean =>
+  kindOf(action)
+    .nodes()
+    .some(({ does }) => does === 'founds' || does === 'joins');
+
 /** Only members count. A machine that joins has nothing to lose, and preflight judges it. */
 function restartingNodes({ steps }: DeployPlan, { cluster }: Snapshot): readonly Restarting[] {
   const members = cluster.state === 'known' ? cluster.value.nodes : {};
@@ -113,11 +117,11 @@ function restartingNodes({ steps }: DeployPlan, { cluster }: Snapshot): readonly
     const node = nodes.get(on.hostId) ?? { actions: [], before: new Map<string, readonly Action[]>() };
     nodes.set(on.hostId, node);
     node.actions.push(...planned.map(({ action }) => action));
-    for (const unit of planned.flatMap(({ action }) => kindOf(action).startsAgain()))
+    for (const unit of planned.flatMap(({ action }) => kindOf(action).restarts()))
       if (CHECKED.includes(unit) && !node.before.has(unit)) node.before.set(unit, [...node.actions]);
   }
   return [...nodes]
-    .filter(([, { actions, before }]) => before.size > 0 && !actions.some(({ kind }) => JOINING.has(kind)))
+    .filter(([, { actions, before }]) => before.size > 0 && !actions.some(startsFromNothing))
     .map(([node, { before }]) => ({ node, before }));
 }
 

@@ -10,6 +10,7 @@ import type { OnProgress } from '../../util/progress.ts';
 import { askNode } from '../fleet/ask-node.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
+import { kindOf } from '../../actions/kinds.ts';
 
 const ADVISED_GIBIBYTES = 8;
 
@@ -43,7 +44,7 @@ interface Asking {
 export async function refuseFullEtcd(rewrite: Rewrite, { fleet, signal, onProgress }: Asking): Promise<void> {
   const { plan, snapshot } = rewrite;
   const actions = plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
-  const key = actions.find((action) => action.kind === 'secrets-encrypted')?.key;
+  const [key] = actions.flatMap((action) => kindOf(action).rewritesSecrets() ?? []);
   if (key === undefined || snapshot.cluster.state !== 'known') return;
   const unchecked = (why: string): void =>
     onProgress(`kubewright could not check whether etcd has room to encrypt all Secrets: ${plainLine(why)}`, 'notice');

@@ -7,13 +7,19 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import { quote } from '../../shell/quote.ts';
 import { unseenLines } from '../look/unseen-fact.ts';
 import { SIGNING_CA } from '../../facts/ca-rotation.ts';
-import { manifestPath } from '../../facts/kubernetes-paths.ts';
+import { manifestPath, MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { heldNodes } from '../../facts/decisions/held-nodes.ts';
+import { kindOf } from '../../actions/kinds.ts';
+import type { Action } from '../../actions/action.ts';
 
 /** kubeadm writes a manifest with which the controller manager does not start while there are two CAs. */
-const OF_KUBEADM: readonly string[] = ['kubeadm-join', 'kubeadm-upgraded', 'kubeadm-manifest'];
+const runsKubeadm = (action: Action): boolean => {
+  const kind = kindOf(action);
+  const generates = kind.overwrites().some(({ path, content }) => !content && path.startsWith(`${MANIFESTS_DIR}/`));
+  return generates || kind.nodes().some(({ does }) => does === 'joins');
+};
 
 /**
  * Throws `refused` if nodes would join or get another version while the CAs are replaced.
@@ -24,7 +30,7 @@ function refuseDuringCaRotation({ steps }: Pick<DeployPlan, 'steps'>, snapshot: 
     const manifest = files[manifestPath('kube-controller-manager')];
     return manifest?.type === 'file' && manifest.text?.includes(SIGNING_CA) === true;
   });
-  const blocked = steps.filter(({ actions }) => actions.some(({ action }) => OF_KUBEADM.includes(action.kind)));
+  const blocked = steps.filter(({ actions }) => actions.some(({ action }) => runsKubeadm(action)));
   if (rotating.length === 0 || blocked.length === 0) return;
   throw new AppError(
     'refused',

@@ -1,6 +1,5 @@
 import type { Action } from '../../actions/action.ts';
-import type { WriteContext } from '../../actions/kind.ts';
-import { kindOf } from '../../actions/kinds.ts';
+import { kindOf, nodeEffectsOf } from '../../actions/kinds.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { plainLine } from '../../facts/diagnosis/plain-line.ts';
 import type { Question } from '../../facts/question.ts';
@@ -32,6 +31,8 @@ import { wordsOfConsent } from '../consents/consent-words.ts';
 import type { Consent } from '../consents/consents.ts';
 import { askNode } from '../fleet/ask-node.ts';
 import { builtInWorkloads, writesIn } from '../workloads/planned-writes.ts';
+import type { NodeEffect, WriteContext } from '../../actions/effects.ts';
+import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
 
 const TIMEOUT_MS = 90_000;
 /** Writes that differ only in the name of their object. So the work does not grow with the number of nodes. */
@@ -87,8 +88,9 @@ const requestsQuestion = (requests: readonly ApiRequest[]): Question<ReadonlyMap
 export async function refuseRejectedWrites(question: WriteQuestion): Promise<void> {
   const { plan, nodes, workloads, allowed = [], host, signal, onProgress } = question;
   const actions = plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
-  const hasDeadNode = actions.some((action) => removesDeadNode(action, nodes));
-  if (hasDeadNode && !actions.some((action) => action.kind === 'node-drained' && action.isCutOff !== true)) return;
+  const effects = actions.flatMap((action) => kindOf(action).nodes());
+  const hasDeadNode = effects.some((effect) => removesDeadNode(effect, nodes));
+  if (hasDeadNode && !effects.some((effect) => effect.does === 'evicts' && effect.isCutOff !== true)) return;
   const ask: Ask = (asked) => askNode(host, asked, signal);
   const failures = await tryWrites(actions, { texts: plan.texts, nodes, workloads }, ask).catch((cause: unknown) => {
     if (signal.aborted || !(cause instanceof Error)) throw cause;
@@ -132,9 +134,8 @@ export async function refuseRejectedWrites(question: WriteQuestion): Promise<voi
 const lineOf = ({ write, message }: Failure): string => plainLine(`${writeWords(write)}: ${message}`);
 
 /** The only pod of a webhook may have been on that node. Then it is the removal that brings the webhook back. */
-const removesDeadNode = (action: Action, nodes: WriteContext['nodes']): boolean =>
-  action.kind === 'node-out-of-service' ||
-  ((action.kind === 'node-absent' || action.kind === 'member-absent') && nodes[action.node]?.isReady !== true);
+const removesDeadNode = ({ does, node }: NodeEffect, nodes: WriteContext['nodes']): boolean =>
+  does === 'releases' || (does === 'leaves' && nodes[node]?.isReady !== true);
 
 /**
  * Whether the plan restarts something on a node that is not Ready, before it takes pods from one that is.
@@ -142,13 +143,16 @@ const removesDeadNode = (action: Action, nodes: WriteContext['nodes']): boolean 
  */
 function startsWithBrokenNode(steps: DeployPlan['steps'], nodes: WriteContext['nodes']): boolean {
   const isBroken = (node: string): boolean => nodes[node]?.isReady === false;
-  const restarts = (action: Action): boolean =>
-    kindOf(action).startsAgain().length > 0 || kindOf(action).details().restarts !== undefined;
+  const restarts = (action: Action): boolean => {
+    const kind = kindOf(action);
+    const manifests = kind.overwrites().filter(({ path }) => path.startsWith(`${MANIFESTS_DIR}/`));
+    return [...kind.restarts(), ...kind.disrupts(), ...manifests].length > 0;
+  };
   const cure = steps.findIndex(
     ({ on, actions }) => 'hostId' in on && isBroken(on.hostId) && actions.some(({ action }) => restarts(action)),
   );
-  const before = steps.slice(0, cure).flatMap(({ actions }) => actions);
-  return cure >= 0 && before.every(({ action }) => action.kind !== 'node-drained' || isBroken(action.node));
+  const before = steps.slice(0, cure).flatMap(({ actions }) => nodeEffectsOf(actions));
+  return cure >= 0 && before.every(({ does, node }) => does !== 'evicts' || isBroken(node));
 }
 
 async function tryWrites(actions: readonly Action[], context: WriteContext, ask: Ask): Promise<readonly Failure[]> {
@@ -180,11 +184,14 @@ function trialsOf(actions: readonly Action[], context: WriteContext): readonly T
   const laterDrains = new Map<string, Trial>();
   let cured: Trial['cured'] = new Set();
   for (const action of actions) {
+    const drain = kindOf(action)
+      .nodes()
+      .find(({ does }) => does === 'evicts');
     for (const write of writesOf(action)) {
       const sort = `${action.kind} ${write.verb} ${identityOf({ ...write.object, name: MANY })}`;
       const seen = alike.get(sort) ?? new Set();
-      if (seen.size >= MOST_ALIKE && action.kind === 'node-drained' && write.verb === 'evict')
-        laterDrains.set(action.node, { write, cured });
+      if (seen.size >= MOST_ALIKE && drain !== undefined && write.verb === 'evict')
+        laterDrains.set(drain.node, { write, cured });
       if (seen.size >= MOST_ALIKE || seen.has(JSON.stringify(write))) continue;
       alike.set(sort, seen.add(JSON.stringify(write)));
       // The labels of a namespace decide about Pod Security.

@@ -1,6 +1,4 @@
 import type { Action } from '../../actions/action.ts';
-import type { WriteContext } from '../../actions/kind.ts';
-import type { NodeDrainedAction } from '../../actions/kinds/node-drained.ts';
 import { intercepts, servingPods } from '../../facts/workloads/api-backends.ts';
 import type { Concern } from '../../facts/workloads/concern.ts';
 import { allowedBy } from '../../facts/workloads/evictions.ts';
@@ -18,6 +16,8 @@ import { WorkloadIndex } from '../../facts/workloads/workload-index.ts';
 import { coreRef, writeWords, type ApiWrite } from '../../facts/writes/api-write.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { writesIn } from './planned-writes.ts';
+import { MACHINE, type Evicts, type NodeEffect, type WriteContext } from '../../actions/effects.ts';
+import { kindOf } from '../../actions/kinds.ts';
 
 /** A drain takes the last pod of a webhook or of an aggregated API. */
 export interface Outage {
@@ -43,7 +43,7 @@ export interface BackendQuestion {
 /** The state at one step of the plan. */
 interface Moment extends BackendQuestion {
   readonly places: Places;
-  readonly drains: readonly NodeDrainedAction[];
+  readonly drains: readonly Evicts[];
   /** The actions of this step and of all later ones. */
   readonly rest: () => readonly Action[];
   /** Nodes that take no pods. */
@@ -67,9 +67,10 @@ export function judgeBackends(question: BackendQuestion, facts: WorkloadFacts): 
   const moved = new Map<Pod, string>();
   const nodeOf = (pod: Pod): string => moved.get(pod) ?? pod.node;
   return steps.flatMap((actions, position) => {
-    for (const action of actions) follow(action, closed, emptied);
+    const effects = actions.flatMap((action) => kindOf(action).nodes());
+    for (const effect of effects) follow(effect, closed, emptied);
     // The pods of a node that is cut off serve nobody, and it must always be possible to remove it.
-    const drains = actions.flatMap((action) => (action.kind === 'node-drained' && !action.isCutOff ? [action] : []));
+    const drains = effects.flatMap((effect) => (effect.does === 'evicts' && !effect.isCutOff ? [effect] : []));
     if (drains.length === 0) return [];
     const moment = { ...question, places, drains, closed, emptied, nodeOf, rest: () => steps.slice(position).flat() };
     const outages = worstOfEachPod(served.flatMap(([backend, pods]) => judgeBackend(backend, pods, moment)));
@@ -94,17 +95,13 @@ function nextNodeOf(pod: Pod, replicas: readonly Pod[], { places, closed, nodeOf
   return without(replicas.map(nodeOf)) ?? (ignoresCordon(pod) ? undefined : without([])) ?? nodeOf(pod);
 }
 
-function reopened(action: Action): string | undefined {
-  const opens = action.kind === 'node-returned' || action.kind === 'kubeadm-join';
-  return opens || (action.kind === 'node-cordon' && !action.isCordoned) ? action.node : undefined;
-}
+const reopens = ({ does }: NodeEffect): boolean => does === 'opens' || does === 'returns' || does === 'joins';
 
-function follow(action: Action, closed: Set<string>, emptied: Set<string>): void {
-  const node = reopened(action);
-  if (node !== undefined) for (const nodes of [closed, emptied]) nodes.delete(node);
-  else if (action.kind === 'node-cordon') closed.add(action.node);
-  else if (action.kind === 'node-drained' || action.kind === 'node-out-of-service')
-    for (const nodes of [closed, emptied]) nodes.add(action.node);
+function follow(effect: NodeEffect, closed: Set<string>, emptied: Set<string>): void {
+  const { does, node } = effect;
+  if (reopens(effect)) for (const nodes of [closed, emptied]) nodes.delete(node);
+  else if (does === 'closes') closed.add(node);
+  else if (does === 'evicts' || does === 'releases') for (const nodes of [closed, emptied]) nodes.add(node);
 }
 
 /** One pod often serves many webhooks. */
@@ -176,10 +173,16 @@ function neededFor(backend: ApiBackend, pods: readonly Pod[], moment: Moment): s
   const { plan, nodes, drains, places, nodeOf } = moment;
   const { index } = places;
   const rest = moment.rest();
-  const end = rest.findIndex((action) => pods.some((pod) => pod.controller && nodeOf(pod) === reopened(action)));
+  const bringsBack = (effect: NodeEffect): boolean =>
+    reopens(effect) && pods.some((pod) => pod.controller && nodeOf(pod) === effect.node);
+  const end = rest.findIndex((action) => kindOf(action).nodes().some(bringsBack));
+  const evicts = (action: Action): boolean =>
+    kindOf(action)
+      .nodes()
+      .some(({ does }) => does === 'evicts');
   const writesOf = writesIn({ texts: plan.texts, nodes });
   const planned = (end < 0 ? rest : rest.slice(0, end + 1)).flatMap((action) =>
-    writesOf(action).filter(({ verb }) => action.kind !== 'node-drained' || verb === 'patch'),
+    writesOf(action).filter(({ verb }) => verb === 'patch' || !evicts(action)),
   );
   const evicted = drains
     .flatMap((drain) => index.activeOn(drain.node).filter((pod) => pod.sort === 'plain' && !isKept(pod, drain)))
@@ -201,7 +204,8 @@ function neededFor(backend: ApiBackend, pods: readonly Pod[], moment: Moment): s
 
 function canStay(node: string, { plan, leaving, shutsPodsDown }: Moment): boolean {
   const reboots = plan.steps.some(
-    ({ on, actions }) => 'hostId' in on && on.hostId === node && actions.some(({ action }) => action.kind === 'reboot'),
+    ({ on, actions }) =>
+      'hostId' in on && on.hostId === node && actions.some(({ action }) => kindOf(action).restarts().includes(MACHINE)),
   );
   return !leaving.has(node) && !(reboots && shutsPodsDown(node));
 }

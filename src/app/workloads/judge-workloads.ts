@@ -7,10 +7,8 @@ import { RESTART_LISTS, WORKLOAD_LISTS, workloadsOf } from '../../facts/workload
 import { idOf, type Place, type WorkloadFacts } from '../../facts/workloads/workload-facts.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { DEFAULT_DRAIN } from '../../model/rollout.ts';
+import { DEFAULT_DRAIN, type DrainPolicy } from '../../model/rollout.ts';
 import type { HostId } from '../../plan/plan.ts';
-import { DraftBoard } from '../../planners/board/draft-board.ts';
-import { wantedDefaults } from '../../planners/changes/cluster-record.ts';
 import type { DeployPlan, DeployStep } from '../../planners/board/step-types.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
 import type { Consent } from '../consents/consents.ts';
@@ -26,9 +24,11 @@ import { judgeBackends, type Outage } from './judge-backends.ts';
 import { settingsTree } from '../../planners/documents/shared-text.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
 import type { Fields } from '../../util/fields.ts';
+import { nodeEffectsOf } from '../../actions/kinds.ts';
+import type { NodeEffect } from '../../actions/effects.ts';
 
 interface Planned {
-  readonly cluster: Cluster;
+  readonly cluster: Cluster | undefined;
   /** The facts that the plan was made from. */
   readonly snapshot: Snapshot;
   readonly removals?: readonly Removal[];
@@ -60,42 +60,35 @@ export async function judgeWorkloads(
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const host = seen && fleet.get(seen.via);
   if (seen === undefined || host === undefined) return unjudged;
-  const background = {
-    cluster,
-    defaults: wantedDefaults(new DraftBoard(snapshot), cluster.wide),
-    nodes: seen.nodes,
-    hosts: snapshot.hosts,
-    removals,
-    hasCrashed: showsCrash(snapshot.hosts[seen.via]),
-  };
+  const hasCrashed = showsCrash(snapshot.hosts[seen.via]);
+  const background = { cluster, snapshot, nodes: seen.nodes, removals, hasCrashed };
   const nodes = maintenanceOf(plan, background);
   if (nodes.length === 0) return unjudged;
-  if (nodes.some(({ drain }) => drain?.how === 'evicts'))
+  if (cluster !== undefined && nodes.some(({ drain }) => drain?.how === 'evicts'))
     for (const edit of rebootEdits(seen, cluster.wide)) context.onProgress(edit, 'notice');
   const isNeeded = nodes.some(({ drain, leaves }) => drain !== undefined || leaves !== undefined);
   const [facts] = await Promise.all([readWorkloads(host, isNeeded, context), sayUnmetConditions(plan, host, context)]);
   if (facts === undefined) return unjudged;
-  const ofFile = arrivalsOf(cluster, facts.nodes);
+  const { desired, policy } = wishesOf(cluster);
+  const ofFile = arrivalsOf(desired, facts.nodes);
   const arrivals = removals.length === 0 ? [] : ofFile;
-  const returned = plan.steps.flatMap(({ actions }) =>
-    actions.flatMap(({ action }) => (action.kind === 'node-returned' ? [action.node] : [])),
-  );
-  const finishes = new Set([...returned, ...removals.map(({ node }) => node)]);
+  const finishes = new Set([...nodesThat('returns', plan), ...removals.map(({ node }) => node)]);
+  const joining = new Set(nodesThat('joins', plan));
   const leaving = new Set(removals.map(({ node }) => node));
   const halved = splitBatches(plan, facts, context.onProgress);
-  const shutsPodsDown = (node: string): boolean => hasGracefulShutdown(cluster, node);
+  const shutsPodsDown = (node: string): boolean => cluster !== undefined && hasGracefulShutdown(cluster, node);
   const outages = judgeBackends({ plan: halved, nodes: seen.nodes, arrivals, leaving, shutsPodsDown }, facts);
   refuseFatalOutages(outages, context);
   const split = withKeptPods(halved, outages);
   const judged = split === plan ? nodes : maintenanceOf(split, background);
-  const kubeletFolders = cluster.nodes.flatMap(({ name, system }) => system?.openFor(name).kubeletDataDir ?? []);
+  const kubeletFolders = desired.flatMap(({ name, system }) => system?.openFor(name).kubeletDataDir ?? []);
   const verdicts = judgeMaintenance(
     {
       nodes: judged,
-      arrivals: ofFile.filter(({ name }) => removals.length > 0 || name in seen.nodes || joins(plan, name)),
+      arrivals: ofFile.filter(({ name }) => removals.length > 0 || name in seen.nodes || joining.has(name)),
       finishes,
       kubeletFolders: [...new Set(kubeletFolders)],
-      policy: cluster.wide.drain ?? DEFAULT_DRAIN,
+      policy,
     },
     facts,
   );
@@ -111,11 +104,13 @@ export async function judgeWorkloads(
   };
 }
 
-const joins = ({ steps }: DeployPlan, node: string): boolean =>
-  steps.some(
-    ({ on, actions }) =>
-      'hostId' in on && on.hostId === node && actions.some(({ action }) => action.kind === 'kubeadm-join'),
-  );
+const wishesOf = (cluster: Cluster | undefined): { desired: Cluster['nodes']; policy: DrainPolicy } => ({
+  desired: cluster?.nodes ?? [],
+  policy: cluster?.wide.drain ?? DEFAULT_DRAIN,
+});
+
+const nodesThat = (deed: NodeEffect['does'], { steps }: DeployPlan): readonly string[] =>
+  steps.flatMap(({ actions }) => nodeEffectsOf(actions).flatMap(({ does, node }) => (does === deed ? node : [])));
 
 /**
  * Every run takes the lock of a control plane. If a drained node has left since,
@@ -232,7 +227,7 @@ const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
  * The nodes of the file with the labels and taints that they have when the first node leaves. The room on a new node is
  * not known, so it counts as large enough. It is taken to have the processor and the system of the others.
  */
-function arrivalsOf({ nodes }: Cluster, present: readonly Place[]): readonly Place[] {
+function arrivalsOf(nodes: Cluster['nodes'], present: readonly Place[]): readonly Place[] {
   const byName = new Map(present.map((place) => [place.name, place]));
   const common = { 'kubernetes.io/os': 'linux', 'kubernetes.io/arch': present[0]?.labels['kubernetes.io/arch'] ?? '' };
   return nodes.map(({ name, role, labels, taints }): Place => {

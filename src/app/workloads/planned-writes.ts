@@ -1,9 +1,9 @@
 import type { Action } from '../../actions/action.ts';
-import type { WriteContext } from '../../actions/kind.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import { MANY, newPodOf, workloadRef, type ApiWrite } from '../../facts/writes/api-write.ts';
 import { everyAppliedPart } from '../../parts/parts-of.ts';
+import type { WriteContext } from '../../actions/effects.ts';
 
 /** As `namespace/Kind/name`. The cluster may lack some of them. */
 export const builtInWorkloads = (): ReadonlySet<string> =>

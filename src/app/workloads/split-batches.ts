@@ -7,6 +7,7 @@ import { WorkloadIndex } from '../../facts/workloads/workload-index.ts';
 import { whyOf } from '../../planners/board/draft-board.ts';
 import { goal, type DeployPlan, type DeployStep } from '../../planners/board/step-types.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
+import { nodeEffectsOf } from '../../actions/kinds.ts';
 
 type Drains = readonly NodeDrainedAction[];
 
@@ -56,7 +57,7 @@ function halve(
 }
 
 const uncordons = ({ actions }: DeployStep, node: string): boolean =>
-  actions.some(({ action }) => action.kind === 'node-returned' && action.node === node);
+  nodeEffectsOf(actions).some((effect) => effect.does === 'returns' && effect.node === node);
 
 function partOf(whole: DeployStep, drains: Drains): DeployStep {
   return {

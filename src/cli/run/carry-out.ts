@@ -83,9 +83,9 @@ function showPreview<P extends RunnablePlan>(context: CliContext, planned: P, wo
 export function sayIfDoomed<P extends RunnablePlan>(
   { terminal, interruption: { signal } }: CliContext,
   planned: P,
-  { operation, fleet }: Omit<Job<P>, 'wording'>,
+  { fleet }: Pick<Job<P>, 'fleet'>,
 ): Promise<void> {
-  return warnIfDoomed(planned, operation.command, { fleet, signal }, progressOn(terminal));
+  return warnIfDoomed(planned, { fleet, signal }, progressOn(terminal));
 }
 
 function requesterOn<P extends RunnablePlan>(

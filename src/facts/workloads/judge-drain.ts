@@ -24,7 +24,7 @@ export interface Drain {
   readonly course: Course;
   /** See `Eviction`. */
   readonly canWait: boolean;
-  readonly keepsSystemPods?: boolean;
+  readonly keepsSystemPods?: boolean | undefined;
   /** Pods with one of these labels stay, each as `key=value`. */
   readonly keeps?: readonly string[] | undefined;
   readonly policy: DrainPolicy;

@@ -1,4 +1,4 @@
-import { kindOf } from '../../actions/kinds.ts';
+import { kindOf, nodeEffectsOf } from '../../actions/kinds.ts';
 import type { Action } from '../../actions/action.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { hostOf, type Snapshot, type View } from '../../facts/snapshot.ts';
@@ -289,7 +289,7 @@ export class DraftBoard {
       return this.#skip(draft, standing.why, { stops: standing.isWithheld === true && role === 'control-plane' });
     const withheld = this.#account.withheld?.whyNot(actions);
     if (withheld !== undefined) return this.#skip(draft, withheld, { stops: true });
-    const verdict = this.#rule.judge(changes, takesOut ?? takenOutBy(actions), this.#cluster);
+    const verdict = this.#rule.judge(changes, takesOut ?? takenOutBy(pending), this.#cluster);
     return 'why' in verdict ? this.#skip(draft, verdict.why, verdict) : verdict;
   }
 
@@ -443,10 +443,8 @@ export class DraftBoard {
   }
 }
 
-const takenOutBy = (actions: readonly Action[]): readonly string[] =>
-  actions.flatMap((action) =>
-    action.kind === 'node-drained' || (action.kind === 'node-cordon' && action.isCordoned) ? action.node : [],
-  );
+const takenOutBy = (actions: readonly Planned<Action>[]): readonly string[] =>
+  nodeEffectsOf(actions).flatMap(({ does, node }) => (does === 'evicts' || does === 'closes' ? node : []));
 
 const handle = (id: string, state: StepHandle['state']): StepHandle => ({ id, state }) as StepHandle;
 

@@ -5,11 +5,13 @@ import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { DeployStep } from '../board/step-types.ts';
 import type { QuorumNotes } from '../changes/check-quorum.ts';
 
-const OF_MANIFESTS: ReadonlySet<Action['kind']> = new Set(['component-settings', 'kubeadm-upgraded']);
-
 function changes(action: Action, component: string): boolean {
   if (action.kind === 'component-running') return action.component === component;
-  return OF_MANIFESTS.has(action.kind) && (kindOf(action).details().restarts ?? '').split(', ').includes(component);
+  const kind = kindOf(action);
+  return (
+    kind.overwrites().some(({ path }) => path === `${MANIFESTS_DIR}/${component}.yaml`) &&
+    (kind.details().restarts ?? '').split(', ').includes(component)
+  );
 }
 
 /**

@@ -35,6 +35,12 @@ const flagsIn = (command: readonly string[]): readonly ComponentArg<string>[] =>
 
 const issuersIn = (command: readonly string[] = []): readonly string[] => valuesOfFlag(flagsIn(command), ISSUER_FLAG);
 
+/** Undefined unless it is the manifest of an API server, which cannot start without an issuer. */
+export function tokensOfManifest(text: string): AcceptedTokens | undefined {
+  const command = commandIn(text, PROGRAM) ?? [];
+  return issuersIn(command).length === 0 ? undefined : acceptedTokens(flagsIn(command), '');
+}
+
 /**
  * The issuers and audiences of the pods' tokens. A value counts if kubeadm's configuration and one API server
  * have it. It also counts if all API servers have it, as in the middle of a change. No node decides for the others.

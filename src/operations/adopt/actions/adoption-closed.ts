@@ -140,6 +140,7 @@ export const adoptionClosedKind: Kind<AdoptionClosedAction> = {
     how === 'finished'
       ? `delete the old units and the copies for --undo, give the old directories to the cluster, and update a copy of admin.conf in ${ROOTS_KUBECONFIG}`
       : 'delete the record of the adoption',
+  effects: 'none',
   details: ({ how, hadEtcdUnit, hasLeftEtcd, node }) => {
     const files = how === 'finished' ? [...OF_KUBESPRAY, ...(hadEtcdUnit ? OF_ETCD_UNIT : [])] : [];
     const ofMember = hasLeftEtcd === true ? [removeMember(node)] : [];

@@ -82,10 +82,10 @@ function commandOf({ state }: AdoptionStateAction): string {
 
 export const adoptionStateKind: Kind<AdoptionStateAction> = {
   words: ({ state }) => WORDS[state],
+  effects: { writes: (action, context) => writesOf(editsOf(action), context) },
   details: (action) => ({ command: commandOf(action) }),
   progress: ({ state }, reading) =>
     doneIf(reading.read(adoptionStateKey), (found) => (state === 'begun' ? found !== 'none' : found === state)),
-  writes: (action, context) => writesOf(editsOf(action), context),
   script: (action) => ({ shell: action.state === 'begun' ? BEGIN : shellOf(editsOf(action)) }),
   predict: (action, view) =>
     withCluster(view, (cluster) => {
@@ -110,6 +110,7 @@ const DRAFT = `${ADOPTION_DIR}.new`;
 
 export const adoptionBegunKind: Kind<AdoptionBegunAction> = {
   words: () => `record the old layout in ${ADOPTION_DIR}`,
+  effects: 'none',
   details: ({ record }) => ({ file: { path: ADOPTION_RECORD, mode: '600', owner: 'root:root', content: [record] } }),
   probes: () => [{ probe: 'file', path: ADOPTION_RECORD, text: true }],
   progress: (_action, reading) =>

@@ -19,6 +19,7 @@ const LISTENERS = `ss -Hltn 'sport = :${API_SERVER_PORT}'`;
 
 export const balancerAbsentKind: MeansKind<BalancerAbsentAction> = {
   words: ({ path }) => `${path === undefined ? '' : `remove ${path}, and `}wait until port ${API_SERVER_PORT} is free`,
+  effects: 'none',
   details: ({ path }) => ({ command: path === undefined ? LISTENERS : command('rm', '-f', path) }),
   probes: ({ path }) => (path === undefined ? [] : [{ probe: 'file', path, text: false }]),
   lasts: () => ({ mostSeconds: DEADLINE_SECONDS }),

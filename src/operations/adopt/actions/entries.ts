@@ -24,6 +24,7 @@ const withServer = (text: string, to: string): string =>
 
 export const entryServerKind: Kind<EntryServerAction> = {
   words: ({ configMap, key, to }) => `point ${key} of ConfigMap ${configMap} to ${to}`,
+  effects: { writes: (action) => [...restartDueWrites(action), entriesPatch(action.configMap)] },
   details: ({ to }) => ({ command: `server: ${to}` }),
   progress: ({ configMap, key, to }, reading) => {
     const fact = reading.read(configMapEntryKey(configMap, key));
@@ -31,7 +32,6 @@ export const entryServerKind: Kind<EntryServerAction> = {
     const text: string = fact.value ?? '';
     return withServer(text, to) === text ? 'done' : 'absent';
   },
-  writes: (action) => [...restartDueWrites(action), entriesPatch(action.configMap)],
   script: (action) => ({
     shell: [
       `${printEntry(action)} > "$KW_IN/now"`,
@@ -59,6 +59,7 @@ export interface EntryRestoredAction extends EntryName, Pick<ConfigMapEntryActio
 
 export const entryRestoredKind: Kind<EntryRestoredAction> = {
   words: ({ configMap, key }) => `restore ${key} of ConfigMap ${configMap}`,
+  effects: { writes: (action) => [...restartDueWrites(action), entriesPatch(action.configMap)] },
   details: (action) => ({ command: printEntry({ configMap: OWN_CONFIG_MAP, key: keptKey(action) }) }),
   progress: (action, reading) => {
     const { configMap, key } = action;
@@ -70,7 +71,6 @@ export const entryRestoredKind: Kind<EntryRestoredAction> = {
     );
     return doneIf(reading.read(isRestored));
   },
-  writes: (action) => [...restartDueWrites(action), entriesPatch(action.configMap)],
   script: (action) => ({
     shell: [
       `${printEntry({ configMap: OWN_CONFIG_MAP, key: keptKey(action) })} > "$KW_IN/entry"`,

@@ -39,6 +39,7 @@ function placeShell(pair: string): string {
 
 export const etcdCertificatesKind: Kind<EtcdCertificatesAction> = {
   words: ({ authority }) => `let kubeadm issue certificates for etcd from ${authority}`,
+  effects: 'none',
   details: ({ config }) => ({
     command: PHASES.map((phase) => `kubeadm init phase certs ${phase} --config kubeadm.yaml`).join('\n'),
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: [config] },

@@ -135,8 +135,11 @@ const withMember = (view: View, peerURL: string, own: readonly EtcdMemberFact[])
   );
 
 export const etcdJoinedKind: Kind<EtcdJoinedAction> = {
-  addsEtcdMember: true,
   words: ({ node }) => `add an etcd member on ${node} as a learner, and give it a vote when it has caught up`,
+  effects: {
+    members: () => 1,
+    disrupts: () => ['membership'],
+  },
   details: ({ node, peerURL, image, config }) => ({
     command: [
       command('etcdctl', 'member', 'add', node, '--learner', `--peer-urls=${peerURL}`),
@@ -145,7 +148,6 @@ export const etcdJoinedKind: Kind<EtcdJoinedAction> = {
     ].join('\n'),
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
   }),
-  disrupts: () => ['membership'],
   progress: ({ peerURL }, reading) => {
     const votes = hasVote(peerURL, reading);
     if (votes === undefined) return 'unknown';
@@ -169,8 +171,8 @@ export const etcdJoinedKind: Kind<EtcdJoinedAction> = {
 
 export const etcdLearnerAbsentKind: Kind<EtcdLearnerAbsentAction> = {
   words: ({ node }) => `remove the etcd learner that an interrupted run has left on ${node}, with its data`,
+  effects: { disrupts: () => ['membership'] },
   details: () => ({ command: `etcdctl member remove ID\nrm -rf ${ETCD_MANIFEST} ${ETCD_DATA}/member` }),
-  disrupts: () => ['membership'],
   probes: () => [{ probe: 'file', path: ETCD_MOVE_MARK, text: false }],
   progress: ({ peerURL }, reading) => {
     const [mark, votes] = [reading.read(fileKey(ETCD_MOVE_MARK)), hasVote(peerURL, reading)];
@@ -201,6 +203,7 @@ export interface EtcdLeadTakenAction {
 
 export const etcdLeadTakenKind: MeansKind<EtcdLeadTakenAction> = {
   words: ({ server }) => `take over the leadership of etcd, if ${server} has it`,
+  effects: 'none',
   details: () => ({ command: 'etcdctl move-leader ID' }),
   script: ({ member, server }) => ({ shell: takeLeadShell(member, server) }),
 };

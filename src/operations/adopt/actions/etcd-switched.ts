@@ -75,12 +75,15 @@ const withUnit = (view: View, active: string): View =>
 
 export const etcdPodKind: Kind<EtcdPodAction> = {
   words: ({ node }) => `stop ${ETCD_UNIT}, and run its member as a static pod with the name ${node}`,
+  effects: {
+    overwrites: () => [{ path: ETCD_MANIFEST }],
+    disrupts: () => ['etcd'],
+  },
   details: ({ image, config }) => ({
     command: `kubeadm init phase etcd local --config kubeadm.yaml   # with ${image}`,
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
     restarts: 'etcd',
   }),
-  disrupts: () => ['etcd'],
   probes: () => probes,
   progress: (_action, reading) => doneUnless(reading.read(fileKey(ETCD_MANIFEST)), (value) => value.type === 'absent'),
   lasts: () => ({ mostSeconds: 3 * DEADLINE_SECONDS }),
@@ -90,8 +93,8 @@ export const etcdPodKind: Kind<EtcdPodAction> = {
 
 export const etcdUnitKind: Kind<EtcdUnitAction> = {
   words: () => `remove the static pod of etcd, and start ${ETCD_UNIT} with the same data`,
+  effects: { disrupts: () => ['etcd'] },
   details: () => ({ command: `rm ${ETCD_MANIFEST}\nsystemctl start ${ETCD_UNIT}`, restarts: 'etcd' }),
-  disrupts: () => ['etcd'],
   probes: () => probes,
   progress: (_action, reading) => {
     const [manifest, unit] = [reading.read(fileKey(ETCD_MANIFEST)), reading.read(unitKey(ETCD_UNIT))];

@@ -46,9 +46,9 @@ kw_pause=1 kw_until ${PODS_SECONDS} ${quote(`the pods of ${node} to be ready aga
 export const kubeletReportingKind: MeansKind<KubeletReportingAction> = {
   words: ({ node, awaitsPods }) =>
     `wait until the kubelet of ${node} reports that it is Ready${awaitsPods === true ? ', and its pods too' : ''}`,
+  effects: { onlyWaits: true },
   details: ({ node }) => ({ command: command('kubectl', 'get', 'node', node) }),
   lasts: ({ awaitsPods }) => ({ mostSeconds: DEADLINE_SECONDS + (awaitsPods === true ? PODS_SECONDS : 0) }),
-  onlyWaits: true,
   script: ({ node, awaitsPods }) => ({
     shell: [
       `begin=$(date -d "$(TZ=UTC systemctl show -p ExecMainStartTimestamp --value ${UNIT})" +%s)`,

@@ -15,6 +15,7 @@ import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { leftOutWords, lookAtAll, seenPartOf, type WholeLook } from '../../../adoptable/run/look-for-adoption.ts';
+import { allowedIn } from '../../../app/consents/consents.ts';
 
 function refuse(message: string, hint: string, details: readonly string[] = []): never {
   throw new AppError('refused', message, { changed: 'nothing', hint, details });
@@ -52,7 +53,7 @@ export async function planAdoptionUndo(loaded: LoadedCluster, context: SettleCon
       'fix the first one, then run the command again',
       refused.map(({ id, why }) => `${id}: ${why}`),
     );
-  return runnable(loaded, look, plan);
+  return { ...runnable(loaded, look, plan), allowed: allowedIn(context.purpose) };
 }
 
 /** Plans the step that makes the adoption final. Changes nothing. */

@@ -34,6 +34,7 @@ import { judgeOf, operatorSecrets } from '../../../app/files/operator-secrets.ts
 import { checkAdoption, type AdoptionCheck } from '../../../adoptable/run/check-adoption.ts';
 import { LATER_CODE } from '../../../adoptable/run/later-keys.ts';
 import { lookAtAll, seenPartOf, withSurveys } from '../../../adoptable/run/look-for-adoption.ts';
+import { allowedIn } from '../../../app/consents/consents.ts';
 
 export interface PlannedAdoption extends PlannedCluster {
   /** What is converted, and what stays. */
@@ -131,6 +132,7 @@ async function planWith(
   };
   return {
     ...runnableFor(cluster, snapshot),
+    allowed: allowedIn(context.purpose),
     loaded,
     consentsNeeded,
     given,

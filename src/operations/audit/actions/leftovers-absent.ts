@@ -42,6 +42,7 @@ function variableRemoval({ workload, variables }: WorkloadVariablesAbsentAction)
 
 export const workloadVariablesAbsentKind: Kind<WorkloadVariablesAbsentAction> = {
   words: ({ workload, variables }) => `remove ${variables.join(', ')} from ${workload}`,
+  effects: { writes: ({ workload }) => [patchOf(workloadRef(workload)), newPodOf(workload)] },
   details: (action) => ({
     command: variableRemoval(action),
     restarts: `the pods of ${action.workload}, one after another`,
@@ -57,7 +58,6 @@ export const workloadVariablesAbsentKind: Kind<WorkloadVariablesAbsentAction> = 
       ),
       (value) => value.length === 0,
     ),
-  writes: ({ workload }) => [patchOf(workloadRef(workload)), newPodOf(workload)],
   script: (action) => ({ shell: variableRemoval(action) }),
   predict: ({ workload, variables }, view) =>
     withCluster(view, ({ workloads }) => {

@@ -5,6 +5,8 @@ import { sudoFlags } from '../../../cli/flags/login-flags.ts';
 import { buildCommand } from '../../../cli/help/build-command.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
 import type { AuditFlags } from './audit.ts';
+import { allowFlag } from '../../../cli/flags/consent-flags.ts';
+import { auditAllows } from '../allow.ts';
 
 /** Codes of the audit's rules. */
 const proposeRuleCodes: Propose = async function () {
@@ -16,6 +18,8 @@ function parseTarget(text: string): string {
   if (version === undefined) throw new Error('expected a version of Kubernetes, such as 1.37 or 1.37.2');
   return version;
 }
+
+const { allow } = allowFlag(auditAllows);
 
 export const auditCommand = buildCommand<AuditFlags, []>({
   loader: async () => (await import('./audit.ts')).audit,
@@ -93,6 +97,7 @@ export const auditCommand = buildCommand<AuditFlags, []>({
         withNegated: false,
         brief: 'with --fix: do not ask before changing nodes',
       },
+      allow: { ...allow, brief: `with --fix: ${allow.brief}` },
       ...endRunFlag,
       endRun: { ...endRunFlag.endRun, brief: `with --fix: ${endRunFlag.endRun.brief}` },
       stats: { ...statsFlag.stats, brief: `with --fix: ${statsFlag.stats.brief}` },

@@ -22,7 +22,7 @@ import { progressOn, show, type Words } from '../../../cli/terminal.ts';
 import { invocationOf, type RunFlags } from '../../../cli/run/invocation.ts';
 import type { Paint } from '../../../render/paint.ts';
 
-export interface FixFlags extends Omit<RunFlags, 'allow'> {
+export interface FixFlags extends RunFlags {
   readonly failOn: ReportSeverity;
   readonly only?: readonly string[];
 }

@@ -76,7 +76,8 @@ function refuseMixedModes({ upgrade, output, fix, explain: code }: AuditFlags): 
 
 /** Rejects flags that need `--fix`. */
 function refuseFixFlags(flags: AuditFlags): void {
-  const { only, dryRun, yes, stats } = flags;
+  const { only, dryRun, yes, stats, allow } = flags;
+  if (allow !== undefined) throw new AppError('usage', '--allow needs --fix', { hint: 'add --fix, or remove --allow' });
   if (stats === true) throw new AppError('usage', '--stats needs --fix', { hint: 'add --fix, or remove --stats' });
   if (only !== undefined || dryRun === true || yes === true || flags.endRun !== undefined)
     throw new AppError('usage', '--only, --dry-run, --yes and --end-run need --fix', {

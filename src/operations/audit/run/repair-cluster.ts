@@ -1,4 +1,4 @@
-import type { Purpose } from '../../../app/consents/consents.ts';
+import { allowedIn, type Purpose } from '../../../app/consents/consents.ts';
 import type { Fleet } from '../../../app/fleet/fleet.ts';
 import { sayWhatIsLeft } from '../../../app/journal/run-journal.ts';
 import { observeStarted } from '../../../app/look/observe-started.ts';
@@ -66,6 +66,7 @@ export async function planClusterRepair(request: RepairRequest): Promise<Planned
   return {
     report: reportOf(chosen, audited),
     journalName,
+    allowed: allowedIn(purpose),
     plan,
     json: toJson(cluster, plan),
     refused,

@@ -81,6 +81,7 @@ const aloneShell = (directory: string): string =>
 export const etcdAloneKind: Kind<EtcdAloneAction> = {
   words: ({ node, others, directory }) =>
     `make the etcd member of ${node} the only one, without ${others.join(', ') || 'others'}, and keep a copy of its data in ${directory}`,
+  effects: { unguarded: 'only cures and restores have the action' },
   details: ({ node, directory }) => ({
     command: `${command('cp', '-a', MEMBER, directory)}\netcd --force-new-cluster`,
     restarts: `the control plane of ${node}`,

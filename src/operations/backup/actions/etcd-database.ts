@@ -19,10 +19,12 @@ export interface EtcdCompactedAction {
 const MORE_SECONDS = 180;
 
 export const etcdDefragmentedKind: Kind<EtcdDefragmentedAction> = {
-  pausesService: true,
   words: ({ node }) => `defragment the etcd database of ${node}`,
+  effects: {
+    interrupts: 'service',
+    disrupts: () => ['etcd'],
+  },
   details: () => ({ command: 'etcdctl defrag' }),
-  disrupts: () => ['etcd'],
   progress: ({ node }, reading) => {
     const fact = reading.read(
       clusterKey(
@@ -50,6 +52,7 @@ export const etcdDefragmentedKind: Kind<EtcdDefragmentedAction> = {
 
 export const etcdCompactedKind: MeansKind<EtcdCompactedAction> = {
   words: () => 'remove old revisions from etcd',
+  effects: 'none',
   details: () => ({ command: 'etcdctl compact REVISION' }),
   lasts: () => ({ mostSeconds: WHOLE_DATABASE_SECONDS + MORE_SECONDS }),
   script: () => ({ shell: COMPACT_SHELL }),

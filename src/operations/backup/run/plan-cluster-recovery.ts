@@ -21,6 +21,7 @@ import { observeSettled, type SettleContext, type SettledLook } from '../../../a
 import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { refuseDisputed } from '../../../app/refusals/refuse-disputed.ts';
+import { OF_CURE } from '../../../app/consents/harms.ts';
 
 export interface RecoveryContext extends SettleContext {
   /** Control planes that will not come back. */
@@ -78,6 +79,7 @@ export async function planClusterRecovery(
   const answering = survival === undefined ? runnable.controlPlanes : [toHostId(survival.survivor.name)];
   return {
     ...runnable,
+    intends: OF_CURE,
     controlPlanes: answering,
     plan,
     json: toJson(cluster.wide.name, plan),

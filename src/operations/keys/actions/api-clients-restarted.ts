@@ -70,17 +70,19 @@ function restartInTurns(workloads: readonly string[]): readonly string[] {
 export const apiClientsRestartedKind: MeansKind<ApiClientsRestartedAction> = {
   words: ({ workloads }) =>
     `restart the pods of ${count(workloads.length, 'workload')} that may use the API: ${workloads.join(', ')}`,
+  effects: {
+    writes: ({ workloads, digest }, context) => [
+      ...workloads.flatMap((workload) =>
+        restartWrites(workload, digest).map((write) =>
+          write.verb === 'start' ? { ...write, waiver: oldPodsWaiver(workload) } : write,
+        ),
+      ),
+      ...rolloutWrites(context),
+    ],
+  },
   details: ({ workloads }) => ({ restarts: `the pods of ${workloads.join(', ')}, one after another in each workload` }),
   lasts: () => ({ followsProgress: true }),
   advice: () => 'repair or delete these workloads',
-  writes: ({ workloads, digest }, context) => [
-    ...workloads.flatMap((workload) =>
-      restartWrites(workload, digest).map((write) =>
-        write.verb === 'start' ? { ...write, waiver: oldPodsWaiver(workload) } : write,
-      ),
-    ),
-    ...rolloutWrites(context),
-  ],
   script: ({ workloads, digest, unawaited = [], ...rollouts }) => ({
     shell: [
       rolloutShell(rollouts, digest),

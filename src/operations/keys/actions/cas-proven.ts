@@ -84,10 +84,10 @@ export const casProvenKind: MeansKind<CasProvenAction> = {
     state === 'both'
       ? 'check that every node accepts certificates of the new CA'
       : 'check that every node shows a certificate of the new CA',
+  effects: { onlyWaits: true },
   details: () => ({}),
   lasts: ({ apiServers, kubelets }) => ({
     mostSeconds: (apiServers.length + 1) * (kubelets.length + 1) * PROVEN_SECONDS,
   }),
-  onlyWaits: true,
   script: (action) => ({ shell: scriptOf(action).join('\n') }),
 };

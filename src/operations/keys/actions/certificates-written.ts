@@ -13,6 +13,7 @@ import {
 import { ADMIN_CONF } from '../../../facts/kubernetes-paths.ts';
 import { sha256 } from '../../../util/sha256.ts';
 import { STATIC_POD_SHELL } from '../../../shell/component-shell.ts';
+import { NODE_SERVICES } from '../../../facts/node-services.ts';
 
 /**
  * A control plane whose expired or half written certificates were replaced. etcd and the API server read the new files
@@ -28,6 +29,7 @@ const WRITTEN = 'written\n';
 
 export const certificatesWrittenKind: Kind<CertificatesWrittenAction> = {
   words: ({ node }) => `replace the expired certificates of ${node}`,
+  effects: { restarts: () => [NODE_SERVICES.kubelet] },
   details: () => ({ command: 'kubeadm certs renew all', restarts: ['kubelet', ...KUBECONFIG_CLIENTS].join(', ') }),
   probes: () => expiryProbes,
   progress: (_action, reading) => {
@@ -70,6 +72,7 @@ const RENEW = `kubeadm certs renew admin.conf --cert-dir ${CA_ROTATION_DIR}/new`
 
 export const adminLoginKind: MeansKind<AdminLoginAction> = {
   words: ({ node }) => `issue ${ADMIN_CONF} of ${node} with the new CA`,
+  effects: 'none',
   details: () => ({ command: RENEW }),
   script: ({ terms }) => ({
     shell: [

@@ -97,11 +97,11 @@ const WORDS: Readonly<Record<ControlPlaneCasAction['state'], (node: string) => s
 
 export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
   words: ({ node, state }) => WORDS[state](node),
+  effects: { disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)) },
   details: ({ components, state }) => ({
     ...(state === 'issued' && { command: 'kubeadm certs renew all' }),
     restarts: components.map(({ name }) => name).join(', '),
   }),
-  disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)),
   lasts: ({ components }) => ({ mostSeconds: components.length * RESTART_SECONDS }),
   script: ({ state, terms, components, given, issuers }) => ({
     shell: [
@@ -168,6 +168,7 @@ export const newCasKind: MeansKind<NewCasAction> = {
     given === undefined
       ? 'make new CAs for the cluster, for etcd and for the front proxy'
       : 'store the intermediate for the cluster, and make new CAs for etcd and for the front proxy',
+  effects: 'none',
   details: () => ({}),
   script: ({ given }) => ({
     shell: [
@@ -201,6 +202,7 @@ export interface SaKeyRotationEndedAction {
 function endedKind(directory: string, what: string): MeansKind<{ readonly node: string }> {
   return {
     words: ({ node }) => `remove ${what} from ${node}`,
+    effects: 'none',
     details: () => ({}),
     probes: () => [],
     script: () => ({ shell: `rm -rf ${directory}` }),

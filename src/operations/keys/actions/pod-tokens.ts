@@ -47,7 +47,7 @@ const isOld = (keys: readonly string[]): string =>
 
 export const podTokensKind: MeansKind<PodTokensAction> = {
   words: ({ node }) => `restart the kubelet of ${node}, so that its pods get new tokens`,
-  startsAgain: () => [NODE_SERVICES.kubelet],
+  effects: { restarts: () => [NODE_SERVICES.kubelet] },
   details: () => ({ restarts: 'kubelet' }),
   lasts: () => ({ mostSeconds: POD_FILES_SECONDS }),
   script: ({ node, oldKeys }) => ({
@@ -68,9 +68,9 @@ const READ_SECONDS = 300;
 
 export const tokensReadKind: MeansKind<TokensReadAction> = {
   words: () => `wait ${count(READ_SECONDS / 60, 'minute')}, until programs have read their new tokens`,
+  effects: { onlyWaits: true },
   details: () => ({}),
   lasts: () => ({ usualSeconds: READ_SECONDS, mostSeconds: READ_SECONDS }),
-  onlyWaits: true,
   script: () => ({
     shell:
       `over=$(($(date +%s) + ${READ_SECONDS})); is_over() { [ "$(date +%s)" -ge "$over" ]; }\n` +
@@ -101,13 +101,15 @@ const RENEW_SECRETS = shellFile('operations/keys/actions/secret-tokens.sh', {
 
 export const secretTokensKind: MeansKind<SecretTokensAction> = {
   words: () => 'replace the tokens in Secrets',
+  effects: {
+    writes: () => [
+      {
+        ...patchOf(coreRef('Secret', MANY), { data: { token: null } }),
+        among: { fields: 'type=kubernetes.io/service-account-token' },
+      },
+    ],
+  },
   details: () => ({ command: 'kubectl patch secret' }),
   lasts: () => ({ followsProgress: true }),
-  writes: () => [
-    {
-      ...patchOf(coreRef('Secret', MANY), { data: { token: null } }),
-      among: { fields: 'type=kubernetes.io/service-account-token' },
-    },
-  ],
   script: ({ oldKeys }) => ({ shell: [TOKEN_KEY_SHELL, isOld(oldKeys), RENEW_SECRETS].join('\n') }),
 };

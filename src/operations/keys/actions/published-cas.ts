@@ -72,14 +72,16 @@ kw_until ${PUBLISHED_SECONDS} 'the ConfigMaps kube-root-ca.crt to have the CAs' 
 
 export const publishedCasKind: MeansKind<PublishedCasAction> = {
   words: ({ isLast }) => `publish ${isLast ? 'only the new CAs' : 'the old and the new CA'} in the cluster`,
+  effects: {
+    writes: () => [
+      entriesPatch(CLUSTER_INFO.join('/')),
+      entriesPatch('kube-system/extension-apiserver-authentication'),
+      // The controller manager writes these.
+      { ...entriesPatch(MANY), among: { fields: 'metadata.name=kube-root-ca.crt' }, isRough: true },
+    ],
+  },
   details: () => ({ command: 'kubectl patch -n kube-public configmap cluster-info' }),
   lasts: () => ({ followsProgress: true }),
-  writes: () => [
-    entriesPatch(CLUSTER_INFO.join('/')),
-    entriesPatch('kube-system/extension-apiserver-authentication'),
-    // The controller manager writes these.
-    { ...entriesPatch(MANY), among: { fields: 'metadata.name=kube-root-ca.crt' }, isRough: true },
-  ],
   script: ({ isLast, chain = CLUSTER_CA }) => ({
     shell: [
       PUBLISH,
@@ -111,9 +113,9 @@ export interface PodCasAction {
 
 export const podCasKind: MeansKind<PodCasAction> = {
   words: ({ node }) => `wait until the pods on ${node} have the new CA`,
+  effects: { onlyWaits: true },
   details: () => ({}),
   lasts: () => ({ mostSeconds: POD_FILES_SECONDS }),
-  onlyWaits: true,
   script: ({ node, chain = CLUSTER_CA }) => ({
     shell: awaitPodFiles(node, {
       what: 'the new CA',

@@ -58,6 +58,7 @@ fi`.trim();
 
 export const newSaKeyKind: MeansKind<NewSaKeyAction> = {
   words: () => 'make a new key for service account tokens',
+  effects: 'none',
   details: () => ({}),
   script: () => ({ shell: MAKE }),
 };
@@ -76,8 +77,8 @@ const restartAs = (program: string, health: ComponentHealth, mark: string): read
 
 export const saKeysKind: MeansKind<SaKeysAction> = {
   words: ({ node, state }) => WORDS[state](node),
+  effects: { disrupts: () => ['kube-apiserver'] },
   details: () => ({ restarts: 'kube-apiserver' }),
-  disrupts: () => ['kube-apiserver'],
   lasts: () => ({ mostSeconds: RESTART_SECONDS }),
   script: ({ state, accepted, next, health }) => ({
     shell: [
@@ -101,8 +102,8 @@ export const saKeysKind: MeansKind<SaKeysAction> = {
 
 export const controllersRestartedKind: MeansKind<ControllersRestartedAction> = {
   words: ({ node }) => `let the controller manager of ${node} sign tokens with the new key`,
+  effects: { disrupts: () => ['kube-controller-manager'] },
   details: () => ({ restarts: 'kube-controller-manager' }),
-  disrupts: () => ['kube-controller-manager'],
   lasts: () => ({ mostSeconds: RESTART_SECONDS }),
   script: ({ health }) => ({
     shell: [STATIC_POD_SHELL, ...restartAs('kube-controller-manager', health, SA_ROTATION_MARKS.controllers)].join(
@@ -184,8 +185,8 @@ const PROVEN_WORDS: Readonly<Record<SaKeysProvenAction['state'], string>> = {
 
 export const saKeysProvenKind: MeansKind<SaKeysProvenAction> = {
   words: ({ state }) => PROVEN_WORDS[state],
+  effects: { onlyWaits: true },
   details: () => ({}),
   lasts: ({ apiServers }) => ({ mostSeconds: apiServers.length * (apiServers.length + 2) * PROVEN_SECONDS }),
-  onlyWaits: true,
   script: (action) => ({ shell: scriptOf(action).join('\n'), inputs: action.next === undefined ? [] : [action.next] }),
 };

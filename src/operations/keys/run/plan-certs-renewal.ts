@@ -44,6 +44,8 @@ export async function planCertsRenewal(
   checkWellFormed(plan);
   return {
     ...runnableFor(cluster, snapshot),
+    // It restarts only kubelets whose certificates have expired. Their nodes do not work without that.
+    intends: ['pod-loss', 'failing-starts'],
     fleet,
     plan,
     json: toJson(cluster.wide.name, plan),

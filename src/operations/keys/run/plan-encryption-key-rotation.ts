@@ -9,7 +9,7 @@ import { unseenLines } from '../../../app/look/unseen-fact.ts';
 import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { refuseDisputed } from '../../../app/refusals/refuse-disputed.ts';
-import { refuseFullEtcd } from '../../../app/refusals/refuse-full-etcd.ts';
+import { judgeEffects } from '../../../app/refusals/judge-effects.ts';
 
 /**
  * Looks at the control planes and plans the replacement of the key that encrypts Secrets. Changes nothing. Throws
@@ -42,12 +42,13 @@ export async function planEncryptionKeyRotation(
       : `${rotation.next} replaces ${rotation.old}`,
   );
   checkWellFormed(plan);
-  await refuseFullEtcd({ plan, cluster, snapshot, appliesFile: false }, context);
+  const judged = await judgeEffects(plan, { cluster, snapshot }, context);
   return {
     ...runnableFor(cluster, snapshot),
+    isJudged: true,
     fleet,
-    plan,
-    json: toJson(cluster.wide.name, plan),
+    plan: judged.plan,
+    json: toJson(cluster.wide.name, judged.plan),
     refused: [],
     snapshot,
     artifacts: new Map(),

@@ -38,6 +38,7 @@ function listed(packages: readonly PackageUpdate[]): string {
 
 export const updatesDownloadedKind: MeansKind<UpdatesDownloadedAction> = {
   words: ({ packages }) => `download ${count(packages.length, 'package')}`,
+  effects: 'none',
   details: () => ({}),
   lasts: () => ({ mostSeconds: MOST_SECONDS }),
   script: ({ manager, packages }) => ({ shell: packageManagers[manager].download(packages).join('\n') }),
@@ -45,8 +46,8 @@ export const updatesDownloadedKind: MeansKind<UpdatesDownloadedAction> = {
 
 export const updatesInstalledKind: MeansKind<UpdatesInstalledAction> = {
   words: ({ packages }) => `install ${listed(packages)}`,
+  effects: { disrupts: () => ['runtime'] },
   details: ({ manager, packages }) => ({ command: packageManagers[manager].updateCommand(packages) }),
-  disrupts: () => ['runtime'],
   lasts: () => ({ mostSeconds: MOST_SECONDS }),
   script: ({ manager, packages }) => {
     const core = packages.map(({ name }) => name).filter(needsReboot);

@@ -1,5 +1,5 @@
 import { editing } from '../../../actions/edits/editing.ts';
-import { MACHINE, type Kind, type MeansKind } from '../../../actions/kind.ts';
+import { type Kind, type MeansKind } from '../../../actions/kind.ts';
 import { TELL } from '../../../actions/kinds/node-pods-shell.ts';
 import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
 import { withNode } from '../../../actions/predict.ts';
@@ -11,6 +11,7 @@ import { nameRanges } from '../../../util/name-ranges.ts';
 import { OWN_WORDS } from '../../../util/own-words.ts';
 import { nodeAnnotation } from '../../../facts/writes/api-write.ts';
 import { ADMITTED } from '../../../actions/kinds/admitted-shell.ts';
+import { MACHINE } from '../../../actions/effects.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
@@ -29,8 +30,8 @@ const REBOOT = `systemctl reboot || rm -f ${REBOOTING}`;
 
 export const rebootKind: MeansKind<RebootAction> = {
   words: ({ isOptional }) => `reboot${isOptional === true ? ', if the system asks for it after the update' : ''}`,
+  effects: { restarts: () => [MACHINE] },
   details: () => ({ command: 'systemctl reboot', restarts: 'the machine' }),
-  startsAgain: () => [MACHINE],
   script: ({ bootId, isOptional }) => ({
     shell: [
       `[ "$(cat ${BOOT_ID})" = ${quote(bootId)} ] || { echo '${OWN_WORDS}the machine has rebooted already'; exit 0; }`,
@@ -95,9 +96,9 @@ kw_pause=2 kw_until ${deadlineSeconds} ${quote(`${node} to be Ready after its re
 
 export const kubeletBackKind: MeansKind<KubeletBackAction> = {
   words: ({ node }) => `wait until the kubelet of this boot reports ${node} as Ready`,
+  effects: { onlyWaits: true },
   details: ({ node }) => ({ command: command('kubectl', 'get', 'node', node) }),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
-  onlyWaits: true,
   script: (action) => ({ shell: backShell(action) }),
 };
 
@@ -114,9 +115,11 @@ export const rebootsNotedKind: MeansKind<RebootsNotedAction> = {
   words: ({ nodes }) =>
     `${nodes.some(({ bootId }) => bootId !== undefined) ? 'record the boot IDs of' : 'remove the boot IDs from'} ` +
     nameRanges(nodes.map(({ node }) => node)),
+  effects: {
+    writes: ({ nodes }) => nodes.map(({ node, bootId }) => nodeAnnotation(node, REBOOT_ANNOTATION, bootId ?? null)),
+  },
   details: () => ({}),
   lasts: ({ nodes }) => ({ mostSeconds: nodes.length }),
-  writes: ({ nodes }) => nodes.map(({ node, bootId }) => nodeAnnotation(node, REBOOT_ANNOTATION, bootId ?? null)),
   script: ({ nodes }) => ({
     shell: [
       ADMITTED,
@@ -147,8 +150,11 @@ export interface NodeCordonAction {
 export const nodeCordonKind: Kind<NodeCordonAction> = {
   words: ({ node, isCordoned }) => (isCordoned ? `keep new pods away from ${node}` : `let ${node} accept pods again`),
   ...editing({
+    effects: {
+      nodes: ({ node, isCordoned }) => [{ does: isCordoned ? 'closes' : 'opens', node }],
+      cures: ({ isCordoned }) => (isCordoned ? [] : ['no-answer']),
+    },
     goal: ({ node, isCordoned }) => `${node} ${isCordoned ? 'takes no' : 'takes'} new pods`,
     edits: ({ node, isCordoned }) => [{ edit: 'cordon', node, isCordoned }],
   }),
-  cures: ({ isCordoned }) => (isCordoned ? [] : ['no-answer']),
 };

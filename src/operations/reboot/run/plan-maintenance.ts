@@ -9,7 +9,6 @@ import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { refuseDisputed } from '../../../app/refusals/refuse-disputed.ts';
 import { unsupportedLine } from '../../../app/refusals/refuse-plan.ts';
-import { judgeWorkloads } from '../../../app/workloads/judge-workloads.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { DRAINED_ANNOTATION, type NodeFact } from '../../../facts/cluster-facts.ts';
 import { controlPlaneIds } from '../../../facts/decisions/control-plane-authorities.ts';
@@ -33,6 +32,7 @@ import { listOsUpdates } from './list-os-updates.ts';
 import { refuseHeld } from '../../../app/refusals/refuse-held.ts';
 import { allowedIn } from '../../../app/consents/consents.ts';
 import { FAILED_CHANGE } from '../../../facts/decisions/rollout-stops.ts';
+import { judgeEffects } from '../../../app/refusals/judge-effects.ts';
 
 export interface PlannedMaintenance extends RunnablePlan {
   /** Lines for people, before the question. */
@@ -192,7 +192,7 @@ async function runnable(
 ): Promise<RunnablePlan> {
   const { fleet, purpose, onProgress } = context;
   checkWellFormed(drafted);
-  const { plan, workloads, consents } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
+  const { plan, workloads, consents } = await judgeEffects(drafted, { cluster, snapshot }, context);
   const missing =
     purpose.kind === 'preview' ? workloadConsents(unallowedOf(workloads ?? [], purpose.allowed ?? [])) : consents;
   if (missing.length > 0) onProgress(`a run needs ${allowFlags(...missing)}`);
@@ -203,6 +203,7 @@ async function runnable(
   };
   return {
     ...runnableFor(cluster, snapshot),
+    isJudged: true,
     allowed: allowedIn(purpose),
     fleet,
     plan,

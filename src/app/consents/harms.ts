@@ -1,0 +1,21 @@
+/** What the guards look for in the effects of a plan. */
+const HARMS = [
+  'pod-loss',
+  'downgrade',
+  'dropped-edits',
+  'invalid-tokens',
+  'full-etcd',
+  'rejected-writes',
+  'failing-starts',
+] as const;
+
+export type Harm = (typeof HARMS)[number];
+
+/**
+ * What a repair or a recovery intends. It takes a broken cluster back to a state that worked, whatever has been written
+ * or started since, and the webhooks may be down because of the fault.
+ */
+export const OF_CURE: readonly Harm[] = HARMS;
+
+/** The backup decides about versions, settings and tokens. Pods that already run again still count. */
+export const OF_RESTORE: readonly Harm[] = HARMS.filter((harm) => harm !== 'pod-loss');
