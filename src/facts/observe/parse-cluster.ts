@@ -14,6 +14,7 @@ import { parseTokens } from '../probes/bootstrap-tokens.ts';
 import { parseOverview, type ClusterOverview } from '../probes/cluster-overview.ts';
 import { parseEtcdMembers } from '../probes/etcd-members.ts';
 import { parseSomePolicy } from '../probes/some-policy.ts';
+import { downAmong, otherWorkersOf } from '../decisions/node-owners.ts';
 import { systemPodsIn, workloadFact, type SystemPod } from '../probes/workloads.ts';
 import { unreadOf, whyUnanswered } from '../section-script.ts';
 import { sectionsOf } from './sections.ts';
@@ -76,13 +77,18 @@ function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Wa
   const objects = <T extends object>(name: string): readonly T[] => listedObjects<T>(sections.get(name) ?? '');
   const overview = parseOverview(sections);
   const pods = systemPodsIn(sections);
+  const configMaps = Object.fromEntries([
+    ...configMapsOf(sections.get('system')),
+    ...configMapsOf(sections.get('public')),
+  ]);
+  const lost = downAmong(otherWorkersOf({ nodes: overview.nodes, configMaps }, { nodes: [] }));
   return known({
     via,
     uid: sections.get('uid')?.trim() ?? '',
     ...overview,
     nodes: withRecords(overview.nodes, parseRecords(objects('records'))),
-    configMaps: Object.fromEntries([...configMapsOf(sections.get('system')), ...configMapsOf(sections.get('public'))]),
-    workloads: workloadsOf(objects<WorkloadJson>('workloads'), pods, watched),
+    configMaps,
+    workloads: workloadsOf(objects<WorkloadJson>('workloads'), pods, watched, lost),
     services: objects<ConfigMapJson>('system').flatMap(({ kind, metadata }) =>
       kind === 'Service' ? [`${metadata.namespace}/${metadata.name}`] : [],
     ),
@@ -116,11 +122,12 @@ function workloadsOf(
   all: readonly WorkloadJson[],
   pods: readonly SystemPod[],
   watched: Watched,
+  lost: readonly string[],
 ): ClusterFacts['workloads'] {
   const namespaces = new Set(['kube-system', ...watched.workloads.map((name) => name.split('/')[0])]);
   const entries = all.flatMap((workload) => {
     const { namespace, name } = workload.metadata;
-    const fact = workloadFact(workload, pods);
+    const fact = workloadFact(workload, pods, lost);
     const isOfUsers = workload.kind === 'DaemonSet' && !namespaces.has(namespace) && fact.agent === undefined;
     return isOfUsers && !mayEnforcePolicies(name, fact.images)
       ? []

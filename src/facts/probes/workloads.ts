@@ -38,15 +38,22 @@ export const systemPodsIn = (sections: ReadonlyMap<string, string>): readonly Sy
 
 const outdatedOf = (outdated: number): Pick<WorkloadFact, 'outdated'> => (outdated > 0 ? { outdated } : {});
 
-export function workloadFact(workload: WorkloadJson, pods: readonly SystemPod[]): WorkloadFact {
+/** `lost`: workers of others that are down. As in `rollout.sh`, a Deployment need not wait for its pods there. */
+export function workloadFact(
+  workload: WorkloadJson,
+  pods: readonly SystemPod[],
+  lost: readonly string[] = [],
+): WorkloadFact {
   const { status, spec, metadata } = workload;
   const isDaemonSet = workload.kind === 'DaemonSet';
   const desired = (isDaemonSet ? status.desiredNumberScheduled : spec.replicas) ?? 0;
   const ready = (isDaemonSet ? status.numberReady : status.readyReplicas) ?? 0;
   const updated = (isDaemonSet ? status.updatedNumberScheduled : status.updatedReplicas) ?? 0;
   const isSettled = isDaemonSet || (status.replicas ?? 0) === desired;
-  const isRolledOut =
-    status.observedGeneration === metadata.generation && updated === desired && ready === desired && isSettled;
+  const excused =
+    isDaemonSet || ready === 0 ? [] : pods.filter(({ isUnready, node }) => isUnready && lost.includes(node));
+  const isReady = ready + podNodes(workload, excused).length === desired;
+  const isRolledOut = status.observedGeneration === metadata.generation && updated === desired && isReady && isSettled;
   const agent = agentOf(workload);
   return {
     annotations: metadata.annotations ?? {},
