@@ -281,6 +281,11 @@ describe('spec.otherWorkers', () => {
     expect(Object.keys(listOf(world))).not.toContain('other_workers');
   });
 
+  it.each(['10.244.8.0/24', '10.96.0.0/16', '0.0.0.0/0'])(
+    'may not have the addresses of pods or services: %s',
+    (network) => expect(() => fileOf(`otherWorkers: { namePrefix: spot-, network: ${network} }`)).toThrow(),
+  );
+
   it('is among the networks that the firewall admits', () =>
     expect(fileOf(`${DECLARED}\nmachines: { firewall: open }`).cluster.wide.machines?.firewall?.nodeNetworks).toEqual([
       '10.0.8.0/24',

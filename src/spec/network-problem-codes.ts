@@ -8,11 +8,7 @@ export const networkProblemCodes = {
     'remove it, or write plugin: flannel',
   ),
 
-  'range-invalid': form(
-    'is not an IPv4 CIDR',
-    'kubewright passes it to Kubernetes unchanged',
-    'address/prefix, like 10.244.0.0/16',
-  ),
+  'range-invalid': form('is not an IPv4 CIDR', 'other programs get it unchanged', 'address/prefix, like 10.20.0.0/16'),
   'ipv6-range-invalid': form(
     'is not an IPv6 CIDR',
     'kubewright passes it to Kubernetes',

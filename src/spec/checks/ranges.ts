@@ -110,8 +110,22 @@ export const checkOverlaps: Check = (file) => {
         },
       ]
     : [];
-  return [...overlap, ...bothRanges(file).flatMap((written) => overNodes(file, written))];
+  return [...overlap, ...bothRanges(file).flatMap((each) => [...overNodes(file, each), ...overWorkers(file, each)])];
 };
+
+/** A worker could get a certificate for the address of a pod or a service. */
+function overWorkers(file: PartlyClusterFile, { key, text, range }: Written): readonly SpecFinding[] {
+  const network = file.spec?.otherWorkers?.network;
+  if (network === undefined || !overlapsText(range, network)) return [];
+  return [
+    {
+      code: 'range-over-node',
+      path: ['spec', 'otherWorkers', 'network'],
+      message: `the network ${network} of other workers overlaps ${key} ${text}`,
+      fix: 'write the network of their machines',
+    },
+  ];
+}
 
 function overNodes(file: PartlyClusterFile, { key, text, range }: Written): readonly SpecFinding[] {
   return placedNodes(file).flatMap((placed) => {
