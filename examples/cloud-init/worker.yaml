@@ -7,10 +7,11 @@ manage_etc_hosts: false
 packages: [curl, haproxy, iptables]
 
 write_files:
+  # Replace the word in capitals with the line that kubewright node token prints.
   - path: /etc/kubernetes-join.env
     permissions: '0600'
     content: |
-      # Replace this line with the output of: kubewright node token
+      NODE_TOKEN_OUTPUT
 
   - path: /etc/modules-load.d/kubernetes.conf
     content: |
@@ -42,9 +43,10 @@ write_files:
       StartLimitIntervalSec=0
       [Service]
       EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
+      EnvironmentFile=/etc/default/kubelet
       ExecStart=/usr/local/bin/kubelet --config=/var/lib/kubelet/config.yaml \
         --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
-        --kubeconfig=/etc/kubernetes/kubelet.conf $KUBELET_KUBEADM_ARGS
+        --kubeconfig=/etc/kubernetes/kubelet.conf $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
       Restart=always
       RestartSec=5
       [Install]
@@ -55,8 +57,9 @@ write_files:
     content: |
       #!/bin/sh
       set -eu
-      # The file may also set these: mirrors for the downloads, and further flags of kubeadm join.
-      KUBERNETES_SITE=https://dl.k8s.io GITHUB_SITE=https://github.com JOIN_FLAGS=
+      # The file may also set these: mirrors for the downloads, and further flags of kubeadm join and the kubelet.
+      KUBERNETES_SITE=https://dl.k8s.io GITHUB_SITE=https://github.com JOIN_FLAGS= KUBELET_FLAGS=
+      NETWORK= WORKER_PORT=
       . /etc/kubernetes-join.env
       export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
       arch=$(dpkg --print-architecture)
@@ -91,6 +94,11 @@ write_files:
         SystemdCgroup = true
       END
 
+      # By itself, the kubelet would choose the address of the default route, which may be a public one.
+      address=
+      [ -z "$NETWORK" ] || address=$(ip -4 -o address show to "$NETWORK" | awk -F '[ /]+' '{ print $4; exit }')
+      echo "KUBELET_EXTRA_ARGS=${address:+--node-ip=$address} $KUBELET_FLAGS" > /etc/default/kubelet
+
       # The kubelet and kube-proxy know the API only by this name and port.
       echo "127.0.0.1 $API_NAME" >> /etc/hosts
       cat > /etc/haproxy/haproxy.cfg <<END
@@ -110,8 +118,8 @@ write_files:
       resolvers system
         parse-resolv-conf
       listen api
-        bind 127.0.0.1:$API_PORT
-        server api $API_UPSTREAM resolvers system init-addr libc,none tcp-ut 5s
+        bind 127.0.0.1:$API_PORT${WORKER_PORT:+,127.0.0.1:$WORKER_PORT}
+        server api $API_UPSTREAM resolvers system resolve-prefer ipv4 init-addr libc,none tcp-ut 5s
       END
       systemctl daemon-reload
       systemctl enable containerd haproxy kubelet
@@ -124,11 +132,12 @@ write_files:
         - name: ''
           cluster: { server: 'https://$API_NAME:$API_PORT', certificate-authority-data: '$CLUSTER_CA' }
       END
-      # Pods cannot reach the stub of systemd-resolved.
       mkdir -p /etc/kubernetes/patches
-      if systemctl is-active -q systemd-resolved; then
-        echo 'resolvConf: /run/systemd/resolve/resolv.conf' > /etc/kubernetes/patches/kubeletconfiguration+merge.yaml
-      fi
+      {
+        echo 'failSwapOn: false'
+        # Pods cannot reach the stub of systemd-resolved.
+        ! systemctl is-active -q systemd-resolved || echo 'resolvConf: /run/systemd/resolve/resolv.conf'
+      } > /etc/kubernetes/patches/kubeletconfiguration+merge.yaml
       kubeadm join --discovery-file discovery.conf --tls-bootstrap-token "$TOKEN" \
         --patches /etc/kubernetes/patches $JOIN_FLAGS
       rm /etc/kubernetes-join.env

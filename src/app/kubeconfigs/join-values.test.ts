@@ -34,6 +34,16 @@ it('has every value that the example needs, and no address of a control plane', 
   expect(new Set(unset)).toEqual(new Set(Object.keys(values)));
 });
 
+it("has the workers' network, and the flag that a cloud controller needs", async () => {
+  const spec = `endpoint: { external: a.io }
+cloudProvider: external
+otherWorkers: { namePrefix: spot-, network: 10.0.8.0/24 }`;
+  expect(await valuesFor(`${TOKEN}\nv1.36.3\n${CA}`, spec)).toMatchObject({
+    NETWORK: '10.0.8.0/24',
+    KUBELET_FLAGS: '--cloud-provider=external',
+  });
+});
+
 it('needs an address for the API', () =>
   expect(valuesFor(`${TOKEN}\nv1.36.3\n${CA}`, '')).rejects.toMatchObject({ code: 'refused' }));
 

@@ -38,7 +38,7 @@ export async function joinValues(
   seconds: number,
 ): Promise<Readonly<Record<string, string>>> {
   const { cluster, fleet, signal } = request;
-  const { endpoint, external, virtualAddress } = cluster.wide;
+  const { endpoint, external, virtualAddress, cloudProvider } = cluster.wide;
   if (external === undefined && virtualAddress === undefined)
     throw new AppError(
       'refused',
@@ -72,6 +72,9 @@ export async function joinValues(
     API_NAME: endpoint.host,
     API_PORT: String(endpoint.port),
     API_UPSTREAM: through,
+    ...(endpoint.workerPort !== undefined && { WORKER_PORT: String(endpoint.workerPort) }),
+    ...(cluster.otherWorkers !== undefined && { NETWORK: cluster.otherWorkers.network }),
+    ...(cloudProvider !== undefined && { KUBELET_FLAGS: `--cloud-provider=${cloudProvider}` }),
     CLUSTER_CA: Buffer.from(cas.map((block) => `${block.trimEnd()}\n`).join('')).toString('base64'),
     TOKEN: token,
   };

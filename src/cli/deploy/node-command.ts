@@ -185,7 +185,7 @@ const token = buildCommand<TokenFlags, []>({
   },
   docs: describeCommand({
     brief: 'print the values with which others join a worker',
-    text: 'Creates a bootstrap token, and prints it with the other values that the example for cloud-init needs. A stolen token gives the rights of any node, and these last until the next CA rotation. The cluster needs spec.endpoint.virtualAddress or spec.endpoint.external.',
+    text: 'Creates a bootstrap token, and prints it with the other values that examples/cloud-init/worker.yaml needs. A stolen token gives the rights of any node, and these last until the next CA rotation. The cluster needs spec.endpoint.virtualAddress or spec.endpoint.external.',
     examples: ['kubewright node token', 'kubewright node token --ttl 7d'],
   }),
 });

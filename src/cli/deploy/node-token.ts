@@ -15,7 +15,9 @@ export async function token(this: CliContext, { file, ttl = '1h', ...sudo }: Tok
   const { joinValues } = await this.verbs.joinValues();
   await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded: { cluster }, fleet }) => {
     const values = await joinValues({ cluster, fleet, signal: this.interruption.signal }, seconds);
-    for (const [name, value] of Object.entries(values)) this.terminal.stdout.write(`${name}=${quote(value)}\n`);
+    // One line keeps its indentation when somebody pastes it into YAML.
+    const words = Object.entries(values).map(([name, value]) => `${name}=${quote(value)}`);
+    this.terminal.stdout.write(`${words.join(' ')}\n`);
     say(
       this.terminal,
       `the token expires in ${ttl}. A stolen token gives the rights of any node, and these last until the next CA rotation`,

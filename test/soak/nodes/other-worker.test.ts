@@ -41,6 +41,7 @@ let operator: OperatorKubectl;
 
 const named = (name: string): Machine => machines.find((machine) => machine.name === name)!;
 const run = (...words: readonly string[]): Promise<Ended> => mustKubewright([...words, '-f', clusterFile]);
+const nodes = (): Promise<string> => kubectl(operator, 'get', 'nodes', '-o', 'name');
 const change = (...words: readonly string[]): Promise<Ended> => run(...words, '--yes', '--source', 'go');
 
 /** `/HOST/v2/REPOSITORY` and the tag of an image. */
@@ -79,19 +80,17 @@ async function serve(): Promise<string> {
 
 /** The example with its values, and with what a lab machine needs: a mirror, and the host's kernel. */
 function userData(values: string): object {
-  const example = parse(readFileSync(join(ROOT, 'examples/cloud-init/worker.yaml'), 'utf8')) as {
-    readonly write_files: readonly object[];
-  };
-  const [ofValues, ...others] = example.write_files;
-  const more = `KUBERNETES_SITE=${site}/dl.k8s.io GITHUB_SITE=${site}/github.com
-JOIN_FLAGS='--ignore-preflight-errors SystemVerification'\n`;
+  const sites = `KUBERNETES_SITE=${site}/dl.k8s.io GITHUB_SITE=${site}/github.com`;
+  const line = `${values.trim()} ${sites} JOIN_FLAGS='--ignore-preflight-errors SystemVerification'`;
+  const text = readFileSync(join(ROOT, 'examples/cloud-init/worker.yaml'), 'utf8');
+  const example = parse(text.replace('NODE_TOKEN_OUTPUT', line)) as { readonly write_files: readonly object[] };
   const ofLab = Object.entries({
-    '/etc/kubernetes/patches/kubeletconfiguration1+merge.yaml': 'failCgroupV1: false\nfailSwapOn: false\n',
+    '/etc/kubernetes/patches/kubeletconfiguration1+merge.yaml': 'failCgroupV1: false\n',
     '/etc/containerd/conf.d/lab.toml':
       "version = 3\n[plugins.'io.containerd.cri.v1.runtime']\nrestrict_oom_score_adj = true\n",
     '/etc/containerd/certs.d/_default/hosts.toml': `[host."${site}"]\ncapabilities = ["pull", "resolve"]\n`,
   }).map(([path, content]) => ({ path, content }));
-  return { ...example, write_files: [{ ...ofValues, content: `${values}${more}` }, ...others, ...ofLab] };
+  return { ...example, write_files: [...example.write_files, ...ofLab] };
 }
 
 async function findings(): Promise<readonly string[]> {
@@ -224,6 +223,7 @@ describe('a worker that cloud-init joins with the example', () => {
     for (const [old, name] of Object.entries(SUCCESSORS))
       await change('node', 'replace', old, '--with', `${name}=${named(name).address}`);
     await expectWorking();
+    expect(await nodes()).toBe('node/cp-4\nnode/cp-5\nnode/cp-6\nnode/w-1\n');
     expect(existsSync(join(machinePaths(LAB.name, 'w-1').upper, 'var/lib/kubewright'))).toBe(false);
   });
 
@@ -231,8 +231,9 @@ describe('a worker that cloud-init joins with the example', () => {
     await mustKubewright(['lab', 'stop', `${LAB.name}/w-1`]);
     await vi.waitFor(async () => expect(await kubectl(operator, 'get', 'node', 'w-1')).toContain('NotReady'), SOON);
     await change('apply');
+    await run('plan', '--exit-code');
     expect((await findings())[0]).toBe('node-not-ready w-1');
     await change('node', 'remove', '--dead', 'w-1');
-    expect(await kubectl(operator, 'get', 'nodes', '-o', 'name')).toBe('node/cp-4\nnode/cp-5\nnode/cp-6\n');
+    expect(await nodes()).not.toContain('w-1');
   });
 });
