@@ -8,6 +8,7 @@ import { updatesAnswer } from '../operations/reboot/testing/reboot-effects.ts';
 import { encodeAnswers } from './encode-answers.ts';
 import { encodeCluster, encodeLiveAddons, encodeNoCluster } from './encode-cluster.ts';
 import { encodeHost } from './encode-host.ts';
+import { listsOfPods, replyOfPods, samplesOfPods } from './encode-pods.ts';
 import { encodeHashes, encodeMembersAt, encodeSurvey } from './encode-survey.ts';
 import { encodeLosses, encodeUpgrade } from './encode-upgrade.ts';
 import { encodePodSecurity } from './encode-workloads.ts';
@@ -17,7 +18,7 @@ import type { SimMachine } from './sim-machine.ts';
 import { ownEtcdOf } from './sim-own-etcd.ts';
 import type { SimWorld } from './sim-world.ts';
 
-type Answer<Asked = Topic> = (world: SimWorld, machine: SimMachine, topic: Asked) => string;
+type Answer<Asked = Topic> = (world: SimWorld, machine: SimMachine, topic: Asked, script: string) => string;
 
 const KUBE_PROXY = { namespace: 'kube-system', name: 'kube-proxy' };
 /** Only kube-proxy may use the API. */
@@ -55,7 +56,8 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   'adoption-survey': encodeSurvey,
   'api-object': nothing,
   'api-readiness': (world, machine) => (world.isServing(machine) ? 'ok' : 'no'),
-  'api-requests': (world, _machine, topic) => encodeAnswers(topic, world.admission),
+  'api-requests': ({ admission, cluster }, _machine, topic) =>
+    encodeAnswers(topic, admission, (request) => cluster?.pods && replyOfPods(request, cluster.pods)),
   'api-use': noSections,
   'audit-cluster': nothing,
   'audit-discovery': nothing,
@@ -71,8 +73,8 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   conditions: (world) => world.conditions(),
   'confirmed-servers': nothing,
   dial: nothing,
-  'etcd-members': (world, machine, topic) =>
-    topic.servers === undefined ? ofCluster(world, machine, topic) : encodeMembersAt(world, machine, topic.servers),
+  'etcd-members': (world, machine, topic, script) =>
+    topic.servers === undefined ? ofCluster(world, machine, topic, script) : encodeMembersAt(world, machine, topic.servers),
   evidence: nothing,
   'file-history': (_world, machine) =>
     [
@@ -91,7 +93,11 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   inventory: nothing,
   'key-files': nothing,
   listen: nothing,
-  lists: (world, _machine, { lists }) => encodeLists(lists, lists === API_CLIENT_LISTS ? API_CLIENTS : world.workloads),
+  lists: (world, _machine, { lists }) => {
+    if (lists === API_CLIENT_LISTS) return encodeLists(lists, API_CLIENTS);
+    const pods = world.cluster?.pods;
+    return encodeLists(lists, pods === undefined ? world.workloads : listsOfPods(world, pods));
+  },
   // The simulation keeps the records of add-ons, but not their objects.
   'live-addons': (world) =>
     Object.values(world.cluster?.addonRecords ?? {}).flatMap(recordedRefs).length === 0 ? encodeLiveAddons() : '{}',
@@ -119,12 +125,11 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   'token-secrets': () => 'secret|default/build|2026-12-01\n',
   trouble: noSections,
   upgrade: beforeUpgrade,
-  // The simulation has no objects of users.
-  'write-samples': nothing,
+  'write-samples': ({ cluster }, _machine, _topic, script) => (cluster?.pods === undefined ? '' : samplesOfPods(script, cluster.pods)),
 };
 
 /** What the question's script would print on this machine. */
-export function answerTo(topic: Topic, world: SimWorld, machine: SimMachine): string {
+export function answerTo(topic: Topic, world: SimWorld, machine: SimMachine, script: string): string {
   if (!Object.hasOwn(ANSWERS, topic.id)) throw new Error(`the simulation has no answer to the question ${topic.id}`);
-  return (ANSWERS[topic.id] as Answer)(world, machine, topic);
+  return (ANSWERS[topic.id] as Answer)(world, machine, topic, script);
 }

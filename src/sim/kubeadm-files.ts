@@ -17,6 +17,7 @@ import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { kubeadmFlags } from '../planners/settings/kubeadm-flags.ts';
 import { clientCertificate } from './client-certificate.ts';
 import { parseYamlOnce, type ClusterDocument, type KubeadmDocuments } from './kubeadm-documents.ts';
+import { STATIC_PRIORITY } from './pods/api-objects.ts';
 import type { SimMachine } from './sim-machine.ts';
 import { releaseNamed } from './versions.ts';
 
@@ -70,12 +71,13 @@ export function writeKubeconfigs(machine: SimMachine, own: Own, { controlPlaneEn
 type Volumes = NonNullable<NonNullable<ClusterDocument['apiServer']>['extraVolumes']>;
 
 interface Pod {
+  readonly name: string;
   readonly command: readonly string[];
   readonly image: string;
   readonly patch: readonly Operation[];
 }
 
-function manifest({ command, image, patch }: Pod, extra: Volumes = []): string {
+function manifest({ name: program, command, image, patch }: Pod, extra: Volumes = []): string {
   const volumes = extra.map(({ name, hostPath, pathType }) => ({ hostPath: { path: hostPath, type: pathType }, name }));
   const volumeMounts = extra.map(({ name, mountPath, readOnly }) => ({
     mountPath,
@@ -93,9 +95,10 @@ function manifest({ command, image, patch }: Pod, extra: Volumes = []): string {
     kind: 'Pod',
     spec: {
       containers: [{ command: [...command, ...flags], image, volumeMounts: volumeMounts.toSorted(byName), ...fields }],
+      priority: STATIC_PRIORITY,
       volumes: volumes.toSorted(byName),
     },
-    ...(labels.length > 0 && { metadata: { labels: Object.fromEntries(labels) } }),
+    metadata: { name: program, namespace: 'kube-system', ...(labels.length > 0 && { labels: Object.fromEntries(labels) }) },
   });
 }
 
@@ -167,7 +170,7 @@ function writeManifest(
   const name = CONTROL_PLANE_PROGRAMS[component];
   const volumes =
     component === 'apiServer' || component === 'scheduler' ? document[component]?.extraVolumes : undefined;
-  machine.write(manifestPath(name), manifest({ command, image, patch: patchOf(machine, component) }, volumes));
+  machine.write(manifestPath(name), manifest({ name, command, image, patch: patchOf(machine, component) }, volumes));
 }
 
 const SERVERS = ['apiServer', 'controllerManager', 'scheduler'] as const;

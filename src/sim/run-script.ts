@@ -1,6 +1,7 @@
 import type { Action } from '../actions/action.ts';
 import type { RunRequest } from '../hosts/host.ts';
 import { perform } from './effects.ts';
+import { actOnPods } from './pod-effects.ts';
 import { settleWorld } from './sim-controllers.ts';
 import { JobDied, SimJob } from './sim-job.ts';
 import type { SimMachine } from './sim-machine.ts';
@@ -46,6 +47,7 @@ async function runActions(
       const evicts = action.kind === 'node-drained' && (index === 0 || !isDrainBatch(actions));
       await pause(world, machine, job, evicts ? world.drainMs : 0);
       job.emit({ type: 'action.started', index });
+      if (world.cluster?.pods !== undefined) await actOnPods(action, actions, work);
       await perform(action, work);
       if (world.daemonPodMs > 0 && world.clock.now() > endMs) throw new ScriptFailed('was stopped at its deadline');
       settleWorld(world);

@@ -3,6 +3,7 @@ import type { AddonObjects } from '../facts/addon-objects.ts';
 import type { BootstrapTokenFact, ClusterFacts, NodeFact, WorkloadFact } from '../facts/cluster-facts.ts';
 import { DNS_SERVICE } from '../facts/kubeadm-addons.ts';
 import type { EtcdAlarm, EtcdDatabase } from '../model/etcd.ts';
+import type { PodState } from './pods/pod-state.ts';
 
 /** An etcd member in the member list. */
 export interface SimMember {
@@ -33,6 +34,8 @@ export class SimCluster {
   nodes: Readonly<Record<string, NodeFact>> = {};
   configMaps: ClusterFacts['configMaps'] = {};
   workloads: Readonly<Record<string, WorkloadFact>> = {};
+  /** The workloads of users. Undefined until a test adds some with `changePods`. */
+  pods: PodState | undefined;
   /** The nodes on which each DaemonSet has an old pod. */
   oldPods: Readonly<Record<string, readonly string[]>> = {};
   plugin: ClusterFacts['plugin'];

@@ -5,6 +5,7 @@ import { admitKubelet, clientCertificate } from './client-certificate.ts';
 import { useSecrets } from './secrets-in-use.ts';
 import { initializeNode, isInCloud, marksOfCloud } from './sim-cloud.ts';
 import { replicate } from './sim-own-etcd.ts';
+import { runPods } from './sim-pods.ts';
 import { SimCluster } from './sim-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
@@ -15,6 +16,7 @@ import { watchEtcdVersion, watchVersions } from './watch-versions.ts';
 /**
  * Applies everything that happens by itself after a change.
  * Static pods start, etcd members start to vote or learn, and kubelets get access and create their Node objects.
+ * The pods of users follow the nodes.
  */
 export function settleWorld(world: SimWorld): void {
   for (const machine of world.machines.values()) {
@@ -37,6 +39,7 @@ export function settleWorld(world: SimWorld): void {
   watchEtcdVersion(world);
   watchTrust(world);
   watchTokens(world);
+  runPods(world, servers);
   replicate(world, servers);
 }
 

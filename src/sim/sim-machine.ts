@@ -67,6 +67,8 @@ export class SimMachine {
   versions: Readonly<Record<string, string>> = {};
   /** The version of the running kubelet, with its leading `v`. */
   kubeletVersion = '';
+  /** What that kubelet read at its start. */
+  loadedKubeletConfig = '';
   /** All parent directories of a file are included. */
   directories = DIRECTORIES;
   memory = AT_BOOT;
@@ -335,6 +337,7 @@ export class SimMachine {
     });
     if (unit !== KUBELET_UNIT) return;
     this.hasRegistered = false;
+    this.loadedKubeletConfig = this.text(KUBELET_CONFIG);
     this.kubeletVersion = `v${this.versions['/usr/local/bin/kubelet'] ?? ''}`;
   }
 
@@ -392,8 +395,8 @@ export class SimMachine {
   becomeCopyOf(other: SimMachine): void {
     const { facts, etcdMemberId, replica, versions, directories, ledger, rollback } = other;
     Object.assign(this, { facts, etcdMemberId, replica, versions, directories, ledger, rollback });
-    const { served, hasRegistered, kubeletVersion, memory, jobs, lock } = other;
-    Object.assign(this, { served, hasRegistered, kubeletVersion, memory, jobs, lock });
+    const { served, hasRegistered, kubeletVersion, loadedKubeletConfig, memory, jobs, lock } = other;
+    Object.assign(this, { served, hasRegistered, kubeletVersion, loadedKubeletConfig, memory, jobs, lock });
     for (const digest of other.blobs) this.blobs.add(digest);
     for (const digest of other.store) this.store.add(digest);
     this.#writtenAt = new Map(other.#writtenAt);

@@ -71,7 +71,7 @@ export class SimOperator {
       read: async (script, options) => (
         meter.sent(PROGRAMS.read.length + script.length),
         await this.#reach(machine),
-        answerTo(topicIn(options), this.#world, machine)
+        answerTo(topicIn(options), this.#world, machine, script)
       ),
       run: (request) => (meter.sent(sizeOf(request)), this.#run(machine, request)),
       follow: (run) => this.#follow(machine, run),

@@ -79,13 +79,13 @@ export class SimWorld {
   obstacleToLogin: (machine: SimMachine) => string | undefined = () => undefined;
   /** The members that the etcd of a node lists when an upgrade asks it. */
   listedBy: (node: string, members: readonly SimMember[]) => readonly SimMember[] = (_node, members) => members;
-  /** What the API lists for the judgement of drains. Steps do not change it. */
+  /** What the API lists while the cluster has no `pods`, for objects that their model lacks. Steps do not change it. */
   workloads: ListedWorkloads = {};
   /** The answer to a search for addresses. */
   addressSearch = 'end';
   /** Answers the script that checks `spec.rollout.conditions`. */
   conditions: () => string = () => '';
-  /** Judges dry runs. */
+  /** Judges the dry runs that the model of pods does not reject. */
   admission: Admission = () => undefined;
   /** The lines of the search for what a rollback loses. Undefined if it fails. */
   losses: readonly string[] | undefined = [];
@@ -348,7 +348,7 @@ export function etcdServersOf(machine: SimMachine): readonly string[] | undefine
 }
 
 /**
- * The simulation has no pods. A workload has one, unless the cluster file has scaled it.
+ * The model of pods has no add-ons. Each of their workloads has one pod, unless the cluster file has scaled it.
  * `more`: whether each of its pods on other workers is ready.
  */
 function podsOf(
