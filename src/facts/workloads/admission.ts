@@ -29,6 +29,8 @@ export interface Admissions {
   /** The pods of the node that have not ended. */
   readonly pods: readonly Pod[];
   readonly restarts: boolean;
+  /** Whether the restarted kubelet no longer allows a sysctl. */
+  readonly forbids: (sysctl: string) => boolean;
   /** Static pods that start afterwards, in this order. Each replaces the pod of its name. */
   readonly staticPods: readonly Pod[];
 }
@@ -37,15 +39,21 @@ export interface Admissions {
  * The pods that a kubelet ends by itself. That is no eviction, so budgets do not count. After a restart, it admits its
  * static pods, and then all others from the oldest to the newest (`HandlePodAdditions`).
  */
-export function judgeAdmissions({ node, pods, restarts, staticPods }: Admissions): readonly Concern[] {
+export function judgeAdmissions({ node, pods, restarts, forbids, staticPods }: Admissions): readonly Concern[] {
   const live = pods.filter(({ deleted }) => deleted === undefined).toSorted(byAdmission);
   const empty: Admitted = { pods: [], free: node.allocatable, concerns: [] };
-  const running = restarts ? live.reduce((now, pod) => admitAgain(now, pod, node), empty) : live.reduce(adding, empty);
+  const running = restarts
+    ? live.reduce((now, pod) => admitAgain(now, pod, { node, forbids }), empty)
+    : live.reduce(adding, empty);
   return staticPods.reduce(replace, running).concerns;
 }
 
-function admitAgain(now: Admitted, pod: Pod, node: Place): Admitted {
-  const why = whyUnfit(pod, node);
+function admitAgain(now: Admitted, pod: Pod, { node, forbids }: Pick<Admissions, 'node' | 'forbids'>): Admitted {
+  const sysctl = pod.sysctls?.find(forbids);
+  const why =
+    sysctl === undefined
+      ? whyUnfit(pod, node)
+      : `allowedUnsafeSysctls no longer has its sysctl ${sysctl} (SysctlForbidden)`;
   return why === undefined
     ? admit(now, pod, 'the restarted kubelet')
     : rejecting(now, pod, `the restarted kubelet does not admit it again: ${why}`);

@@ -368,6 +368,20 @@ describe('a restarted kubelet', () => {
       like(/^ended pod shop\/web-1 .*NodeAffinity/),
     ));
 
+  it.each<[string, readonly string[], readonly string[], boolean]>([
+    ['net.core.somaxconn', ['net.*'], [], true],
+    ['net/core/somaxconn', ['net.core.somaxconn'], ['kernel.msg*'], true],
+    ['net.core.somaxconn', ['net.*'], ['net.core.*'], false],
+    ['net.ipv4.tcp_syncookies', ['net.*'], [], false],
+    ['net.core.somaxconn', [], [], false],
+  ])('judges a pod with the sysctl %s if the allowed ones go from %j to %j', (name, before, after, isEnded) => {
+    const [was, config] = [{ allowedUnsafeSysctls: before }, { allowedUnsafeSysctls: after }];
+    const pods = [born('web-1', 1, { securityContext: { sysctls: [{ name, value: '1' }] } })];
+    expect(judge({ pods }, { node: 'w-1', restart: { config, was, isDrained: false } })).toEqual(
+      isEnded ? like(/^ended pod shop\/web-1 \[pod-loss\].*SysctlForbidden/) : [],
+    );
+  });
+
   it('ends a Burstable pod for a newer critical one, and keeps a Guaranteed one', () => {
     const cpu = requesting({ cpu: '400m' });
     const pods = [

@@ -6,6 +6,7 @@ import type { Course } from './homecoming.ts';
 import { judgeDrain, type Drain, type DrainVerdict } from './judge-drain.ts';
 import { Placement, Places } from './placement.ts';
 import { selectsNode } from './selectors.ts';
+import { isWithdrawn } from './sysctls.ts';
 import { hasEnded, type Budget, type Place, type Pod, type Volume, type WorkloadFacts } from './workload-facts.ts';
 import { WorkloadIndex } from './workload-index.ts';
 
@@ -153,7 +154,14 @@ function ofKubelet(
   // Static pods change after the node is back, when the evicted pods may have returned.
   const isEmptied = restart?.isDrained === true && staticPods.length === 0;
   const pods = index.activeOn(node.name).filter(({ sort }) => !isEmptied || sort !== 'plain');
-  return judgeAdmissions({ node: afterRestart(node, restart), pods, restarts: restart !== undefined, staticPods });
+  const forbids = (sysctl: string): boolean => isWithdrawn(sysctl, restart?.was, restart?.config);
+  return judgeAdmissions({
+    node: afterRestart(node, restart),
+    pods,
+    restarts: restart !== undefined,
+    forbids,
+    staticPods,
+  });
 }
 
 function afterRestart(node: Place, restart: NodeMaintenance['restart']): Place {

@@ -50,7 +50,12 @@ export function parsePod({ metadata, spec: given, status = {} }: Named<PodJson>)
     ephemerals: volumes.flatMap((volume) => (volume.ephemeral === undefined ? [] : [volume.name])),
     hostPaths: writableHostPaths(spec),
     isSafeToEvict: metadata.annotations?.[SAFE_TO_EVICT] === 'true',
+    ...sysctlsOf(spec),
   };
+}
+
+function sysctlsOf({ securityContext: { sysctls = [] } = {} }: SpecJson): Pick<Pod, 'sysctls'> {
+  return sysctls.length === 0 ? {} : { sysctls: sysctls.map(({ name }) => name) };
 }
 
 function sortOf({ annotations = {}, ownerReferences = [] }: ObjectMeta): Pod['sort'] {

@@ -98,6 +98,8 @@ export interface Pod {
   readonly hostPaths: readonly string[];
   /** Its owner has declared that it keeps nothing of value on its node. */
   readonly isSafeToEvict: boolean;
+  /** The names of its sysctls. Absent if it sets none. */
+  readonly sysctls?: readonly string[];
 }
 
 /** A PodDisruptionBudget. */
