@@ -3,23 +3,16 @@ import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import pLimit from 'p-limit';
-import { ensureArtifacts } from '../../../src/artifacts/ensure-artifacts.ts';
-import { defaultVersion, release } from '../../../src/catalogue/catalogue.ts';
 import { ADMIN_CONF, CLUSTER_CA } from '../../../src/facts/kubernetes-paths.ts';
-import { serveAsControlPlane } from '../../artifacts/local-control-plane.ts';
 import { LocalPrograms } from '../../artifacts/local-programs.ts';
 import type { Daemon } from '../daemons.ts';
-import { ensureKwok } from './kwok.ts';
+import { DOWN, FAST, serveWithKwok } from './kwok.ts';
 import { largeNode, noise, podTemplate, times } from './large-objects.ts';
 
 export const REPLICAS = 10;
-/** The label of a Node without a kubelet. */
-const DOWN = 'down';
 const NAMESPACES = 20;
 const IN_FLIGHT = 8;
 const SETTLED_WITHIN_MS = 45 * 60_000;
-/** The defaults would need an hour to fill the cluster. */
-const FAST = { 'kube-api-qps': 500, 'kube-api-burst': 500 };
 
 export const namespaceOf = (app: number): string => `shop-${app % NAMESPACES}`;
 
@@ -36,29 +29,9 @@ export class LargeCluster {
 
   async start(nodes: number, signal: AbortSignal): Promise<void> {
     const { local } = this;
-    const kwok = await ensureKwok(signal);
-    const made = await ensureArtifacts(release(defaultVersion), ['kube-scheduler'], { signal });
     // Each pod is written three times. Their old revisions would fill etcd.
-    await serveAsControlPlane(local, { 'etcd-compaction-interval': '1m' });
+    await serveWithKwok(local, { 'etcd-compaction-interval': '1m' }, signal);
     this.#agent = new Agent({ keepAlive: true, ca: readFileSync(local.root.at(CLUSTER_CA)) });
-    const kubeconfig = `--kubeconfig=${local.root.at(ADMIN_CONF)}`;
-    const fast = Object.entries(FAST).map(([flag, value]) => `--${flag}=${value}`);
-    local.daemons.start(made.get('kube-scheduler')!.path, [
-      kubeconfig,
-      '--secure-port=0',
-      '--leader-elect=false',
-      ...fast,
-    ]);
-    local.daemons.start(kwok.program, [
-      ...[
-        kubeconfig,
-        `--manage-nodes-with-label-selector=!${DOWN}`,
-        '--node-lease-duration-seconds=200',
-        '--cidr=10.128.0.0/9',
-        '-v=WARN',
-      ],
-      ...kwok.stages.map((stage) => `--config=${stage}`),
-    ]);
     await this.#each(NAMESPACES, (each) =>
       this.create('/api/v1/namespaces', { metadata: { name: namespaceOf(each) } }),
     );
