@@ -131,6 +131,13 @@ export default {
       to: { dependencyTypes: ['core'], path: `^(node:)?${anyOf(impureBuiltins)}$` },
     },
     {
+      name: 'independent-pods',
+      comment: 'the model of pods judges the product, so it shares no code with it',
+      severity: 'error',
+      from: { path: '^src/sim/pods/', pathNot: TESTS },
+      to: { pathNot: '^src/sim/pods/' },
+    },
+    {
       name: 'no-cycles',
       comment: 'two files may not import each other, directly or through others',
       severity: 'error',

@@ -60,7 +60,10 @@ type PlainId =
 export type Topic =
   | { readonly id: PlainId }
   | { readonly id: 'adoption-survey'; readonly texts: readonly string[]; readonly publicFiles: readonly string[] }
-  | { readonly id: 'api-requests'; readonly requests: readonly { readonly method: string; readonly path: string; readonly body?: unknown }[] }
+  | {
+      readonly id: 'api-requests';
+      readonly requests: readonly { readonly method: string; readonly path: string; readonly body?: unknown }[];
+    }
   | { readonly id: 'etcd-members'; readonly servers: readonly string[] | undefined }
   | { readonly id: 'host'; readonly probes: MergedProbes }
   | { readonly id: 'lists'; readonly lists: ApiLists }

@@ -74,7 +74,9 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   'confirmed-servers': nothing,
   dial: nothing,
   'etcd-members': (world, machine, topic, script) =>
-    topic.servers === undefined ? ofCluster(world, machine, topic, script) : encodeMembersAt(world, machine, topic.servers),
+    topic.servers === undefined
+      ? ofCluster(world, machine, topic, script)
+      : encodeMembersAt(world, machine, topic.servers),
   evidence: nothing,
   'file-history': (_world, machine) =>
     [
@@ -125,7 +127,8 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   'token-secrets': () => 'secret|default/build|2026-12-01\n',
   trouble: noSections,
   upgrade: beforeUpgrade,
-  'write-samples': ({ cluster }, _machine, _topic, script) => (cluster?.pods === undefined ? '' : samplesOfPods(script, cluster.pods)),
+  'write-samples': ({ cluster }, _machine, _topic, script) =>
+    cluster?.pods === undefined ? '' : samplesOfPods(script, cluster.pods),
 };
 
 /** What the question's script would print on this machine. */

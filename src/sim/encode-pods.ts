@@ -22,7 +22,10 @@ function nodeJson(world: SimWorld, node: NodeFact): object {
   const [{ name, labels, annotations }, { isReady, isCordoned, allocatableMiB }] = [node, podNodeOf(world, node)];
   const machine = world.machines.get(toHostId(name));
   const capacity = { cpu: String(machine?.facts.platform.cpus ?? 0), memory: `${capacityMiB(machine)}Mi`, pods: '110' };
-  const taints = [...node.taints, ...(isReady ? [] : [{ key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' }])];
+  const taints = [
+    ...node.taints,
+    ...(isReady ? [] : [{ key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' }]),
+  ];
   return {
     metadata: { name, labels: { [HOSTNAME]: name, ...labels }, annotations },
     spec: { taints, unschedulable: isCordoned },
@@ -32,7 +35,11 @@ function nodeJson(world: SimWorld, node: NodeFact): object {
 
 function mirrorPods(world: SimWorld, { name }: NodeFact): readonly object[] {
   return staticPodsOn(world.machines.get(toHostId(name))).map(([program, memoryMiB]) => ({
-    metadata: { name: `${program}-${name}`, namespace: 'kube-system', annotations: { 'kubernetes.io/config.mirror': '' } },
+    metadata: {
+      name: `${program}-${name}`,
+      namespace: 'kube-system',
+      annotations: { 'kubernetes.io/config.mirror': '' },
+    },
     spec: {
       nodeName: name,
       priority: STATIC_PRIORITY,

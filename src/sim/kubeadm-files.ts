@@ -98,7 +98,11 @@ function manifest({ name: program, command, image, patch }: Pod, extra: Volumes 
       priority: STATIC_PRIORITY,
       volumes: volumes.toSorted(byName),
     },
-    metadata: { name: program, namespace: 'kube-system', ...(labels.length > 0 && { labels: Object.fromEntries(labels) }) },
+    metadata: {
+      name: program,
+      namespace: 'kube-system',
+      ...(labels.length > 0 && { labels: Object.fromEntries(labels) }),
+    },
   });
 }
 

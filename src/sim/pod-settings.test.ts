@@ -1,9 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import { manifestPath, STATIC_PODS, type StaticPod } from '../facts/kubernetes-paths.ts';
+import { manifestPath, type StaticPod } from '../facts/kubernetes-paths.ts';
 import { parseManifest } from '../facts/probes/manifests.ts';
-import { nodeJson, podJson, requesting } from '../facts/workloads/testing/api-objects.ts';
 import { backupOf } from '../operations/backup/testing/backup-of.ts';
 import { restoreOn } from '../operations/backup/testing/simulated-commands.ts';
 import { withValue } from '../planners/documents/yaml-edit.ts';
@@ -12,6 +11,8 @@ import { applyOn, loadedOf, madeFor, never, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { powerUp } from './mishaps.ts';
 import { planWithArtifacts } from './plan-with-artifacts.ts';
+import { withApps } from './pods/pod-state.ts';
+import { changePods, podNodeOf } from './sim-pods.ts';
 import { SimOperator } from './sim-operator.ts';
 import { settleWorld } from './sim-controllers.ts';
 import { SimWorld } from './sim-world.ts';
@@ -208,26 +209,14 @@ it.each([
   }
 });
 
-/** Each control plane offers 3996 MiB, of which its etcd requests 100, its API server `own`, and a database 2000. */
-function withDatabase(from: SimWorld, own = '0'): SimWorld {
+/** A database leaves `roomMiB` on each control plane. */
+function withDatabase(from: SimWorld, roomMiB: number): SimWorld {
   const world = copyOf(from);
-  const mirror = (program: string, node: string, memory: string): object =>
-    podJson(`${program}-${node}`, node, {
-      metadata: { namespace: 'kube-system', annotations: { 'kubernetes.io/config.mirror': 'a' } },
-      spec: { ...requesting({ memory }), priority: 2_000_001_000 },
-    });
-  for (const node of PLANES)
-    for (const name of STATIC_PODS) {
-      const [machine, path] = [world.machine(node), manifestPath(name)];
-      const pod = parse(machine.text(path)) as { readonly metadata?: object };
-      machine.write(path, JSON.stringify({ ...pod, metadata: { ...pod.metadata, name, namespace: 'kube-system' } }));
-    }
-  const pods = PLANES.flatMap((node, index) => [
-    mirror('kube-apiserver', node, own),
-    mirror('etcd', node, '100Mi'),
-    podJson(`db-${index}`, node, { spec: requesting({ memory: '2000Mi' }) }),
-  ]);
-  world.workloads = { nodes: PLANES.map((name) => nodeJson(name)), pods };
+  const { allocatableMiB, staticMiB } = podNodeOf(world, world.cluster!.nodes['cp-1']!);
+  const memoryMiB = Math.floor(allocatableMiB - staticMiB - roomMiB);
+  changePods(world, (state) =>
+    withApps(state, { name: 'db', namespace: 'shop', replicas: 3, memoryMiB, nodes: PLANES }),
+  );
   return world;
 }
 const asking = (memory: string, group = 'requests') => ({ resources: { [group]: { memory } } });
@@ -237,12 +226,14 @@ it.each([
   ['a limit, which is also the request', { scheduler: { extraArgs: {}, ...asking('1897Mi', 'limits') } }],
   ['two requests that fit one by one', { apiServer: asking('1000Mi'), etcd: asking('1000Mi') }],
 ])('needs --allow for the pods that kubelets would end for %s', async (_what, entry) => {
-  const [world, file] = [withDatabase(withoutKeys), fileOf(entry)];
+  const [world, file] = [withDatabase(withoutKeys, 1896), fileOf(entry)];
   expect((await planOn(world, file)).json).toMatchObject({
     allow: PLANES.map((node) => `pod-loss=${node}`),
     workloads: PLANES.map((node, index) => ({
       node,
-      concerns: [{ object: `pod shop/db-${index}`, why: expect.stringContaining('to make room for the critical pod') }],
+      concerns: [
+        { object: `pod shop/db-0000${index}`, why: expect.stringContaining('to make room for the critical pod') },
+      ],
     })),
   });
   const run = planWithArtifacts(file, madeFor, {
@@ -253,12 +244,15 @@ it.each([
   });
   await expect(world.clock.drive(run)).rejects.toMatchObject({
     code: 'refused',
-    details: PLANES.map((node, index) => expect.stringContaining(`${node}: pod shop/db-${index}`) as string),
+    details: PLANES.map((node, index) => expect.stringContaining(`${node}: pod shop/db-0000${index}`) as string),
   });
 });
 
 it('needs no --allow for a request that fits in place of the old one', async () => {
   const file = fileOf({ ...SETTINGS, apiServer: asking('1896Mi') });
-  const { json } = await planOn(withDatabase(withKeys, '1Gi'), file);
+  const world = withDatabase(withKeys, 1896 - 1024);
+  const { json } = await planOn(world, file);
   expect([json.allow, json.workloads, json.steps.length > 0]).toEqual([[], undefined, true]);
+  await applyOnly(world, file);
+  expect(world.cluster?.pods?.ended).toEqual([]);
 });

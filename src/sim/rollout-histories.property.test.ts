@@ -4,6 +4,7 @@ import { anyHistory, WORKERS, type History } from './testing/any-history.ts';
 import type { DamagedCluster } from './testing/damaged-cluster.ts';
 import { PROPERTIES, type Property } from './testing/history-judge.ts';
 import { liveHistory, type Lived, type Mutant } from './testing/live-history.ts';
+import { shortened } from './testing/shortened.ts';
 
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 3_600_000 });
 
@@ -13,13 +14,8 @@ const histories = await fc.sample(anyHistory, { seed, numRuns: sweep === 'all' |
 
 const breaks = ({ faults }: Lived, property: Property): boolean => faults.some((each) => each.property === property);
 
-/** Leaves out each event that the fault does not need. */
-async function shortened(history: History, property: Property): Promise<readonly string[]> {
-  let shortest = history;
-  for (const index of [...history.events.keys()].reverse()) {
-    const shorter = { ...shortest, events: shortest.events.toSpliced(index, 1) };
-    if (breaks(await liveHistory(shorter), property)) shortest = shorter;
-  }
+async function counterexample(history: History, property: Property): Promise<readonly string[]> {
+  const shortest = await shortened(history, async (each) => breaks(await liveHistory(each), property));
   return [`seed ${seed}: ${JSON.stringify(shortest)}`, ...(await liveHistory(shortest)).log];
 }
 
@@ -31,7 +27,7 @@ describe('in any history', () => {
 
   it.each(Object.entries(PROPERTIES) as [Property, string][])('%s: %s', async (property) => {
     const [history] = [...lived].find(([, each]) => breaks(each, property)) ?? [];
-    expect(history && (await shortened(history, property)).join('\n')).toBeUndefined();
+    expect(history && (await counterexample(history, property)).join('\n')).toBeUndefined();
   });
 
   it('each property had occasions to fail', () => {

@@ -41,7 +41,8 @@ export function staticPodsOn(machine: SimMachine | undefined): readonly (readonl
   });
 }
 
-export const capacityMiB = (machine: SimMachine | undefined): number => (machine?.facts.platform.memoryBytes ?? 0) / MIB;
+export const capacityMiB = (machine: SimMachine | undefined): number =>
+  (machine?.facts.platform.memoryBytes ?? 0) / MIB;
 
 export function podNodeOf(world: SimWorld, { name, isCordoned, taints }: NodeFact): PodNode {
   const machine = world.machines.get(toHostId(name));

@@ -5,7 +5,9 @@ import { controlPlane } from '../spec/testing/cluster-texts.ts';
 import { applyOn, planOn, type Hooks } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { powerUp } from './mishaps.ts';
+import { readyOf, withApps, withoutPods } from './pods/pod-state.ts';
 import { settleWorld } from './sim-controllers.ts';
+import { changePods } from './sim-pods.ts';
 import { SimWorld } from './sim-world.ts';
 import { fileWith } from './testing/small-file.ts';
 
@@ -35,55 +37,35 @@ function serversOf(world: SimWorld): readonly AcceptedTokens[] {
   });
 }
 
-/** Pods get a token from every API server at every moment, and keep it. test/artifacts confirms the rule. */
+/** A world with a running pod. An API server that rejects one of its tokens is a violation. */
 class Pods {
-  readonly rejected = new Set<string>();
-  readonly #tokens = new Map<string, AcceptedTokens>();
   readonly world: SimWorld;
 
   constructor(world: SimWorld = copyWorld(deployed, plain.cluster)) {
     this.world = world;
-    this.#look();
+    const app = { name: 'operator', namespace: 'shop', replicas: 1, memoryMiB: 100, nodes: ['cp-1'] };
+    changePods(world, (state) => withApps(state, app));
+    expect(readyOf(world.cluster!.pods!, app)).toBe(1);
   }
 
   /** Returns the steps that restart an API server. */
-  async apply(file: File, onRecord?: Hooks['onRecord']): Promise<readonly string[]> {
-    const { records } = await applyOn(this.world, file, {
-      onRecord: (attempt) => {
-        this.#look();
-        onRecord?.(attempt);
-      },
-    });
+  async apply(file: File, onRecord: Hooks['onRecord'] = () => undefined): Promise<readonly string[]> {
+    const { records } = await applyOn(this.world, file, { onRecord });
     const started = records.flatMap((record) => (record.type === 'step.started' ? [record.step] : []));
     return started.filter((id) => /kube-apiserver$|issuer$/.test(id));
-  }
-
-  #look(): void {
-    const servers = serversOf(this.world);
-    for (const server of servers) this.#tokens.set(JSON.stringify(server), server);
-    for (const [
-      token,
-      {
-        issuers: [signer = ''],
-        audiences,
-      },
-    ] of this.#tokens)
-      for (const server of servers)
-        if (!server.issuers.includes(signer) || !audiences.some((each) => server.audiences.includes(each)))
-          this.rejected.add(token);
   }
 }
 
 const IN_TURN = ['cp-1/kube-apiserver', 'cp-2/kube-apiserver', 'cp-3/kube-apiserver'];
 
 /** What is left to do or went wrong, and the issuers on which all API servers agree. */
-async function stateOf({ world, rejected }: Pods, file: File) {
+async function stateOf({ world }: Pods, file: File) {
   const { plan, json } = await planOn(world, file);
   const issuers = new Set(serversOf(world).map((server) => server.issuers.join(' ')));
-  return [[...rejected], world.violations, plan.steps, json.settings, [...issuers]];
+  return [world.violations, plan.steps, json.settings, [...issuers]];
 }
 
-const settledWith = (issuers: readonly string[]) => [[], [], [], undefined, [issuers.join(' ')]];
+const settledWith = (issuers: readonly string[]) => [[], [], undefined, [issuers.join(' ')]];
 
 it('all API servers accept a new issuer before one signs with it, and the old one stays accepted', async () => {
   const pods = new Pods();
@@ -137,6 +119,8 @@ it('a new cluster gets only the values of its file, and other audiences replace 
   });
   await pods.apply(of('b,a'));
   expect(await stateOf(pods, of('b,a'))).toEqual(settledWith([NEW]));
+  changePods(pods.world, (state) => withoutPods(state, state.pods));
   await pods.apply(of('b'));
+  expect(pods.world.violations).toEqual([]);
   expect(serversOf(pods.world)).toEqual([{ issuers: [NEW], audiences: ['b'] }]);
 });

@@ -54,7 +54,9 @@ function afterItsNode(pod: Pod, { nodes, nowMs }: Surroundings): readonly Pod[] 
 
 function isAdmitted(state: PodState, app: App, { isHeld }: Surroundings): boolean {
   if (!isHeld) return whyNotCreated(state, app) === undefined;
-  return !violatesPodSecurity(state, app) && (app.webhook !== undefined || webhooksFor(state, app.namespace).length === 0);
+  return (
+    !violatesPodSecurity(state, app) && (app.webhook !== undefined || webhooksFor(state, app.namespace).length === 0)
+  );
 }
 
 function replicate(state: PodState, app: App, around: Surroundings): PodState {

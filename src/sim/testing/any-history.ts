@@ -55,9 +55,9 @@ export interface History {
   readonly events: readonly HistoryEvent[];
 }
 
-const weighted = <T>(...choices: readonly (readonly [number, fc.Arbitrary<T>])[]): fc.Arbitrary<T> =>
+export const weighted = <T>(...choices: readonly (readonly [number, fc.Arbitrary<T>])[]): fc.Arbitrary<T> =>
   fc.oneof(...choices.map(([weight, arbitrary]) => ({ weight, arbitrary })));
-const just = <const T>(value: T): fc.Arbitrary<T> => fc.constant(value);
+export const just = <const T>(value: T): fc.Arbitrary<T> => fc.constant(value);
 
 const worker = fc.constantFrom(...WORKERS);
 const target = fc.oneof(just('canary'), worker);
@@ -107,8 +107,10 @@ const another = weighted<HistoryEvent>(
   [3, just({ is: 'allow' })],
   [2, fc.record({ is: just('older file'), age: fc.integer({ min: 1, max: 3 }) })],
 );
-const maybe = (event: fc.Arbitrary<HistoryEvent>, freq = 2): fc.Arbitrary<HistoryEvent | undefined> =>
-  fc.option(event, { nil: undefined, freq });
+export const maybe = <Event = HistoryEvent>(
+  event: fc.Arbitrary<NoInfer<Event>>,
+  freq = 2,
+): fc.Arbitrary<Event | undefined> => fc.option(event, { nil: undefined, freq });
 
 /** Events in any order would seldom meet a rollout that has stopped halfway. */
 const episode = fc.tuple(
