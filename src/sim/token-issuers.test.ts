@@ -45,7 +45,7 @@ class Pods {
     this.world = world;
     const app = { name: 'operator', namespace: 'shop', replicas: 1, memoryMiB: 100, nodes: ['cp-1'] };
     changePods(world, (state) => withApps(state, app));
-    expect(readyOf(world.cluster!.pods!, app)).toBe(1);
+    if (readyOf(world.cluster!.pods!, app) === 0) throw new Error('the pod has not started');
   }
 
   /** Returns the steps that restart an API server. */

@@ -4,7 +4,7 @@ import { CONTROL_PLANE_TAINT, podsOf, readyOf, type App, type Pod, type PodState
 /** `system-node-critical`. */
 export const STATIC_PRIORITY = 2_000_001_000;
 export const HOSTNAME = 'kubernetes.io/hostname';
-export const LEVEL_LABEL = 'pod-security.kubernetes.io/enforce';
+const LEVEL_LABEL = 'pod-security.kubernetes.io/enforce';
 
 const metadataOf = ({ name, namespace }: App) => ({ name, namespace });
 const labelsOf = ({ name }: App) => ({ app: name });

@@ -5,11 +5,15 @@ import { withApps, withLevel, type App } from '../pods/pod-state.ts';
 import { settleWorld } from '../sim-controllers.ts';
 import { changePods } from '../sim-pods.ts';
 import type { SimWorld } from '../sim-world.ts';
-import type { Happening } from './any-workload-history.ts';
+import type { Happening, WorkloadEvent } from './any-workload-history.ts';
 import { workerAt, type WorkloadFile } from './workload-files.ts';
 import type { HandEdit } from './workload-judge.ts';
 
 const SYSCTL = 'net.core.somaxconn';
+
+const HAPPENINGS: readonly Happening['is'][] = ['hand edit', 'webhook', 'pod security', 'dies', 'fix'];
+
+export const isHappening = (event: WorkloadEvent): event is Happening => HAPPENINGS.some((is) => is === event.is);
 
 /** Does nothing if the cluster has a workload of that name. */
 function install(world: SimWorld, app: App): void {

@@ -15,11 +15,12 @@ import { planWithArtifacts } from '../plan-with-artifacts.ts';
 import { settleWorld } from '../sim-controllers.ts';
 import { SimWorld } from '../sim-world.ts';
 import type { Edit, Operation, WorkloadEvent, WorkloadHistory } from './any-workload-history.ts';
-import { happen, installFirstApps } from './happenings.ts';
+import { happen, installFirstApps, isHappening } from './happenings.ts';
 import {
   edited,
   FIRST_FILE,
   INTERMEDIATES,
+  isEdit,
   MACHINES,
   workerAt,
   type LoadFile,
@@ -44,7 +45,7 @@ export interface WorkloadMutant {
   readonly meddles?: (world: SimWorld) => void;
 }
 
-export type LiveWorkloads = (history: WorkloadHistory, mutant?: WorkloadMutant) => Promise<LivedWorkloads>;
+type LiveWorkloads = (history: WorkloadHistory, mutant?: WorkloadMutant) => Promise<LivedWorkloads>;
 
 /** Returns a function that runs the events of a history on a new cluster with pods. */
 export function workloadLives(load: LoadFile): LiveWorkloads {
@@ -132,22 +133,15 @@ class User {
 
   async live(event: WorkloadEvent): Promise<void> {
     this.log.push(JSON.stringify(event));
-    switch (event.is) {
-      case 'hand edit':
-      case 'webhook':
-      case 'pod security':
-      case 'dies':
-      case 'fix': {
-        const edit = happen(event, this.#world, this.#file);
-        if (edit !== undefined) this.judge.edits = [...this.judge.edits, edit];
-        return this.#passTime();
-      }
-      default:
-        this.ends.push(`${event.is}: ${await this.#operate(event, { killedAt: event.killedAt })}`);
-    }
+    if (isHappening(event)) {
+      const edit = happen(event, this.#world, this.#file);
+      if (edit !== undefined) this.judge.edits = [...this.judge.edits, edit];
+      await this.#passTime();
+    } else this.ends.push(`${event.is}: ${await this.#operate(event, { killedAt: event.killedAt })}`);
   }
 
   async #operate(event: Operation, how: How): Promise<End> {
+    if (isEdit(event)) return this.#edit(event, how);
     const file = this.#file;
     switch (event.is) {
       case 'retry':
@@ -162,8 +156,6 @@ class User {
         return this.#rotate(event.what, how);
       case 'restore':
         return this.#restore(event.dies);
-      default:
-        return this.#edit(event, how);
     }
   }
 
@@ -262,7 +254,7 @@ class User {
   }
 }
 
-const linesOf = ({ message, details, hint = '' }: AppError): readonly string[] => [message, ...details, hint];
+const linesOf = ({ message, details, hint }: AppError): readonly string[] => [message, ...details, hint];
 
 function endOf({ outcome, records, planned }: Awaited<ReturnType<Command>>): readonly [End, readonly string[]] {
   const done = records.flatMap((record) => (record.type === 'step.finished' ? record.step : []));

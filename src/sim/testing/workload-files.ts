@@ -1,7 +1,7 @@
 import { caSetting, issue } from '../../../test/lab-support/company-ca.ts';
 import { readClusterFile, type LoadedCluster } from '../../app/files/cluster-file.ts';
 import { clusterText, controlPlane } from '../../spec/testing/cluster-texts.ts';
-import type { Edit, WorkloadHistory } from './any-workload-history.ts';
+import type { Edit, Operation, WorkloadHistory } from './any-workload-history.ts';
 import { workerLine } from './small-file.ts';
 
 /** What histories change in a cluster file. */
@@ -26,6 +26,10 @@ export const INTERMEDIATES = 3;
 const MEMORY = { request: { small: '512Mi', large: '2Gi' }, reservation: { small: '256Mi', large: '2Gi' } };
 
 export const workerAt = ({ workers }: WorkloadFile, place: number): string => `w-${workers[place % workers.length]}`;
+
+const COMMANDS: readonly Exclude<Operation, Edit>['is'][] = ['retry', 'older file', 'reboot', 'rotate', 'restore'];
+
+export const isEdit = (event: Operation): event is Edit => COMMANDS.every((is) => is !== event.is);
 
 /** `turn`: a number that no earlier edit had. `used`: the machines that have been in a file. */
 export function edited(file: WorkloadFile, edit: Edit, turn: number, used: ReadonlySet<number>): WorkloadFile {

@@ -155,7 +155,8 @@ export class WorkloadJudge {
     const text = this.#world.machine('cp-1').text(CLUSTER_CA);
     const now: readonly string[] = text.match(/-BEGIN CERTIFICATE-+[^-]+/g) ?? [];
     if (now.some((ca) => this.#retired.delete(ca))) this.#fault('trust', 'cp-1 trusts a CA that it had retired');
-    for (const ca of now.length === 0 ? [] : this.#trusted) if (!now.includes(ca)) this.#retired.add(ca);
+    const gone = this.#trusted.filter((ca) => now.length > 0 && !now.includes(ca));
+    for (const ca of gone) this.#retired.add(ca);
     this.#trusted = now;
   }
 

@@ -228,10 +228,11 @@ async function expectSameOutcomes(what: string): Promise<void> {
     next = following(found);
     return isDeepStrictEqual(found, expected()) || undefined;
   };
-  await real.local.daemons.pollUntil(agree, { what, deadlineMs: 90_000, everyMs: 200 }).catch((error: unknown) => {
-    expect(found, what).toEqual(expected());
-    throw error;
-  });
+  const waiting = real.local.daemons.pollUntil(agree, { what, deadlineMs: 90_000, everyMs: 200 });
+  // The difference says more than the timeout.
+  await Promise.allSettled([waiting]);
+  expect(found, what).toEqual(expected());
+  await waiting;
   model = next;
   for (const { pods, isRejected, nextPod } of found) {
     if (isRejected) reached.add(nextPod);
