@@ -61,8 +61,12 @@ describe('the commands of the page for leaving kubewright', () => {
 
   it('join a worker', async () => {
     // The machine keeps the files that the page asks to copy, and forgets the pod subnet of its old Node.
-    await read(worker, 'kubeadm reset --force && { ip link delete cni0; ip link delete flannel.1; true; }');
+    await read(
+      worker,
+      'kubeadm reset --force && { ip link delete cni0; ip link delete flannel.1; rm -r /run/flannel; }',
+    );
     await kubectl('delete node w-1');
+    await kubectl('delete pods -A --field-selector spec.nodeName=w-1 --force');
     await kubectl(`-n kube-system patch configmap kubewright-addresses -p '{"data":{"w-1":null,"own_w-1":null}}'`);
     const printed = await fromPage(controlPlane, JOIN.replace('w-4', 'w-1').replace('10.0.0.24', worker.address));
     const [command] = /^kubeadm join .*/m.exec(printed)!;
