@@ -324,3 +324,16 @@ describe('objects', async () => {
     expect(JSON.stringify(wanted.objects)).not.toMatch(/system:anonymous|"kind":"Secret"|cluster-admin/);
   });
 });
+
+it.each([
+  ['has read them', false],
+  ['has started without them', true],
+])('restarts containerd for its lost settings only if it must: it %s', async (_what, hasRestarted) => {
+  const ill = new DamagedCluster();
+  const machine = ill.world.machine('cp-2');
+  machine.remove('/etc/containerd/config.toml');
+  if (hasRestarted) machine.start('containerd.service');
+  const { exitCode, done } = await ill.apply();
+  expect([exitCode, done[0], done.length > 1]).toEqual([0, 'cp-2/repair', hasRestarted]);
+  expect((await ill.plan()).plan.steps).toEqual([]);
+});

@@ -158,9 +158,11 @@ function startOf({ context, damage, seen }: Case): NodeStartedAction {
   const components = seen.inspections.get(node)?.components;
   const unit = link && unitOf(link);
   const isRestart = paths.length === 0 && isStarting !== true;
-  // A containerd that works has its program in memory. Its restart would have to wait until etcd can spare the member.
+  // A containerd that works has its program and settings in memory. Its restart would wait until etcd can spare the
+  // member, and a join that brings back another member would wait for this repair. If containerd has started with
+  // other files, the usual plan restarts it.
   const isInUse = (path: string): boolean =>
-    path.endsWith('/bin/containerd') && ownFlaws[path] === 'missing' && link === undefined;
+    /\/bin\/containerd$|^\/etc\/containerd\//.test(path) && ownFlaws[path] === 'missing' && link === undefined;
   const unread = paths.filter((path) => !isInUse(path));
   const readers = [
     ...READERS.flatMap(([reader, read]) => (unread.some((path) => read.test(path)) ? reader : [])),
