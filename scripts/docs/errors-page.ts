@@ -55,6 +55,7 @@ export function errorsPage(): string {
         'With `-o json`, it is one JSON object on standard output:',
       `\`\`\`json\n${example()}\n\`\`\``,
       '`details` has further lines, such as every problem of a file, or messages of a machine. ' +
+        'If the hint is to run one complete command, the field `command` has it. ' +
         'If preflight stops the command, its report (`kind: Report`) is printed instead.',
       `## Exit codes\n\n${markdownTable(['exit', 'meaning'], exits)}\n\n` +
         'If several apply, kubewright returns the first of 3, 8, 5, 4, 6, 7.',

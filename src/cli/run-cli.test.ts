@@ -5,7 +5,11 @@ import { runOnBench } from './testing/cli-bench.ts';
 
 it.each([['-ojson'], ['-o=json'], ['-o', 'json']])('takes %s %s for JSON, as kubectl does', async (...words) => {
   const { exitCode, stdout } = await runOnBench(['plan', ...words], {
-    verbs: { clusterFile: async () => ({ readClusterFile: () => Promise.reject(new AppError('refused', 'no')) }) },
+    verbs: {
+      clusterFile: async () => ({
+        readClusterFile: () => Promise.reject(new AppError('refused', 'no', { hint: 'fix it' })),
+      }),
+    },
   });
   expect({ exitCode, code: (JSON.parse(stdout) as { readonly error: { readonly code: string } }).error.code }).toEqual({
     exitCode: 5,

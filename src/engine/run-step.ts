@@ -230,6 +230,7 @@ async function judgeUnlessStopped<G>(gate: G, look: GateLook<G>): Promise<GateVe
 function giveUp<G>(found: Found<G>, look: GateLook<G>, waitedMs: number): AppError {
   const { why, details, mayOpen } = found.verdict;
   look.onJudged(found.index, found.verdict);
-  if (!mayOpen) return new AppError('refused', why, { details });
+  if (!mayOpen)
+    return new AppError('refused', why, { details, hint: 'fix what is listed, then run the command again' });
   return new AppError('gate-closed', `${why} (waited ${Math.round(waitedMs / 1000)} s)`, { details, retry: 'safe' });
 }

@@ -4,11 +4,16 @@ import { expect, it } from 'vitest';
 import { AppError } from './app-error.ts';
 
 it('words what was changed, and keeps the rest for other lines', () => {
-  expect(new AppError('refused', 'w-1 is down', { changed: 'nothing' })).toMatchObject({
+  expect(new AppError('host-unreachable', 'w-1 is down', { changed: 'nothing' })).toMatchObject({
     message: 'w-1 is down; nothing was changed',
     what: 'w-1 is down',
   });
-  expect(new AppError('refused', 'w-1 is down').message).toBe('w-1 is down');
+  expect(new AppError('host-unreachable', 'w-1 is down').message).toBe('w-1 is down');
+});
+
+it('a refusal without advice does not compile', () => {
+  // @ts-expect-error It has no hint.
+  expect(new AppError('refused', 'w-1 is down').command).toBeUndefined();
 });
 
 /** After a repair or a first upgrade, such a message would stay as it is, and be wrong. */

@@ -23,6 +23,8 @@ export interface AppErrorOptions {
   readonly changed?: Changed;
   /** The next thing to do, as one imperative line. */
   readonly hint?: string;
+  /** Set if the hint is to run one complete command. `next:` then has only that. */
+  readonly command?: string | undefined;
   readonly retry?: Retry;
   /** Further lines for a person: remote output (trimmed, redacted), all problems of a file. */
   readonly details?: readonly string[];
@@ -39,11 +41,15 @@ export class AppError extends Error {
   readonly what: string;
   readonly changed: Changed | undefined;
   readonly hint: string;
+  readonly command: string | undefined;
   readonly retry: Retry;
   readonly details: readonly string[];
   readonly answer: object | undefined;
   readonly found: FoundCause | undefined;
 
+  /** A refusal must have its own advice, because no general one fits. */
+  constructor(code: ErrorCode, what: string, options: AppErrorOptions & { readonly hint: string });
+  constructor(code: Exclude<ErrorCode, 'refused'>, what: string, options?: AppErrorOptions);
   constructor(code: ErrorCode, what: string, options: AppErrorOptions = {}) {
     const message = options.changed === undefined ? what : `${what}; ${options.changed} was changed`;
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
@@ -52,6 +58,7 @@ export class AppError extends Error {
     this.what = what;
     this.changed = options.changed;
     this.hint = options.hint ?? errorCodes[code].hint;
+    this.command = options.command;
     this.retry = options.retry ?? 'never';
     this.details = options.details ?? [];
     this.answer = options.answer;

@@ -91,7 +91,11 @@ export const errorCodes = {
     'no control plane answered, or there is no cluster on the machines',
     'check the control planes, then run the command again',
   ),
-  refused: entry(exitCodes.refused, 'the request is not safe or not possible. Nothing was changed', 'see the details'),
+  refused: entry(
+    exitCodes.refused,
+    'the request is not safe or not possible. Nothing was changed',
+    'each refusal has its own advice',
+  ),
   drifted: entry(
     exitCodes.failedResumable,
     'a machine has changed since the plan was made. kubewright left the difference as it is',

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { errorJson } from '../contract/error.ts';
+import { advising, runAdvice } from '../errors/advice.ts';
 import { AppError } from '../errors/app-error.ts';
 import { renderError } from './error.ts';
 import { paintFor } from './paint.ts';
@@ -16,4 +17,14 @@ it('says what, with its code, the details and what to do next', () => {
     "
   `);
   expect(renderError(errorJson(error), paintFor(true))).toContain('\u001B[31m');
+});
+
+it('ends with only the command, if the advice is one', () => {
+  const advice = advising(runAdvice('kubewright certs renew', 'which needs no API'), ' -f prod.yaml');
+  const json = errorJson(new AppError('refused', 'a certificate has expired', advice));
+  expect(json.error.command).toBe('kubewright certs renew -f prod.yaml');
+  expect(renderError(json, paintFor(false)).split('\n').slice(1, -1)).toEqual([
+    '  fix: run kubewright certs renew -f prod.yaml, which needs no API',
+    'next: kubewright certs renew -f prod.yaml',
+  ]);
 });

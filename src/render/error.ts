@@ -3,7 +3,10 @@ import type { Paint } from './paint.ts';
 
 /** An error for people: message, code, details and hint. Ends with a newline. */
 export function renderError({ error }: ErrorJson, paint: Paint): string {
-  const details = error.details.flatMap((detail) => detail.split('\n')).map((line) => `  ${line}`.trimEnd());
+  const fix = error.command === undefined ? [] : [`fix: ${error.hint}`];
+  const details = [...error.details, ...fix]
+    .flatMap((detail) => detail.split('\n'))
+    .map((line) => `  ${line}`.trimEnd());
   const what = `${paint.red(paint.bold('error:'))} ${error.message} ${paint.dim(`[${error.code}]`)}`;
-  return `${[what, ...details, `${paint.bold('next:')} ${error.hint}`].join('\n')}\n`;
+  return `${[what, ...details, `${paint.bold('next:')} ${error.command ?? error.hint}`].join('\n')}\n`;
 }

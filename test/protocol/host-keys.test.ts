@@ -182,7 +182,7 @@ test('apply --check shows a new key, and pins nothing', async () => {
 test('the library accepts keys only if it is asked to', async () => {
   const planCluster: PlanWith = async (_loaded, { fleet }) => {
     for (const host of fleet.values()) await host.read(':', { signal, timeoutMs: 10_000 });
-    throw new AppError('refused', 'logged in');
+    throw new AppError('refused', 'logged in', { hint: 'fix it' });
   };
   const own = { ...verbs, plan: async () => ({ planCluster }) } as Verbs;
   const cluster = await readCluster(own, file('cluster.yaml'));

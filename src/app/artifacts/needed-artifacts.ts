@@ -107,7 +107,7 @@ export function dnsCacheFrom(
   if (bundle === undefined || names.includes(DNS_CACHE_ARCHIVE)) return [DNS_CACHE_ARCHIVE];
   if (!isOn) return [];
   throw new AppError('bundle-unfit', `${words} lacks ${DNS_CACHE_ARCHIVE}, which spec.dns.cache needs`, {
-    hint: 'make the bundle for a cluster file with that key: kubewright artifacts bundle -f FILE',
+    hint: 'make the bundle for a cluster file with that key: kubewright artifacts bundle -f FILE -o DIR',
   });
 }
 
@@ -124,7 +124,7 @@ export const hasCharts = ({ addonSpecs = [] }: Pick<Cluster, 'addonSpecs'>): boo
 export function helmFrom({ names, bundle, words }: ArtifactSource): readonly ArtifactName[] {
   if (bundle === undefined || chartArtifacts.every((name) => names.includes(name))) return chartArtifacts;
   throw new AppError('bundle-unfit', `${words} lacks Helm, which the charts need`, {
-    hint: 'make the bundle for a cluster file with charts: kubewright artifacts bundle -f FILE',
+    hint: 'make the bundle for a cluster file with charts: kubewright artifacts bundle -f FILE -o DIR',
   });
 }
 
@@ -137,7 +137,7 @@ export function cniProgramsFrom(
   const missing = wanted.filter((name) => !names.includes(name));
   if (bundle === undefined || missing.length === 0) return wanted;
   throw new AppError('bundle-unfit', `${words} lacks ${missing.join(', ')}, which spec.network.cniPrograms names`, {
-    hint: 'make the bundle for a cluster file with that key: kubewright artifacts bundle -f FILE',
+    hint: 'make the bundle for a cluster file with that key: kubewright artifacts bundle -f FILE -o DIR',
   });
 }
 

@@ -93,7 +93,10 @@ export const ENDED_BY: Readonly<Record<string, readonly ActionKind[]>> = {
 };
 
 function isFor({ code, node }: FindingJson, { on, actions }: DeployStep): boolean {
-  const helps = (action: Action): boolean => ENDED_BY[code]?.includes(action.kind) ?? !kindOf(action).onlyWaits();
+  // A join writes all files of its node.
+  const helps = (action: Action): boolean =>
+    (action.kind === 'kubeadm-join' && node !== undefined) ||
+    (ENDED_BY[code]?.includes(action.kind) ?? !kindOf(action).onlyWaits());
   const isThere = node === undefined || !('hostId' in on) || on.hostId === node;
   return isThere && actions.some(({ action }) => helps(action));
 }

@@ -71,7 +71,7 @@ describe('the plan for a version on the way', () => {
       `plan ${BETWEEN}`,
     ]);
     const plan = (): never => {
-      throw new AppError('refused', 'a disk is full');
+      throw new AppError('refused', 'a disk is full', { hint: 'fix it' });
     };
     expect((await stageOf(fileFor(), { missing: 3, plan })).log).toEqual([`try ${BETWEEN}`]);
   });

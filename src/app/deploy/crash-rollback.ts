@@ -22,7 +22,8 @@ import {
 import type { Attempt } from '../../rules/damage/choose-remedy.ts';
 import { adviceForCrashedEtcd } from '../../rules/damage/crashed-etcd.ts';
 import { faultsOf } from '../../rules/damage/damage-findings.ts';
-import { runAdvice, type Damage } from '../../rules/damage/damage.ts';
+import { advising, runAdvice } from '../../errors/advice.ts';
+import type { Damage } from '../../rules/damage/damage.ts';
 import { quote } from '../../shell/quote.ts';
 import { repairedParts } from '../../planners/repair/repair-content.ts';
 import { artifactsForPlan, gettingWords } from '../artifacts/needed-artifacts.ts';
@@ -220,10 +221,9 @@ export function refuseHalfRollback(loaded: LoadedCluster, look: Look, left: read
 }
 
 function refusalOf({ title, evidence, fix }: Damage, { path }: LoadedCluster): AppError {
-  const { text, command } = fix;
   return new AppError('refused', `a rollback needs all control planes, and ${title}`, {
     changed: 'nothing',
-    details: [...evidence, ...(command === undefined ? [] : [`fix: ${text}`])],
-    hint: command === undefined ? text : `${command} -f ${quote(path)}`,
+    details: evidence,
+    ...advising(fix, ` -f ${quote(path)}`),
   });
 }

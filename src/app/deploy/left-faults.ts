@@ -1,4 +1,4 @@
-import { nextOf } from '../../contract/report.ts';
+import { advising } from '../../errors/advice.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import type { LeftDamage } from '../../planners/repair/left-damage.ts';
@@ -25,14 +25,11 @@ export function explainByFaults(error: unknown, left: LeftDamage, seen: Seen, op
   if (first === undefined || !(error instanceof AppError)) return error;
   if (error.code !== 'cluster-unreachable' && !(error.code === 'host-unreachable' && isOutage(left, seen)))
     return error;
-  const { text, command } = nextOf(first);
+  const { fix: text, command } = first;
   return new AppError(error.code, first.title, {
     changed: 'nothing',
-    details: [
-      ...faults.flatMap(({ title, evidence }) => [...(title === first.title ? [] : [title]), ...evidence]),
-      ...(command === undefined ? [] : [`fix: ${text}`]),
-    ],
-    hint: command === undefined ? text : `${command}${options}`,
+    details: faults.flatMap(({ title, evidence }) => [...(title === first.title ? [] : [title]), ...evidence]),
+    ...advising({ text, command }, options),
     cause: error,
     ...(error.answer !== undefined && { answer: error.answer }),
   });

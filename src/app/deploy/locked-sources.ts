@@ -84,7 +84,8 @@ export async function cachedSources(loaded: LoadedCluster, context: PlanRequest)
   if (!isLocked || (await presumedSource(loaded, context)) !== undefined) return undefined;
   const { last, lockedAddons } = await lockedSources(loaded, context);
   const obtain: ArtifactSource['obtain'] = async (wanted) => {
-    if ((await last.countMissing(wanted)) > 0) throw new AppError('refused', 'the cache lacks artifacts');
+    if ((await last.countMissing(wanted)) > 0)
+      throw new AppError('refused', 'the cache lacks artifacts', { hint: 'run kubewright artifacts ensure' });
     return last.obtain(wanted);
   };
   return { last: { ...last, obtain }, lockedAddons };

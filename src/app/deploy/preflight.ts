@@ -1,6 +1,7 @@
 import { architectures, type Architecture } from '../../catalogue/architectures.ts';
 import { presumedRelease } from '../../catalogue/catalogue.ts';
 import { gravestFirst, verdictOf, type FindingJson, type ReportVerdict } from '../../contract/report.ts';
+import { startOrDrop } from '../../errors/advice.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { errorCodes, type ErrorCode } from '../../errors/codes.ts';
 import type { NetworkNode } from '../../facts/network/network-plan.ts';
@@ -270,6 +271,8 @@ function codeOfRefusal({ errors, warnings }: Pick<Judged, 'errors' | 'warnings'>
 
 /** Hint for errors and warnings that stop the plan. */
 export function howToGoOn({ errors, warnings }: Pick<Judged, 'errors' | 'warnings'>): string {
+  const unreached = errors.flatMap(({ code, node }) => (code === machineNotReached.code && node) || []);
+  if (warnings.length === 0 && unreached.length === errors.length) return startOrDrop(unreached);
   const advice = errors.length === 0 ? 'fix the warnings' : 'fix the errors';
   return warnings.length === 0
     ? `${advice} and run the command again`

@@ -128,10 +128,11 @@ async function unlessDoomed<P extends RunnablePlan>(
 function stoppedAfter(words: string): (cause: unknown) => never {
   return (cause) => {
     if (!(cause instanceof AppError)) throw cause;
-    const { code, what, changed, hint, details, answer, retry } = cause;
+    const { code, what, changed, hint, command, details, answer, retry } = cause;
     throw new AppError(code, `${words}: ${what}`, {
       ...(changed !== undefined && { changed: 'nothing else' }),
       hint,
+      command,
       details,
       retry,
       cause,

@@ -112,7 +112,11 @@ function readable<T>(host: Host, parse: () => T): T {
     return parse();
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
-    throw new AppError(error.code, `${host.target.name}: ${error.message}`, { retry: 'safe', cause: error });
+    throw new AppError(error.code, `${host.target.name}: ${error.message}`, {
+      hint: error.hint,
+      retry: 'safe',
+      cause: error,
+    });
   }
 }
 

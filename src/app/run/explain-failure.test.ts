@@ -135,7 +135,9 @@ it('asks the cluster which of many awaited nodes are not Ready, and tells why', 
 it.each(['drifted', 'refused', 'locked', 'host-unreachable', 'internal'] as const)(
   'looks at no machine where the error says all: %s',
   (code) => {
-    expect(explained({ 'w-1': readingHost('w-1', () => unknownFlag) }, new AppError(code, 'it is so'))).toBeUndefined();
+    expect(
+      explained({ 'w-1': readingHost('w-1', () => unknownFlag) }, new AppError(code, 'it is so', { hint: 'fix it' })),
+    ).toBeUndefined();
   },
 );
 

@@ -7,7 +7,7 @@ import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
 
 const WARNING = 'cluster.yaml:7:3: warning: there are 2 control planes [control-planes-even]';
 const refuse = (): never => {
-  throw new AppError('refused', 'no further');
+  throw new AppError('refused', 'no further', { hint: 'fix it' });
 };
 
 /** Everything before the first connection. */

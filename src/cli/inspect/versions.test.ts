@@ -34,7 +34,7 @@ const verbsFor = (clusterFile: FakeVerb<'clusterFile'> | undefined, found = avai
   };
 };
 const failing =
-  (code: ErrorCode): FakeVerb<'clusterFile'> =>
+  (code: Exclude<ErrorCode, 'refused'>): FakeVerb<'clusterFile'> =>
   async () => ({ readClusterFile: () => Promise.reject(new AppError(code, 'cluster.yaml has 1 problem')) });
 
 describe('versions', () => {

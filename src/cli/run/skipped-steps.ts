@@ -1,5 +1,6 @@
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
 import type { NextJson } from '../../contract/report.ts';
+import { ifLost } from '../../errors/advice.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { say, type Terminal } from '../terminal.ts';
 
@@ -14,8 +15,11 @@ export function adviceForUnreached({ refused, snapshot }: RunnablePlan, again: s
     const host = hostId && snapshot.hosts[hostId];
     return hostId && host?.state === 'unreachable' && host.code === undefined ? hostId : [];
   });
-  if (silent.length === 0) return undefined;
-  return { text: `start ${nameRanges(silent)}, or repair the network. Then continue with ${again}` };
+  const [first] = silent;
+  if (first === undefined) return undefined;
+  return {
+    text: `start ${nameRanges(silent)}, or repair the network. ${ifLost(first)}. Otherwise continue with ${again}`,
+  };
 }
 
 /** Steps that several nodes lack for the same reason share a line. */

@@ -16,7 +16,10 @@ const source: PageSource = {
     status: unasked,
     certificates: unasked,
     findings: async (onProgress) => (onProgress('looking'), reportJson([], [])),
-    plan: () => Promise.reject(new AppError('refused', 'preflight found 1 error', { answer: reportJson([], []) })),
+    plan: () =>
+      Promise.reject(
+        new AppError('refused', 'preflight found 1 error', { hint: 'fix it', answer: reportJson([], []) }),
+      ),
   },
   pulse: async () => ({ cluster: 'demo', runs: [], fileStamp: '', options: '' }),
   readRun: async () => undefined,

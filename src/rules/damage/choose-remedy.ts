@@ -1,3 +1,4 @@
+import { ifLost } from '../../errors/advice.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { controlPlanesOf } from '../verify/expected-cluster.ts';
 import { NO_CURE, type Damage, type DamageInput, type Remedy } from './damage.ts';
@@ -56,8 +57,9 @@ export function chooseRemedy(damage: Damage, attempts: readonly Attempt[], isAsk
 function afterBlock({ node }: Damage, { expected, snapshot }: DamageInput): Remedy {
   const controlPlanes = controlPlanesOf(expected).map(({ name }) => name);
   const away = controlPlanes.filter((name) => hostOfNode(snapshot, name).state === 'unreachable');
-  if (away.length === 0 || !controlPlanes.includes(node ?? '')) return AFTER_ALL;
-  const text = `start ${away.join(' and ')}, or repair the network. Then run kubewright verify`;
+  const [first] = away;
+  if (first === undefined || !controlPlanes.includes(node ?? '')) return AFTER_ALL;
+  const text = `start ${away.join(' and ')}, or repair the network. Then run kubewright verify. ${ifLost(first)}`;
   return { fix: { text }, cure: NO_CURE };
 }
 

@@ -1,5 +1,6 @@
 import { controlPlanesOf } from '../verify/expected-cluster.ts';
-import { runAdvice, type Advice, type DamageInput } from './damage.ts';
+import { runAdvice, type Advice } from '../../errors/advice.ts';
+import type { DamageInput } from './damage.ts';
 import { roundOf } from './find-damage.ts';
 import { haveOthersQuorum, restoreAdvice } from './lost-data.ts';
 

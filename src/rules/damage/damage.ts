@@ -1,4 +1,5 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { runAdvice, type Advice } from '../../errors/advice.ts';
 import type { Inspection } from '../../facts/damage/inspection.ts';
 import type { Flaws } from '../../facts/damage/flaws.ts';
 import type { MemberHash } from '../../facts/damage/member-hashes.ts';
@@ -29,14 +30,6 @@ export interface DamageInput {
   /** By control plane. Undefined if they were not asked. */
   readonly served?: ReadonlyMap<string, ServedCluster> | undefined;
   readonly nowMs: number;
-}
-
-/** A complete command, or a step for a person. */
-export interface Advice {
-  /** Imperative. */
-  readonly text: string;
-  /** Without the options that name the cluster file and the login. */
-  readonly command?: string;
 }
 
 /** A part of a node that others depend on. */
@@ -107,8 +100,6 @@ export interface Damage extends Remedy {
   /** It may still become ready by itself. */
   readonly isStarting?: true;
 }
-
-export const runAdvice = (command: string, effect: string): Advice => ({ text: `run ${command}, ${effect}`, command });
 
 export const applyAdvice = (effect: string, allow?: Remedy['allow']): Advice =>
   runAdvice(`kubewright apply${allow === undefined ? '' : ` --allow ${allow.code}=${allow.name}`}`, effect);

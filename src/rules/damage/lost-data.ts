@@ -1,9 +1,11 @@
 import { hostOfNode } from '../../facts/observed.ts';
 import { majority } from '../../model/quorum.ts';
+import { adviceForCorrupt } from '../evidence/etcd-space.ts';
 import { isBare } from '../machine/machines.ts';
 import { controlPlanesOf } from '../verify/expected-cluster.ts';
 import type { BrokenLink } from './broken-link.ts';
-import { NO_CURE, runAdvice, seenClusterOf, type Advice, type Damage, type DamageInput } from './damage.ts';
+import { runAdvice, startOrDrop, type Advice } from '../../errors/advice.ts';
+import { NO_CURE, seenClusterOf, type Damage, type DamageInput } from './damage.ts';
 import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 
 /** The broken links of all nodes, by node. */
@@ -45,14 +47,20 @@ function hasBareMachine(node: string, { snapshot }: DamageInput): boolean {
 
 /** The way out if a member has lost its data, and the others have no quorum. */
 export function adviceWithoutQuorum(links: Links, input: DamageInput): Advice {
+  const members = seenClusterOf(input)?.etcdMembers;
+  const ofCorrupt = members?.state === 'known' ? adviceForCorrupt(members.value) : undefined;
+  if (ofCorrupt !== undefined) return { text: ofCorrupt };
   const controlPlanes = controlPlanesOf(input.expected).map(({ name }) => name);
   const others = controlPlanes.filter((name) => !hasLostData(links.get(name)) && !hasBareMachine(name, input));
   if (others.length === 0) return restoreAdvice(links, input);
   const unreached = others.filter((name) => hostOfNode(input.snapshot, name).state !== 'known');
-  const [its, it] = unreached.length === 1 ? ['its', 'it'] : ['their', 'them'];
+  // A recovery needs one member with data.
+  if (unreached.length === others.length) return { text: startOrDrop(unreached) };
+  const [its, they, it] = unreached.length === 1 ? ['its', 'it', 'it'] : ['their', 'they', 'them'];
+  const dead = unreached.map((name) => `--dead ${name}`).join(' ');
   if (unreached.length > 0)
     return {
-      text: `start ${unreached.join(' and ')}, or repair ${its} network. If that is impossible, kubewright recover shows how etcd can go on without ${it}`,
+      text: `start ${unreached.join(' and ')}, or repair ${its} network. If ${they} will not come back, run kubewright recover ${dead} --allow recover=${input.expected.name}, which lets etcd go on without ${it}`,
     };
   return others.length >= majority(controlPlanes.length)
     ? { text: `repair ${others.join(' and ')} first, so that etcd has a quorum. Then run kubewright verify again` }

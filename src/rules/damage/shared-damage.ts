@@ -3,15 +3,8 @@ import { missingParts } from '../../facts/kubeadm-addons.ts';
 import { wordsOf } from '../machine/machine-causes.ts';
 import type { Subject } from '../subjects.ts';
 import { quoteLines } from './broken-link.ts';
-import {
-  applyAdvice,
-  NO_CURE,
-  seenClusterOf,
-  UNKNOWN_CAUSE,
-  type Advice,
-  type Damage,
-  type DamageInput,
-} from './damage.ts';
+import type { Advice } from '../../errors/advice.ts';
+import { applyAdvice, NO_CURE, seenClusterOf, UNKNOWN_CAUSE, type Damage, type DamageInput } from './damage.ts';
 import { isFailing, isHalfRolledOut, objectDamages, objectWords } from './object-damage.ts';
 import { memberNodesOf } from './member-nodes.ts';
 import type { ObjectDamage } from './wanted.ts';

@@ -1,5 +1,6 @@
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { freeBytesOf, isWorthDefragmenting } from '../../model/etcd.ts';
+import { majority } from '../../model/quorum.ts';
 import type { Severity } from '../finding.ts';
 import type { Complaint } from '../rule.ts';
 
@@ -22,23 +23,38 @@ const NO_SPACE = {
   fix: 'run kubewright etcd defrag. Without a cluster file: etcdctl compact, then etcdctl defrag on each member, the leader last, then etcdctl alarm disarm',
 };
 
-const CORRUPT = {
-  title: 'the data of an etcd member differs from the others',
-  fix: 'do not restart the members. Remove this one through another one (etcdctl member remove), disarm the alarm, clean its machine, and let it join again',
-};
+const isCorrupt = ({ alarms = [] }: EtcdMemberFact): boolean => alarms.includes('CORRUPT');
+
+/** Undefined without the alarm CORRUPT. A corrupt member still votes, and etcd removes none that its quorum needs. */
+export function adviceForCorrupt(members: readonly EtcdMemberFact[]): string | undefined {
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const [corrupt] = members.filter(isCorrupt);
+  if (corrupt === undefined) return undefined;
+  const others = voters.filter((member) => !isCorrupt(member));
+  if (2 * others.length < voters.length)
+    return 'do not restart the members. No majority has intact data, so restore a snapshot from before the alarm. kubewright backup list shows them';
+  const running = others.filter(({ isHealthy }) => isHealthy);
+  const down = others.find(({ isHealthy }) => !isHealthy);
+  const there = `on ${running[0]?.name ?? 'another control plane'}`;
+  return down === undefined || running.length >= majority(voters.length - 1)
+    ? `do not restart the members. Run etcdctl member remove ${corrupt.id} and etcdctl alarm disarm ${there}. Then kubewright verify shows how the member returns. Without a cluster file: clean its machine, and let it join again`
+    : `do not restart the members. The corrupt one can leave only while the others have a quorum, so start ${down.name}, or repair it or its network. If its machine or its data is lost, run etcdctl member remove ${down.id} ${there}. Then check again`;
+}
 
 /** Only a cluster with a cluster file has a command for the defragmentation. */
 type Defrag = Pick<Complaint, 'command'>;
 
-/** One complaint for each kind of alarm. */
+/** One complaint for each kind of alarm. CORRUPT comes first, because it prevents a defragmentation. */
 export function judgeAlarms(members: readonly EtcdMemberFact[], defrag: Defrag = {}): readonly Complaint[] {
   const raisers = (alarm: 'NOSPACE' | 'CORRUPT'): readonly string[] =>
     members
       .filter(({ alarms = [] }) => alarms.includes(alarm))
       .map(({ name, id }) => `member ${name || id} has raised the alarm ${alarm}`);
+  const fix = adviceForCorrupt(members);
+  const title = 'the data of an etcd member differs from the others';
   return [
+    ...(fix === undefined ? [] : [{ title, fix, evidence: raisers('CORRUPT') }]),
     { ...NO_SPACE, ...defrag, evidence: raisers('NOSPACE') },
-    { ...CORRUPT, evidence: raisers('CORRUPT') },
   ].filter(({ evidence }) => evidence.length > 0);
 }
 

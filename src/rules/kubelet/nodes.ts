@@ -1,10 +1,11 @@
+import { startOrDrop } from '../../errors/advice.ts';
 import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
 import { otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import { initializationAdvice, isUninitialized, UNINITIALIZED_TAINT } from '../../model/cloud-provider.ts';
 import { isDeclared } from '../../model/other-workers.ts';
 import { hasQuorum } from '../../model/quorum.ts';
 import { complainOf, defineRule, judgeSeen, type Complaint, type Verdict } from '../rule.ts';
-import { lostNodes } from '../verify/lost-nodes.ts';
+import { goneNodes, lostNodes } from '../verify/lost-nodes.ts';
 import { ownAddressesOf, type ExpectedCluster, type ExpectedNode } from '../verify/expected-cluster.ts';
 import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
 
@@ -22,13 +23,18 @@ const UNMARKED = {
   command: 'kubewright apply',
 };
 
-function judgeNodes(cluster: ClusterFacts, expected: ExpectedCluster): readonly Verdict[] {
+function judgeNodes(cluster: ClusterFacts, expected: ExpectedCluster, gone: readonly string[]): readonly Verdict[] {
   const { nodes: found, etcdMembers } = cluster;
   const members = etcdMembers.state === 'known' ? etcdMembers.value.map(({ name }) => name) : [];
   const others = otherWorkersOf(cluster, expected);
   const names = new Set([...expected.nodes, ...others].map(({ name }) => name));
   const missing = expected.nodes.flatMap(({ name, role }): readonly Verdict[] => {
     const node = found[name];
+    if (gone.includes(name)) {
+      const evidence = ['the cluster has no node of this name', 'its machine is unreachable'];
+      // `apply` rejects every change until then.
+      return complainOf(evidence, { node: name, title: MISSING.title, fix: startOrDrop([name]), isRootCause: true });
+    }
     if (node === undefined) return complainOf(['the cluster has no node of this name'], { node: name, ...MISSING });
     return roleOf(node) === role
       ? []
@@ -70,8 +76,10 @@ export const nodeSet: VerifyRule = defineRule({
   title: 'the cluster does not consist of the nodes in the cluster file',
   why: 'the cluster differs from the file, so capacity and quorum are not what you expect',
   fix: 'run kubewright plan to see what kubewright apply would change. If the cluster file is wrong, correct it',
-  judge: ({ snapshot, expected }: VerifyInput) =>
-    judgeSeen(snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) => judgeNodes(cluster, expected)),
+  judge: (input: VerifyInput) =>
+    judgeSeen(input.snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) =>
+      judgeNodes(cluster, input.expected, goneNodes(input)),
+    ),
 });
 
 const fixOfUnready = (node: string): string =>

@@ -16,7 +16,7 @@ import { restoreUnfinished } from '../addons/restore-unfinished.ts';
 import { withoutSpared } from './other-workers.ts';
 import { placesOf } from './places.ts';
 import { withoutSymptoms } from './without-symptoms.ts';
-import { absentNodes, lostNodes } from './lost-nodes.ts';
+import { absentNodes, goneNodes, lostNodes } from './lost-nodes.ts';
 import {
   certificateExpiry,
   certificateNotYetValid,
@@ -147,6 +147,7 @@ export function verifyFindings(input: VerifyInput): RuleResult {
         lost: lostNodes(input),
         bare: bareNodes(input),
         absent: absentNodes(input),
+        gone: goneNodes(input),
       },
     ),
     { findings: [], unknown },

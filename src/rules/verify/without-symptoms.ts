@@ -16,6 +16,8 @@ interface Nodes {
   readonly bare?: readonly string[];
   /** The result of `absentNodes`. */
   readonly absent?: readonly string[];
+  /** The result of `goneNodes`. */
+  readonly gone?: readonly string[];
 }
 
 const ASKING_PODS = ['pod-network', 'pod-service', 'pod-dns'];
@@ -24,7 +26,7 @@ const ASKING_PODS = ['pod-network', 'pod-service', 'pod-dns'];
 export function withoutSymptoms(
   results: readonly Judged[],
   { explains, symptomsOf }: Places,
-  { all = [], lost = [], bare = [], absent = [] }: Nodes = {},
+  { all = [], lost = [], bare = [], absent = [], gone = [] }: Nodes = {},
 ): readonly RuleResult[] {
   const causes = results.flatMap(({ code, findings }) => {
     const nodes = new Set(
@@ -37,6 +39,7 @@ export function withoutSymptoms(
   const follows = ({ code, node }: Finding): boolean => {
     // One finding replaces the others about a machine that is bare or lost.
     if (bare.includes(node ?? '')) return code !== 'machine-bare';
+    if (gone.includes(node ?? '')) return code !== 'node-set';
     if (lost.includes(node ?? '')) return code !== 'node-not-ready' && symptomsOf({ code }).length > 0;
     // Without its Node, a machine gets no pods but the static ones.
     const needsPods = symptomsOf({ code }).some(({ subject }) => from('pod network').includes(subject));

@@ -8,6 +8,7 @@ import { consentWords } from '../../../cli/flags/consent-flags.ts';
 import { deadWords, fileWords, sourceFlagWords } from '../../../cli/flags/flags.ts';
 import { hostKeysWords, sudoWords } from '../../../cli/flags/login-flags.ts';
 import { carryOut, previewFirst } from '../../../cli/run/carry-out.ts';
+import { completeCommand } from '../../../cli/run/complete-commands.ts';
 import { invocationOf, isUnattended } from '../../../cli/run/invocation.ts';
 import { withFleet } from '../../../cli/run/with-fleet.ts';
 import { progressOn } from '../../../cli/terminal.ts';
@@ -51,6 +52,13 @@ export async function restore(
     preview: (planned) =>
       (planned.json.steps.length > 0 ? ofApply.proposal?.(planned) : undefined) ?? ofApply.preview(planned),
     again,
+    closing: (planned, outcome) => {
+      const closing = ofApply.closing(planned, outcome);
+      // A restore repairs nothing, so `apply` may help after it.
+      const next = closing.checkAgain === undefined ? undefined : outcome.verification?.report.next;
+      const options = `${fileWords(flags.file)}${sudoWords(flags)}`;
+      return { ...closing, advice: closing.advice ?? (next && completeCommand(next, options)) };
+    },
     unasked: () => ({ command: 'restore', hint: previewFirst(again, confirmingFlags(named)) }),
   };
   // Awaited here, because the run needs the snapshot until it has ended.

@@ -1,6 +1,7 @@
 import { hostOfNode } from '../../../facts/observed.ts';
 import { STATE_WORDS, brokenLinkOf, quoteLines, type BrokenLink } from '../../../rules/damage/broken-link.ts';
-import { runAdvice, type Advice, type Damage, type DamageInput } from '../../../rules/damage/damage.ts';
+import { runAdvice, type Advice } from '../../../errors/advice.ts';
+import type { Damage, DamageInput } from '../../../rules/damage/damage.ts';
 import { adviceWithoutQuorum, hasLostData, type Links } from '../../../rules/damage/lost-data.ts';
 import { memberNodesOf, type MemberNode } from '../../../rules/damage/member-nodes.ts';
 import { controlPlanesOf } from '../../../rules/verify/expected-cluster.ts';

@@ -19,6 +19,8 @@ export interface DefragmentationInput {
 interface Obstacle {
   readonly why: string;
   readonly hint: string;
+  /** As in `Advice`. */
+  readonly command?: string;
 }
 
 export type DefragmentationAnswer =
@@ -109,6 +111,7 @@ function whyCorrupt(members: readonly EtcdMemberFact[]): Obstacle | undefined {
   return {
     why: `the data of etcd on ${corrupt.map(({ name }) => name).join(', ')} is corrupt, and a defragmentation does not repair it`,
     hint: 'run kubewright verify, which shows what to do',
+    command: 'kubewright verify',
   };
 }
 

@@ -5,7 +5,7 @@ import { scaled } from '../../../hosts/timeout-factor.ts';
 import { toHostId } from '../../../plan/plan.ts';
 import type { Cluster } from '../../../model/cluster.ts';
 import { keysToRotate } from '../../../model/keys-left.ts';
-import type { Advice } from '../../../rules/damage/damage.ts';
+import { advising, type Advice } from '../../../errors/advice.ts';
 import { damageProbes } from '../../../rules/damage/suspects.ts';
 import { diagnoseDamage } from '../../../app/damage/diagnose-damage.ts';
 import { NO_DAMAGE, damagedMembers, type DamagedMembers } from '../plan/damaged-members.ts';
@@ -53,7 +53,7 @@ export async function planClusterRecovery(
   const { snapshot, damaged } = await lookUntilSettled(cluster, { ...context, controlPlanes });
   refuseDisputed(cluster.nodes, snapshot);
   const fault = damaged.blocking ?? damaged.undecided;
-  if (fault !== undefined) throw refusal(fault.title, withFile(fault.fix, path), fault.evidence);
+  if (fault !== undefined) throw refusal(fault.title, fault.fix, fault.evidence, path);
   const answer = planRecovery({ cluster, desired, snapshot, dead, unusable: new Set(damaged.unusable.keys()) });
   const unreachable = controlPlanes.filter((hostId) => snapshot.hosts[hostId]?.state !== 'known');
   const members = controlPlanes.flatMap((name) => damaged.unusable.get(name) ?? memberLines([name], snapshot));
@@ -61,7 +61,7 @@ export async function planClusterRecovery(
     const { why, survivor, stopped = [] } = answer.obstacle;
     const newer = survivor === undefined ? [] : newerThan(survivor, unreachable, snapshot);
     const details = [...newer, ...stopped, ...(snapshot.cluster.state === 'known' ? [] : members)];
-    throw refusal(why, hintOf(answer.obstacle, damaged, path), details);
+    throw refusal(why, adviceOf(answer.obstacle, damaged, path), details, path);
   }
   const { plan, refused, survival } = answer;
   if (survival !== undefined)
@@ -90,16 +90,14 @@ export async function planClusterRecovery(
   };
 }
 
-const refusal = (why: string, hint: string, details: readonly string[]): AppError =>
-  new AppError('refused', why, { changed: 'nothing', hint, details });
+const refusal = (why: string, advice: Advice, details: readonly string[], path: string): AppError =>
+  new AppError('refused', why, { changed: 'nothing', ...advising(advice, ` -f ${quote(path)}`), details });
 
-const withFile = ({ text, command }: Advice, path: string): string =>
-  command === undefined ? text : text.replace(command, () => `${command} -f ${quote(path)}`);
-
-function hintOf({ hint, dead, needsRestore }: RecoveryObstacle, { restore }: DamagedMembers, path: string): string {
-  if (needsRestore === true && restore !== undefined) return withFile(restore, path);
-  if (dead === undefined) return hint;
-  return `${hint}: kubewright recover -f ${quote(path)}${dead.map((name) => ` --dead ${name}`).join('')}`;
+/** Only a person can say that a machine is dead. */
+function adviceOf({ hint, dead, needsRestore }: RecoveryObstacle, { restore }: DamagedMembers, path: string): Advice {
+  if (needsRestore === true && restore !== undefined) return restore;
+  if (dead === undefined) return { text: hint };
+  return { text: `${hint}: kubewright recover -f ${quote(path)}${dead.map((name) => ` --dead ${name}`).join('')}` };
 }
 
 function rejoinLines({ others }: Survival): readonly string[] {

@@ -1,4 +1,6 @@
 import { AppError } from '../../../errors/app-error.ts';
+import { advising } from '../../../errors/advice.ts';
+import { quote } from '../../../shell/quote.ts';
 import { controlPlaneIds } from '../../../facts/decisions/control-plane-authorities.ts';
 import { planDefragmentation } from '../plan/plan-defragmentation.ts';
 import { count } from '../../../util/count.ts';
@@ -14,7 +16,7 @@ import { refuseDisputed } from '../../../app/refusals/refuse-disputed.ts';
  * Throws `refused` if no member may stop answering now.
  */
 export async function planEtcdDefragmentation(
-  { cluster, desired }: LoadedCluster,
+  { cluster, desired, path }: LoadedCluster,
   context: SettleContext,
 ): Promise<RunnablePlan> {
   const controlPlanes = controlPlaneIds(cluster.nodes);
@@ -29,8 +31,10 @@ export async function planEtcdDefragmentation(
     throw new AppError('cluster-unreachable', `the etcd members could not be checked: ${why}`, { retry: 'safe' });
   }
   const answer = planDefragmentation({ cluster, desired, snapshot });
-  if ('obstacle' in answer)
-    throw new AppError('refused', answer.obstacle.why, { changed: 'nothing', hint: answer.obstacle.hint });
+  if ('obstacle' in answer) {
+    const { why, hint: text, command } = answer.obstacle;
+    throw new AppError('refused', why, { changed: 'nothing', ...advising({ text, command }, ` -f ${quote(path)}`) });
+  }
   const { plan, others } = answer;
   if (others.length > 0)
     context.onProgress(`skipping the etcd members ${others.join(', ')}, which are not in the cluster file`);

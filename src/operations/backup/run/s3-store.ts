@@ -73,7 +73,7 @@ function serverIn(env: Environment): string | undefined {
  * The error for a request that failed. It leaves out the library's own error, which contains the store's answer and
  * parts of the signature.
  */
-export function s3Error(code: ErrorCode, what: string, cause: unknown): AppError {
+export function s3Error(code: Exclude<ErrorCode, 'refused'>, what: string, cause: unknown): AppError {
   const hint = hintFor(cause);
   return new AppError(code, `${what}: ${wordsOf(cause)}`, { retry: 'safe', ...(hint !== undefined && { hint }) });
 }
