@@ -10,7 +10,7 @@ const checksFor = (wanted: string): readonly string[] =>
 const BUILD = `artifacts ensure ${defaultVersion}`;
 
 it.each([
-  ['simulation', ['simulation/sweep', 'artifacts ensure 1.36.3', 'simulation/pods']],
+  ['simulation', ['simulation/sweep', 'simulation/pairs', 'artifacts ensure 1.36.3', 'simulation/pods']],
   ['lives/keys', [BUILD, 'lives/keys']],
   ['upgrade/next-minor', [BUILD, 'artifacts ensure 1.37.3', 'upgrade/next-minor']],
   ['network/ipvs', [BUILD, 'install QEMU', 'network/ipvs']],

@@ -65,6 +65,14 @@ const sweep: VitestCheck = {
   env: { KUBEWRIGHT_SWEEP: 'all' },
 };
 
+/** Follows our advice for every pair of simulated faults. */
+const pairs: VitestCheck = {
+  name: 'simulation/pairs',
+  vitestProject: 'unit',
+  files: ['src/sim/advice.test.ts'],
+  env: { KUBEWRIGHT_SWEEP: 'all', KUBEWRIGHT_TEST_PAIRS: '1/1' },
+};
+
 /** `make test` skips the releases that are not in the cache. */
 const catalogue: VitestCheck = {
   name: 'releases/catalogue',
@@ -82,7 +90,7 @@ function soakChecks(): readonly VitestCheck[] {
     const path = `test/soak/${file}`;
     return { name, vitestProject: NO_LAB_TESTS.includes(path) ? 'soak-no-lab' : 'soak', files: [path], env };
   });
-  return [sweep, catalogue, ...ofFiles];
+  return [sweep, pairs, catalogue, ...ofFiles];
 }
 
 const topicOf = (name: string): string => name.split('/')[0] ?? name;
@@ -102,7 +110,7 @@ export function soakTiers(names: readonly string[]): readonly Tier[] {
   const checks = soakChecks().filter(({ name }) => names.includes(name));
   const ofProject = (project: string): readonly Check[] =>
     checks.filter(({ vitestProject }) => vitestProject === project);
-  const needs = checks.filter((check) => check !== sweep).map(({ name }) => NEEDS[name] ?? {});
+  const needs = checks.filter(({ vitestProject }) => vitestProject !== 'unit').map(({ name }) => NEEDS[name] ?? {});
   const versions = new Set(needs.flatMap(({ releases = [] }) => [defaultVersion, ...releases]));
   const preparations = [...versions].map(ensureRelease);
   if (needs.some(({ vm }) => vm)) preparations.push({ name: 'install QEMU', command: ['scripts/setup.sh', 'vm'] });

@@ -12,6 +12,8 @@ afterAll(() => void vi.unstubAllEnvs());
 const NAMES = Object.keys(FAULTS);
 const SEED = process.env['KUBEWRIGHT_TEST_SEED'] ?? '1';
 const SAMPLE = 2;
+/** `3/8` is the third of eight parts of all pairs. */
+const [PART, PARTS] = process.env['KUBEWRIGHT_TEST_PAIRS']?.split('/').map(Number) ?? [];
 
 /** Pairs whose advice depends on the order of their cures, each with its commands. */
 const ORDERED: readonly (readonly [string, string, readonly string[]])[] = [
@@ -19,6 +21,9 @@ const ORDERED: readonly (readonly [string, string, readonly string[]])[] = [
   ['control plane that is off', 'reinstalled worker', ['apply --allow reinstalled=w-2']],
   ['expired peer certificate', 'control plane that is off', ['certs renew']],
   ['edited etcd', 'control plane that is off', ['apply', 'apply --allow repair=demo']],
+  ['lost containerd settings', 'reinstalled control plane', ['apply', 'apply --allow reinstalled=cp-3']],
+  ['lost control plane', 'lost etcd data', ['recover --dead cp-2 --allow recover=demo', 'apply']],
+  ['corrupt member', 'full etcd', ['apply --allow rebuild=cp-2', 'etcd defrag']],
   ['damaged database', 'moved etcd', ['apply', 'apply --allow repair=demo', 'apply --allow rebuild=cp-2']],
 ];
 
@@ -29,6 +34,7 @@ const VARIANTS = [
   'moved folder of containerd',
   'lost shim',
   'deleted kube-proxy',
+  'stopped worker with the only pod of a webhook',
 ];
 const metOtherwise = new Set([...VARIANTS, ...ORDERED.flatMap(([first, second]) => [first, second])]);
 
@@ -49,7 +55,9 @@ const PAIRS = NAMES.flatMap((first, at) =>
 const lot = (pair: readonly string[]): string => sha256(`${SEED} ${pair.join()}`);
 const sample = PAIRS.toSorted((a, b) => lot(a).localeCompare(lot(b))).slice(0, SAMPLE);
 
-it.each(isWhole ? PAIRS : sample)('next: leads out of both: %s, %s', async (first, second) => {
+const chosen = PART && PARTS ? PAIRS.filter((_pair, at) => at % PARTS === PART - 1) : sample;
+
+it.each(chosen)('next: leads out of both: %s, %s', async (first, second) => {
   const { problems, output } = await meetFaults(first, second);
   expect(problems, output).toEqual([]);
 });

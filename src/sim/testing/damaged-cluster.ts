@@ -94,6 +94,11 @@ export class DamagedCluster implements SimDamage {
       const live = from.cluster?.objects[objectName(ref)] ?? { kind: ref.kind, metadata: { name: ref.name } };
       this.objects.set(objectName(ref), mergePatch({ ...document }, { ...live }));
     }
+    this.fillEntries();
+  }
+
+  /** Adds the entries of ConfigMaps that the simulated `kubeadm init` does not write. */
+  fillEntries(): void {
     for (const { configMap, key, text, isReadable = Boolean } of wanted.entries)
       if (!isReadable(this.entry(configMap, key))) this.setEntry(configMap, key, text);
   }
@@ -187,7 +192,7 @@ export class DamagedCluster implements SimDamage {
     });
     const done = records.flatMap((event) => (event.type === 'step.finished' ? event.step : []));
     if (end instanceof AppError)
-      return { exitCode: end.exitCode, done, plans, next: end.hint, skipped: [], error: end };
+      return { exitCode: end.exitCode, done, plans, next: end.command ?? end.hint, skipped: [], error: end };
     const [fault] = end.planned.json.faults ?? [];
     return {
       exitCode: end.kind === 'ran' ? end.outcome.exitCode : -1,

@@ -1,5 +1,8 @@
+import { ELECTED } from '../../facts/damage/ties.ts';
 import { KUBELET_CLIENT_CERTIFICATE, manifestPath, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
+import type { EtcdAlarm } from '../../model/etcd.ts';
+import type { SimMember } from '../sim-cluster.ts';
 import type { SimMachine } from '../sim-machine.ts';
 import type { DamagedCluster } from './damaged-cluster.ts';
 import { clusterIn, DAMAGES, editNode, type Damage } from './damages.ts';
@@ -18,8 +21,13 @@ export interface Fault {
   readonly losesData?: true;
   /** The advice at which it ends if two machines have it. */
   readonly ifShared?: RegExp;
+  /** The machine will not come back. Only a person knows that, and takes the command that the advice has for it. */
+  readonly isLost?: true;
   /** The step that only a person can take. */
-  readonly byHand?: { readonly advice: RegExp; readonly act: Act };
+  readonly byHand?: {
+    readonly advice: RegExp;
+    readonly act: (machine: SimMachine, ill: DamagedCluster, advice: string) => void;
+  };
 }
 
 const KUBELET = NODE_SERVICES.kubelet;
@@ -46,6 +54,50 @@ function crashEtcd(machine: SimMachine, ill: DamagedCluster, error: string): voi
       : sections,
   );
 }
+
+const damageDatabase: Act = (machine, ill) => crashEtcd(machine, ill, 'panic: invalid page in the database');
+
+function removeMember(machine: SimMachine, ill: DamagedCluster): void {
+  const cluster = clusterIn(ill);
+  cluster.members = cluster.members.filter(({ name }) => name !== machine.name);
+  if (machine.etcdMemberId !== undefined)
+    crashEtcd(machine, ill, 'the member has been permanently removed from the cluster');
+}
+
+function raise(alarm: EtcdAlarm, member: SimMember | undefined, ill: DamagedCluster): void {
+  if (member !== undefined) clusterIn(ill).change(member, { alarms: [...(member.alarms ?? []), alarm] });
+}
+
+/** etcd rejects a removal that leaves no quorum. */
+function removeNamedMember(_machine: SimMachine, ill: DamagedCluster, advice: string): void {
+  const id = /etcdctl member remove (\w+)/.exec(advice)?.[1];
+  const member = clusterIn(ill).members.find((each) => each.id === id);
+  if (member !== undefined && ill.world.hasQuorum(member)) removeMember(ill.world.machine(member.name), ill);
+}
+
+const WEBHOOK = 'validatingwebhookconfiguration/guard';
+const NO_ANSWER = 'Internal error occurred: failed calling webhook "guard.example.com": no endpoints available';
+
+/** Only dry runs meet it. Steps in the simulation do not pass admission. */
+function rejectWrites({ world }: DamagedCluster, isDown: () => boolean): void {
+  const { admission } = world;
+  world.admission = (request) => (isDown() ? NO_ANSWER : admission(request));
+}
+
+/** It fails closed for every write, so the controllers cannot renew their leases. */
+const orphanWebhook: Act = (_machine, ill) => {
+  ill.objects.set(WEBHOOK, { kind: 'ValidatingWebhookConfiguration', metadata: { name: 'guard' } });
+  rejectWrites(ill, () => ill.objects.has(WEBHOOK));
+  const ofCluster = { leases: ELECTED.map((name) => `${name}|2020-01-01T00:00:00Z`).join('\n'), 'leases.exit': '0\n' };
+  const ofNode = {
+    ...Object.fromEntries(ELECTED.map((name) => [`lease.${name}`, `stale|Failed to update lock: ${NO_ANSWER}`])),
+    validatingwebhookconfiguration: 'guard|guard.example.com',
+  };
+  alsoAnswer(ill, (name, sections) => {
+    if (!ill.objects.has(WEBHOOK) || !ill.world.isServing(ill.world.machine(name))) return sections;
+    return { ...sections, ...('slices' in sections && ofCluster), ...('node' in sections && ofNode) };
+  });
+};
 
 /** etcd ends at once, because the others know that its member has started before. */
 const loseData: Act = (machine) => {
@@ -104,6 +156,15 @@ const SWITCHED_OFF = {
   byHand: { advice: /\bstart (the machine|(cp|w)-\d).*network/, act: (machine) => machine.boot() },
 } satisfies Omit<Fault, 'of'>;
 
+const LOST = {
+  inflict: (machine) => {
+    machine.cut();
+    machine.etcdMemberId = undefined;
+  },
+  commands: ['node remove --dead NODE'],
+  isLost: true,
+} satisfies Omit<Fault, 'of'>;
+
 const REINSTALLED = {
   inflict: (machine) => machine.reinstall(),
   commands: ['apply --allow reinstalled=NODE'],
@@ -149,6 +210,15 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     Object.entries(DAMAGES).map(([name, inflict]) => [name, { inflict, ...CURES[name as keyof typeof DAMAGES] }]),
   ),
   'worker that is off': { of: 'worker', ...SWITCHED_OFF },
+  'lost worker': { of: 'worker', ...LOST },
+  'stopped worker with the only pod of a webhook': {
+    of: 'worker',
+    inflict: (machine, ill) => {
+      machine.stop(KUBELET);
+      rejectWrites(ill, () => !ill.world.isReady(machine.name));
+    },
+    commands: [APPLY],
+  },
   'reinstalled worker': { of: 'worker', ...REINSTALLED },
   'deleted Node of a worker': { of: 'worker', inflict: deleteNode, commands: [APPLY] },
   'stopped API proxy': {
@@ -192,6 +262,12 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     byHand: { advice: /free or add space/, act: editNode({ pressures: [] }) },
   },
   'control plane that is off': { of: 'control-plane', ...SWITCHED_OFF },
+  'lost control plane': { of: 'control-plane', ...LOST, losesData: true },
+  'lost containerd settings': {
+    of: 'control-plane',
+    inflict: (each) => each.remove('/etc/containerd/config.toml'),
+    commands: [APPLY],
+  },
   'reinstalled control plane': { of: 'control-plane', ...REINSTALLED, losesData: true },
   'deleted Node of a control plane': { of: 'control-plane', inflict: deleteNode, commands: [APPLY] },
   'lost label': { of: 'control-plane', inflict: editNode({ isControlPlane: false }), commands: [APPLY] },
@@ -208,7 +284,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   },
   'damaged database': {
     of: 'control-plane',
-    inflict: (machine, ill) => crashEtcd(machine, ill, 'panic: invalid page in the database'),
+    inflict: damageDatabase,
     commands: [APPLY, REBUILD],
     losesData: true,
   },
@@ -218,22 +294,38 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     commands: [REBUILD],
     losesData: true,
   },
-  'removed member': {
+  'removed member': { of: 'control-plane', inflict: removeMember, commands: [REBUILD], losesData: true },
+  'corrupt member': {
     of: 'control-plane',
-    inflict: (machine, ill) => {
-      const cluster = clusterIn(ill);
-      cluster.members = cluster.members.filter(({ id }) => id !== machine.etcdMemberId);
-      crashEtcd(machine, ill, 'the member has been permanently removed from the cluster');
-    },
+    inflict: (machine, ill) => raise('CORRUPT', ill.world.memberOf(machine), ill),
     commands: [REBUILD],
     losesData: true,
+    ifShared: /No majority has intact data, so restore a snapshot/,
+    byHand: { advice: /etcdctl member remove/, act: removeNamedMember },
+  },
+  'damaged databases of all members': {
+    of: 'cluster',
+    inflict: (_machine, ill) => {
+      for (const name of ['cp-1', 'cp-2', 'cp-3']) damageDatabase(ill.world.machine(name), ill);
+    },
+    commands: [APPLY, 'restore SNAPSHOT --allow restore=demo --allow replace=demo'],
+  },
+  'webhook without a backend': {
+    of: 'cluster',
+    inflict: orphanWebhook,
+    commands: [],
+    byHand: {
+      advice: /^repair the service of the webhook guard\.example\.com/,
+      act: (_machine, { objects }) => void objects.delete(WEBHOOK),
+    },
   },
   'full etcd': {
     of: 'cluster',
     inflict: (_machine, ill) => {
       const cluster = clusterIn(ill);
       const database = { sizeBytes: 2 * GIB, usedBytes: 2 * GIB, quotaBytes: 2 * GIB };
-      for (const member of cluster.members) cluster.change(member, { database, alarms: ['NOSPACE'] });
+      for (const member of cluster.members) cluster.change(member, { database });
+      for (const member of cluster.members) raise('NOSPACE', member, ill);
     },
     commands: ['etcd defrag'],
   },

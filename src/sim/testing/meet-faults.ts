@@ -1,4 +1,4 @@
-import { followAdvice } from '../../../test/lab-support/damage/follow-advice.ts';
+import { followAdvice, type Follower } from '../../../test/lab-support/damage/follow-advice.ts';
 import { VirtualClock } from '../../engine/virtual-clock.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf } from '../deployment.ts';
@@ -7,6 +7,7 @@ import { SimWorld } from '../sim-world.ts';
 import { DamagedCluster } from './damaged-cluster.ts';
 import { DAMAGES } from './damages.ts';
 import { FAULTS, type Fault } from './faults.ts';
+import { SimulatedFile } from './simulated-file.ts';
 import { kubewrightOn } from './simulated-kubewright.ts';
 
 async function deploy(entry: ClusterEntry) {
@@ -48,13 +49,17 @@ export interface Met {
 }
 
 /** It does not ask kubewright. */
-function leftBroken(world: SimWorld, entry: ClusterEntry): readonly string[] {
+function leftBroken(world: SimWorld, entry: ClusterEntry, lost: readonly string[]): readonly string[] {
   const { nodes = {}, members = [] } = world.cluster ?? {};
+  const listed = [...Object.keys(nodes), ...members.map(({ name }) => name)];
   return [
-    ...entry.nodes.flatMap(({ name, role }) => [
-      ...(name in nodes && world.isReady(name) ? [] : [`${name} is not Ready`]),
-      ...(role === 'worker' || world.isServing(world.machine(name)) ? [] : [`${name} does not serve`]),
-    ]),
+    ...lost.flatMap((name) => (listed.includes(name) ? `${name} is still in the cluster` : [])),
+    ...entry.nodes
+      .filter(({ name }) => !lost.includes(name))
+      .flatMap(({ name, role }) => [
+        ...(name in nodes && world.isReady(name) ? [] : [`${name} is not Ready`]),
+        ...(role === 'worker' || world.isServing(world.machine(name)) ? [] : [`${name} does not serve`]),
+      ]),
     ...members.flatMap(({ alarms = [] }) => alarms),
   ];
 }
@@ -63,13 +68,47 @@ function leftBroken(world: SimWorld, entry: ClusterEntry): readonly string[] {
 function mildest(faults: readonly Placed[], cures: readonly string[], cluster: string): readonly string[] {
   const [isMajority, repair] = [faults.filter(({ of }) => of === 'control-plane').length > 1, 'apply --allow repair='];
   const wasStopped = faults.every(({ inflict }) => inflict === DAMAGES['stopped kubelet']);
+  const dead = lostAmong(faults)
+    .map((name) => ` --dead ${name}`)
+    .join('');
   return [
     'apply',
     ...cures,
     // Control planes that get a quorum only together have one flag.
     ...(isMajority && (wasStopped || cures.some((cure) => cure.startsWith(repair))) ? [`${repair}${cluster}`] : []),
-    ...(isMajority && faults.every(({ losesData }) => losesData) ? [`recover --allow recover=${cluster}`] : []),
+    ...(isMajority && faults.every(({ losesData }) => losesData) ? [`recover${dead} --allow recover=${cluster}`] : []),
   ];
+}
+
+const lostAmong = (faults: readonly Placed[]): readonly string[] =>
+  faults.flatMap(({ isLost, node }) => (isLost ? node : []));
+
+/** Takes a manual step only when the advice asks for it, and never twice. */
+function personFor(
+  faults: readonly Placed[],
+  ill: DamagedCluster,
+  file: SimulatedFile,
+): NonNullable<Follower['byHand']> {
+  const taken = new Set<string>();
+  const isLost = (name: string): boolean => lostAmong(faults).includes(name);
+  return (advice) => {
+    const command = /will not come back, run (kubewright [^,.]*)/.exec(advice)?.[1];
+    const dead = command?.match(/(?<=--dead )\S+/g);
+    if (dead?.every(isLost)) return `${command} -f ${file.loaded.path}`;
+    const dropped = /\bstart (.*) will not come back, remove it from the cluster file/
+      .exec(advice)?.[1]
+      ?.match(/\w+-\d/g);
+    if (dropped?.every(isLost)) {
+      file.remove(dropped);
+      return true;
+    }
+    const fitting = faults.filter(({ byHand, node }) => byHand?.advice.test(advice) && !taken.has(`${node} ${advice}`));
+    const fault = fitting.find(({ node }) => advice.includes(node)) ?? fitting[0];
+    if (fault === undefined) return false;
+    fault.byHand?.act(ill.world.machine(fault.node), ill, advice);
+    taken.add(`${fault.node} ${advice}`);
+    return true;
+  };
 }
 
 /** Inflicts one or two faults on a healthy cluster, and follows kubewright's advice. */
@@ -79,23 +118,20 @@ export async function meetFaults(...names: readonly string[]): Promise<Met> {
   const { world } = ill;
   const faults = names.map(placed);
   settleWorld(world);
+  const file = new SimulatedFile(entry, loaded);
+  const run = kubewrightOn(ill, file);
   for (const { inflict, node } of faults) inflict(world.machine(node), ill);
-  const manual = new Set(faults);
-  const byHand = (advice: string): boolean => {
-    const fitting = [...manual].filter((each) => each.byHand?.advice.test(advice));
-    const fault = fitting.find(({ node }) => advice.includes(node)) ?? fitting[0];
-    fault?.byHand?.act(world.machine(fault.node), ill);
-    return fault !== undefined && manual.delete(fault);
-  };
-  const followed = await followAdvice(loaded.path, { run: kubewrightOn(ill, loaded), byHand });
+  const followed = await followAdvice(loaded.path, { run, byHand: personFor(faults, ill, file) });
   const { report, isHealthy, lastAdvice, circle, output } = followed;
-  const commands = followed.commands.map((command) => command.replace('kubewright ', ''));
+  const commands = followed.commands.map((command) =>
+    command.replace('kubewright ', '').replace(/cp-\d:\S+/, 'SNAPSHOT'),
+  );
   const cures = faults.flatMap((each) => each.commands.map((command) => command.replace('NODE', each.node)));
   const isShared = names[0] === names[1] && faults[0]?.ifShared?.test(lastAdvice) === true;
   const problems = [
     ...(report.ok ? ['verify finds nothing'] : []),
     ...(circle === undefined ? [] : [`twice: ${circle}`]),
-    ...(isHealthy ? leftBroken(world, entry) : []),
+    ...(isHealthy ? leftBroken(world, entry, lostAmong(faults)) : []),
     ...(isHealthy || isShared ? [] : [`ends at: ${lastAdvice}`]),
     ...commands.flatMap((each) => (mildest(faults, cures, world.name).includes(each) ? [] : `too strong: ${each}`)),
     ...world.violations,

@@ -3,7 +3,7 @@ import type { Follower } from '../../../test/lab-support/damage/follow-advice.ts
 import { adviseFromPlan } from '../../app/deploy/advise-from-plan.ts';
 import { compareWithFile } from '../../app/deploy/compare-with-file.ts';
 import { verifyApplied } from '../../app/deploy/verify-applied.ts';
-import type { LoadedCluster } from '../../app/files/cluster-file.ts';
+import type { Fleet } from '../../app/fleet/fleet.ts';
 import { verifyCluster } from '../../app/inspect/verify.ts';
 import { pollClockOf } from '../../app/run/poll-clock.ts';
 import type { FakeVerbs } from '../../app/testing/fake-verbs.ts';
@@ -26,6 +26,8 @@ import { SimOperator } from '../sim-operator.ts';
 import { ownEtcdOf } from '../sim-own-etcd.ts';
 import type { SimWorld } from '../sim-world.ts';
 import type { DamagedCluster } from './damaged-cluster.ts';
+import type { SimulatedFile } from './simulated-file.ts';
+import { restoreVerbOf } from './simulated-restore.ts';
 
 /** What `reachScript` prints on this machine. The simulated network loses nothing. */
 function reachOf(world: SimWorld, machine: SimMachine): string {
@@ -67,16 +69,19 @@ const verifyOnce: typeof verifyApplied = (request) => {
   return verifyApplied(request, { verify: (asked) => (report ??= verify(asked)), clock });
 };
 
-function verbsOn(ill: DamagedCluster, loaded: LoadedCluster): FakeVerbs {
+function verbsOn(ill: DamagedCluster): FakeVerbs {
   const { world } = ill;
   const { clock } = world;
-  const operator = new SimOperator(world);
-  const fleet = new Map([...ill.fleetOf(operator)].map(([name, host]) => [name, reaching(world, host)]));
   return {
     ...simulatedVerbs(world),
-    clusterFile: async () => ({ readClusterFile: async () => loaded }),
     openFleet: async () => ({
-      openFleet: () => ({ fleet, reach: () => new Map(), [Symbol.asyncDispose]: async () => operator.kill() }),
+      openFleet: ({ nodes }) => {
+        const operator = new SimOperator(world);
+        const hosts = [...ill.fleetOf(operator)].map(([name, host]) => [name, reaching(world, host)] as const);
+        const reach = (wanted: readonly { readonly name: string }[]): Fleet =>
+          new Map(hosts.filter(([name]) => wanted.some((each) => each.name === name)));
+        return { fleet: reach(nodes), reach, [Symbol.asyncDispose]: async () => operator.kill() };
+      },
     }),
     verify: async () => ({ verifyCluster: verify }),
     verifyApplied: async () => ({ verifyApplied: verifyOnce }),
@@ -112,12 +117,13 @@ function countPods(world: SimWorld): void {
   };
 }
 
-/** The real command line on these machines, for commands that do not edit the cluster file. */
-export function kubewrightOn(ill: DamagedCluster, loaded: LoadedCluster): Follower['run'] {
+/** The real command line on these machines. Call it before they break, because it takes their snapshot. */
+export function kubewrightOn(ill: DamagedCluster, file: SimulatedFile): Follower['run'] {
   countPods(ill.world);
+  const lasting = { ...file.verbs(), restore: restoreVerbOf(ill, file.loaded) };
   return async (words) => {
     const beganMs = ill.world.clock.now();
-    const ended = await runOnBench(words, { verbs: verbsOn(ill, loaded) });
+    const ended = await runOnBench(words, { verbs: { ...verbsOn(ill), ...lasting } });
     return { ...ended, seconds: (ill.world.clock.now() - beganMs) / 1000 };
   };
 }

@@ -16,7 +16,9 @@ function following(stderrOf: (count: number) => string) {
 
 it('ends at a refusal that comes twice', async () => {
   const followed = await following((count) =>
-    count % 2 === 1 ? 'error: etcd is full\nnext: kubewright etcd defrag\n' : 'error: no\nnext: run kubewright apply\n',
+    count % 2 === 1
+      ? 'error: etcd is full\nnext: kubewright etcd defrag -f a.yaml\n'
+      : 'error: no\nnext: kubewright apply -f a.yaml\n',
   );
   expect(followed).toMatchObject({
     commands: ['kubewright apply', 'kubewright etcd defrag', 'kubewright apply'],
@@ -26,6 +28,16 @@ it('ends at a refusal that comes twice', async () => {
 });
 
 it('ends after five commands', async () => {
-  const { commands, circle, lastAdvice } = await following((count) => `error: ${count}\nnext: kubewright apply\n`);
-  expect([commands.length, circle, lastAdvice]).toEqual([5, undefined, 'kubewright apply']);
+  const { commands, circle, lastAdvice } = await following(
+    (count) => `error: ${count}\nnext: kubewright apply -f a.yaml\n`,
+  );
+  expect([commands.length, circle, lastAdvice]).toEqual([5, undefined, 'kubewright apply -f a.yaml']);
 });
+
+it.each(['run kubewright apply -f a.yaml, which repairs it', 'kubewright cannot repair this', 'kubewright apply'])(
+  'takes no command from: %s',
+  async (text) => {
+    const { commands, lastAdvice } = await following(() => `error: no\nnext: ${text}\n`);
+    expect([commands.length, lastAdvice]).toEqual([1, text]);
+  },
+);

@@ -1,4 +1,5 @@
 import type { ReportJson } from '../../../src/contract/report.ts';
+import type { Advice } from '../../../src/errors/advice.ts';
 import { kubewright, type Ended } from '../kubewright.ts';
 
 const MOST_COMMANDS = 5;
@@ -6,8 +7,8 @@ const MOST_COMMANDS = 5;
 /** Somebody who knows nothing about the damage, in front of a lab or a simulation. */
 export interface Follower {
   readonly run: (words: readonly string[]) => Promise<Ended>;
-  /** Carries out advice that is no command. Returns whether it could. */
-  readonly byHand?: (advice: string) => boolean;
+  /** Carries out advice that is no command. Returns whether it could, or the command in it that the person chooses. */
+  readonly byHand?: (advice: string) => boolean | string;
 }
 
 export interface Followed {
@@ -23,17 +24,15 @@ export interface Followed {
   readonly output: string;
 }
 
-/** The command of the last `next:`, or its text if it does not start with one. */
-function adviceIn(output: string): string {
+/** The last `next:`. It is a command only if it can be pasted as it is, so it must name the cluster file. */
+function adviceIn(output: string): Advice {
   const text = [...output.matchAll(/^next: +(.*)$/gm)].at(-1)?.[1] ?? '';
-  return /^(?:run )?(kubewright [^,#]+)/.exec(text)?.[1]?.trim() ?? text;
+  return { text, command: /^(kubewright [^,#]* -f [^,#]+)(#.*)?$/.exec(text)?.[1]?.trim() };
 }
 
 /** The checks after a run leave out workers that were down before it. */
 const hasVerifiedAll = (stdout: string): boolean =>
   /^done +verify the cluster/m.test(stdout) && !stdout.includes('node-left-out');
-
-const isCommand = (advice: string): boolean => advice.startsWith('kubewright ');
 
 /** Runs `verify`, and then at most five commands of `next:` with `--yes`. */
 export async function followAdvice(
@@ -47,7 +46,7 @@ export async function followAdvice(
   const report = { ...rest, findings, unknown } as ReportJson;
   const [commands, refusals] = [[] as string[], new Set<string>()];
   let [isHealthy, output] = [first.exitCode === 0, first.stdout];
-  let advice = report.next?.command ?? report.next?.text ?? '';
+  let advice: Advice = report.next ?? { text: '' };
   let circle: string | undefined;
   const succeeds = async (words: readonly string[]): Promise<boolean> => {
     const { exitCode, stdout, stderr } = await run(words);
@@ -56,27 +55,28 @@ export async function followAdvice(
     advice = adviceIn(printed);
     isHealthy = exitCode === 0 && (words[0] === 'verify' || hasVerifiedAll(stdout));
     if (exitCode === 0 || words[0] === 'verify') return exitCode === 0;
-    const refusal = /^error: .*$/m.exec(stderr)?.[0] ?? `${line} ends with "${advice}"`;
+    const refusal = /^error: .*$/m.exec(stderr)?.[0] ?? `${line} ends with "${advice.text}"`;
     if (refusals.has(refusal)) circle = refusal;
     refusals.add(refusal);
     return false;
   };
   /** Returns whether there was something to do. */
   const follow = async (): Promise<boolean> => {
-    if (!isCommand(advice)) {
-      if (byHand?.(advice) !== true) return false;
-      output += `\nby hand: ${advice}\n`;
+    const chosen = advice.command ?? byHand?.(advice.text) ?? false;
+    if (chosen === false) return false;
+    if (advice.command === undefined) output += `\nby hand: ${advice.text}\n`;
+    if (chosen === true) {
       await succeeds(verify);
       return true;
     }
     if (commands.length === MOST_COMMANDS) return false;
-    const words = advice.split(' ').slice(1);
-    commands.push(advice.replace(/ -f \S+/, ''));
+    const words = chosen.split(' ').slice(1);
+    commands.push(chosen.replace(/ -f \S+/, ''));
     const hasSucceeded = await succeeds(words[0] === 'verify' ? words : [...words, '--yes']);
-    if (hasSucceeded && !isHealthy && !isCommand(advice)) await succeeds(verify);
+    if (hasSucceeded && !isHealthy && advice.command === undefined) await succeeds(verify);
     return true;
   };
   for (let goesOn = !isHealthy; goesOn;) goesOn = (await follow()) && !isHealthy && circle === undefined;
-  const lastAdvice = isHealthy ? '' : advice;
+  const lastAdvice = isHealthy ? '' : (advice.command ?? advice.text);
   return { report, reportSeconds: first.seconds, commands, isHealthy, lastAdvice, circle, output };
 }
