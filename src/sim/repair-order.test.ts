@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
+import { UNIT_PATH } from '../planners/files/runtime.ts';
 import type { SimFault } from './repair-effects.ts';
 import { DamagedCluster } from './testing/damaged-cluster.ts';
 import { known } from '../plan/fact.ts';
@@ -128,8 +129,19 @@ describe('control planes that lack a file of containerd', () => {
     expect(plan.steps[0]!.actions.at(-1)!.action).toMatchObject({ readers: [], failing: [] });
   });
 
+  it.each([
+    ['do not restart a containerd that has read its lost settings', false],
+    ['restart one that has started without them', true],
+  ])('%s', async (_what, hasStarted) => {
+    const ill = lacking(CONFIG, ['cp-2']);
+    if (hasStarted) ill.world.machine('cp-2').start('containerd.service');
+    const { exitCode, done } = await ill.apply();
+    expect([exitCode, done[0], done.length > 1]).toEqual([0, 'cp-2/repair', hasStarted]);
+    expect((await ill.plan()).plan.steps).toEqual([]);
+  });
+
   it('restart containerd only while etcd can spare the member', async () => {
-    const ill = lacking(CONFIG, ['cp-1', 'cp-2']);
+    const ill = lacking(UNIT_PATH, ['cp-1', 'cp-2']);
     ill.world.machine('cp-3').cut();
     const { done, next } = await ill.apply();
     expect([done, ill.world.violations]).toEqual([[], []]);
@@ -137,7 +149,7 @@ describe('control planes that lack a file of containerd', () => {
   });
 
   it('come after a member that is down, which their restart would wait for', async () => {
-    const ill = lacking(CONFIG, ['cp-1']);
+    const ill = lacking(UNIT_PATH, ['cp-1']);
     ill.world.machine('cp-3').etcdMemberId = undefined;
     expect((await ill.causes()).map(({ node }) => node)).toEqual(['cp-3', 'cp-1']);
   });

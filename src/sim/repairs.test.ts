@@ -184,7 +184,7 @@ describe('a member of etcd without data', () => {
   it.each([
     [['cp-1', 'cp-2'], /^kubewright recover --allow recover=/],
     [['cp-1', 'cp-2', 'cp-3'], /^kubewright restore cp-\d:etcd-new --allow restore=/],
-  ])('is not rebuilt without a quorum: %j', async (names, hint) => {
+  ])('is not rebuilt without a quorum: %j', async (names, command) => {
     const snapshots =
       '/var/lib/kubewright/snapshots/etcd-old.db 9 400\n/var/lib/kubewright/snapshots/etcd-new.db 9 500';
     const ill = Object.fromEntries(
@@ -192,7 +192,7 @@ describe('a member of etcd without data', () => {
     );
     await expect(planWith(ill, running('rebuild=cp-2'))).rejects.toMatchObject({
       code: 'cluster-unreachable',
-      hint: expect.stringMatching(hint) as string,
+      command: expect.stringMatching(command) as string,
     });
   });
 });
@@ -323,17 +323,4 @@ describe('objects', async () => {
   it('wants no token, and no anonymous access', () => {
     expect(JSON.stringify(wanted.objects)).not.toMatch(/system:anonymous|"kind":"Secret"|cluster-admin/);
   });
-});
-
-it.each([
-  ['has read them', false],
-  ['has started without them', true],
-])('restarts containerd for its lost settings only if it must: it %s', async (_what, hasRestarted) => {
-  const ill = new DamagedCluster();
-  const machine = ill.world.machine('cp-2');
-  machine.remove('/etc/containerd/config.toml');
-  if (hasRestarted) machine.start('containerd.service');
-  const { exitCode, done } = await ill.apply();
-  expect([exitCode, done[0], done.length > 1]).toEqual([0, 'cp-2/repair', hasRestarted]);
-  expect((await ill.plan()).plan.steps).toEqual([]);
 });

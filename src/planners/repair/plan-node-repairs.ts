@@ -150,6 +150,8 @@ function restartedFor(link: Link | undefined): readonly string[] {
   return name === undefined ? [] : [name];
 }
 
+const isLost = (flaw: Flaw | undefined): boolean => flaw === 'missing' || flaw === 'empty';
+
 function startOf({ context, damage, seen }: Case): NodeStartedAction {
   const [{ name: node }, { link, isStarting }] = [context.node, damage];
   const { flaws = {}, ownFlaws = {} } = filesOf(damage) ?? {};
@@ -162,7 +164,7 @@ function startOf({ context, damage, seen }: Case): NodeStartedAction {
   // member, and a join that brings back another member would wait for this repair. If containerd has started with
   // other files, the usual plan restarts it.
   const isInUse = (path: string): boolean =>
-    /\/bin\/containerd$|^\/etc\/containerd\//.test(path) && ownFlaws[path] === 'missing' && link === undefined;
+    /\/bin\/containerd$|^\/etc\/containerd\//.test(path) && isLost(ownFlaws[path]) && link === undefined;
   const unread = paths.filter((path) => !isInUse(path));
   const readers = [
     ...READERS.flatMap(([reader, read]) => (unread.some((path) => read.test(path)) ? reader : [])),

@@ -35,6 +35,8 @@ interface SettingsNeeds {
   readonly addresses: SomeStep;
   readonly kubeProxy: SomeStep;
   readonly rollout: readonly RolloutGroup[];
+  /** The last steps of dead control planes. If two members are left, a restart stops the API that these steps need. */
+  readonly forgotten?: readonly DraftNeed[];
 }
 
 export interface SettingsSteps {
@@ -55,7 +57,7 @@ export interface SettingsSteps {
 export function planSettings(
   planning: Planning,
   contexts: readonly NodeContext[],
-  { api, prepared, addresses, kubeProxy, rollout }: SettingsNeeds,
+  { api, prepared, addresses, kubeProxy, rollout, forgotten = [] }: SettingsNeeds,
 ): SettingsSteps {
   const { wide, defaults, board } = planning;
   const changing = contexts.filter((context) => takesTurns(planning, context));
@@ -66,7 +68,7 @@ export function planSettings(
     planCertificate(planning, context, after(addresses, kubelets.byNode.get(context.node.name))),
   );
   const machines = ofNodes(prepared, contexts.filter(isControlPlane)).map(({ machine }) => machine);
-  const needs = after(...unrefused([...machines, ...certificates.values()]), ...kubelets.last);
+  const needs = [...after(...unrefused([...machines, ...certificates.values()]), ...kubelets.last), ...forgotten];
   const turns = new Turns(board, { needs, controlPlanes: servingNodes(joinedControlPlanes(planning, contexts)) });
   const proofs = planComponents(planning, contexts, turns);
   const components = turns.last();

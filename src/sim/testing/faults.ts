@@ -46,7 +46,9 @@ function alsoAnswer(ill: DamagedCluster, change: (node: string, sections: Sectio
 
 /** etcd ends with this error until the machine has a new member. */
 function crashEtcd(machine: SimMachine, ill: DamagedCluster, error: string): void {
-  const [damaged, crashes] = [machine.etcdMemberId, machine.crashes.bind(machine)];
+  // Its data may lie elsewhere for now.
+  const damaged = machine.etcdMemberId ?? clusterIn(ill).members.find(({ name }) => name === machine.name)?.id;
+  const crashes = machine.crashes.bind(machine);
   machine.crashes = (program) => (program === 'etcd' && machine.etcdMemberId === damaged) || crashes(program);
   alsoAnswer(ill, (name, sections) =>
     name === machine.name && sections['node'] !== undefined
@@ -59,9 +61,8 @@ const damageDatabase: Act = (machine, ill) => crashEtcd(machine, ill, 'panic: in
 
 function removeMember(machine: SimMachine, ill: DamagedCluster): void {
   const cluster = clusterIn(ill);
+  crashEtcd(machine, ill, 'the member has been permanently removed from the cluster');
   cluster.members = cluster.members.filter(({ name }) => name !== machine.name);
-  if (machine.etcdMemberId !== undefined)
-    crashEtcd(machine, ill, 'the member has been permanently removed from the cluster');
 }
 
 function raise(alarm: EtcdAlarm, member: SimMember | undefined, ill: DamagedCluster): void {
@@ -309,6 +310,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
       for (const name of ['cp-1', 'cp-2', 'cp-3']) damageDatabase(ill.world.machine(name), ill);
     },
     commands: [APPLY, 'restore SNAPSHOT --allow restore=demo --allow replace=demo'],
+    losesData: true,
   },
   'webhook without a backend': {
     of: 'cluster',

@@ -71,11 +71,12 @@ function mildest(faults: readonly Placed[], cures: readonly string[], cluster: s
   const dead = lostAmong(faults)
     .map((name) => ` --dead ${name}`)
     .join('');
+  const isOutage = isMajority || faults.some(({ of, losesData }) => of === 'cluster' && losesData);
   return [
     'apply',
     ...cures,
     // Control planes that get a quorum only together have one flag.
-    ...(isMajority && (wasStopped || cures.some((cure) => cure.startsWith(repair))) ? [`${repair}${cluster}`] : []),
+    ...(isOutage && (wasStopped || cures.some((cure) => cure.startsWith(repair))) ? [`${repair}${cluster}`] : []),
     ...(isMajority && faults.every(({ losesData }) => losesData) ? [`recover${dead} --allow recover=${cluster}`] : []),
   ];
 }

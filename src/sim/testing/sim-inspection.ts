@@ -3,6 +3,7 @@ import { KUBEADM_FILES } from '../../facts/damage/kubeadm-files.ts';
 import { manifestPath, STATIC_PODS, type StaticPod } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { printFileHealth } from '../../facts/testing/damage-answers.ts';
+import { UNIT_PATH } from '../../planners/files/runtime.ts';
 import { JOIN_MARK } from '../../shell/remote-paths.ts';
 import { damageIn, podWorks, type SimFault } from '../repair-effects.ts';
 import type { SimMachine } from '../sim-machine.ts';
@@ -28,7 +29,7 @@ export function fileHealthOf(world: SimWorld, machine: SimMachine): string {
         return now.type === 'file' && now.sizeBytes === 0 ? [[path, 'empty']] : [];
       }),
     );
-  const own = Object.keys(files).filter((path) => path.includes('/bin/') || path === CONFIG);
+  const own = Object.keys(files).filter((path) => path.includes('/bin/') || path === CONFIG || path === UNIT_PATH);
   return printFileHealth({
     flaws: lost(KUBEADM_FILES.map(({ path }) => path)),
     ownFlaws: lost(own),

@@ -3,7 +3,7 @@ import { configuredModeKey } from '../../../facts/kube-proxy-state.ts';
 import { KUBE_PROXY } from '../../../facts/shared-names.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
 import { METRICS_FLAGS } from '../../../model/wildcards.ts';
-import { after, isPlanned, ofNodes, unrefused } from '../../board/step-handle.ts';
+import { after, finished, isPlanned, ofNodes, unrefused } from '../../board/step-handle.ts';
 import { means } from '../../board/step-types.ts';
 import { heldConfiguration } from '../../changes/cluster-record.ts';
 import { heldFlags } from '../../changes/component-changes.ts';
@@ -26,10 +26,11 @@ import { withSteps, type Reached } from '../milestones.ts';
  */
 export function changeSettings(
   { planning, staying, notes, cluster }: Deployment,
-  reached: Reached<'api' | 'prepared' | 'addresses' | 'kubeProxy' | 'proofs'>,
+  reached: Reached<'api' | 'prepared' | 'addresses' | 'kubeProxy' | 'proofs' | 'removed'>,
 ): Reached<'settings' | 'proofs' | 'certificates'> {
   notes.risks.push(...metricsRisks(planning));
-  const settings = planSettings(planning, staying, { ...reached, rollout: cluster.rollout });
+  const forgotten = finished(...reached.removed.map((steps) => steps.member && steps.forgotten));
+  const settings = planSettings(planning, staying, { ...reached, rollout: cluster.rollout, forgotten });
   return { settings, proofs: withSteps(reached.proofs, settings.proofs), certificates: settings.certificates };
 }
 
