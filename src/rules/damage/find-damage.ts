@@ -157,7 +157,9 @@ function brokenLinks(memberNodes: readonly Examined[], input: DamageInput): Link
   // Without a quorum, healthy members are not ready either.
   // The rule `etcd-alarm` explains what an alarm stops. That includes the renewal of leases, which ends the leaders.
   const isStoppedByAlarm = (broken: BrokenLink): boolean =>
-    hasAlarm(input) && (broken.state === 'unready' || (isElected(broken) && broken.cannotStart !== true));
+    hasAlarm(input) &&
+    broken.link !== 'containerd' &&
+    (broken.state === 'unready' || (isElected(broken) && broken.cannotStart !== true));
   const isConsequence = (entry: readonly [Examined, BrokenLink]): boolean =>
     cluster === undefined ? lacksOthers && isWaiting(entry) : isStoppedByAlarm(entry[1]);
   return new Map(all.filter((entry) => !isConsequence(entry)).map(([{ name }, broken]) => [name, broken]));

@@ -21,6 +21,8 @@ export interface Fault {
   readonly losesData?: true;
   /** The advice at which it ends if two machines have it. */
   readonly ifShared?: RegExp;
+  /** A restore sets the node up like a new machine, and repairs nothing. So it stops there, and a person must act. */
+  readonly stopsRestore?: true;
   /** The machine will not come back. Only a person knows that, and takes the command that the advice has for it. */
   readonly isLost?: true;
   /** The step that only a person can take. */
@@ -177,8 +179,8 @@ const CURES: Readonly<Record<keyof typeof DAMAGES, Omit<Fault, 'inflict'>>> = {
   'lost containerd': { of: 'control-plane', commands: [APPLY] },
   'lost shim': { of: 'worker', commands: [APPLY] },
   'lost kubelet settings': { of: 'worker', commands: [APPLY] },
-  'hung containerd': { of: 'worker', commands: [APPLY] },
-  'broken containerd': { of: 'worker', commands: [APPLY, REBUILD], ifShared: SHARED },
+  'hung containerd': { of: 'worker', commands: [APPLY], stopsRestore: true },
+  'broken containerd': { of: 'worker', commands: [APPLY, REBUILD], ifShared: SHARED, stopsRestore: true },
   'moved folder of containerd': { of: 'worker', commands: [REPAIR] },
   'moved folder of the kubelet': { of: 'worker', commands: [REPAIR] },
   'edited containerd': { of: 'worker', commands: [REPAIR] },

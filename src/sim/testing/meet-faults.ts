@@ -129,11 +129,14 @@ export async function meetFaults(...names: readonly string[]): Promise<Met> {
   );
   const cures = faults.flatMap((each) => each.commands.map((command) => command.replace('NODE', each.node)));
   const isShared = names[0] === names[1] && faults[0]?.ifShared?.test(lastAdvice) === true;
+  const isStopped =
+    lastAdvice.includes('continue with kubewright restore') &&
+    faults.some(({ stopsRestore, node }) => stopsRestore && output.includes(`next: fix the cause on ${node},`));
   const problems = [
     ...(report.ok ? ['verify finds nothing'] : []),
     ...(circle === undefined ? [] : [`twice: ${circle}`]),
     ...(isHealthy ? leftBroken(world, entry, lostAmong(faults)) : []),
-    ...(isHealthy || isShared ? [] : [`ends at: ${lastAdvice}`]),
+    ...(isHealthy || isShared || isStopped ? [] : [`ends at: ${lastAdvice}`]),
     ...commands.flatMap((each) => (mildest(faults, cures, world.name).includes(each) ? [] : `too strong: ${each}`)),
     ...world.violations,
   ];
