@@ -1,6 +1,11 @@
 import type { KubeadmResetAction } from '../actions/kinds/kubeadm.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../facts/kubelet-addresses.ts';
-import { KUBELET_CONFIG, KUBELET_FLAGS, KUBERNETES_DIR } from '../facts/kubernetes-paths.ts';
+import {
+  KUBELET_CLIENT_CERTIFICATE,
+  KUBELET_CONFIG,
+  KUBELET_FLAGS,
+  KUBERNETES_DIR,
+} from '../facts/kubernetes-paths.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
 import type { Phase } from './kubeadm-init.ts';
@@ -16,7 +21,10 @@ export function resetPhases(
   return [
     { name: 'stop', run: () => machine.stop(KUBELET_UNIT) },
     { name: 'manifests', run: () => machine.remove(...machine.paths(`${KUBERNETES_DIR}/manifests/`)) },
-    { name: 'kubelet', run: () => machine.remove(KUBELET_CONFIG, KUBELET_FLAGS, KUBELET_SERVING_CERTIFICATE) },
+    {
+      name: 'kubelet',
+      run: () => machine.remove(KUBELET_CONFIG, KUBELET_FLAGS, KUBELET_CLIENT_CERTIFICATE, KUBELET_SERVING_CERTIFICATE),
+    },
     { name: 'directories', run: () => machine.remove(...machine.paths(`${KUBERNETES_DIR}/`)) },
     { name: 'etcd data', run: () => wipe(world, machine, endsCluster) },
     { name: 'marks', run: () => machine.remove(INIT_MARK, JOIN_MARK) },

@@ -6,8 +6,8 @@ import { faultsOf } from '../../rules/damage/damage-findings.ts';
 import type { Damage } from '../../rules/damage/damage.ts';
 import type { Finding } from '../../rules/finding.ts';
 
-export const faultsLeft = ({ damages, withheld }: LeftDamage): readonly Finding[] =>
-  faultsOf([...new Set([...damages, ...withheld])]);
+export const faultsLeft = ({ damages, withheld, ignored = [] }: LeftDamage): readonly Finding[] =>
+  faultsOf([...new Set([...damages, ...withheld, ...ignored])]);
 
 type Seen = Pick<DeployInput, 'cluster' | 'snapshot'>;
 

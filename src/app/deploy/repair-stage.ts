@@ -142,7 +142,9 @@ async function withoutRepairs(look: Look, { signal, onProgress, mode }: PlanCont
   const request = { cluster: look.input.cluster, fleet: look.looked, signal, onProgress };
   const { damages } = await diagnoseComponents(look.input, request);
   const withheld = damages.filter((each) => isWithheld(each, true) && !changedIn(mode)?.has(each.node ?? ''));
-  return { next: 'changes', look, left: { damages: [], withheld } };
+  // A containerd that does not work seems to lack all images, and their import fails.
+  const ignored = damages.filter(({ link, node = '' }) => link === 'containerd' && !changedIn(mode)?.has(node));
+  return { next: 'changes', look, left: { damages: [], withheld, ignored } };
 }
 
 /** Asks the nodes that look ill, and those that were just repaired. Only a rebuild compares the members' data. */

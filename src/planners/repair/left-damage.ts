@@ -16,6 +16,8 @@ export interface LeftDamage {
   readonly damages: readonly Damage[];
   /** The plan must not change what these concern. */
   readonly withheld: readonly Damage[];
+  /** The command does not repair these, and its steps on their nodes may fail. They only give the advice for that. */
+  readonly ignored?: readonly Damage[];
 }
 
 export const NO_DAMAGE_LEFT: LeftDamage = { damages: [], withheld: [] };

@@ -38,7 +38,7 @@ export function adviceForCorrupt(members: readonly EtcdMemberFact[]): string | u
   const there = `on ${running[0]?.name ?? 'another control plane'}`;
   return down === undefined || running.length >= majority(voters.length - 1)
     ? `do not restart the members. Run etcdctl member remove ${corrupt.id} and etcdctl alarm disarm ${there}. Then kubewright verify shows how the member returns. Without a cluster file: clean its machine, and let it join again`
-    : `do not restart the members. The corrupt one can leave only while the others have a quorum, so start ${down.name}, or repair it or its network. If its machine or its data is lost, run etcdctl member remove ${down.id} ${there}. Then check again`;
+    : `do not restart the members. The corrupt one can leave only while the others have a quorum, so start ${down.name}, or repair it or its network. If that is impossible, or would restart the others, run etcdctl member remove ${down.id} ${there}. Then check again`;
 }
 
 /** Only a cluster with a cluster file has a command for the defragmentation. */

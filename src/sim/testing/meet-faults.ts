@@ -72,8 +72,12 @@ function mildest(faults: readonly Placed[], cures: readonly string[], cluster: s
     .map((name) => ` --dead ${name}`)
     .join('');
   const isOutage = isMajority || faults.some(({ of, losesData }) => of === 'cluster' && losesData);
+  // A renewal restarts every member, which none may while one is corrupt. The corrupt one needs the others to leave.
+  const expired = faults.filter(({ of, commands }) => of === 'control-plane' && commands.includes('certs renew'));
+  const isCorrupt = faults.some(({ inflict }) => inflict === FAULTS['corrupt member']?.inflict);
   return [
     'apply',
+    ...(isCorrupt ? expired.map(({ node }) => `apply --allow rebuild=${node}`) : []),
     ...cures,
     // Control planes that get a quorum only together have one flag.
     ...(isOutage && (wasStopped || cures.some((cure) => cure.startsWith(repair))) ? [`${repair}${cluster}`] : []),
@@ -92,23 +96,24 @@ function personFor(
 ): NonNullable<Follower['byHand']> {
   const taken = new Set<string>();
   const isLost = (name: string): boolean => lostAmong(faults).includes(name);
-  return (advice) => {
+  const giveUp = (advice: string): string | true | undefined => {
     const command = /will not come back, run (kubewright [^,.]*)/.exec(advice)?.[1];
-    const dead = command?.match(/(?<=--dead )\S+/g);
-    if (dead?.every(isLost)) return `${command} -f ${file.loaded.path}`;
-    const dropped = /\bstart (.*) will not come back, remove it from the cluster file/
-      .exec(advice)?.[1]
-      ?.match(/\w+-\d/g);
-    if (dropped?.every(isLost)) {
-      file.remove(dropped);
-      return true;
-    }
-    const fitting = faults.filter(({ byHand, node }) => byHand?.advice.test(advice) && !taken.has(`${node} ${advice}`));
-    const fault = fitting.find(({ node }) => advice.includes(node)) ?? fitting[0];
-    if (fault === undefined) return false;
+    if (command?.match(/(?<=--dead )\S+/g)?.every(isLost)) return `${command} -f ${file.loaded.path}`;
+    const dropped = /\bstart (.*) not come back, remove it from the cluster file/.exec(advice)?.[1]?.match(/\w+-\d/g);
+    if (!dropped?.every(isLost)) return undefined;
+    file.remove(dropped);
+    return true;
+  };
+  const take = (fault: Placed | undefined, advice: string): true | undefined => {
+    if (fault === undefined) return undefined;
     fault.byHand?.act(ill.world.machine(fault.node), ill, advice);
     taken.add(`${fault.node} ${advice}`);
     return true;
+  };
+  return (advice) => {
+    const fitting = faults.filter(({ byHand, node }) => byHand?.advice.test(advice) && !taken.has(`${node} ${advice}`));
+    const named = fitting.find(({ node }) => advice.includes(node));
+    return take(named, advice) ?? giveUp(advice) ?? take(fitting[0], advice) ?? false;
   };
 }
 
