@@ -283,7 +283,10 @@ describe('spec.otherWorkers', () => {
 
   it.each(['10.244.8.0/24', '10.96.0.0/16', '0.0.0.0/0'])(
     'may not have the addresses of pods or services: %s',
-    (network) => expect(() => fileOf(`otherWorkers: { namePrefix: spot-, network: ${network} }`)).toThrow(),
+    (network) =>
+      expect(() => fileOf(`otherWorkers: { namePrefix: spot-, network: ${network} }`)).toThrow(
+        'of other workers overlaps',
+      ),
   );
 
   it('is among the networks that the firewall admits', () =>

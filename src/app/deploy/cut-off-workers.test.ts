@@ -13,5 +13,5 @@ it.each([
   ['a Deployment, which other nodes can run', 'Deployment', { pinned: [NEW] }, []],
 ])('the images of a bundle that other workers need, with %s', (_what, kind, about, images) => {
   const work = { name: 'agent', entry: {}, workloads: [{ kind }], about: { ...EXAMPLE_ABOUT, ...about } };
-  expect(imagesOfAddons([work as never], { addonRecords } as never).map(({ image }) => image)).toEqual(images);
+  expect(imagesOfAddons([work as never], { addonRecords }).map(({ image }) => image)).toEqual(images);
 });

@@ -42,7 +42,7 @@ const outdatedOf = (outdated: number): Pick<WorkloadFact, 'outdated'> => (outdat
 export function workloadFact(
   workload: WorkloadJson,
   pods: readonly SystemPod[],
-  lost: readonly string[] = [],
+  lost?: readonly string[],
 ): WorkloadFact {
   const { status, spec, metadata } = workload;
   const isDaemonSet = workload.kind === 'DaemonSet';
@@ -50,9 +50,7 @@ export function workloadFact(
   const ready = (isDaemonSet ? status.numberReady : status.readyReplicas) ?? 0;
   const updated = (isDaemonSet ? status.updatedNumberScheduled : status.updatedReplicas) ?? 0;
   const isSettled = isDaemonSet || (status.replicas ?? 0) === desired;
-  const excused =
-    isDaemonSet || ready === 0 ? [] : pods.filter(({ isUnready, node }) => isUnready && lost.includes(node));
-  const isReady = ready + podNodes(workload, excused).length === desired;
+  const isReady = ready + lostPodsOf(workload, pods, lost) === desired;
   const isRolledOut = status.observedGeneration === metadata.generation && updated === desired && isReady && isSettled;
   const agent = agentOf(workload);
   return {
@@ -66,6 +64,12 @@ export function workloadFact(
     ...proxyVariablesOf(workload),
     ...(agent !== undefined && { agent, ...unreadyNodesOf(workload, pods) }),
   };
+}
+
+function lostPodsOf(workload: WorkloadJson, pods: readonly SystemPod[], lost: readonly string[] = []): number {
+  if (workload.kind === 'DaemonSet' || (workload.status.readyReplicas ?? 0) === 0) return 0;
+  const unready = pods.filter(({ isUnready, node }) => isUnready && lost.includes(node));
+  return podNodes(workload, unready).length;
 }
 
 function unreadyNodesOf(workload: WorkloadJson, pods: readonly SystemPod[]): Pick<WorkloadFact, 'unreadyNodes'> {
