@@ -132,6 +132,11 @@ describe('audit --fix', () => {
     );
   });
 
+  it('repeats --allow in that command', async () => {
+    const { stderr } = await run(repairing(), '--allow', 'pod-loss=w-1');
+    expect(stderr).toMatch(/look at kubewright audit --fix --host root@10.0.0.11 --allow pod-loss=w-1 --dry-run/);
+  });
+
   it('asks nobody where nobody can answer: it says how to go on, and changes nothing', async () => {
     const world = repairing();
     expect(await run(world)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--dry-run') as string });

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { wordsOfConsent } from '../../../app/consents/consent-words.ts';
 import { checkAccessFiles } from '../../../app/fleet/check-access.ts';
 import type { NamedHost, OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
 import { exitWith, type CliContext } from '../../../cli/context.ts';
@@ -55,13 +56,14 @@ function withRepairAsNext(given: ReportJson, flags: AuditFlags): ReportJson {
 }
 
 /** The command for the same repair of the same machines. */
-function againOf({ host = [], file, identityFile, knownHosts, only = [], ...sudo }: AuditFlags): string {
+function againOf({ host = [], file, identityFile, knownHosts, only = [], allow = [], ...sudo }: AuditFlags): string {
   const valued: readonly (readonly [flag: string, value: string])[] = [
     ...host.map(({ user, address }) => ['--host', `${user}@${address}`] as const),
     ...(file === undefined ? [] : [['-f', file] as const]),
     ...(identityFile === undefined ? [] : [['--identity-file', identityFile] as const]),
     ...(knownHosts === undefined ? [] : [['--known-hosts', knownHosts] as const]),
     ...only.map((code) => ['--only', code] as const),
+    ...allow.map((consent) => ['--allow', wordsOfConsent(consent)] as const),
   ];
   return `${command('kubewright', 'audit', '--fix', ...valued.flat())}${sudoWords(sudo)}`;
 }
