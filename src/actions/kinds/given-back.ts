@@ -9,6 +9,7 @@ import {
   type LedgerItem,
 } from '../../facts/ledger/ledger-facts.ts';
 import { deletingCopy } from '../../facts/ledger/secret-copies.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { BACKUP_DIR } from '../../shell/remote-paths.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { RESOLVED_CONFIG, RESTART_RESOLVED } from '../../shell/resolver-shell.ts';
@@ -120,6 +121,9 @@ function unitBack({ path, was }: LedgerItem): readonly string[] {
   ];
 }
 
+const isRunningKubelet = (item: LedgerItem): boolean =>
+  formOf(item) === 'unit' && item.path === NODE_SERVICES.kubelet && item.was.split(' ')[1] === 'active';
+
 const ORDER: readonly LedgerForm[] = ['unit', 'file', 'tree', 'directory', 'setting', 'state'];
 
 /**
@@ -197,7 +201,11 @@ export const givenBackKind: Kind<GivenBackAction> = {
       (copies.length === 0 ? '' : `; delete copies of secrets: ${copies.join(', ')}`)
     );
   },
-  effects: { unguarded: 'it restores files that the ledger has kept' },
+  effects: {
+    // Only an adopted node had a kubelet before. Other units get their files back on machines that have left.
+    restarts: ({ items }) => (items.some(isRunningKubelet) ? [NODE_SERVICES.kubelet] : []),
+    unguarded: 'it restores files that the ledger has kept',
+  },
   details: ({ items, copies = [] }) => ({
     command: [...copies.map((path) => command('rm', '-rf', path)), ...inOrder(items).map(shownOf)].join('\n'),
   }),

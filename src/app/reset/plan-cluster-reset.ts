@@ -82,7 +82,7 @@ export async function planClusterReset(loaded: LoadedCluster, context: ResetCont
   const isWhole = refused.length === 0 && names.every((name) => snapshot.hosts[toHostId(name)]?.state === 'known');
   return {
     ...runnableFor(cluster, snapshot),
-    intends: ['pod-loss'],
+    intends: ['pod-loss', 'failing-starts'],
     plan,
     json: toJson(cluster.wide.name, plan),
     refused,

@@ -53,7 +53,8 @@ export async function planAdoptionUndo(loaded: LoadedCluster, context: SettleCon
       'fix the first one, then run the command again',
       refused.map(({ id, why }) => `${id}: ${why}`),
     );
-  return { ...runnable(loaded, look, plan), allowed: allowedIn(context.purpose) };
+  // A kubelet starts with its old files, so those that the node has now say nothing about that start.
+  return { ...runnable(loaded, look, plan), allowed: allowedIn(context.purpose), intends: ['failing-starts'] };
 }
 
 /** Plans the step that makes the adoption final. Changes nothing. */

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { nodeJson, podJson } from '../../../facts/workloads/testing/api-objects.ts';
-import { adopted, completedFile, foreign } from '../testing/adopting.ts';
+import { adopted, completedFile, foreign, undoOn } from '../testing/adopting.ts';
 
-it('refuses an adoption whose restart of a kubelet would end a pod', async () => {
+it('refuses an adoption and its undo if the restart of a kubelet would end a pod', async () => {
   const world = foreign('kubeadm');
   const loaded = await completedFile(world);
   const pods = [podJson('ssd-1', 'w-1', { spec: { nodeSelector: { disk: 'ssd' } } })];
@@ -13,4 +13,12 @@ it('refuses an adoption whose restart of a kubelet would end a pod', async () =>
   });
   world.workloads = { nodes: [nodeJson('w-1', {}, { disk: 'ssd' })], pods };
   await adopted(world, loaded);
+
+  world.workloads = { nodes: [nodeJson('w-1')], pods };
+  await expect(undoOn(world, loaded)).rejects.toMatchObject({
+    code: 'refused',
+    hint: expect.stringContaining('--allow pod-loss=w-1'),
+  });
+  world.workloads = { nodes: [nodeJson('w-1', {}, { disk: 'ssd' })], pods };
+  await undoOn(world, loaded);
 }, 120_000);
