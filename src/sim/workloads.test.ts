@@ -24,6 +24,7 @@ import { renderSummary } from '../render/summary.ts';
 import { applyOn, loadedOf, madeFor, planOn } from './deployment.ts';
 import type { ListedWorkloads } from './encode-workloads.ts';
 import { copyWorld } from './grow-world.ts';
+import { settleWorld } from './sim-controllers.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
 
@@ -307,5 +308,47 @@ it('advises room, and not a longer wait, for pods that no other node takes', asy
   });
   await expect(planToRun(world, fileWith(NEXT))).rejects.toMatchObject({
     hint: expect.stringMatching(/^make room for these pods: add a worker/),
+  });
+});
+
+describe('a budget whose pods have only the workers', () => {
+  const tainted = (name: string, key: string): object =>
+    nodeJson(name, { spec: { taints: [{ key, effect: 'NoSchedule' }] } });
+  const controlPlane = tainted('cp-1', 'node-role.kubernetes.io/control-plane');
+  const silent = (name: string): object => tainted(name, 'node.kubernetes.io/unreachable');
+  const webOn = (workers: readonly object[], homes = ['w-2', 'w-2']): SimWorld =>
+    running({
+      nodes: [controlPlane, ...workers],
+      pods: homes.map((node, index) => podJson(`web-${index}`, node)),
+      budgets: [budgetJson('web', [1, 2])],
+    });
+  async function flagsToDrain(world: SimWorld, ...names: readonly string[]) {
+    const choice = { names, pools: [], isAll: false };
+    const { json } = await world.clock.drive(
+      planNodeCordons(fileWith({}), { ...contextIn(world), purpose: PREVIEW, choice, want: 'drained' }),
+    );
+    return json.allow ?? [];
+  }
+
+  it('blocks the upgrade of the last worker while the other is dead', async () => {
+    const world = webOn([silent('w-1'), nodeJson('w-2')]);
+    world.machine('w-1').cut();
+    settleWorld(world);
+    expect((await planOn(world, fileWith(NEXT))).json.allow).toContain('blocked-drain=w-2');
+  });
+
+  it('does not block it if the plan works on the silent worker too', async () =>
+    expect((await planOn(webOn([silent('w-1'), nodeJson('w-2')]), fileWith(NEXT))).json.allow ?? []).toEqual([]));
+
+  it('blocks the drain of the last worker, unless that one is broken too', async () => {
+    expect(await flagsToDrain(webOn([silent('w-1'), nodeJson('w-2')]), 'w-2')).toEqual(['blocked-drain=w-2']);
+    expect(await flagsToDrain(webOn([silent('w-1'), silent('w-2')]), 'w-2')).toEqual([]);
+  });
+
+  it('blocks the second of two drains that do not end, although each worker has one pod', async () => {
+    const spread = (): SimWorld => webOn([nodeJson('w-1'), nodeJson('w-2')], ['w-1', 'w-2']);
+    expect(await flagsToDrain(spread(), 'w-1', 'w-2')).toEqual(['blocked-drain=w-2']);
+    expect(await flagsToDrain(spread(), 'w-1')).toEqual([]);
+    expect((await planOn(spread(), fileWith(NEXT))).json.allow ?? []).toEqual([]);
   });
 });

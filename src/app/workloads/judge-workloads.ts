@@ -4,6 +4,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { conditionsQuestion } from '../../facts/workloads/conditions.ts';
 import { judgeMaintenance, type NodeVerdict } from '../../facts/workloads/judge-maintenance.ts';
 import { RESTART_LISTS, WORKLOAD_LISTS, workloadsOf } from '../../facts/workloads/parse-workloads.ts';
+import { isSilent } from '../../facts/workloads/selectors.ts';
 import { idOf, type Place, type WorkloadFacts } from '../../facts/workloads/workload-facts.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -67,8 +68,9 @@ export async function judgeWorkloads(
   if (cluster !== undefined && nodes.some(({ drain }) => drain?.how === 'evicts'))
     for (const edit of rebootEdits(seen, cluster.wide)) context.onProgress(edit, 'notice');
   const isNeeded = nodes.some(({ drain, leaves }) => drain !== undefined || leaves !== undefined);
-  const [facts] = await Promise.all([readWorkloads(host, isNeeded, context), sayUnmetConditions(plan, host, context)]);
-  if (facts === undefined) return unjudged;
+  const [listed] = await Promise.all([readWorkloads(host, isNeeded, context), sayUnmetConditions(plan, host, context)]);
+  if (listed === undefined) return unjudged;
+  const facts = withDownNodes(listed, plan);
   const { desired, policy } = wishesOf(cluster);
   const ofFile = arrivalsOf(desired, facts.nodes);
   const arrivals = removals.length === 0 ? [] : ofFile;
@@ -111,6 +113,18 @@ const wishesOf = (cluster: Cluster | undefined): { desired: Cluster['nodes']; po
 
 const nodesThat = (deed: NodeEffect['does'], { steps }: DeployPlan): readonly string[] =>
   steps.flatMap(({ actions }) => nodeEffectsOf(actions).flatMap(({ does, node }) => (does === deed ? node : [])));
+
+/** Any step on a silent node may bring it back, and so may the end of its drain. */
+function withDownNodes(facts: WorkloadFacts, plan: DeployPlan): WorkloadFacts {
+  const tended = new Set<string>([
+    ...plan.steps.flatMap(({ on }) => ('hostId' in on ? [on.hostId] : [])),
+    ...nodesThat('returns', plan),
+  ]);
+  const nodes = facts.nodes.map((node): Place =>
+    isSilent(node) && !tended.has(node.name) ? { ...node, staysDown: true } : node,
+  );
+  return { ...facts, nodes };
+}
 
 /**
  * Every run takes the lock of a control plane. If a drained node has left since,

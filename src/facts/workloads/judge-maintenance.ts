@@ -64,7 +64,9 @@ export function judgeMaintenance(
     arrivals.length === 0
       ? present
       : new Places(index, [...new Map([...facts.nodes, ...arrivals].map((place) => [place.name, place])).values()]);
-  const placementOf = placements(nodes, present, later);
+  const staysClosed = ({ node, drain, leaves }: NodeMaintenance): boolean =>
+    drain !== undefined && leaves === undefined && finishes?.has(node) === false;
+  const placementOf = placements(nodes, staysClosed, [present, later]);
   const course = {
     places: [...new Set([present, later])],
     emptied: emptiedOf(nodes, present, finishes),
@@ -85,7 +87,7 @@ export function judgeMaintenance(
     const place = present.byName.get(node);
     if (place === undefined) return [];
     const returns = leaves?.forGood !== true;
-    const spent = returns ? new Map<Budget, number>() : spentForGood;
+    const spent = returns && !staysClosed(maintenance) ? new Map<Budget, number>() : spentForGood;
     const drained =
       drain === undefined
         ? NOTHING
@@ -125,14 +127,20 @@ function operationOf({ drain, leaves, restart }: NodeMaintenance): NodeVerdict['
   return restart === undefined ? 'static-pods' : 'kubelet-restart';
 }
 
-/** The pods of all nodes that leave for good share the room that is left. Other drains give it back. */
+/**
+ * The pods of all nodes that leave for good share the room that is left, and so do those of all nodes that stay drained.
+ * A pod that first moves to another of these nodes must leave that one too. Other drains give the room back.
+ */
 function placements(
   nodes: readonly NodeMaintenance[],
-  present: Places,
-  later: Places,
+  staysClosed: (maintenance: NodeMaintenance) => boolean,
+  [present, later]: readonly [Places, Places],
 ): (maintenance: NodeMaintenance) => Placement {
-  const keyOf = ({ node, drain, leaves }: NodeMaintenance): string =>
-    leaves === undefined ? `with ${drain?.together ?? node}` : leaves.forGood ? 'for good' : `alone ${node}`;
+  const keyOf = (each: NodeMaintenance): string => {
+    const { node, drain, leaves } = each;
+    if (leaves !== undefined) return leaves.forGood ? 'for good' : `alone ${node}`;
+    return staysClosed(each) ? 'drained' : `with ${drain?.together ?? node}`;
+  };
   const away = new Map<string, Set<string>>();
   for (const each of nodes) away.set(keyOf(each), (away.get(keyOf(each)) ?? new Set<string>()).add(each.node));
   const made = new Map<string, Placement>();

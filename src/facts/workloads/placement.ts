@@ -3,7 +3,7 @@ import type { NoPlace } from './concern.ts';
 import { Neighbours, type Filter } from './neighbours.ts';
 import { NodesByLabel } from './nodes-by-label.ts';
 import { PodGroups } from './pod-groups.ts';
-import { isKeptOffByCordon, selectsNode, taintsAgainst, wantsNode } from './selectors.ts';
+import { isKeptOffByCordon, isSilent, selectsNode, taintsAgainst, wantsNode } from './selectors.ts';
 import type { Amounts, Place, Pod, Volume } from './workload-facts.ts';
 import { append, type WorkloadIndex } from './workload-index.ts';
 
@@ -151,6 +151,8 @@ export class Placement {
   #whyNever(pod: Pod, node: Place, filters: readonly Filter[]): NoPlace | undefined {
     const why = whyExcluded(pod, node, this.#places.index);
     if (why !== undefined) return { why, isCertain: true };
+    // The drain of a broken node may be part of its cure, which another broken node must not prevent.
+    if (node.staysDown) return { why: 'down', isCertain: !isSilent(this.#places.byName.get(pod.node)) };
     return filters.reduce<NoPlace | undefined>((found, filter) => found ?? filter(node), undefined);
   }
 

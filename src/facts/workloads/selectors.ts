@@ -71,6 +71,10 @@ export const ignoresCordon = ({ tolerations }: Pod): boolean => tolerates(tolera
 export const isKeptOffByCordon = (pod: Pod, { isCordoned, isMarked }: Place): boolean =>
   isCordoned && !isMarked && !ignoresCordon(pod);
 
+/** Whether the node's kubelet has stopped reporting. */
+export const isSilent = (node: Place | undefined): boolean =>
+  node?.taints.some(({ key }) => key === 'node.kubernetes.io/unreachable') === true;
+
 /** The taints that keep a pod off a node, except that of a cordon. */
 export function taintsAgainst({ tolerations }: Pod, { taints }: Place): readonly NodeTaint[] {
   return taints.filter(

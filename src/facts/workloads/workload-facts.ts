@@ -136,6 +136,8 @@ export interface Place {
   readonly isCordoned: boolean;
   /** kubewright has drained it, or has begun to. */
   readonly isMarked: boolean;
+  /** Its kubelet is silent, and the plan does nothing that could bring it back. */
+  readonly staysDown?: true;
   readonly capacity: Amounts;
   /** Undefined for a node that has not joined yet. */
   readonly allocatable: Amounts | undefined;
