@@ -255,7 +255,7 @@ Build and change a cluster:
     note: The simulation has only their Nodes. A take-over has never run on a machine that other software set up.
   - what: The example for cloud-init
     long: [nodes/other-worker]
-    note: One Debian worker, next to one control plane with a virtual IP.
+    note: One Debian worker, during a patch upgrade, OS updates and the replacement of three control planes with a virtual IP. No cloud controller and no systemd-resolved.
   - what: Joins, renewals and a patch upgrade with plain kubeadm, after leaving kubewright
     long: [upgrade/plain-kubeadm]
     note: One control plane and one worker, which joins again. No control plane joins.
