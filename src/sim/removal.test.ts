@@ -6,13 +6,15 @@ import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { toHostId } from '../plan/plan.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
-import { applyOn, loadedOf, planOn } from './deployment.ts';
+import { applyOn, loadedOf, madeFor, never, planOn } from './deployment.ts';
 import { judgeWorld } from './judge-world.ts';
 import { mishaps, withMishap, type Mishap } from './mishaps.ts';
+import { planWithArtifacts } from './plan-with-artifacts.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimMachine } from './sim-machine.ts';
 import { SimWorld } from './sim-world.ts';
 import { goOn } from './testing/go-on.ts';
+import { allowing } from './testing/other-workers.ts';
 import { isWhole, pointsOf } from './testing/sweep-points.ts';
 import { settleWorld } from './sim-controllers.ts';
 
@@ -134,6 +136,10 @@ it('a reinstalled control plane without a Node joins only with its flag', async 
   reinstallAndForget(world);
   settleWorld(world);
   expect((await planOn(world, loadedOf(whole))).json.allow).toEqual(['reinstalled=cp-2']);
+  const { fleet } = new SimOperator(world);
+  const request = { fleet, signal: never(), onProgress: () => undefined, purpose: allowing() };
+  const { refused } = await world.clock.drive(planWithArtifacts(loadedOf(whole), madeFor, request));
+  expect(refused[0]).toMatchObject({ hostId: 'cp-2', allow: 'reinstalled=cp-2' });
 });
 
 const operations: Readonly<Record<string, Operation>> = {

@@ -9,8 +9,14 @@ export function sayRefused(terminal: Terminal, refused: RunnablePlan['refused'])
   for (const line of refusedLines(refused)) say(terminal, line, 'skipped');
 }
 
-/** For a run that has skipped steps on machines that gave no answer at all. `again`: the command that continues. */
-export function adviceForUnreached({ refused, snapshot }: RunnablePlan, again: string): NextJson | undefined {
+/** For a run that has skipped steps, which the same command would skip again. `again`: that command. */
+export function adviceForSkipped(planned: RunnablePlan, again: string): NextJson | undefined {
+  const flags = [...new Set(planned.refused.flatMap(({ allow }) => (allow === undefined ? [] : `--allow ${allow}`)))];
+  if (flags.length === 0) return adviceForUnreached(planned, again);
+  return { text: `check the skipped machines. If they are the right ones, run ${again} ${flags.join(' ')}` };
+}
+
+function adviceForUnreached({ refused, snapshot }: RunnablePlan, again: string): NextJson | undefined {
   const silent = refused.flatMap(({ hostId }) => {
     const host = hostId && snapshot.hosts[hostId];
     return hostId && host?.state === 'unreachable' && host.code === undefined ? hostId : [];

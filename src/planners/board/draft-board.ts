@@ -25,6 +25,8 @@ export interface RefusedStep {
   readonly why: string;
   /** Nobody knows whether the step is needed, and another refused step has the same cause. Users need not see it. */
   readonly isImplied?: true;
+  /** With this value of `--allow`, the step would run. */
+  readonly allow?: string;
 }
 
 /** If many steps need more than this many others, they wait for a barrier instead. */

@@ -56,6 +56,8 @@ export interface LeftOut {
   readonly leftOut: string;
   /** Its name in the file. */
   readonly node: string;
+  /** The value of `--allow` with which the user decides it. */
+  readonly allow?: string;
 }
 
 /** The cluster, and the nodes that the user has named as dead or reinstalled. */
@@ -280,7 +282,7 @@ function judgeBare(board: DraftBoard, change: Rejoining, context: DepartureConte
       `the machine in the file has no node, and a node with this name still runs elsewhere: ${alive}`,
     );
   }
-  if (context.reinstalled?.has(node) === false) return { leftOut, node: to };
+  if (context.reinstalled?.has(node) === false) return { leftOut, node: to, allow: `reinstalled=${node}` };
   const changes = 'has a reinstalled or replaced machine. The old node leaves the cluster, and the machine joins';
   const removal = { node, role, hostId, successor: to, health: 'dead', consent: 'reinstalled', what: changes } as const;
   const old = addressOf(board, node);

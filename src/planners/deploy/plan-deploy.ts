@@ -17,7 +17,7 @@ import type { AddonWork } from '../planning/addon-work.ts';
 import type { ArtifactRefs } from '../planning/artifact-refs.ts';
 import { rollbackIn, type Change, type Unsupported } from '../changes/change.ts';
 import { sortChanges } from '../changes/sort-changes.ts';
-import { type Removal, addressOf } from '../changes/departures.ts';
+import { type LeftOut, type Removal, addressOf } from '../changes/departures.ts';
 import { wantedDefaults } from '../changes/cluster-record.ts';
 import { listChanges } from '../changes/list-changes.ts';
 import { checkQuorum, expectedMembers, type QuorumNotes } from '../changes/check-quorum.ts';
@@ -118,14 +118,19 @@ export function planDeploy(input: DeployInput): DeployAnswer {
   // Only a plan shows whether it can cure a damaged node. If not, it must neither change that node nor wait for it.
   const trial = ofNodeItself(left).length === 0 ? undefined : draftDeploy(input);
   const hopeless = hopelessNodes(left, trial?.board.steps() ?? []);
-  const { board, ...drafted } = hopeless.size === 0 && trial !== undefined ? trial : draftDeploy(input, hopeless);
+  const { board, undecided, ...drafted } =
+    hopeless.size === 0 && trial !== undefined ? trial : draftDeploy(input, hopeless);
   const { account } = board;
+  const refused = board.refused().map((step) => {
+    const allow = undecided.find(({ node }) => node === step.hostId)?.allow;
+    return allow === undefined ? step : { ...step, allow };
+  });
   return {
     ...drafted,
     account,
     // After a damage that stays, it would wait in vain.
     plan: board.plan(input.desired, { withoutWaits: left.damages.length > 0 }),
-    refused: [...skippedRepairs(left, (node) => account.isLeftOut(node), board.onlyWaits()), ...board.refused()],
+    refused: [...skippedRepairs(left, (node) => account.isLeftOut(node), board.onlyWaits()), ...refused],
     isStopped: board.rule.hasStopped,
     reaches: board.reaches(),
     commands: waitingCommands({ board, wide: input.cluster.wide }),
@@ -179,6 +184,7 @@ function twoOfEachSort(nodes: Cluster['nodes']): Cluster['nodes'] {
 
 interface Drafted extends Omit<DeployAnswer, 'plan' | 'account' | 'commands' | 'refused' | 'isStopped' | 'reaches'> {
   readonly board: DraftBoard;
+  readonly undecided: readonly LeftOut[];
 }
 
 function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> = new Map()): Drafted {
@@ -242,6 +248,7 @@ function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> =
   checkQuorum(board.steps(), members, notes);
   return {
     board,
+    undecided: leftOut,
     keys: isRunning ? [...keys, ...stepKeys(planning, concerned, input.snapshot)] : keys,
     changes,
     removals,

@@ -23,14 +23,14 @@ export function isBare({ units, files, hasEtcdData }: HostFacts): boolean {
  */
 export function bareNodes({ snapshot, expected }: Pick<VerifyInput, 'snapshot' | 'expected'>): readonly string[] {
   const { cluster } = snapshot;
+  if (cluster.state !== 'known') return [];
+  const { nodes, etcdMembers } = cluster.value;
+  // People delete the Node of a reinstalled control plane, and its etcd member stays.
+  const members = etcdMembers.state === 'known' ? etcdMembers.value.map(({ name }) => name) : [];
   return expected.nodes.flatMap(({ name }) => {
     const host = hostOfNode(snapshot, name);
-    return cluster.state === 'known' &&
-      Object.hasOwn(cluster.value.nodes, name) &&
-      host.state === 'known' &&
-      isBare(host.value)
-      ? [name]
-      : [];
+    const isListed = Object.hasOwn(nodes, name) || members.includes(name);
+    return isListed && host.state === 'known' && isBare(host.value) ? [name] : [];
   });
 }
 
@@ -64,7 +64,7 @@ export const machineBare = defineRule({
   ],
   judge: (input: Pick<VerifyInput, 'snapshot' | 'expected'>) =>
     judgeSeen(input.snapshot.cluster, { what: 'nodes of the cluster' }, ({ nodes }) =>
-      bareNodes(input).map((node) => complaintOf(node, nodes[node]?.isSilent === true)),
+      bareNodes(input).map((node) => complaintOf(node, nodes[node] === undefined || nodes[node].isSilent === true)),
     ),
 });
 

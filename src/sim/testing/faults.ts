@@ -272,6 +272,15 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     commands: [APPLY],
   },
   'reinstalled control plane': { of: 'control-plane', ...REINSTALLED, losesData: true },
+  'reinstalled control plane without a Node': {
+    of: 'control-plane',
+    ...REINSTALLED,
+    inflict: (machine, ill) => {
+      machine.reinstall();
+      deleteNode(machine, ill);
+    },
+    losesData: true,
+  },
   'deleted Node of a control plane': { of: 'control-plane', inflict: deleteNode, commands: [APPLY] },
   'lost label': { of: 'control-plane', inflict: editNode({ isControlPlane: false }), commands: [APPLY] },
   'lost etcd manifest': {

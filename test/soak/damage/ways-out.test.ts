@@ -112,7 +112,7 @@ it('joins a reinstalled control plane whose Node was deleted', async () => {
   rmSync(directory, { recursive: true });
   await raiseLab(cluster.lab);
   await cluster.kubectl('delete node cp-3');
-  expect(await cluster.ends([5], APPLY)).toContain('--allow reinstalled=cp-3');
+  expect(await cluster.ends([4], APPLY)).toMatch(/next: .*--allow reinstalled=cp-3/);
   await cluster.ends([0], `${APPLY} --allow reinstalled=cp-3`);
   const after = await members();
   expect([await memberNames(), after[2]?.id === before[2]?.id]).toEqual([PLANES, false]);
