@@ -67,7 +67,7 @@ it('notices a mutant that allows everything', async () => {
 
 it('notices a mutant whose steps declare nothing, and take no turns', async () => {
   const harm = await harmOf({}, undefined, (ill) => {
-    for (const name of PLANES) ill.world.machine(name).remove('/etc/containerd/config.toml');
+    for (const name of PLANES) ill.world.machine(name).remove('/etc/systemd/system/containerd.service');
     ill.mutate = (step) => ({ ...step, needs: [], gates: [], takesDown: [] });
     return [];
   });
