@@ -122,7 +122,8 @@ export class CaseCluster extends UpgradedCluster {
   }
 }
 
-export const ETCD_QUOTA_MIB = 64;
+/** A hundredth of it must be more than the free pages of an idle database, or that counts as fragmented. */
+export const ETCD_QUOTA_MIB = 192;
 
 /** Three control planes and a worker, with an etcd that a case can fill. */
 export function threeControlPlanes(): CaseCluster {
