@@ -42,7 +42,7 @@ it('refuses a reboot after which Pod Security would reject an old workload', asy
 it('refuses an upgrade that drops a manual setting of a kubelet', async () => {
   const [config, name] = ['/var/lib/kubelet/config.yaml', 'net.core.somaxconn'];
   const restart = "systemctl restart kubelet; await 'curl -fs --noproxy 127.0.0.1 127.0.0.1:10248/healthz'";
-  await cluster.on('w-1', `cp ${config} .`, `echo 'allowedUnsafeSysctls: [${name}]' >> ${config}`, restart);
+  await cluster.on('w-1', `echo 'allowedUnsafeSysctls: [${name}]' >> ${config}`, restart);
   const securityContext = { sysctls: [{ name, value: '2000' }] };
   const before = await startOnFirstWorker('tuned', { tuned: { containers, securityContext } });
   cluster.set('kubernetes.version', NEXT);
@@ -50,11 +50,13 @@ it('refuses an upgrade that drops a manual setting of a kubelet', async () => {
   expect(said).toContain('flags-dropped');
   expect(said).toContain(`kubelet.config.allowedUnsafeSysctls: ["${name}"]`);
   expect(await cluster.podsIn('tuned')).toBe(before);
-  cluster.set('kubelet.config.allowedUnsafeSysctls', [name]);
-  expect((await cluster.plan()).allow).not.toContain('flags-dropped=w-1');
+  cluster.spend();
   oldFile();
-  await cluster.kubectl('-n tuned delete deployment tuned --cascade=foreground');
-  await cluster.on('w-1', `cp config.yaml ${config}`, restart);
+  cluster.set('kubelet.config.allowedUnsafeSysctls', [name]);
+  await cluster.ends([0], APPLY);
+  expect(await cluster.podsIn('tuned')).toBe(before);
+  cluster.set('kubernetes.version', NEXT);
+  expect((await cluster.plan()).allow).toEqual([]);
 });
 
 it('reboots a broken worker that has the only pod of a webhook', async () => {
