@@ -64,7 +64,7 @@ export interface Effects<A> {
   /** Without a restart, a service of the node does not answer for a moment, or everything on it stops. */
   readonly interrupts?: 'service' | 'node';
   /**
-   * What it writes through the API, and the pods that it needs.
+   * Its writes through the API, and the pods that it needs.
    * A test rejects a kind that writes without this, or without `untriedWrites`.
    */
   readonly writes?: (action: A, context: WriteContext) => readonly ApiWrite[];

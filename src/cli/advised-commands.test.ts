@@ -11,7 +11,7 @@ const SOURCES = join(import.meta.dirname, '..');
 /** Stands for each `${...}` of a message. */
 const COMPUTED = '§';
 
-/** The code without comments. What a template computes follows at the end, because it may have messages too. */
+/** The code without comments. The expressions of templates follow at the end, as they may have messages too. */
 function textsOf(code: string): string {
   const inner: string[] = [];
   let text = code.replaceAll(/^\s*(\/\/|\/?\*).*$/gm, '');

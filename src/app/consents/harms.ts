@@ -12,7 +12,7 @@ const HARMS = [
 export type Harm = (typeof HARMS)[number];
 
 /**
- * What a repair or a recovery intends. It takes a broken cluster back to a state that worked, whatever has been written
+ * The harm that a cure intends. It takes a broken cluster back to a state that worked, whatever has been written
  * or started since, and the webhooks may be down because of the fault.
  */
 export const OF_CURE: readonly Harm[] = HARMS;
