@@ -24,7 +24,7 @@ export async function bundle({ root, outDir, packages }) {
   const result = await build({
     absWorkingDir: root,
     entryPoints: {
-      cli: join(root, 'src/main/cli.ts'),
+      cli: join(root, packages === 'external' ? 'src/main/installed.ts' : 'src/main/cli.ts'),
       ...(packages === 'external' && { library: join(root, 'src/main/library.ts') }),
     },
     outdir: outDir,

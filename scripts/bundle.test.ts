@@ -33,7 +33,13 @@ describe.each([
   const start = (command: string): Promise<CountedRun> =>
     runCounted(['dist/cli.js', ...command.split(' ')], {
       cwd: home,
-      env: { PATH: join(home, 'bin'), HOME: home, KUBEWRIGHT_CACHE: join(home, 'cache') },
+      // V8 does not count the calls of code that comes from a cache.
+      env: {
+        PATH: join(home, 'bin'),
+        HOME: home,
+        KUBEWRIGHT_CACHE: join(home, 'cache'),
+        NODE_DISABLE_COMPILE_CACHE: '1',
+      },
       expect: 'any',
     });
 

@@ -51,7 +51,14 @@ async function embed(stage: string, output: string): Promise<void> {
   const files = entries.filter((entry) => entry.isFile() && entry.name !== PROGRAM);
   const paths = files.map(({ parentPath, name }) => relative(stage, join(parentPath, name))).sort();
   const assets = Object.fromEntries(paths.map((path) => [path, path]));
-  const config = { main: PROGRAM, output: resolve(output), disableExperimentalSEAWarning: true, assets };
+  // The code cache saves the parsing of the program at each start. It fits only this Node, which is the embedded one.
+  const config = {
+    main: PROGRAM,
+    output: resolve(output),
+    disableExperimentalSEAWarning: true,
+    useCodeCache: true,
+    assets,
+  };
   await writeFile(join(stage, 'config.json'), JSON.stringify(config));
   await runProgram(process.execPath, ['--build-sea', 'config.json'], { cwd: stage });
   // macOS kills a program whose signature does not match. A signature without an identity is enough.

@@ -5,7 +5,8 @@ import type { Architecture } from '../catalogue/architectures.ts';
 import { usualArchitecture, type Platform } from './architecture.ts';
 import { artifactVersion, type ArtifactName } from './artifact.ts';
 import { buildUnits, type BuildUnit } from './build-unit.ts';
-import { cacheRoot, entryPath } from './cache.ts';
+import { entryPath } from './cache.ts';
+import { cacheRoot } from './cache-root.ts';
 import type { DownloadCheck } from './upstream/offers.ts';
 
 /** How the artifacts of a release are made, and where each one is in the cache. */

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { runProgram } from '../process/run-program.ts';
-import { cacheRoot, ensureEntry } from './cache.ts';
+import { ensureEntry } from './cache.ts';
+import { cacheRoot } from './cache-root.ts';
 import { ownIdentity } from './is-alive.ts';
 
 const script = join(import.meta.dirname, 'testing', 'make-entry.ts');

@@ -1,8 +1,8 @@
 import { access, mkdir, open, readdir, rename } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import { runProgram } from '../process/run-program.ts';
+import { cacheRoot } from './cache-root.ts';
 import { discard, emptyBin } from './discard.ts';
 import { acquireLock, lockState, type HeldLock } from './entry-lock.ts';
 import type { ProcessIdentity } from './is-alive.ts';
@@ -44,12 +44,6 @@ const ID = /^[a-z0-9][A-Za-z0-9._+-]*$/;
 const SCRATCH = '.scratch';
 /** Removed directories are moved here until they can be deleted. */
 export const BIN = 'bin';
-
-/** The cache's directory: $KUBEWRIGHT_CACHE, else $XDG_CACHE_HOME/kubewright, else ~/.cache/kubewright. */
-export function cacheRoot(env: NodeJS.ProcessEnv = process.env): string {
-  if (env['KUBEWRIGHT_CACHE']) return env['KUBEWRIGHT_CACHE'];
-  return join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'kubewright');
-}
 
 /** The path of an entry, whether it exists or not. */
 export function entryPath(root: string, id: string): string {

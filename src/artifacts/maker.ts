@@ -15,7 +15,7 @@ import { usualArchitecture, workstationPlatform } from './architecture.ts';
 import { anyClusterArtifacts, artifactVersion, goIn, keptIn, type ArtifactName } from './artifact.ts';
 import { buildGraph, type BuildGraph } from './build-graph.ts';
 import { buildUnits, hostPackagesUnit } from './build-unit.ts';
-import { cacheRoot } from './cache.ts';
+import { cacheRoot } from './cache-root.ts';
 import { forMirror } from './upstream/for-mirror.ts';
 import { mirrorSites, publicSites, sitesHere, type UpstreamSites } from './upstream/sites.ts';
 import { trustHere, type Trust } from './upstream/trust.ts';

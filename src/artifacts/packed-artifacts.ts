@@ -61,7 +61,7 @@ export interface PackingOptions {
 const directoryIn = (root: string): string => join(root, 'packed', `zstd-${ZSTD_LEVEL}`);
 
 const IMAGES = 'images';
-const imagesFolder = (root: string, sha256: string): string => join(directoryIn(root), `${sha256}.${IMAGES}`);
+export const imagesFolder = (root: string, sha256: string): string => join(directoryIn(root), `${sha256}.${IMAGES}`);
 
 /** The cache's copies. Their names are the sha256 of the original and the form. */
 export function packedArtifacts(options: PackingOptions): PackedArtifacts {

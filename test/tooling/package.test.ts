@@ -67,6 +67,17 @@ it('what npm packs holds the program, though nothing was built before', () => {
   expect(node(join(installed, 'dist/cli.js'), '--version').stdout).toContain(manifest.version);
 });
 
+it.each([
+  ['keeps its compiled code in the cache', undefined, true],
+  ['leaves no files of root in the cache under sudo', 'someone', false],
+])('the program %s', (_, SUDO_USER, isKept) => {
+  const KUBEWRIGHT_CACHE = join(scratch, `compiled-${isKept}`);
+  // The test run has a compile cache of its own.
+  const own = { ...env, KUBEWRIGHT_CACHE, SUDO_USER, NODE_COMPILE_CACHE: undefined, NODE_OPTIONS: undefined };
+  expect(spawnSync(process.execPath, [join(installed, 'dist/cli.js'), 'version'], { env: own }).status).toBe(0);
+  expect(existsSync(join(KUBEWRIGHT_CACHE, 'compiled'))).toBe(isKept);
+});
+
 it('the package has the licences of the packages inside its program', () => {
   const licences = readFileSync(join(installed, 'dist/LICENSES.txt'), 'utf8');
   expect(licences.match(/(?<=^\/\*! ).+/gm)?.sort()).toEqual(['diff', 'smol-toml', 'yaml', 'zod']);

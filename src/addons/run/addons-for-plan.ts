@@ -3,7 +3,7 @@ import { addonsWithoutHooks } from '../../app/consents/addon-consents.ts';
 import type { Purpose } from '../../app/consents/consents.ts';
 import type { Fleet } from '../../app/fleet/fleet.ts';
 import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../../app/releases/artifact-source.ts';
-import { cacheRoot } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { cacheRoot } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import { downloadUnchecked } from '../../artifacts/upstream/download.ts';
 import type { UpstreamOptions } from '../../artifacts/maker.ts';
 import type { Fetching as UpstreamFetching } from '../../artifacts/upstream/fetch-file.ts';

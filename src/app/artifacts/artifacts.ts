@@ -1,6 +1,6 @@
 import { DNS_CACHE_ARCHIVE, knownArtifacts, anyClusterArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
 import type { BuildGraph } from '../../artifacts/build-graph.ts';
-import { cacheRoot } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
 import { listGraph, verifyGraph, type ArtifactState } from '../../artifacts/inspect-artifacts.ts';
 import { packAhead } from '../../artifacts/packed-artifacts.ts';

@@ -1,6 +1,7 @@
 import { readArtifact } from '../../artifacts/artifact-record.ts';
 import { etcdPrograms } from '../../artifacts/artifact.ts';
-import { cacheRoot, entryPath } from '../../artifacts/cache.ts';
+import { entryPath } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import { makerGraph, makerNames, releasesFrom, workstationGraph } from '../../artifacts/maker.ts';
 import { unusedPacked } from '../../artifacts/packed-artifacts.ts';
 import { removeEntries, unusedEntries, type UnusedEntry } from '../../artifacts/prune-cache.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { builtInChanges } from '../../addons/run/built-in-changes.ts';
-import { cacheRoot } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import { bytesToSend } from '../../artifacts/packed-artifacts.ts';
 import { proxyHasFragileNft } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';

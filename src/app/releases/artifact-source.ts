@@ -26,7 +26,7 @@ import { partFor, readParts } from '../../artifacts/bundle-parts.ts';
 import { publishedPrograms, type PublishedProgram } from '../../artifacts/upstream/published-programs.ts';
 import { mirrorSites, publicSites } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
-import { cacheRoot } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import { readBundle } from '../../artifacts/read-bundle.ts';
 import { architectures, type Architecture, type ByArchitecture } from '../../catalogue/architectures.ts';
 import { hostPackagesOf } from '../../catalogue/host-packages.ts';

@@ -1,4 +1,4 @@
-import { cacheRoot } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import { makerNames, type MakerName } from '../../artifacts/maker.ts';
 import { publishedReleases, type PublishedQuery } from '../../artifacts/published-releases.ts';
 import { defaultVersion, isForNewFiles, knownVersions, minorOf, minors } from '../../catalogue/catalogue.ts';

@@ -1,5 +1,5 @@
 import { nativeArchitecture } from '../../artifacts/architecture.ts';
-import { cacheRoot } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
 import { makerGraph, makerNames, releasesFrom } from '../../artifacts/maker.ts';
 import { everyRelease, patchRelease } from '../../catalogue/catalogue.ts';

@@ -1,4 +1,4 @@
-import { cacheRoot } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import { everyRelease } from '../../catalogue/catalogue.ts';
 import { isCandidate, compareVersions } from '../../model/kubernetes-version.ts';
 import { isCached } from './available-releases.ts';

@@ -1,5 +1,5 @@
 import { nativeArchitecture } from '../../artifacts/architecture.ts';
-import { cacheRoot } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import type { ArtifactEvent } from '../../artifacts/artifact-event.ts';
 import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
 import { kubeadmConstants } from '../../artifacts/kubeadm-constants.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Action } from '../../actions/action.ts';
 import { endsWithRun } from '../../actions/compile.ts';
-import { cacheRoot } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import { packedArtifacts, type PackedArtifacts } from '../../artifacts/packed-artifacts.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import { systemClock, type Clock } from '../../engine/clock.ts';

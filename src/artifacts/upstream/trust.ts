@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { AppError } from '../../errors/app-error.ts';
 import { systemWords } from '../../util/system-words.ts';
-import { cacheRoot } from '../cache.ts';
+import { cacheRoot } from '../cache-root.ts';
 import { get } from './http/get.ts';
 import type { Signature, Signer } from './signature.ts';
 import type { UpstreamSites } from './sites.ts';

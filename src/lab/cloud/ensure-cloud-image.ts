@@ -1,6 +1,7 @@
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cacheRoot, ensureEntry } from '../../artifacts/cache.ts';
+import { ensureEntry } from '../../artifacts/cache.ts';
+import { cacheRoot } from '../../artifacts/cache-root.ts';
 import { askPublisher } from '../../artifacts/upstream/ask-publisher.ts';
 import { download } from '../../artifacts/upstream/download.ts';
 import { digestFrom } from '../../artifacts/upstream/fetch-file.ts';

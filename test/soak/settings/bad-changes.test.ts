@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readArtifact, writeRecord } from '../../../src/artifacts/artifact-record.ts';
-import { cacheRoot } from '../../../src/artifacts/cache.ts';
+import { cacheRoot } from '../../../src/artifacts/cache-root.ts';
 import type { PlanJson } from '../../../src/contract/plan.ts';
 import { quote } from '../../../src/shell/quote.ts';
 import { ADDRESS_USERS, PASSWORD, TARGET_DEFINITION, addressUsers } from '../../lab-support/address-users.ts';

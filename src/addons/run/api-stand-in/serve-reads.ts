@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 export interface Reply {
@@ -37,7 +37,8 @@ export async function serveReads<T>(reply: Replier, use: (url: string) => Promis
       return failure(500, 'InternalError', 'the cluster could not be read');
     }
   };
-  const server = createServer((request, response) => {
+  // An import would load Node's whole HTTP client at the start of every command.
+  const server = process.getBuiltinModule('node:http').createServer((request, response) => {
     void respond(request).then(([code, { body, mediaType = 'application/json' }]) =>
       response.writeHead(code, { 'content-type': mediaType }).end(JSON.stringify(body)),
     );
