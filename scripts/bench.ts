@@ -12,6 +12,7 @@ import { measureLabSizes } from './bench/lab-sizes.ts';
 import type { Store } from './bench/lab-work.ts';
 import { measureLooks } from './bench/looks.ts';
 import { measureNodes } from './bench/nodes.ts';
+import { measurePeer } from './bench/peer.ts';
 import { measurePlanSizes } from './bench/plan-size.ts';
 import { measureSharing } from './bench/sharing.ts';
 import { measureSshLocks, measureSshScale } from './bench/ssh-scale.ts';
@@ -25,6 +26,7 @@ const measurements: Readonly<Record<string, (store: Store) => Promise<object>>> 
   addons: measureAddons,
   sharing: measureSharing,
   floor: measureFloor,
+  peer: measurePeer,
   'lab-sizes': measureLabSizes,
   nodes: measureNodes,
   upgrade: measureUpgrade,

@@ -96,7 +96,7 @@ function nodeOf({ on }: PlanStepJson): string {
 }
 
 /** The text of a file, with `@name@` for values that exist only during a run. */
-function textOf({ texts }: PlanJson, content: ContentJson): string {
+export function textOf({ texts }: PlanJson, content: ContentJson): string {
   const parts = 'slot' in content ? [content] : content;
   return parts.map((part) => ('slot' in part ? `@${part.slot}@` : (texts[part.text] ?? ''))).join('');
 }

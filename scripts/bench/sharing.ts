@@ -1,5 +1,5 @@
 import { anyClusterArtifacts } from '../../src/artifacts/artifact.ts';
-import { cacheRoot } from '../../src/artifacts/cache.ts';
+import { cacheRoot } from '../../src/artifacts/cache-root.ts';
 import { listGraph } from '../../src/artifacts/inspect-artifacts.ts';
 import { makerGraph, releaseFrom } from '../../src/artifacts/maker.ts';
 import { packedArtifacts } from '../../src/artifacts/packed-artifacts.ts';

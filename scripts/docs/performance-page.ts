@@ -31,6 +31,8 @@ const floorFigures = z.object({
     }),
   ),
 });
+const raceCost = z.object({ checkSeconds: z.number(), cpuSeconds: z.number() });
+const peerFigures = z.object({ version: z.string(), rounds: z.array(z.object({ own: raceCost, peer: raceCost })) });
 const nodeFigures = z.object({
   rounds: z.array(
     z.object({
@@ -86,6 +88,7 @@ const startFigures = z.object({ runs: z.number(), medianMs: z.object({ 'kubewrig
 export function performancePage(): string {
   const found = [
     ...read('floor', floorFigures, floor),
+    ...read('peer', peerFigures, peer),
     ...read('nodes', nodeFigures, nodes),
     ...read('upgrade', upgradeFigures, upgrade),
     ...read('lab-sizes', sizeFigures, labSizes),
@@ -105,7 +108,7 @@ export function performancePage(): string {
   return `${[
     '# Performance',
     'Generated from `bench/results/` by `make generate`: do not edit.',
-    'A ratio against a script is the median of the ratios of the rounds. ' +
+    'A ratio against a script or another tool is the median of the ratios of the rounds. ' +
       'A result of several runs is their median. A result of one run says nothing about the spread.',
     table,
     '## Method',
@@ -183,6 +186,26 @@ function floor({ rounds }: z.infer<typeof floorFigures>): Measurement {
       'Three control planes and a worker, from bare machines. ' +
       '`bench/floor.sh` runs kubeadm with the same files, and checks nothing. ' +
       'Both run in turn, and their times include `bench/outside-check.sh`. The second `apply` runs on the new cluster.',
+  };
+}
+
+function peer({ version, rounds }: z.infer<typeof peerFigures>): Measurement {
+  const compared = (what: string, key: keyof z.infer<typeof raceCost>): readonly Row[] => {
+    const pairs = rounds.map((round) => ({ applySeconds: round.own[key], peerSeconds: round.peer[key] }));
+    return [
+      row(`${what} of a new cluster with k0sctl ${version}`, column(pairs, 'peerSeconds')),
+      ratioRow(`kubewright's ${what} against that`, pairs, 'peerSeconds'),
+    ];
+  };
+  return {
+    rows: [...compared('time', 'checkSeconds'), ...compared('processor time', 'cpuSeconds')],
+    method:
+      'Three control planes and a worker, from bare machines until the same check from outside passes. Both tools run ' +
+      'in turn, with the same programs, images and flannel. The processor time is that of the whole host. ' +
+      '`KUBEWRIGHT_BENCH_PEER` names a folder with `k0sctl` and with `k0s-VERSION`, built without embedded programs. ' +
+      "In kubewright's favour: k0sctl uploads those programs uncompressed, which is more than a published k0s. " +
+      "In k0sctl's favour: its cluster has no API proxy, so the worker depends on one control plane. It has no " +
+      'encryption at rest, no audit log, no NetworkPolicies and one metrics-server. Its control plane runs without pods.',
   };
 }
 
