@@ -8,6 +8,7 @@ import { flawsOf, ownFlawsOf } from './flaws-of-node.ts';
 import { missingMajority, quorumFirst, type Links } from './lost-data.ts';
 import { damageOfNode, damageOfRetired, expiryOn } from './node-damage.ts';
 import { memberNodesOf, retiredNodes } from './member-nodes.ts';
+import type { IllNodes } from './object-damage.ts';
 import { damagedObjects, failingAddon, missingLeaders, rejectedLogin } from './shared-damage.ts';
 import type { Examined, Round } from './shared-files.ts';
 import { ELECTED } from '../../facts/damage/ties.ts';
@@ -72,9 +73,9 @@ export function findDamage(input: DamageInput): readonly Damage[] {
     ...retiredNodes(input).map(damageOfRetired),
     ...(hasOwnCause ? [] : ofLeaders),
   ];
-  const areNodesWell = first.every(({ isDown }) => !isDown) && areNodesReady(input);
-  const ofObjects = damagedObjects(input, areNodesWell);
-  const isExplained = !areNodesWell || ofObjects.some(({ isDown }) => isDown);
+  const ill = illNodes(first, input);
+  const ofObjects = damagedObjects(input, ill);
+  const isExplained = ill === 'all' || ill.length > 0 || ofObjects.some(({ isDown }) => isDown);
   return [...quorumFirst(first, input), ...ofObjects, ...(isExplained ? [] : failingAddon(input))];
 }
 
@@ -115,19 +116,18 @@ function urgencyOf({ node = '', link, cure, allow, isDown, isStarting }: Damage,
 }
 
 /** A node without its network plugin is not Ready because of an add-on. */
-function areNodesReady(input: DamageInput): boolean {
+function illNodes(damages: readonly Damage[], input: DamageInput): IllNodes {
   const cluster = seenClusterOf(input);
+  const down = damages.filter(({ isDown }) => isDown).map(({ node }) => node);
+  if (cluster === undefined || hasAlarm(input) || !down.every((node) => node !== undefined)) return 'all';
   const others = new Set(otherWorkersIn(input.snapshot, input.expected).map(({ name }) => name));
-  return (
-    cluster !== undefined &&
-    !hasAlarm(input) &&
-    input.expected.nodes.every(({ name }) => hostOfNode(input.snapshot, name).state !== 'unreachable') &&
-    Object.values(cluster.nodes).every(
-      ({ name, isReady, lacksNetwork, pressures = [] }) =>
-        others.has(name) ||
-        ((isReady || lacksNetwork === true) && pressures.every((pressure) => pressure === 'NetworkUnavailable')),
-    )
+  const away = input.expected.nodes.filter(({ name }) => hostOfNode(input.snapshot, name).state === 'unreachable');
+  const unready = Object.values(cluster.nodes).filter(
+    ({ name, isReady, lacksNetwork, pressures = [] }) =>
+      !others.has(name) &&
+      ((!isReady && lacksNetwork !== true) || pressures.some((pressure) => pressure !== 'NetworkUnavailable')),
   );
+  return [...new Set([...down, ...[...away, ...unready].map(({ name }) => name)])];
 }
 
 function hasAlarm(input: DamageInput): boolean {

@@ -47,6 +47,18 @@ export function isFailing(workload: string | undefined, input: DamageInput): boo
   return fact.ready < Math.max(1, fact.desired - excused) || apis.some(isUnserved);
 }
 
+/** Nodes whose own fault explains that pods fail there. `all`: a fault of the whole cluster does. */
+export type IllNodes = readonly string[] | 'all';
+
+/** An ill node explains only its own pod of a DaemonSet. The pods of a Deployment may all depend on it. */
+export function failsByItself(workload: string | undefined, input: DamageInput, ill: IllNodes): boolean {
+  if (ill === 'all' || !isFailing(workload, input)) return false;
+  const cluster = seenClusterOf(input);
+  const { ready = 0, desired = 0 } = cluster?.workloads?.[workload ?? ''] ?? {};
+  const excused = ill.length + (cluster === undefined ? 0 : downAmong(otherWorkersOf(cluster, input.expected)).length);
+  return ill.length === 0 || (workload?.includes('/DaemonSet/') === true && ready < desired - excused);
+}
+
 /** No wait and no repair of the add-on brings back a pod on such a node. */
 function isKnownDown(name: string, { nodes }: SeenCluster, { expected, snapshot }: DamageInput): boolean {
   if (nodes[name]?.isReady !== false) return false;
@@ -56,13 +68,11 @@ function isKnownDown(name: string, { nodes }: SeenCluster, { expected, snapshot 
 
 /**
  * Objects that are missing, and those with an edit that breaks something.
- * `areNodesWell`: no fault of a node explains that an add-on fails.
  */
-export function objectDamages(input: DamageInput, areNodesWell: boolean): readonly ObjectDamage[] {
+export function objectDamages(input: DamageInput, ill: IllNodes): readonly ObjectDamage[] {
   const cluster = seenClusterOf(input);
   if (cluster?.kubeadmObjects === undefined) return [];
-  const isBroken = ({ workload }: { readonly workload?: string }): boolean =>
-    areNodesWell && isFailing(workload, input);
+  const isBroken = ({ workload }: { readonly workload?: string }): boolean => failsByItself(workload, input, ill);
   const ofObjects = input.objects.flatMap((wanted): readonly ObjectDamage[] => {
     const { ref, document } = wanted;
     const live = liveObject(cluster, ref);

@@ -3,7 +3,7 @@ import type { SeenPod } from '../../facts/damage/inspection.ts';
 import { isStarting, startingPod } from './shared-damage.ts';
 import { known } from '../../plan/fact.ts';
 import type { DamageInput } from './damage.ts';
-import { isFailing, isHalfRolledOut } from './object-damage.ts';
+import { failsByItself, isFailing, isHalfRolledOut } from './object-damage.ts';
 
 const POD: SeenPod = { name: 'web-1', node: 'w-1', isReady: false, hasEnded: false, waitsFor: '', error: '' };
 
@@ -52,4 +52,17 @@ it.each([
   const snapshot = { hosts: { 'w-1': node }, cluster: known({ workloads, nodes: { 'w-1': node } }) };
   const input = { expected: { nodes: [{ name: 'w-1', ...node }] }, snapshot, objects: [] };
   expect(isFailing(workload, input as unknown as DamageInput)).toBe(fails);
+});
+
+it.each([
+  ['DaemonSet', 0, ['w-1'], true],
+  ['DaemonSet', 2, ['w-1'], false],
+  ['DaemonSet', 2, [], true],
+  ['DaemonSet', 0, 'all', false],
+  ['Deployment', 0, ['w-1'], false],
+] as const)('whether a %s with %i of 3 pods fails by itself, if %o is ill', (kind, ready, ill, fails) => {
+  const workload = `kube-system/${kind}/web`;
+  const cluster = known({ workloads: { [workload]: { ready, desired: 3, podNodes: [] } }, nodes: {} });
+  const input = { expected: { nodes: [] }, snapshot: { hosts: {}, cluster }, objects: [] };
+  expect(failsByItself(workload, input as unknown as DamageInput, ill)).toBe(fails);
 });

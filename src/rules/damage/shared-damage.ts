@@ -5,7 +5,7 @@ import type { Subject } from '../subjects.ts';
 import { quoteLines } from './broken-link.ts';
 import type { Advice } from '../../errors/advice.ts';
 import { applyAdvice, NO_CURE, seenClusterOf, UNKNOWN_CAUSE, type Damage, type DamageInput } from './damage.ts';
-import { isFailing, isHalfRolledOut, objectDamages, objectWords } from './object-damage.ts';
+import { isFailing, isHalfRolledOut, objectDamages, objectWords, type IllNodes } from './object-damage.ts';
 import { memberNodesOf } from './member-nodes.ts';
 import type { ObjectDamage } from './wanted.ts';
 import { ciliumAgentDamage } from './cilium-agent.ts';
@@ -93,8 +93,8 @@ function podLines(workload: string | undefined, { inspections }: DamageInput): r
 }
 
 /** One damage for each add-on or object whose repair has a cost, and one for all others. */
-export function damagedObjects(input: DamageInput, areNodesWell: boolean): readonly Damage[] {
-  const objects = objectDamages(input, areNodesWell);
+export function damagedObjects(input: DamageInput, ill: IllNodes): readonly Damage[] {
+  const objects = objectDamages(input, ill);
   const costly = new Set(objects.filter((each) => objectCosts(each).length > 0).map(consentNameOf));
   const free = objects.filter((each) => !costly.has(consentNameOf(each)));
   const groups = [...costly].map((name) => objects.filter((each) => consentNameOf(each) === name));

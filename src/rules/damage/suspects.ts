@@ -51,7 +51,7 @@ export function suspectsOf(input: DamageInput, named: readonly string[] = []): R
   const cluster = seenClusterOf(input);
   const memberNodes = examinedOf(input);
   const failing = input.workloads.map(({ name }) => name).filter((name) => isFailing(name, input));
-  const damaged = objectDamages(input, false).flatMap(({ workload }) => workload ?? []);
+  const damaged = objectDamages(input, 'all').flatMap(({ workload }) => workload ?? []);
   const workloads = [...new Set([...failing, ...damaged])];
   const leases = memberNodes.some((memberNode) => isLeaseStale(memberNode, input));
   const differing = divergenceOf(input.hashes, controlPlanesOf(input.expected).length)?.differing ?? [];
