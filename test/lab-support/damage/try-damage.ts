@@ -59,11 +59,12 @@ export async function inflict(...damages: readonly Damage[]): Promise<ReadonlyMa
   }
   const ofObject = damages.find(({ effect }) => effect === 'new-pods');
   // This fails if the damage has taken the rights of admin.conf.
-  const pods = `delete pods -l '!tier' --grace-period=1`;
+  // Pods of a node that the other damage has stopped do not end.
+  const pods = 'delete pods --grace-period=1 --timeout=20s';
   if (ofObject !== undefined)
     await ask(
       ofObject.machine,
-      `${KUBECTL} -n kube-system ${pods}; ${KUBECTL} -n kube-flannel delete pods --all --grace-period=1`,
+      `${KUBECTL} -n kube-system ${pods} -l '!tier'; ${KUBECTL} -n kube-flannel ${pods} --all`,
     );
   for (const verb of ['cut', 'start'])
     for (const { machine } of damages.filter(({ effect }) => effect === 'boot'))
