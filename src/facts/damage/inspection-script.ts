@@ -214,7 +214,7 @@ const POD_COLUMNS = [
 
 const namespaceOf = (workload: string): string => workload.split('/')[0] ?? '';
 
-/** Prints a pod of the workload, if possible one that is not ready, and then its last error. */
+/** Prints a pod of the workload, and then its last error. First comes one without a node, then one that is not ready. */
 function workloadSection(workload: string, index: number): ScriptSection {
   const [namespace = '', kind, name = ''] = workload.split('/');
   // The pods of `cilium-envoy` are not those of `cilium`.
@@ -222,7 +222,7 @@ function workloadSection(workload: string, index: number): ScriptSection {
   return {
     name: `workload.${index}`,
     shell: `${LAST_ERROR_SHELL}
-line=$(grep ${quote(`^[A-Za-z]*|${name}-${suffix}|`)} "$d/pods.${namespace}" | sort | head -n 1)
+line=$(grep ${quote(`^[A-Za-z]*|${name}-${suffix}|`)} "$d/pods.${namespace}" | sort -t '|' -k 1,1 | head -n 1)
 [ -n "$line" ] || exit 0
 printf '%s\\n' "$line"; pod=\${line#*|}; containers=\${line##*|}
 log="${urlOf(`/api/v1/namespaces/${namespace}/pods`)}/\${pod%%|*}/log?sinceSeconds=360&tailLines=200&limitBytes=200000"

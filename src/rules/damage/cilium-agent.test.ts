@@ -141,6 +141,13 @@ it.each([
   },
 );
 
+it('sees a pod without a node, although an older one is ready', { timeout: 30_000 }, async () => {
+  const ready = { ...podOf('cilium-a1b2c', true), status: { conditions: [{ type: 'Ready', status: 'True' }] } };
+  const pending = { metadata: { name: 'cilium-x7k2p' }, spec: { containers: [{ name: 'cilium-agent' }] }, status: {} };
+  const inspection = parseInspection(await askedAbout([ready, pending], 'cilium-agent', ''), WISH);
+  expect(inspection?.pods[CILIUM]).toMatchObject({ name: 'cilium-x7k2p', node: '' });
+});
+
 const FAILED = 'Failed to create pod sandbox: plugin type="cilium-cni" failed (add): ';
 const NO_ADDRESS = `${FAILED}unable to allocate IP via local cilium agent: [POST /ipam][502] postIpamFailure `;
 

@@ -424,7 +424,7 @@ wait
 }
 kw_unit_error() { journalctl --no-pager -q -o cat -b -n 60 "_SYSTEMD_UNIT=$1" 2> /dev/null | kw_last_error; }
 kw_pod_error() { tail -n 200 "$1" 2> /dev/null | cut -d' ' -f4- | kw_last_error; }
-line=$(grep '^[A-Za-z]*|kube-proxy-[a-z0-9]*|' "$d/pods.kube-system" | sort | head -n 1)
+line=$(grep '^[A-Za-z]*|kube-proxy-[a-z0-9]*|' "$d/pods.kube-system" | sort -t '|' -k 1,1 | head -n 1)
 [ -n "$line" ] || exit 0
 printf '%s\n' "$line"; pod=${line#*|}; containers=${line##*|}
 log="https://kubernetes/api/v1/namespaces/kube-system/pods/${pod%%|*}/log?sinceSeconds=360&tailLines=200&limitBytes=200000"
