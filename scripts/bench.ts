@@ -12,6 +12,7 @@ import { measureLabSizes } from './bench/lab-sizes.ts';
 import type { Store } from './bench/lab-work.ts';
 import { measureLooks } from './bench/looks.ts';
 import { measureNodes } from './bench/nodes.ts';
+import { measureOperations } from './bench/operations.ts';
 import { measurePeer } from './bench/peer.ts';
 import { measurePlanSizes } from './bench/plan-size.ts';
 import { measureSharing } from './bench/sharing.ts';
@@ -29,6 +30,7 @@ const measurements: Readonly<Record<string, (store: Store) => Promise<object>>> 
   peer: measurePeer,
   'lab-sizes': measureLabSizes,
   nodes: measureNodes,
+  operations: measureOperations,
   upgrade: measureUpgrade,
   'ssh-scale': measureSshScale,
   'ssh-locks': measureSshLocks,

@@ -24,6 +24,23 @@ export function watchStolen(): () => number {
   return () => Math.round((100_000 * (stolenSeconds() - before)) / (performance.now() - beganMs) / cpus().length);
 }
 
+const WATCH_MS = 500;
+
+/** Returns a function that tells in how many percent of the time since this call the host was idle, and ends the watch. */
+export function watchWaiting(): () => number {
+  const shares: number[] = [];
+  let last = { atMs: performance.now(), busy: busySeconds() };
+  const timer = setInterval(() => {
+    const now = { atMs: performance.now(), busy: busySeconds() };
+    shares.push((1000 * (now.busy - last.busy)) / (now.atMs - last.atMs) / cpus().length);
+    last = now;
+  }, WATCH_MS).unref();
+  return () => {
+    clearInterval(timer);
+    return Math.round((100 * shares.filter((share) => share < IDLE_SHARE).length) / Math.max(1, shares.length));
+  };
+}
+
 /**
  * Waits until the cluster has finished the work that the last change caused.
  * On a host that stays busy, it returns after half a minute.

@@ -1,10 +1,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
-import { cpus, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { labRequirements } from '../../src/lab/lab-requirements.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from '../../test/lab-support/test-lab.ts';
 import { awaitCluster, type ClusterPaths } from './await-cluster.ts';
+import { busySeconds } from './host-load.ts';
 import { ROUNDS, type Store } from './lab-work.ts';
 import { K0S_DATA, writePeerWork } from './peer-work.ts';
 import { round1 } from './run-timed.ts';
@@ -79,8 +80,4 @@ async function race({ paths, prepare }: Runner): Promise<Spent> {
     await clearLab(LAB);
     await rm(directory, { recursive: true, force: true });
   }
-}
-
-function busySeconds(): number {
-  return cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
 }

@@ -10,12 +10,13 @@ export function timeApply(clusterFile: string): Timed {
   const lines: string[] = [];
   const words = ['apply', '-f', clusterFile, ...SOURCE, '--yes', '--no-verify', '-o', 'json'];
   const ran = runTimed('bin/kubewright', words, (line) => lines.push(line));
-  return { ...ran, seconds: ran.seconds.finally(() => report(lines)) };
+  return { ...ran, seconds: ran.seconds.finally(() => reportRun('apply', lines)) };
 }
 
-function report(lines: readonly string[]): void {
+/** Prints the critical path and the errors of a command, from its lines of JSON. */
+export function reportRun(command: string, lines: readonly string[]): void {
   const events = lines.filter(isEvent).map((line) => eventSchema.parse(JSON.parse(line)));
   const ends = events.filter(({ type }) => type === 'step.failed' || type === 'run.finished');
-  console.log(['critical path of apply:', ...criticalPathLines(events)].join('\n'));
+  console.log([`critical path of ${command}:`, ...criticalPathLines(events)].join('\n'));
   console.log([...ends.map((event) => JSON.stringify(event)), ...lines.filter((line) => !isEvent(line))].join('\n'));
 }

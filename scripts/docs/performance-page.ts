@@ -43,6 +43,9 @@ const nodeFigures = z.object({
     }),
   ),
 });
+const operationFigures = z.object({
+  operations: z.record(z.string(), z.object({ seconds: z.number(), waitingPercent: z.number() })),
+});
 const upgradeFigures = z.object({
   from: z.string(),
   to: z.string(),
@@ -90,6 +93,7 @@ export function performancePage(): string {
     ...read('floor', floorFigures, floor),
     ...read('peer', peerFigures, peer),
     ...read('nodes', nodeFigures, nodes),
+    ...read('operations', operationFigures, operations),
     ...read('upgrade', upgradeFigures, upgrade),
     ...read('lab-sizes', sizeFigures, labSizes),
     ...read('looks', lookFigures, looks),
@@ -219,6 +223,18 @@ function nodes({ rounds }: z.infer<typeof nodeFigures>): Measurement {
     ],
     method:
       'A cluster with three control planes. A removal includes the drain, and the wait until the moved pods are ready.',
+  };
+}
+
+function operations(figures: z.infer<typeof operationFigures>): Measurement {
+  return {
+    rows: Object.entries(figures.operations).map(([what, { seconds, waitingPercent }]) => {
+      const time = row(what, [seconds]);
+      return { ...time, median: `${time.median}, ${waitingPercent}% of it waiting` };
+    }),
+    method:
+      'Three control planes and a worker, with the executable. Waiting is the time in which the host is no busier ' +
+      'than with an idle cluster.',
   };
 }
 
