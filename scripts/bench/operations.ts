@@ -13,7 +13,7 @@ import { SOURCE, type Store } from './lab-work.ts';
 import { round1, runTimed } from './run-timed.ts';
 import { reportRun } from './time-apply.ts';
 
-const LAB: TestLab = { name: 'kwops', subnet: '10.88.147.0/24', controlPlanes: 3, workers: 1 };
+const LAB: TestLab = { name: 'kwops', subnet: '10.88.100.0/24', controlPlanes: 3, workers: 1 };
 
 /** Runs each operation once on one cluster, and prints the steps that decided its length. */
 export async function measureOperations(store: Store): Promise<object> {
