@@ -239,6 +239,12 @@ describe('a kubelet that is crash-looping', () => {
     ]);
   });
 
+  it('is not restarted in vain if it cannot read a checkpoint', async () => {
+    const error = 'failed to get checkpoint dra_manager_state: unexpected end of JSON input';
+    const { json } = await planWith({ 'w-1': kubeletEnds(error) });
+    expect(json.faults).toMatchObject([{ command: 'kubewright apply --allow rebuild=w-1' }]);
+  });
+
   it('gets a quote of limited length, without secrets', async () => {
     const { json } = await planWith({ 'w-1': kubeletEnds(`token abcdef.0123456789abcdef ${'x'.repeat(5000)}`) });
     const quote = json.faults?.[0]?.evidence.at(-1) ?? '';

@@ -42,7 +42,7 @@ export function remediesOf(memberNode: Examined, fault: Fault, round: Round): Re
   if (state === 'no-data') return byMissingData(memberNode, fault, mildest, round);
   const last = lastResorts(memberNode, fault, round);
   if (!hasLostFiles && isRestartInVain(memberNode, fault, round)) return last;
-  if (!hasLostFiles && own.length === 0 && fault.cannotStart) return last;
+  if (!hasLostFiles && own.length === 0 && (fault.cannotStart || rejectsCheckpoint(fault))) return last;
   const edited = own.flatMap(([path, flaw]) => (flaw === 'changed' ? path : []));
   const unedited = byFiles(memberNode, { flaws, ownFlaws: Object.fromEntries(own), link }, round);
   // After a start, the ordinary plan would undo the edit for which somebody has stopped the unit.
@@ -59,6 +59,10 @@ function isRestartInVain({ name }: Examined, broken: BrokenLink, { input }: Roun
   const isWaiting = broken.link === 'etcd' && broken.state === 'unready';
   return hasProvenLoss(broken) || (isWaiting && !haveOthersQuorum(name, input));
 }
+
+/** A checkpoint that only contradicts the settings is intact, and the settings may be what is wrong. */
+const rejectsCheckpoint = ({ link, quote }: BrokenLink): boolean =>
+  link === 'kubelet' && /checkpoint.*(unexpected end of JSON input|invalid character|is corrupted)/.test(quote);
 
 /** The image of a static pod, or that of sandboxes, without which containerd starts no pod at all. */
 function lacksImage(memberNode: Examined, { link, state, quote }: BrokenLink): boolean {
