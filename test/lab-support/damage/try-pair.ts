@@ -22,7 +22,7 @@ const MANUAL_STEPS: Readonly<Record<string, RegExp>> = { etcd: /^was the data mo
 function names({ severity, code, node, title, evidence }: FindingJson, { effect, subject }: Damage): boolean {
   if (severity !== 'error' || code === 'node-not-ready') return false;
   if (effect === 'boot') return node === subject;
-  return code !== 'addon-down' && node === undefined && [title, ...evidence].join(' ').includes(subject);
+  return ['object-damaged', 'addon-missing'].includes(code) && [title, ...evidence].join(' ').includes(subject);
 }
 
 /** Makes two damages at once, and follows kubewright's advice. */
