@@ -22,6 +22,7 @@ const ORDERED: readonly (readonly [string, string, readonly string[]])[] = [
   ['expired peer certificate', 'control plane that is off', ['certs renew']],
   ['edited etcd', 'control plane that is off', ['apply', 'apply --allow repair=demo']],
   ['lost containerd settings', 'reinstalled control plane', ['apply', 'apply --allow reinstalled=cp-3']],
+  ['lost containerd unit', 'reinstalled control plane', ['apply --allow reinstalled=cp-3']],
   ['lost control plane', 'lost etcd data', ['recover --dead cp-2 --allow recover=demo', 'apply']],
   ['lost control plane', 'expired peer certificate', ['certs renew', 'node remove --dead cp-2']],
   ['hung containerd', 'full etcd', ['apply', 'etcd defrag']],
@@ -35,6 +36,7 @@ const VARIANTS = [
   'moved kube-controller-manager',
   'moved folder of containerd',
   'lost shim',
+  'hung containerd of a control plane',
   'deleted kube-proxy',
   'stopped worker with the only pod of a webhook',
 ];

@@ -143,9 +143,28 @@ describe('control planes that lack a file of containerd', () => {
   it('restart containerd only while etcd can spare the member', async () => {
     const ill = lacking(UNIT_PATH, ['cp-1', 'cp-2']);
     ill.world.machine('cp-3').cut();
-    const { done, next } = await ill.apply();
-    expect([done, ill.world.violations]).toEqual([[], []]);
+    const { done, next, plans } = await ill.apply();
+    expect([done, ill.world.violations, plans.flatMap(({ steps }) => steps)]).toEqual([[], [], []]);
     expect(next).toMatch(/^start cp-3/);
+  });
+
+  it('remove the member of a reinstalled one first, but only with its flag, and not while its old node reports', async () => {
+    const ill = lacking(UNIT_PATH, ['cp-1']);
+    ill.world.machine('cp-3').reinstall();
+    const { json } = await ill.plan();
+    expect([json.allow, json.steps.map(({ id }) => id)]).toEqual([
+      ['reinstalled=cp-3'],
+      ['cluster/save-etcd-before-removal', 'cp-3/leave-etcd', 'cp-1/repair'],
+    ]);
+    expect(await ill.apply()).toMatchObject({ done: [], next: 'kubewright apply --allow reinstalled=cp-3' });
+    const clusterVia = ill.world.clusterVia.bind(ill.world);
+    ill.world.clusterVia = (machine) => {
+      const seen = clusterVia(machine);
+      if (seen.state !== 'known') return seen;
+      const { nodes } = seen.value;
+      return known({ ...seen.value, nodes: { ...nodes, 'cp-3': { ...nodes['cp-1']!, name: 'cp-3', internalIPs: nodes['cp-3']!.internalIPs } } });
+    };
+    expect((await ill.apply(['reinstalled=cp-3'])).done).toEqual([]);
   });
 
   it('come after a member that is down, which their restart would wait for', async () => {

@@ -21,6 +21,7 @@ import { COSTLY_REPAIR } from '../../rules/damage/costs.ts';
 import { allowedIn } from '../consents/consents.ts';
 import { NO_DAMAGE_LEFT, type LeftDamage } from '../../planners/repair/left-damage.ts';
 import { distinctConsents, wordsOfConsent } from '../consents/consent-words.ts';
+import { removalConsents } from '../consents/removal-consents.ts';
 import { OF_CURE } from '../consents/harms.ts';
 
 /** What follows from the search for damage. */
@@ -94,23 +95,27 @@ async function withRepairs(
   const damages = chosen.length === 0 ? [] : withContentCosts(input, chosen);
   if (repaired.length === 0) sayUnusedConsents(damages, context);
   const unasked = damages.filter((each) => isUnasked(each, context));
-  const planWithout = (withheld: readonly Damage[]): PlannedCluster | undefined => {
+  const repairsWithout = (withheld: readonly Damage[]): Repairs | undefined => {
     const due = damages.filter((each) => !withheld.includes(each) && !awaitsApi(each, look.input));
-    const repairs = due.length === 0 ? undefined : planRepairs(input, due, withheld);
-    return repairs?.attempts.length ? plannedOf(repairs, { loaded, look, damages, obtained }, context) : undefined;
+    return due.length === 0 ? undefined : planRepairs(input, due, withheld);
   };
+  const plan = (repairs: Repairs | undefined): PlannedCluster | undefined =>
+    repairs?.attempts.length ? plannedOf(repairs, { loaded, look, damages, obtained }, context) : undefined;
   const isPreview = purpose.kind === 'preview';
-  const repair = planWithout(isPreview ? unasked.filter(isCostly) : unasked);
+  const repairs = repairsWithout(isPreview ? unasked.filter(isCostly) : unasked);
+  const [repair, blocked] = [plan(repairs), repairs?.blocked ?? []];
+  const leftAfter = (tried: readonly Attempt[]): readonly Damage[] =>
+    withContentCosts(input, chosenAfter([...tried, ...blocked]));
   if (repair !== undefined) {
     const { attempts = [] } = repair;
     if (!isPreview || !attempts.every(({ damage }) => isOfWorker(damage, look.input)))
       return { next: 'repair', repair };
-    const left = leftOf(withContentCosts(input, chosenAfter(attempts)), attempts, look, context);
+    const left = leftOf(leftAfter(attempts), attempts, look, context);
     return { next: 'repair-and-changes', repair, look, left };
   }
   refuseHalfRollback(loaded, look, damages);
-  const left = leftOf(damages, repaired, look, context);
-  const costly = isPreview && unasked.some(isCostly) ? planWithout([]) : undefined;
+  const left = leftOf(blocked.length === 0 ? damages : leftAfter(repaired), repaired, look, context);
+  const costly = isPreview && unasked.some(isCostly) ? plan(repairsWithout([])) : undefined;
   if (costly === undefined) return { next: 'changes', look, left };
   // Without an API server, no other change can be planned.
   return look.input.snapshot.cluster.state === 'known'
@@ -180,14 +185,15 @@ interface Found extends Pick<PlannedCluster, 'loaded' | 'obtained'>, Pick<Diagno
 }
 
 function plannedOf(
-  { plan, attempts }: Repairs,
+  { plan, attempts, removals }: Repairs,
   { look, damages, ...rest }: Found,
   context: PlanContext,
 ): PlannedCluster {
   const { cluster, snapshot } = look.input;
   checkWellFormed(plan, new Set(look.secrets.keys()));
-  const needed = context.purpose.kind === 'run' ? [] : attempts.flatMap(({ damage }) => damage.allow ?? []);
-  const consentsNeeded = distinctConsents(needed.map(({ code, name }) => ({ code, node: name })));
+  const costly = attempts.flatMap(({ damage }) => damage.allow ?? []).map(({ code, name }) => ({ code, node: name }));
+  const needed = distinctConsents([...removalConsents(removals), ...costly]);
+  const consentsNeeded = context.purpose.kind === 'run' ? [] : needed;
   const allow = consentsNeeded.map(wordsOfConsent);
   return {
     ...runnableFor(cluster, snapshot),

@@ -53,7 +53,7 @@ function isOutOfReach({ board }: Planning, context: NodeContext): boolean {
   );
 }
 
-export const judgeRestart = (members: readonly ExpectedMember[], node: string): QuorumVerdict =>
+export const judgeRestart = (members: readonly QuorumMember[], node: string): QuorumVerdict =>
   judgeQuorum(members, { change: 'stops', node, isOwn: ({ name }) => name === node });
 
 /** A step that adds or stops the member of a node. */

@@ -12,8 +12,10 @@ import { json, planObjects, planPodRestarts } from './plan-object-repairs.ts';
 import type { Attempt } from '../../rules/damage/choose-remedy.ts';
 import { withContentFromFile } from '../../rules/damage/costs.ts';
 import { objectsOf } from './left-damage.ts';
+import { deadControlPlanes, membersAfter, planDeadMembers, unspared, type Members } from './spare-members.ts';
+import type { Removal } from '../changes/departures.ts';
 
-export interface RepairInput extends ContentInput, Pick<Damaged, 'seen' | 'endsPods'> {
+export interface RepairInput extends ContentInput, Members, Pick<Damaged, 'seen' | 'endsPods'> {
   readonly desired: string;
 }
 
@@ -21,6 +23,10 @@ export interface Repairs {
   readonly plan: DeployPlan;
   /** The damages for which it has steps. */
   readonly attempts: readonly Attempt[];
+  /** The damages that get no steps, because etcd cannot spare their member. */
+  readonly blocked: readonly Attempt[];
+  /** Their etcd members leave before the repairs. */
+  readonly removals: readonly Removal[];
 }
 
 function damagedOf(input: RepairInput): Damaged {
@@ -41,8 +47,27 @@ export function withContentCosts(input: RepairInput, damages: readonly Damage[])
  * They make only what is lost. The usual plan then corrects the settings. Pure.
  */
 export function planRepairs(input: RepairInput, damages: readonly Damage[], withheld: readonly Damage[]): Repairs {
+  const all = draftRepairs(input, damages, withheld);
+  const members = membersAfter(all.attempts, [...damages, ...withheld], input.snapshot);
+  const blocked = unspared(all.attempts, all.plan.steps, members);
+  if (blocked.length === 0) return all;
+  // A dead control plane can be replaced only after the repair, and its member keeps that repair waiting.
+  const dead = deadControlPlanes(input);
+  const staying = members.filter(({ name }) => dead.every(({ node }) => node !== name));
+  if (unspared(blocked, all.plan.steps, staying).length === 0) return draftRepairs(input, damages, withheld, dead);
+  const others = damages.filter((each) => blocked.every(({ damage }) => damage !== each));
+  return { ...draftRepairs(input, others, withheld), blocked: blocked.map((each) => ({ ...each, wasBlocked: true })) };
+}
+
+function draftRepairs(
+  input: RepairInput,
+  damages: readonly Damage[],
+  withheld: readonly Damage[],
+  removals: readonly Removal[] = [],
+): Repairs {
   const damaged = damagedOf(input);
   const [{ board }, { contexts }] = [damaged.planning, damaged];
+  if (removals.length > 0) planDeadMembers(damaged.planning, contexts, removals, [...damages, ...withheld]);
   const lastSteps = planNodeRepairs(
     damages.filter(({ condition }) => condition === undefined),
     damaged,
@@ -70,5 +95,5 @@ export function planRepairs(input: RepairInput, damages: readonly Damage[], with
     });
   };
   const attempts = damages.flatMap((damage) => present([stepOf(damage)]).map(({ id }) => ({ damage, step: id })));
-  return { plan: board.plan(input.desired), attempts };
+  return { plan: board.plan(input.desired), attempts, blocked: [], removals };
 }

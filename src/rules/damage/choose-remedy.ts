@@ -54,13 +54,18 @@ export function chooseRemedy(damage: Damage, attempts: readonly Attempt[], isAsk
 }
 
 /** The repair of a control plane waits until etcd can spare its member. */
-function afterBlock({ node }: Damage, { expected, snapshot }: DamageInput): Remedy {
+function afterBlock({ node = '' }: Damage, others: readonly Damage[], { expected, snapshot }: DamageInput): Remedy {
   const controlPlanes = controlPlanesOf(expected).map(({ name }) => name);
+  if (!controlPlanes.includes(node)) return AFTER_ALL;
   const away = controlPlanes.filter((name) => hostOfNode(snapshot, name).state === 'unreachable');
   const [first] = away;
-  if (first === undefined || !controlPlanes.includes(node ?? '')) return AFTER_ALL;
-  const text = `start ${away.join(' and ')}, or repair the network. Then run kubewright verify. ${ifLost(first)}`;
-  return { fix: { text }, cure: NO_CURE };
+  if (first !== undefined) {
+    const text = `start ${away.join(' and ')}, or repair the network. Then run kubewright verify. ${ifLost(first)}`;
+    return { fix: { text }, cure: NO_CURE };
+  }
+  const down = others.find((each) => each.isDown && each.node !== node && controlPlanes.includes(each.node ?? ''));
+  if (down === undefined) return AFTER_ALL;
+  return { fix: { ...down.fix, text: `bring back ${down.node} first: ${down.fix.text}` }, cure: NO_CURE };
 }
 
 /** The damages with their next remedies, in the order in which they can be cured. */
@@ -76,6 +81,6 @@ export function chooseRemedies(
   const others = damages.flatMap((damage) => (blocked.includes(damage) ? [] : chooseRemedy(damage, attempts, isAsked)));
   return [
     ...quorumFirst(others, input),
-    ...blocked.map((damage): Damage => ({ ...withRemedy(damage, afterBlock(damage, input)), isLeftAlone: true })),
+    ...blocked.map((damage): Damage => ({ ...withRemedy(damage, afterBlock(damage, others, input)), isLeftAlone: true })),
   ];
 }

@@ -2,6 +2,7 @@ import { ELECTED } from '../../facts/damage/ties.ts';
 import { KUBELET_CLIENT_CERTIFICATE, manifestPath, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { EtcdAlarm } from '../../model/etcd.ts';
+import { UNIT_PATH } from '../../planners/files/runtime.ts';
 import type { SimMember } from '../sim-cluster.ts';
 import type { SimMachine } from '../sim-machine.ts';
 import type { DamagedCluster } from './damaged-cluster.ts';
@@ -270,6 +271,12 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     of: 'control-plane',
     inflict: (each) => each.remove('/etc/containerd/config.toml'),
     commands: [APPLY],
+  },
+  'lost containerd unit': { of: 'control-plane', inflict: (each) => each.remove(UNIT_PATH), commands: [APPLY] },
+  'hung containerd of a control plane': {
+    ...CURES['hung containerd'],
+    of: 'control-plane',
+    inflict: DAMAGES['hung containerd'],
   },
   'reinstalled control plane': { of: 'control-plane', ...REINSTALLED, losesData: true },
   'reinstalled control plane without a Node': {
