@@ -56,6 +56,7 @@ export function errorsPage(): string {
       `\`\`\`json\n${example()}\n\`\`\``,
       '`details` has further lines, such as every problem of a file, or messages of a machine. ' +
         'If the hint is to run one complete command, the field `command` has it. ' +
+        'If `--allow` passes the error, `allow` has its values, and `command` is your command with them. If the hint has a safer way, that command is in `lastResort` instead. ' +
         'If preflight stops the command, its report (`kind: Report`) is printed instead.',
       `## Exit codes\n\n${markdownTable(['exit', 'meaning'], exits)}\n\n` +
         'If several apply, kubewright returns the first of 3, 8, 5, 4, 6, 7.',

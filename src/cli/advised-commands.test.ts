@@ -22,10 +22,10 @@ function textsOf(code: string): string {
   return [text, ...inner].join('\n');
 }
 
-const texts = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
+const sources = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
   .filter((path) => /\.(tsx?|sh)$/.test(path) && !/\.test\.|(^|\/)(testing|sim)\//.test(path))
-  .map((path) => readFileSync(join(SOURCES, path), 'utf8'))
-  .filter((code) => /kubewright |--allow /.test(code))
+  .map((path) => readFileSync(join(SOURCES, path), 'utf8'));
+const texts = sources.filter((code) => /kubewright |--allow /.test(code))
   .map(textsOf);
 
 type Target = Command<CliContext> | RouteMap<CliContext>;
@@ -142,4 +142,19 @@ it('some command takes each code that a message names for --allow', () => {
   const named = texts.flatMap((text) => text.match(/(?<=--allow )([a-z-]+(?==)|[a-z]+(-[a-z]+)+)/g) ?? []);
   expect(named).toContain('rebuild');
   expect(named.filter((code) => !known.has(code))).toEqual([]);
+});
+
+/** The arguments of each refusal, up to the end of its statement. */
+const refusals = sources.flatMap((code) => code.match(/new AppError\(\s*'refused',[^]*?\);\n/g) ?? []);
+
+it('a refusal whose hint adds --allow has these flags as a value', () => {
+  // Only the user knows the name for a `NODE`.
+  const withFlags = refusals.filter((code) => /add (--allow(?! [a-z]+=NODE)|\$\{)/.test(code));
+  expect(withFlags.length).toBeGreaterThan(5);
+  expect(withFlags.filter((code) => !/[aA]llowing\b/.test(code))).toEqual([]);
+});
+
+it('no refusal only points at its list of problems', () => {
+  const vague = /\bfix (what is listed|them,|the (errors|warnings|first one))|reasons above/g;
+  expect(sources.flatMap((code) => code.match(vague) ?? [])).toEqual([]);
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { errorSchema } from '../contract/error.ts';
+import { allowing, orAllowing } from '../errors/advice.ts';
 import { AppError } from '../errors/app-error.ts';
 import { runOnBench, undisturbed } from './testing/cli-bench.ts';
 
@@ -29,6 +30,30 @@ describe('an error of a command', () => {
       hint: invalid.hint,
       details: invalid.details,
     });
+  });
+
+  it.each([
+    ['--yes -f prod.yaml --allow remove=w-2', '-f prod.yaml --allow remove=w-2'],
+    ['--end-run r1 -y --until w-1', '--until w-1'],
+  ])('that a flag passes ends with the same command and that flag: %s', async (given, kept) => {
+    const refusal = new AppError('refused', 'w-3 would leave', { hint: 'add the flag', ...allowing(['remove=w-3']) });
+    const { stderr } = await runOnBench(['apply', ...given.split(' ')], { verbs: failing(refusal) });
+    expect(stderr).toBe(
+      `error: w-3 would leave [refused]\n  fix: add the flag\nnext: kubewright apply ${kept} --allow remove=w-3\n`,
+    );
+  });
+
+  it('that has a safer way than its flag advises that way', async () => {
+    const verbs = failing(new AppError('refused', 'pods would end', { hint: 'move them', ...orAllowing(['pod-loss']) }));
+    expect((await runOnBench(['apply', '-f', 'my file'], { verbs })).stderr).toContain(
+      "\nnext: move them\n  or: kubewright apply -f 'my file' --allow pod-loss\n",
+    );
+    const { error } = errorSchema.parse(JSON.parse((await runOnBench(['apply', '-o', 'json'], { verbs })).stdout));
+    expect([error.command, error.allow, error.lastResort]).toEqual([
+      undefined,
+      ['pod-loss'],
+      'kubewright apply -o json --allow pod-loss',
+    ]);
   });
 
   it('that is a defect says so, with where', async () => {

@@ -68,7 +68,7 @@ export async function runCli(
   const failure = combined([first, ...others]);
   // Loaded only here, because its schemas take longer to load than everything else at the start.
   const { writeFailure } = await import('./failures/write-failure.ts');
-  writeFailure(failure, terminal);
+  writeFailure(failure, argv, terminal);
   return endedAs(failure.exitCode, interruption);
 }
 

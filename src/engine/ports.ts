@@ -28,6 +28,8 @@ export type GateVerdict =
       readonly details: readonly string[];
       /** Whether waiting may open the gate. */
       readonly mayOpen: boolean;
+      /** What to do if it stays closed. Default: to run `verify`. */
+      readonly hint?: string;
       /** Time until the next look, for gates that are expensive to check. Default: the interval of the run. */
       readonly againMs?: number;
     };

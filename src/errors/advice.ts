@@ -1,4 +1,5 @@
 import { nameRanges } from '../util/name-ranges.ts';
+import type { AppErrorOptions } from './app-error.ts';
 
 /** What to do next: a complete command, or a step for a person. Errors, findings and damages all give it. */
 export interface Advice {
@@ -7,6 +8,22 @@ export interface Advice {
   /** Absent if a person must act or decide. Without the options that name the cluster file and the login. */
   readonly command?: string | undefined;
 }
+
+type Allowing = Pick<AppErrorOptions, 'allow' | 'hasSaferWay'>;
+
+/** The options of an error whose advice is the user's own command with these values of `--allow`. */
+export const allowing = (allow: readonly string[]): Allowing => ({ allow });
+
+/** The same if the hint has a safer way, which then stays the advice. Without values, no flag passes. */
+export const orAllowing = (allow: readonly string[]): Allowing => (allow.length === 0 ? {} : { allow, hasSaferWay: true });
+
+/** The advice of a list of findings is that of the one to fix first. */
+export const fixFirst = ({ node, fix }: { readonly node?: string | undefined; readonly fix: string }): string =>
+  node === undefined ? fix : `for ${node}: ${fix}`;
+
+/** For a refusal whose cause is a node that is down. */
+export const verifyAdvice = (nodes: readonly string[]): Advice =>
+  runAdvice('kubewright verify', `which shows how to repair or remove ${nameRanges(nodes)}`);
 
 export const runAdvice = (command: string, effect: string): Advice => ({ text: `run ${command}, ${effect}`, command });
 

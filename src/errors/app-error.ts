@@ -25,6 +25,10 @@ export interface AppErrorOptions {
   readonly hint?: string;
   /** Set if the hint is to run one complete command. `next:` then has only that. */
   readonly command?: string | undefined;
+  /** The values of `--allow` with which the same command passes. `next:` has that command, unless `hasSaferWay`. */
+  readonly allow?: readonly string[] | undefined;
+  /** The hint has a safer way than `allow`. */
+  readonly hasSaferWay?: boolean;
   readonly retry?: Retry;
   /** Further lines for a person: remote output (trimmed, redacted), all problems of a file. */
   readonly details?: readonly string[];
@@ -42,6 +46,8 @@ export class AppError extends Error {
   readonly changed: Changed | undefined;
   readonly hint: string;
   readonly command: string | undefined;
+  readonly allow: readonly string[] | undefined;
+  readonly hasSaferWay: boolean;
   readonly retry: Retry;
   readonly details: readonly string[];
   readonly answer: object | undefined;
@@ -59,6 +65,8 @@ export class AppError extends Error {
     this.changed = options.changed;
     this.hint = options.hint ?? errorCodes[code].hint;
     this.command = options.command;
+    this.allow = options.allow;
+    this.hasSaferWay = options.hasSaferWay ?? false;
     this.retry = options.retry ?? 'never';
     this.details = options.details ?? [];
     this.answer = options.answer;

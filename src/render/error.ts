@@ -8,5 +8,7 @@ export function renderError({ error }: ErrorJson, paint: Paint): string {
     .flatMap((detail) => detail.split('\n'))
     .map((line) => `  ${line}`.trimEnd());
   const what = `${paint.red(paint.bold('error:'))} ${error.message} ${paint.dim(`[${error.code}]`)}`;
-  return `${[what, ...details, `${paint.bold('next:')} ${error.command ?? error.hint}`].join('\n')}\n`;
+  const next = `${paint.bold('next:')} ${error.command ?? error.hint}`;
+  const lastResort = error.lastResort === undefined ? [] : [`  or: ${error.lastResort}`];
+  return `${[what, ...details, next, ...lastResort].join('\n')}\n`;
 }

@@ -178,7 +178,7 @@ describe('the old machine of a replaced node acts as that node', () => {
     const { snapshot } = await planOn(world, wanted);
     const { unsupported, removals } = planDeploy(inputFor(cluster, withOldAddress(snapshot)));
     expect(removals).toEqual([]);
-    expect(unsupported).toEqual([
+    expect(unsupported).toMatchObject([
       { about: { node: 'w-1' }, why: expect.stringContaining('kubewright reset --node w-1=10.0.0.21') as string },
     ]);
   });

@@ -295,7 +295,9 @@ it('lists every flag that a run lacks in one refusal, and runs with them', async
     code: 'refused',
     message: 'apply would remove w-1 from the cluster, and data would be lost on w-1; nothing was changed',
     details: expect.arrayContaining([expect.stringContaining('w-1: worker'), expect.stringContaining('db')]),
-    hint: 'fix what is listed, or add --allow remove=w-1 --allow data-loss=w-1',
+    hint: expect.stringMatching(/^save this data.*, add --allow remove=w-1 --allow data-loss=w-1$/) as string,
+    allow: ['remove=w-1', 'data-loss=w-1'],
+    hasSaferWay: true,
   });
   expect((await planToRun(world, loaded, 'remove=w-1', 'data-loss=w-1')).plan.steps).not.toEqual([]);
 });

@@ -43,6 +43,7 @@ export function checkAddonConsents(
       details: missing.map(({ addon, why }) => `${addon}: ${why}`),
       consents,
       hint: `to continue, add ${allowFlags(...consents)}`,
+      hasSaferWay: false,
     });
   return [];
 }

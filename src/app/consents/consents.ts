@@ -21,6 +21,8 @@ export interface MissingConsent {
   readonly consents: readonly Consent[];
   /** The advice if no other consent is missing. It has the flags. */
   readonly hint: string;
+  /** Whether the hint has a safer way than the flags. That way is then the advice. */
+  readonly hasSaferWay: boolean;
   /** The report of preflight. */
   readonly answer?: object;
 }

@@ -33,5 +33,6 @@ export function checkMemberConsents(
       details: missing.map(wordsOf),
       consents: missing.map(consentOf),
       hint: `if nobody is adding that machine now, add ${allowFlags(...missing.map(consentOf))}`,
+      hasSaferWay: false,
     });
 }

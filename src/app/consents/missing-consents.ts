@@ -1,5 +1,6 @@
+import { allowing, orAllowing } from '../../errors/advice.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { allowFlags } from './consent-words.ts';
+import { allowFlags, distinctConsents, wordsOfConsent } from './consent-words.ts';
 import type { OnProgress } from '../../util/progress.ts';
 import { allowedIn, type Consent, type MissingConsent, type Purpose } from './consents.ts';
 
@@ -21,7 +22,7 @@ export function raise(
   const flag = allowFlags(consent);
   const isAllowed = allowedIn(purpose).some((given) => given.code === consent.code && isCoveredBy(given));
   if (purpose.kind === 'run' && !isAllowed)
-    requireFlags(purpose, { what, details, consents: [consent], hint: `${advice}, add ${flag}` });
+    requireFlags(purpose, { what, details, consents: [consent], hint: `${advice}, add ${flag}`, hasSaferWay: true });
   else for (const line of [isAllowed ? what : `${what}; apply needs ${flag}`, ...details]) onProgress(line);
 }
 
@@ -55,12 +56,16 @@ function refusalOf(first: MissingConsent, later: readonly MissingConsent[]): App
   // An upgrade over several minor versions may plan twice.
   const all = [...new Map([first, ...later].map((each) => [each.what, each])).values()];
   const answer = all.find((each) => each.answer !== undefined)?.answer;
-  const isAlone = all.length === 1;
+  const consents = distinctConsents(all.flatMap((each) => each.consents));
+  const [safer, flags] = [all.find(({ hasSaferWay }) => hasSaferWay), allowFlags(...consents)];
+  const ofAll = safer === undefined ? `to continue, add ${flags}` : `${safer.hint}. To permit everything, add ${flags}`;
+  const advised = all.length === 1 ? all[0] : safer;
   return new AppError('refused', `${all.map(({ what }) => what).join(', and ')}`, {
     changed: 'nothing',
     // A hint may have the condition under which its flag is safe.
-    details: all.flatMap(({ details = [], hint }) => (isAlone ? details : [...details, hint])),
-    hint: isAlone ? first.hint : `fix what is listed, or add ${allowFlags(...all.flatMap(({ consents }) => consents))}`,
+    details: all.flatMap((each) => [...(each.details ?? []), ...(each === advised ? [] : [each.hint])]),
+    hint: all.length === 1 ? first.hint : ofAll,
+    ...(safer === undefined ? allowing : orAllowing)(consents.map(wordsOfConsent)),
     ...(answer !== undefined && { answer }),
   });
 }

@@ -38,6 +38,7 @@ export function checkNextMinorConsent(
     what: words,
     consents: [consent],
     hint: `update kubewright. To continue with this one, add ${allowFlags(consent)}`,
+    hasSaferWay: true,
   });
   return [];
 }

@@ -55,5 +55,6 @@ export function checkRemovalConsents(
       ...consents.allowed.filter(isOfMembership).flatMap((given) => whyUnused(given, removals) ?? []),
     ],
     hint: `to continue, add ${allowFlags(...missing.map(consentOf))}. To keep the node, undo the change in the cluster file`,
+    hasSaferWay: false,
   });
 }

@@ -1,5 +1,5 @@
 import type { NodeWorkloadsJson } from '../../contract/workloads.ts';
-import { NO_REPLACEMENT, WORKLOAD_CODES } from '../../facts/workloads/concern.ts';
+import { NO_REPLACEMENT, WORKLOAD_CODES, type WorkloadCode } from '../../facts/workloads/concern.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { allowFlags, distinctConsents, parseConsent, wordsOfConsent } from './consent-words.ts';
 import type { Consent, Consents, Purpose } from './consents.ts';
@@ -55,6 +55,14 @@ export function unknownNodeLines({ allowed }: Consents, nodes: readonly string[]
 export const SECOND_POD =
   'run a second replica of that pod on another node. If there is none, add a worker or set spec.controlPlane.schedulable first';
 
+const SAFER_WAYS: Readonly<Record<WorkloadCode, string>> = {
+  'data-loss': 'save this data, or move it to a volume that other nodes can mount',
+  'pod-loss': 'move these pods elsewhere, or change them so that they can start again',
+  'blocked-drain': 'add a replica or room for these pods, or relax their PodDisruptionBudget',
+  'webhook-outage': SECOND_POD,
+};
+const GRAVEST_FIRST: readonly WorkloadCode[] = ['data-loss', 'pod-loss', 'blocked-drain', 'webhook-outage'];
+
 /** Rejects a run with every pod and volume whose fate the user has not allowed. */
 export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], purpose: Purpose): void {
   const open = purpose.kind === 'run' ? unallowedOf(workloads, purpose.consents.allowed) : [];
@@ -70,12 +78,12 @@ export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], p
   const tries = consents.some(({ code }) => code === 'blocked-drain')
     ? '. With blocked-drain, kubewright cordons the node, waits for the pods, and uncordons it if they stay'
     : '';
-  const fix = consents.every(({ code }) => code === 'webhook-outage') ? `${SECOND_POD}. Or` : 'fix what is listed, or';
+  const fix = GRAVEST_FIRST.flatMap((code) => (consents.some((each) => each.code === code) ? SAFER_WAYS[code] : []))[0];
   const flags = allowFlags(...consents);
   const hint = open.some(({ concerns }) => concerns.some(({ why }) => why.endsWith(NO_REPLACEMENT)))
     ? 'make room for these pods: add a worker, or set spec.controlPlane.schedulable. Otherwise relax their budget, ' +
       `or set spec.rollout.drain.podsThatStay. Or add ${flags}, but blocked-drain helps only if room appears`
-    : `${fix} add ${flags}${tries}`;
+    : `${fix}. Or add ${flags}${tries}`;
   requireFlags(purpose, {
     what: `${what} ${nameRanges(open.map(({ node }) => node))}`,
     consents,
@@ -84,5 +92,6 @@ export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], p
         ? [...lines.slice(0, SHOWN), `and ${lines.length - SHOWN} more, which the plan lists`]
         : lines,
     hint,
+    hasSaferWay: true,
   });
 }

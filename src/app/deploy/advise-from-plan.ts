@@ -107,14 +107,22 @@ function advised(finding: FindingJson, { plan, json }: Pick<PlannedCluster, 'pla
   const fault = json.faults?.find(({ code, node }) => code === finding.code && node === finding.node);
   if (fault?.command !== undefined && fault.command !== 'kubewright apply') return { ...rest, ...fault };
   // The rest is planned only after the repair.
-  if (json.isRepair === true) return fault === undefined ? finding : { ...rest, ...fault };
+  if (json.isRepair === true) {
+    // A repair may have to wait until the member of a reinstalled control plane has left.
+    const ofMembers = json.allow?.filter((word) => word.startsWith('reinstalled=')) ?? [];
+    return fault === undefined ? finding : withFlags({ ...rest, ...fault }, fault.command === undefined ? [] : ofMembers);
+  }
   if (!plan.steps.some((step) => isFor(finding, step))) {
     const byHand =
       'kubewright apply has no step for this. Run kubewright verify again, and if it stays, correct it by hand';
     return { ...rest, fix: fault === undefined || fault.command !== undefined ? byHand : fault.fix };
   }
-  const flags = (json.allow ?? []).map((word) => `--allow ${word}`);
+  return withFlags(finding, json.allow ?? []);
+}
+
+function withFlags(finding: FindingJson, allow: readonly string[]): FindingJson {
+  const flags = allow.map((word) => `--allow ${word}`);
   if (flags.length === 0) return finding;
   const fix = `${finding.fix}. Its plan needs ${flags.join(' ')}, so read kubewright plan first`;
-  return { ...rest, fix, command: ['kubewright apply', ...flags].join(' ') };
+  return { ...finding, fix, command: ['kubewright apply', ...flags].join(' ') };
 }

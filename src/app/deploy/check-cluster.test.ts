@@ -105,12 +105,12 @@ it(
       exitCode: 5,
       ok: false,
       codes: ['root-rights-missing'],
-      next: 'fix the errors and run the command again',
+      next: expect.stringMatching(/^for w-1: .*\. Then run the command again$/) as string,
     });
     expect(await check({ swap: 2 })).toMatchObject({
       exitCode: 5,
       codes: ['swap-on'],
-      next: 'fix the warnings. To continue despite the warnings, add --allow swap-on=w-1',
+      next: expect.stringMatching(/^for w-1: set spec.machines.swap.*, add --allow swap-on=w-1$/) as string,
     });
     expect(await check({ swap: 2 }, [{ code: 'swap-on' }])).toMatchObject({
       exitCode: 0,

@@ -1,10 +1,11 @@
-import { advising } from '../../errors/advice.ts';
+import { advising, allowing } from '../../errors/advice.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import type { LeftDamage } from '../../planners/repair/left-damage.ts';
-import { faultsOf } from '../../rules/damage/damage-findings.ts';
+import { faultsOf, findingOfDamage } from '../../rules/damage/damage-findings.ts';
 import type { Damage } from '../../rules/damage/damage.ts';
 import type { Finding } from '../../rules/finding.ts';
+import type { PlanMode } from './plan-mode.ts';
 
 export const faultsLeft = ({ damages, withheld, ignored = [] }: LeftDamage): readonly Finding[] =>
   faultsOf([...new Set([...damages, ...withheld, ...ignored])]);
@@ -16,6 +17,21 @@ function isOutage({ damages }: LeftDamage, { cluster, snapshot }: Seen): boolean
   const isOfControlPlane = ({ node, lacksQuorum }: Damage): boolean =>
     lacksQuorum ?? cluster.nodes.some(({ name, role }) => name === node && role === 'control-plane');
   return snapshot.cluster.state !== 'known' && damages.some((each) => each.isDown && isOfControlPlane(each));
+}
+
+/** A refusal that leaves the cure to `verify` gets that of the node whose repair is withheld. */
+export function adviseByFaults(error: unknown, { withheld }: LeftDamage, mode: PlanMode, options: string): unknown {
+  const damage = withheld.find(({ node }) => node !== undefined);
+  if (damage === undefined || !(error instanceof AppError) || error.command !== `kubewright verify${options}`) return error;
+  const { title, evidence } = findingOfDamage(damage);
+  // The repair may need the flags that the user has given. Commands that edit the file repair nothing.
+  const flag = mode.kind === 'edit' ? undefined : damage.allow;
+  return new AppError(error.code, error.what, {
+    changed: 'nothing',
+    details: [...error.details, title, ...evidence.map((line) => `  ${line}`)],
+    ...(flag === undefined ? advising(damage.fix, options) : { hint: damage.fix.text, ...allowing([`${flag.code}=${flag.name}`]) }),
+    cause: error,
+  });
 }
 
 /** Gives the error about a cluster that does not answer its cause. */

@@ -46,7 +46,7 @@ import { repairedIn } from './plan-mode.ts';
 import { withAddons } from './plan-with-addons.ts';
 import { checkPodSecurity } from './pod-security-consents.ts';
 import { preflight, type Passed } from './preflight.ts';
-import { explainByFaults, faultsLeft } from './left-faults.ts';
+import { adviseByFaults, explainByFaults, faultsLeft } from './left-faults.ts';
 import { checkRecordConsents } from './record-consents.ts';
 import { planRepairStage } from './repair-stage.ts';
 import { repairWithRest } from './repair-with-rest.ts';
@@ -95,7 +95,8 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
       await sources.refuseUnfit?.(look.input, planned.json.changes ?? []);
       return { ...planned, repaired: repairedIn(context.mode) };
     } catch (error) {
-      throw explainByFaults(error, left, look.input, ` -f ${quote(loaded.path)}`);
+      const options = ` -f ${quote(loaded.path)}`;
+      throw explainByFaults(adviseByFaults(error, left, context.mode, options), left, look.input, options);
     }
   });
 }

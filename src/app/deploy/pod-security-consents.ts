@@ -64,7 +64,7 @@ export async function checkPodSecurity(
     const details = rejected.map((line) => `${namespace}: ${line}`);
     const hint = `change them, or run kubectl label namespace ${namespace} ${ENFORCE_LABEL}=privileged. To continue anyway, add ${flag}`;
     if (purpose.kind === 'run' && !isAllowed)
-      requireFlags(purpose, { what, details, consents: [consentOf(namespace)], hint });
+      requireFlags(purpose, { what, details, consents: [consentOf(namespace)], hint, hasSaferWay: true });
     else for (const line of [isAllowed ? what : `${what}; apply needs ${flag}`, ...details]) onProgress(line);
   }
   return harmed.map(({ namespace }) => consentOf(namespace));

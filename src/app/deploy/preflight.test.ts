@@ -96,7 +96,8 @@ describe('errors', () => {
       exitCode: 5,
       message: 'preflight found 1 error and 1 warning; nothing was changed',
     });
-    expect(error?.hint).toBe('fix the errors. To continue despite the warnings, add --allow swap-on=w-1');
+    expect(error?.hint).toMatch(/^for cp-1: .*\. To continue despite the warnings, add --allow swap-on=w-1$/);
+    expect(error?.allow).toBeUndefined();
     expect(error?.answer).toMatchObject({
       kind: 'Report',
       ok: false,

@@ -1,7 +1,7 @@
 import { architectures, type Architecture } from '../../catalogue/architectures.ts';
 import { presumedRelease } from '../../catalogue/catalogue.ts';
 import { gravestFirst, verdictOf, type FindingJson, type ReportVerdict } from '../../contract/report.ts';
-import { startOrDrop } from '../../errors/advice.ts';
+import { startOrDrop, fixFirst, orAllowing } from '../../errors/advice.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { errorCodes, type ErrorCode } from '../../errors/codes.ts';
 import type { NetworkNode } from '../../facts/network/network-plan.ts';
@@ -34,7 +34,7 @@ import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { OnProgress } from '../../util/progress.ts';
-import { allowFlags, distinctConsents } from '../consents/consent-words.ts';
+import { allowFlags, distinctConsents, wordsOfConsent } from '../consents/consent-words.ts';
 import type { Consent, Purpose } from '../consents/consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { askNode } from '../fleet/ask-node.ts';
@@ -208,7 +208,7 @@ export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, conte
 function withMissingFlags(judged: Judged, purpose: Purpose): Passed {
   const { report, warnings, ignoredChecks } = judged;
   const what = `preflight found ${count(warnings.length, 'warning')}`;
-  requireFlags(purpose, { what, consents: consentsFor(warnings), hint: howToGoOn(judged), answer: report });
+  requireFlags(purpose, { what, consents: consentsFor(warnings), hint: howToGoOn(judged), hasSaferWay: true, answer: report });
   return { consents: [], ignoredChecks };
 }
 
@@ -259,6 +259,7 @@ function refusal(judged: Judged): AppError {
   return new AppError(codeOfRefusal(judged), `preflight found ${counted.join(' and ')}`, {
     changed: 'nothing',
     hint: howToGoOn(judged),
+    ...orAllowing(errors.length > 0 ? [] : consentsFor(warnings).map(wordsOfConsent)),
     answer: report,
   });
 }
@@ -272,10 +273,12 @@ function codeOfRefusal({ errors, warnings }: Pick<Judged, 'errors' | 'warnings'>
 /** Hint for errors and warnings that stop the plan. */
 export function howToGoOn({ errors, warnings }: Pick<Judged, 'errors' | 'warnings'>): string {
   const unreached = errors.flatMap(({ code, node }) => (code === machineNotReached.code && node) || []);
-  if (warnings.length === 0 && unreached.length === errors.length) return startOrDrop(unreached);
-  const advice = errors.length === 0 ? 'fix the warnings' : 'fix the errors';
+  const first = errors[0] ?? warnings[0];
+  if (first === undefined || (warnings.length === 0 && unreached.length === errors.length))
+    return startOrDrop(unreached);
+  const advice = fixFirst(first);
   return warnings.length === 0
-    ? `${advice} and run the command again`
+    ? `${advice}. Then run the command again`
     : `${advice}. To continue despite the warnings, add ${allowFlags(...consentsFor(warnings))}`;
 }
 

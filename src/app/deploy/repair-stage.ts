@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { whyFileDiffers } from '../../planners/repair/file-fits.ts';
-import { planRepairs, type RepairInput, withContentCosts, type Repairs } from '../../planners/repair/plan-repairs.ts';
+import { planRepairs, type RepairInput, withContentCosts, type DamageRepairs } from '../../planners/repair/plan-repairs.ts';
 import { faultsOf } from '../../rules/damage/damage-findings.ts';
 import type { Damage, Remedy } from '../../rules/damage/damage.ts';
 import { repairedParts } from '../../planners/repair/repair-content.ts';
@@ -95,11 +95,11 @@ async function withRepairs(
   const damages = chosen.length === 0 ? [] : withContentCosts(input, chosen);
   if (repaired.length === 0) sayUnusedConsents(damages, context);
   const unasked = damages.filter((each) => isUnasked(each, context));
-  const repairsWithout = (withheld: readonly Damage[]): Repairs | undefined => {
+  const repairsWithout = (withheld: readonly Damage[]): DamageRepairs | undefined => {
     const due = damages.filter((each) => !withheld.includes(each) && !awaitsApi(each, look.input));
     return due.length === 0 ? undefined : planRepairs(input, due, withheld);
   };
-  const plan = (repairs: Repairs | undefined): PlannedCluster | undefined =>
+  const plan = (repairs: DamageRepairs | undefined): PlannedCluster | undefined =>
     repairs?.attempts.length ? plannedOf(repairs, { loaded, look, damages, obtained }, context) : undefined;
   const isPreview = purpose.kind === 'preview';
   const repairs = repairsWithout(isPreview ? unasked.filter(isCostly) : unasked);
@@ -185,7 +185,7 @@ interface Found extends Pick<PlannedCluster, 'loaded' | 'obtained'>, Pick<Diagno
 }
 
 function plannedOf(
-  { plan, attempts, removals }: Repairs,
+  { plan, attempts, removals }: DamageRepairs,
   { look, damages, ...rest }: Found,
   context: PlanContext,
 ): PlannedCluster {

@@ -51,6 +51,7 @@ export async function checkRollbackConsent(
       details,
       consents: [consent],
       hint: `check spec.kubernetes.version. To roll back, take a backup and add ${flag}`,
+      hasSaferWay: true,
     });
   else for (const line of [isAllowed ? what : `${what}; apply needs ${flag}`, ...details]) onProgress(line);
   return [consent];

@@ -128,11 +128,13 @@ async function unlessDoomed<P extends RunnablePlan>(
 function stoppedAfter(words: string): (cause: unknown) => never {
   return (cause) => {
     if (!(cause instanceof AppError)) throw cause;
-    const { code, what, changed, hint, command, details, answer, retry } = cause;
+    const { code, what, changed, hint, command, allow, hasSaferWay, details, answer, retry } = cause;
     throw new AppError(code, `${words}: ${what}`, {
       ...(changed !== undefined && { changed: 'nothing else' }),
       hint,
       command,
+      allow,
+      hasSaferWay,
       details,
       retry,
       cause,

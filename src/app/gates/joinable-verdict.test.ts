@@ -42,7 +42,8 @@ it.each([true, false])(
       open: false,
       mayOpen: false,
       why: 'etcd has a member of cp-3 that never started: member a3, https://10.88.1.13:2380',
-      details: [expect.stringContaining('run apply again')],
+      details: [],
+      hint: expect.stringContaining('run apply again') as string,
     });
   },
 );

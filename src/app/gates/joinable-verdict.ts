@@ -17,7 +17,7 @@ export function joinableVerdict(members: readonly EtcdMemberFact[], nodes: reado
     );
     const remove =
       'run apply again. It removes the member if its machine was replaced. If its machine is unreachable, start it first';
-    return { open: false, why: words.join('; '), details: [remove], mayOpen: false };
+    return { open: false, why: words.join('; '), details: [], hint: remove, mayOpen: false };
   }
   const verdict = judgeQuorum(members, { change: 'joins' });
   return verdict.isPermitted ? { open: true } : { open: false, why: verdict.why, details: [], mayOpen: true };

@@ -252,6 +252,7 @@ function rebootedVerdict(
       open: false,
       why: `the machine at the address of ${node} has another machine ID than before the reboot`,
       details: [stays],
+      hint: `find out which machine has the address of ${node}, and start the right one`,
       mayOpen: false,
     };
   if (

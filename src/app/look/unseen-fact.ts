@@ -24,8 +24,14 @@ export function unseenFact(error: unknown, signal: AbortSignal): Fact<never> {
 
 /** Advice for one of several errors in a report: the machine's own words, then the hint. */
 export function adviceOf({ details, hint }: AppError): readonly string[] {
-  return [...details, `next: ${hint}`];
+  return [...details, `${NEXT}${hint}`];
 }
+
+const NEXT = 'next: ';
+
+/** The hint in the advice about a machine. */
+export const hintOf = ({ advice }: UnknownFact): string | undefined =>
+  linesOf(advice).findLast((line) => line.startsWith(NEXT))?.slice(NEXT.length);
 
 /** For each machine, why it was not seen, with its advice below. */
 export function unseenLines(facts: readonly UnknownFact[]): readonly string[] {

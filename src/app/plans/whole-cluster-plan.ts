@@ -1,3 +1,4 @@
+import { orAllowing } from '../../errors/advice.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { API_CLIENT_LISTS, apiClientsOf, oldPodsWaiver, type ApiClients } from '../../facts/api-clients.ts';
 import type { NodeFact } from '../../facts/cluster-facts.ts';
@@ -139,6 +140,7 @@ export function refuseEndlessWaits(
     throw new AppError('refused', `the rotation needs workers that are not Ready: ${nameRanges(unready)}`, {
       changed: 'nothing',
       hint: `repair them. kubewright verify shows the cause${wordsToGoOn(unready)}`,
+      ...orAllowing(unready.map((node) => `${UNREACHABLE}=${node}`)),
     });
   const awaited = plan.steps.flatMap(({ actions }) =>
     actions.flatMap(({ action }) =>
@@ -153,13 +155,15 @@ export function refuseEndlessWaits(
   const down = new Set([...without, ...downAmong(ofOthers)]);
   const stuck = members.filter(({ workload, node }) => (node === undefined ? running.has(workload) : down.has(node)));
   if (stuck.length === 0) return;
-  const flags = [...new Set(stuck.map(({ workload }) => `--allow ${oldPodsWaiver(workload)}`))].join(' ');
+  const waivers = [...new Set(stuck.map(({ workload }) => oldPodsWaiver(workload)))];
+  const flags = waivers.map((waiver) => `--allow ${waiver}`).join(' ');
   throw new AppError('refused', 'StatefulSets cannot restart while one of their pods cannot run', {
     changed: 'nothing',
     details: stuck.map(({ workload, pod, node }) =>
       plainLine(`${workload}: pod ${pod} ${node === undefined ? 'fits on no node' : `is on ${node}, which is down`}`),
     ),
     hint: `make these pods run. If a machine is off, kubectl delete pod --force lets its pod start elsewhere, unless its volume is local. To keep all their old pods, add ${flags}`,
+    ...orAllowing(waivers),
   });
 }
 
@@ -192,8 +196,8 @@ export async function wholeClusterPlan(
   };
 }
 
-export function refuseObstacle({ why, hint }: RotationObstacle): never {
-  throw new AppError('refused', why, { changed: 'nothing', hint });
+export function refuseObstacle({ why, hint, allow }: RotationObstacle): never {
+  throw new AppError('refused', why, { changed: 'nothing', hint, ...orAllowing(allow ?? []) });
 }
 
 export function refuseUnseenNodes(hosts: Snapshot['hosts'], needed: string, otherwise = ''): void {

@@ -3,7 +3,7 @@ import type { AppError } from '../../errors/app-error.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
-import type { About } from '../../planners/changes/change.ts';
+import type { Unsupported } from '../../planners/changes/change.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { runningSnapshot } from '../../planners/testing/running.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -50,8 +50,7 @@ describe('a plan', () => {
         code: 'cluster-unreachable',
         message: 'cp-1 could not be checked, and may have a cluster; nothing was changed',
         hint:
-          'fix what is listed for each machine, then run the command again. ' +
-          'If most control planes are lost: kubewright recover -f cluster.yaml',
+          'look at cp-1. If most control planes are lost: kubewright recover -f cluster.yaml',
         details: [
           'no control plane answered',
           'cp-1 did not answer in time',
@@ -63,15 +62,15 @@ describe('a plan', () => {
     ));
 
   it('does not blame the file for what is wrong with a machine', () => {
-    const refuse = (about: About) => (): void =>
+    const refuse = (problem: Unsupported) => (): void =>
       refuseWhatCannotBe(loaded, running, {
-        unsupported: [{ about, why: 'its machine is a node of another cluster' }],
+        unsupported: [problem],
         unobserved: undefined,
       });
-    expect(refuse({ node: 'w-1' })).toThrow(
-      expect.objectContaining({ hint: 'fix what is listed for each node, then run the command again' }) as Error,
+    expect(refuse({ about: { node: 'w-1' }, why: 'it is of another cluster', fix: { text: 'reset w-1' } })).toThrow(
+      expect.objectContaining({ hint: 'reset w-1. Then run the command again' }) as Error,
     );
-    expect(refuse({ key: 'spec.endpoint' })).toThrow(
+    expect(refuse({ about: { key: 'spec.endpoint' }, why: 'it never changes' })).toThrow(
       expect.objectContaining({
         hint: expect.stringContaining('change these values in the file back') as string,
       }) as Error,

@@ -1,3 +1,4 @@
+import { advising } from '../../errors/advice.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { UnknownFact } from '../../plan/fact.ts';
@@ -5,7 +6,7 @@ import { isAboutKey, type Unsupported } from '../../planners/changes/change.ts';
 import type { DeployAnswer } from '../../planners/deploy/plan-deploy.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { quote } from '../../shell/quote.ts';
-import { unseenLines } from '../look/unseen-fact.ts';
+import { hintOf, unseenLines } from '../look/unseen-fact.ts';
 import { SIGNING_CA } from '../../facts/ca-rotation.ts';
 import { manifestPath, MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
@@ -62,7 +63,7 @@ export function refuseWhatCannotBe(
     throw new AppError('refused', headlineOf(edited === undefined ? path : `the edit of ${path}`, unsupported), {
       changed: 'nothing',
       details: unsupported.map(unsupportedLine),
-      hint: howToGoOn(path, unsupported, edited !== undefined),
+      ...(adviceForNodes(path, unsupported) ?? { hint: howToGoOn(path, unsupported, edited !== undefined) }),
     });
   }
   const { members, strangers } = unseenMachines({ cluster }, snapshot);
@@ -76,17 +77,14 @@ export function refuseWhatCannotBe(
       details: [...why, ...unseen],
       hint:
         wayToObserve ??
-        (unseen.length > 0
-          ? 'fix what is listed for each machine'
-          : 'start a control plane, or check its kubelet and etcd') +
-          `, then run the command again. If most control planes are lost: kubewright recover -f ${quote(path)}`,
+        `${adviceForUnseen([...members, ...strangers])}. If most control planes are lost: kubewright recover -f ${quote(path)}`,
     });
   }
   if (strangers.length > 0)
     throw new AppError('host-unreachable', strangerWords(strangers.length, isKnown), {
       changed: 'nothing',
       details: unseenLines(strangers),
-      hint: 'fix what is listed for each machine, then run the command again',
+      hint: adviceForUnseen(strangers),
     });
   if (plan !== undefined) refuseDuringCaRotation(plan, snapshot);
 }
@@ -115,24 +113,34 @@ function headlineOf(path: string, unsupported: DeployAnswer['unsupported']): str
   return `${path} changes settings that a running cluster cannot change`;
 }
 
+/** That for the first machine. */
+function adviceForUnseen([first]: readonly UnknownFact[]): string {
+  if (first === undefined) return 'start a control plane, or check its kubelet and etcd, then run the command again';
+  return hintOf(first) ?? `fix why kubewright cannot inspect this machine, then run the command again: ${first.why}`;
+}
+
+/** If only nodes have problems, the file is right. The advice is that of the first problem that no option passes. */
+function adviceForNodes(path: string, unsupported: DeployAnswer['unsupported']): ReturnType<typeof advising> | undefined {
+  const fix = areOfNodes(unsupported) ? unsupported.find(({ option }) => option === undefined)?.fix : undefined;
+  if (fix === undefined) return undefined;
+  return fix.command === undefined ? { hint: `${fix.text}. Then run the command again` } : advising(fix, ` -f ${quote(path)}`);
+}
+
 /** The hint. If only options are missing, it contains the exact command. */
 function howToGoOn(path: string, unsupported: DeployAnswer['unsupported'], isEdited: boolean): string {
   const { length: broken } = brokenOf(unsupported);
   if (broken > 0) return `repair the ConfigMap${broken === 1 ? '' : 's'} in the cluster, then run the command again`;
   if (areOfUntil(unsupported)) return 'run the command without --until';
   const options = unsupported.flatMap(({ option }) => option ?? []);
-  // Each problem of a node contains its own advice, and the file is right.
-  if (options.length < unsupported.length && areOfNodes(unsupported))
-    return 'fix what is listed for each node, then run the command again';
   if (options.length < unsupported.length)
     return 'change these values in the file back to those of the cluster, then run the command again';
   // The edit is not in the file yet, so `apply` would not know it.
   const next = isEdited
-    ? 'pass --dead to kubewright node remove or node replace'
+    ? 'run the command again with --dead'
     : `kubewright apply -f ${quote(path)} ${options.join(' ')}`;
   const dead = `${options.length === 1 ? 'it' : 'they'} will not come back: ${next}`;
   return isEdited
-    ? `if ${dead}`
+    ? `make the machine reachable. If ${dead}`
     : `if a node needs its own SSH settings, add it to the file again and run kubewright node remove. If ${dead}`;
 }
 

@@ -1,3 +1,4 @@
+import { orAllowing } from '../../errors/advice.ts';
 import type { Action } from '../../actions/action.ts';
 import { kindOf, nodeEffectsOf } from '../../actions/kinds.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -119,6 +120,7 @@ export async function refuseRejectedWrites(question: WriteQuestion): Promise<voi
       changed: 'nothing',
       details: [...lines.slice(0, SHOWN), ...(lines.length > SHOWN ? [`and ${lines.length - SHOWN} more`] : [])],
       hint: `${remedies.join(', and ')}. Then run the command again${isOnlyLoss ? `. To continue without these pods, add ${flags}` : ''}`,
+      ...orAllowing(isOnlyLoss ? waivers : []),
     });
   }
   const passing = rejected.find((each) => !lasting.includes(each));

@@ -1,3 +1,4 @@
+import { orAllowing } from '../../errors/advice.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { departedOf, replacedAddress } from '../../facts/departed-nodes.ts';
@@ -220,6 +221,8 @@ function refuseOthers({ notOurs, leftBehind, others }: ResetAnswer, path: string
         `${node}: containers of other software would end with the container runtime: ${containers.join(', ')} (to continue: --allow containers=${node})`,
     ),
   ];
+  const values = [...left.map((node) => `left-behind=${node}`), ...ending.map(([node]) => `containers=${node}`)];
+  const safer = left.length > 0 ? `add ${left.join(', ')} to ${path}` : 'move these containers to another machine';
   if (details.length > 0)
     throw new AppError('refused', 'not all of these machines can be reset', {
       changed: 'nothing',
@@ -227,7 +230,8 @@ function refuseOthers({ notOurs, leftBehind, others }: ResetAnswer, path: string
       hint:
         notOurs.length > 0
           ? `remove ${[...new Set(notOurs.map(({ node }) => node))].join(', ')} from ${path}, and reset them with the tool that set them up (kubeadm reset, or kubewright reset with their own cluster file)`
-          : 'add missing nodes to the file and move the containers, or run the command again with the --allow flag that is shown for each node',
+          : `${safer}. Or add ${values.map((value) => `--allow ${value}`).join(' ')}`,
+      ...orAllowing(notOurs.length > 0 ? [] : values),
     });
 }
 
@@ -252,6 +256,7 @@ function refuseUnseen(
       hint:
         'make them reachable. To continue without them, which leaves them as they are: ' +
         unseen.map(({ name }) => `--allow unreachable=${name}`).join(' '),
+      ...orAllowing(unseen.map(({ name }) => `unreachable=${name}`)),
     },
   );
 }

@@ -89,6 +89,7 @@ function checkAllowed(dependents: readonly DependentJson[], purpose: Purpose): v
     what: `the cluster may depend on ${nodes}`,
     consents,
     details: open.map(({ node, object, why }) => `${node}: ${object} ${why}`),
-    hint: `fix what is listed (for the network plugin, see ${PLUGIN_REPAIR}), or add ${allowFlags(...consents)}`,
+    hint: `change these objects so that they work without ${nodes} (for the network plugin, see ${PLUGIN_REPAIR}). Or add ${allowFlags(...consents)}`,
+    hasSaferWay: true,
   });
 }

@@ -16,7 +16,7 @@ import { asLines } from '../../util/progress.ts';
 import { exitWith, type CliContext, type Interruption } from '../context.ts';
 import { answer, progressOn, say, show, type Words } from '../terminal.ts';
 import { canAsk, leaveAll, type Invocation } from './invocation.ts';
-import { adviceForSkipped, sayRefused } from './skipped-steps.ts';
+import { adviceForFailed, adviceForSkipped, sayRefused } from './skipped-steps.ts';
 import { renderOutline } from '../../render/summary.ts';
 
 /** What a command prints about its operation. */
@@ -134,7 +134,7 @@ function showEnd<P extends RunnablePlan>(
   const { planned, outcome } = end;
   if (terminal.format === 'text') {
     const { report, ...words } = closing(planned, outcome);
-    const advice = words.advice ?? (outcome.result === 'succeeded' ? adviceForSkipped(planned, again) : undefined);
+    const advice = words.advice ?? (outcome.result === 'succeeded' ? adviceForSkipped(planned, again) : adviceForFailed(outcome, again));
     if (report !== undefined) show(terminal, { ...report, next: undefined }, renderReport);
     show(
       terminal,

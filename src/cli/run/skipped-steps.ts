@@ -1,3 +1,4 @@
+import type { VerifiedOutcome } from '../../app/flow/run-and-verify.ts';
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
 import type { NextJson } from '../../contract/report.ts';
 import { ifLost } from '../../errors/advice.ts';
@@ -12,8 +13,22 @@ export function sayRefused(terminal: Terminal, refused: RunnablePlan['refused'])
 /** For a run that has skipped steps, which the same command would skip again. `again`: that command. */
 export function adviceForSkipped(planned: RunnablePlan, again: string): NextJson | undefined {
   const flags = [...new Set(planned.refused.flatMap(({ allow }) => (allow === undefined ? [] : `--allow ${allow}`)))];
-  if (flags.length === 0) return adviceForUnreached(planned, again);
+  if (flags.length === 0) return adviceForUnreached(planned, again) ?? adviceForStopped(planned, again);
   return { text: `check the skipped machines. If they are the right ones, run ${again} ${flags.join(' ')}` };
+}
+
+/** The reason for which a rollout stops has the ways to go on. */
+function adviceForStopped({ refused }: RunnablePlan, again: string): NextJson | undefined {
+  const stopped = refused.find(({ why }) => why.includes(' --allow '));
+  return stopped && { text: `${stopped.why}. Then continue with ${again}` };
+}
+
+const RUN_AGAIN = /(, then|, and|\. Then| and) run the command again.*$/;
+
+/** That of the first failure. After an edit of the file, `again` is another command than the user's. */
+export function adviceForFailed({ failed, error }: VerifiedOutcome, again: string): NextJson | undefined {
+  const hint = (error ?? failed[0]?.error)?.hint.replace(RUN_AGAIN, '');
+  return hint === undefined ? undefined : { text: `${hint}. Then continue with ${again}` };
 }
 
 function adviceForUnreached({ refused, snapshot }: RunnablePlan, again: string): NextJson | undefined {

@@ -1,7 +1,14 @@
+import { runAdvice, type Advice } from '../../errors/advice.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
 
 const FROZEN =
   'etcd has the alarm NOSPACE, so the cluster cannot record whether its kubelet reports. First run kubewright etcd defrag';
+
+/** What to do if `whyAlive` gives this reason for a node that the user takes for dead. */
+export const adviceIfAlive = (why: string | undefined, name: string): Advice =>
+  why === FROZEN
+    ? runAdvice('kubewright etcd defrag', 'so that the cluster can record that a node is down. Then run this command again')
+    : { text: `make sure that the old machine of ${name} is switched off, and wait a minute` };
 
 /**
  * The reason why the cluster does not consider a node dead. Undefined if its kubelet has not reported in time and its

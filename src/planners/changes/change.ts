@@ -1,3 +1,4 @@
+import type { Advice } from '../../errors/advice.ts';
 import type { Role } from '../../model/cluster.ts';
 import { controlPlaneComponents } from '../../model/control-plane-components.ts';
 
@@ -77,9 +78,13 @@ export interface SettingChange {
   readonly isBroken?: true;
 }
 
+interface OfNode {
+  readonly node: string;
+}
+
 /** `key`: of the cluster file. `configMap`: one that is missing or cannot be read, so the file is not at fault. */
-export type About =
-  | { readonly node: string }
+type About =
+  | OfNode
   | { readonly key: string }
   | { readonly flag: string }
   | { readonly configMap: string };
@@ -88,12 +93,15 @@ export const isAboutNode = ({ about }: Unsupported, node: string): boolean => 'n
 export const isAboutKey = ({ about }: Unsupported, key: string): boolean => 'key' in about && about.key === key;
 
 /** A change that no planner supports, as text. Nothing may run while there are any. */
-export interface Unsupported {
-  readonly about: About;
+export type Unsupported = {
   readonly why: string;
   /** The command-line option that allows it anyway. */
   readonly option?: string;
-}
+} & (
+  | { readonly about: OfNode; readonly fix: Advice }
+  /** The advice follows from the subject, such as to revert a key. */
+  | { readonly about: Exclude<About, OfNode>; readonly fix?: never }
+);
 
 /** Settings that a planner carries out. A path that ends with a dot stands for all fields below it. */
 const CLAIMED_SETTINGS: readonly string[] = [
@@ -132,7 +140,8 @@ export function rejectionOf(change: Change): Unsupported | undefined {
           why: change.why ?? 'kubewright cannot change it on a running cluster',
         };
   const why = whyNot(change);
-  return why === undefined ? undefined : { about: { node: change.node }, why };
+  const text = `check the address of ${change.node} in the cluster file. If it is right, and nobody needs what runs there, run kubeadm reset on that machine`;
+  return why === undefined ? undefined : { about: { node: change.node }, why, fix: { text } };
 }
 
 function whyNot(change: NodeChange): string | undefined {

@@ -1,6 +1,7 @@
+import { ifLost, type Advice } from '../../errors/advice.ts';
 import { isDrained } from '../../facts/cluster-facts.ts';
 import { isShared } from '../../facts/decisions/authority-votes.ts';
-import { whyAlive } from '../../facts/decisions/node-death.ts';
+import { adviceIfAlive, whyAlive } from '../../facts/decisions/node-death.ts';
 import { departedOf, replacedAddress } from '../../facts/departed-nodes.ts';
 import { hostTraces } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
@@ -116,6 +117,14 @@ function isUnrecorded(board: DraftBoard): boolean {
   return cluster.state === 'known' && markedIn(cluster.value.configMaps[NODE_LIST]).length === 0;
 }
 
+type Refuse = (why: string, fix: Advice, option?: string) => Unsupported;
+
+const WITHOUT_DEAD: Advice = { text: 'check that you mean this node, and leave out --dead' };
+const switchOff = (node: string): Advice => ({ text: `switch ${node} off, and run kubewright node remove --dead ${node}` });
+const wrongMachine = (node: string): Advice => ({
+  text: `compare the address of ${node} in the cluster file with kubectl get node ${node} -o wide, and find out which machine has it now`,
+});
+
 const STAYS = 'stays as it is: wipe it before it starts again';
 
 /** Returns the removal of a node that the file does not have, or why it is impossible. */
@@ -125,8 +134,9 @@ export function judgeLeaving(
   context: DepartureContext,
 ): Removal | Unsupported {
   const hostId = toHostId(node);
-  const refuse = (why: string, option?: string): Unsupported => ({
+  const refuse: Refuse = (why, fix, option) => ({
     about: { node },
+    fix,
     why: `this change would remove it from the cluster. It cannot leave: ${why}`,
     ...(option !== undefined && { option }),
   });
@@ -137,10 +147,11 @@ export function judgeLeaving(
     if (!isDead)
       return refuse(
         `its machine is unreachable, and the node may still run. Make it reachable, or declare it dead if it will not come back${role === 'worker' && isUnrecorded(board) ? OF_OTHERS : ''}`,
+        { text: `start ${node}, or repair its network. ${ifLost(node)}` },
         `--dead ${node}`,
       );
     const alive = board.read(undefined, aliveKey(node));
-    if (alive !== '') return refuse(`it is not known to be dead: ${alive ?? 'the cluster did not answer'}`);
+    if (alive !== '') return refuse(`it is not known to be dead: ${alive ?? 'the cluster did not answer'}`, adviceIfAlive(alive, node));
     return {
       node,
       role,
@@ -153,15 +164,15 @@ export function judgeLeaving(
   }
   // The removal would clean the old machine, and leave the new one as it is.
   if (address !== undefined && address === board.read(undefined, replacedKey(node))) return actsAsNode(node, address);
-  if (isDead) return refuse(`its machine answers, although --dead names it. Remove it without --dead`);
+  if (isDead) return refuse(`its machine answers, although --dead names it. Remove it without --dead`, WITHOUT_DEAD);
   const why = whyNotNode(board, { node, hostId }, context);
   if (why === undefined)
     return { node, role, hostId, health: healthOf(board, node), consent: 'remove', what: 'leaves the cluster' };
   const isOfOthers = role === 'worker' && why === whyMadeByOthers(board.reading(hostId));
-  if (!isOfOthers) return refuse(why);
+  if (!isOfOthers) return refuse(why, wrongMachine(node));
   return healthOf(board, node) === 'healthy'
     ? withoutMachine(node, 'healthy')
-    : refuse(`${why}. Its pods may still run, so switch it off, and declare it dead`, `--dead ${node}`);
+    : refuse(`${why}. Its pods may still run, so switch it off, and declare it dead`, switchOff(node), `--dead ${node}`);
 }
 
 const withoutMachine = (node: string, health: LeavingHealth): Removal => ({
@@ -179,16 +190,17 @@ function judgeOtherWorker(
   board: DraftBoard,
   node: string,
   isDead: boolean,
-  refuse: (why: string, option?: string) => Unsupported,
+  refuse: Refuse,
 ): Removal | Unsupported {
   const alive = board.read(undefined, aliveKey(node));
   if (isDead)
     return alive === ''
       ? { ...withoutMachine(node, 'dead'), consent: 'dead' }
-      : refuse(`it is not known to be dead: ${alive ?? 'the cluster did not answer'}`);
+      : refuse(`it is not known to be dead: ${alive ?? 'the cluster did not answer'}`, adviceIfAlive(alive, node));
   return alive === ''
     ? refuse(
         'its kubelet does not report, and its pods may still run. If its machine is off, declare it dead',
+        switchOff(node),
         `--dead ${node}`,
       )
     : withoutMachine(node, 'healthy');
@@ -196,8 +208,9 @@ function judgeOtherWorker(
 
 const refusalOf =
   ({ node, what }: Rejoining) =>
-  (why: string): Unsupported => ({
+  (why: string, fix: Advice): Unsupported => ({
     about: { node },
+    fix,
     why: `${what}. It must leave the cluster and join again, but cannot: ${why}`,
   });
 
@@ -215,7 +228,7 @@ export function judgeRejoining(board: DraftBoard, change: Rejoining, context: De
   } as const;
   switch (hostTraces(board.reading(hostId))) {
     case 'unknown':
-      return refusalOf(change)('its machine is unreachable at the address in the cluster file');
+      return refusalOf(change)('its machine is unreachable at the address in the cluster file', { text: `start ${to}, or correct its address in the cluster file` });
     case 'some': {
       const old = addressOf(board, node);
       if (
@@ -226,9 +239,9 @@ export function judgeRejoining(board: DraftBoard, change: Rejoining, context: De
       )
         return actsAsNode(node, old);
       if (context.dead.has(node))
-        return refusalOf(change)('its machine answers, although --dead names it. Run the command without --dead');
+        return refusalOf(change)('its machine answers, although --dead names it. Run the command without --dead', WITHOUT_DEAD);
       const why = whyNotNode(board, { node, hostId }, context);
-      return why === undefined ? { ...rejoins, health: healthOf(board, node) } : refusalOf(change)(why);
+      return why === undefined ? { ...rejoins, health: healthOf(board, node) } : refusalOf(change)(why, wrongMachine(node));
     }
     case 'none':
       if (board.read(undefined, drainedKey(node)) !== true) return judgeBare(board, change, context);
@@ -242,6 +255,7 @@ export function judgeRejoining(board: DraftBoard, change: Rejoining, context: De
 const actsAsNode = (node: string, address: string): Unsupported => ({
   about: { node },
   why: `its replaced machine at ${address} runs again and acts as this node. Switch it off, or wipe it with kubewright reset --node ${node}=${address}`,
+  fix: { text: `switch off the old machine of ${node} at ${address}` },
 });
 
 function hasFormerMachine(board: DraftBoard, node: string, context: DepartureContext): boolean {
@@ -275,11 +289,12 @@ function judgeBare(board: DraftBoard, change: Rejoining, context: DepartureConte
     const former = toHostId(formerMachine(node));
     if (hostTraces(board.reading(former)) === 'some') {
       const why = whyNotNode(board, { node, hostId: former }, context);
-      return why === undefined ? leavesFormer(board, change) : refusalOf(change)(why);
+      return why === undefined ? leavesFormer(board, change) : refusalOf(change)(why, wrongMachine(node));
     }
     if (change.isBare === true) return { leftOut: `${leftOut}. The old node still runs: ${alive}`, node: to };
     return refusalOf(change)(
       `the machine in the file has no node, and a node with this name still runs elsewhere: ${alive}`,
+      adviceIfAlive(alive, node),
     );
   }
   if (context.reinstalled?.has(node) === false) return { leftOut, node: to, allow: `reinstalled=${node}` };

@@ -189,7 +189,7 @@ describe('what differs is refused, by its field', () => {
         })),
       ),
     ).unsupported;
-    expect(first).toEqual({
+    expect(first).toMatchObject({
       about: { node: 'old' },
       why: expect.stringContaining('unreachable'),
       option: '--dead old',

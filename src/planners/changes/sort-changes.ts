@@ -69,6 +69,7 @@ function withoutControlPlane({ node }: Removal): Unsupported {
   return {
     about: { node },
     why: `it belongs to a cluster of this name, but no control plane in the file does. ${way}`,
+    fix: { text: 'write an old control plane into the cluster file again' },
   };
 }
 

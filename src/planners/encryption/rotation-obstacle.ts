@@ -11,6 +11,8 @@ import type { DraftBoard } from '../board/draft-board.ts';
 export interface RotationObstacle {
   readonly why: string;
   readonly hint: string;
+  /** The values of `--allow` that pass it, as a last resort. */
+  readonly allow?: readonly string[];
 }
 
 export interface Rotatable {

@@ -1,3 +1,4 @@
+import { verifyAdvice } from '../../errors/advice.ts';
 import type { FactKey } from '../../plan/fact.ts';
 import { clusterKey, unitKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
@@ -66,6 +67,10 @@ function mayLeave(board: DraftBoard, removal: Removal, { refused, risks }: Quoru
     refused.push({
       about: { node },
       why: `it cannot leave etcd: ${verdict.why}${members.length === 1 ? waysOfOnlyMember(board, removal) : ''}`,
+      fix:
+        members.length === 1
+          ? { text: `add another control plane before ${node} leaves, or undo its change in the cluster file` }
+          : verifyAdvice(members.flatMap(({ name, isHealthy }) => (isHealthy || name === node ? [] : name))),
     });
   if (verdict.isPermitted && verdict.spare === 0)
     risks.push(

@@ -23,6 +23,9 @@ export interface Repairs {
   readonly plan: DeployPlan;
   /** The damages for which it has steps. */
   readonly attempts: readonly Attempt[];
+}
+
+export interface DamageRepairs extends Repairs {
   /** The damages that get no steps, because etcd cannot spare their member. */
   readonly blocked: readonly Attempt[];
   /** Their etcd members leave before the repairs. */
@@ -46,7 +49,7 @@ export function withContentCosts(input: RepairInput, damages: readonly Damage[])
  * Plans the repairs that come before the usual plan, which needs members that work and an API that answers.
  * They make only what is lost. The usual plan then corrects the settings. Pure.
  */
-export function planRepairs(input: RepairInput, damages: readonly Damage[], withheld: readonly Damage[]): Repairs {
+export function planRepairs(input: RepairInput, damages: readonly Damage[], withheld: readonly Damage[]): DamageRepairs {
   const all = draftRepairs(input, damages, withheld);
   const members = membersAfter(all.attempts, [...damages, ...withheld], input.snapshot);
   const blocked = unspared(all.attempts, all.plan.steps, members);
@@ -64,7 +67,7 @@ function draftRepairs(
   damages: readonly Damage[],
   withheld: readonly Damage[],
   removals: readonly Removal[] = [],
-): Repairs {
+): DamageRepairs {
   const damaged = damagedOf(input);
   const [{ board }, { contexts }] = [damaged.planning, damaged];
   if (removals.length > 0) planDeadMembers(damaged.planning, contexts, removals, [...damages, ...withheld]);

@@ -39,6 +39,7 @@ export function unfitRequests(planning: Planning, contexts: readonly NodeContext
       return {
         about: { node: context.node.name },
         why: `its control plane would request ${words(sum)} of ${resource} (${parts.join(', ')}), but its kubelet offers only ${words(Math.max(0, most))}. Write lower requests under resources, or use a larger machine`,
+        fix: { text: `write lower requests of ${resource} for the control plane into the cluster file` },
       };
     });
   });

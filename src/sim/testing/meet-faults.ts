@@ -117,8 +117,8 @@ function personFor(
   };
 }
 
-/** Inflicts one or two faults on a healthy cluster, and follows kubewright's advice. */
-export async function meetFaults(...names: readonly string[]): Promise<Met> {
+/** A cluster that was healthy before these faults, with its file and the command line. */
+export function withFaults(...names: readonly string[]) {
   const { entry, loaded, deployed } = names.length === 1 ? FOR_ONE : FOR_TWO;
   const ill = new DamagedCluster(() => entry, deployed);
   const { world } = ill;
@@ -127,7 +127,14 @@ export async function meetFaults(...names: readonly string[]): Promise<Met> {
   const file = new SimulatedFile(entry, loaded);
   const run = kubewrightOn(ill, file);
   for (const { inflict, node } of faults) inflict(world.machine(node), ill);
-  const followed = await followAdvice(loaded.path, { run, byHand: personFor(faults, ill, file) });
+  return { entry, ill, faults, file, run };
+}
+
+/** Inflicts one or two faults on a healthy cluster, and follows kubewright's advice. */
+export async function meetFaults(...names: readonly string[]): Promise<Met> {
+  const { entry, ill, faults, file, run } = withFaults(...names);
+  const { world } = ill;
+  const followed = await followAdvice(file.loaded.path, { run, byHand: personFor(faults, ill, file) });
   const { report, isHealthy, lastAdvice, circle, output } = followed;
   const commands = followed.commands.map((command) =>
     command.replace('kubewright ', '').replace(/cp-\d:\S+/, 'SNAPSHOT'),

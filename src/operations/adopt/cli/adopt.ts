@@ -1,3 +1,4 @@
+import { fixFirst } from '../../../errors/advice.ts';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { artifactNarrator } from '../../../app/artifacts/artifact-narrator.ts';
@@ -122,7 +123,9 @@ async function check(context: CliContext, flags: AdoptFlags): Promise<void> {
     const next = isConverted
       ? `kubewright adopt --finish${fileWords(flags.file)}${sudoWords(flags)}, or --undo`
       : `run the command without --check${consents.length === 0 ? '' : `, and with ${allowFlags(...consents)}`}`;
-    say(context.terminal, `next: ${verdict.report.ok ? next : 'fix the errors, and check again'}`);
+    const error = report.findings.find(({ severity }) => severity === 'error');
+    const cure = error === undefined ? 'fix what prevents the checks' : fixFirst(error);
+    say(context.terminal, `next: ${verdict.report.ok ? next : `${cure}. Then check again`}`);
     exitWith(context, verdict.exitCode);
   });
 }

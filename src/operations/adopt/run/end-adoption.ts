@@ -50,7 +50,7 @@ export async function planAdoptionUndo(loaded: LoadedCluster, context: SettleCon
   if (refused.length > 0)
     refuse(
       'not every step of the rollback can run',
-      'fix the first one, then run the command again',
+      `remove what prevents the step ${refused[0]?.id}: ${refused[0]?.why}. Then run the command again`,
       refused.map(({ id, why }) => `${id}: ${why}`),
     );
   // A kubelet starts with its old files, so those that the node has now say nothing about that start.

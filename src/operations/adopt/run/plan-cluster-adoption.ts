@@ -1,3 +1,4 @@
+import { fixFirst, orAllowing } from '../../../errors/advice.ts';
 import { allowFlags, wordsOfConsent } from '../../../app/consents/consent-words.ts';
 import type { ReportJson } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
@@ -72,13 +73,14 @@ async function passed({ loaded, report, consents }: AdoptionCheck, { purpose }: 
   if (errors.length > 0 || loaded === undefined)
     throw new AppError('refused', `adopt found ${count(errors.length, 'reason')} against the adoption`, {
       changed: 'nothing',
-      hint: 'fix them, then run the command again',
+      hint: `${errors[0] === undefined ? 'complete the cluster file' : fixFirst(errors[0])}. Then run the command again`,
       answer: report,
     });
   if (consents.length > 0 && purpose.kind === 'run' && (await purpose.consents.ask?.(report)) !== true)
     throw new AppError('refused', 'the adoption has warnings', {
       changed: 'nothing',
-      hint: `to continue despite them, add ${allowFlags(...consents)}`,
+      hint: `follow the fix of each warning. Then, to continue despite them, add ${allowFlags(...consents)}`,
+      ...orAllowing(consents.map(wordsOfConsent)),
       answer: report,
     });
   return loaded;
@@ -122,7 +124,7 @@ async function planWith(
     throw new AppError('refused', 'not every step of the adoption can run', {
       changed: 'nothing',
       details: refused.map(({ id, why }) => `${id}: ${why}`),
-      hint: 'fix the first one, then run the command again',
+      hint: `remove what prevents the step ${refused[0]?.id}: ${refused[0]?.why}. Then run the command again`,
     });
   checkWellFormed(plan, new Set(given.keys()));
   const consentsNeeded = context.purpose.kind === 'run' ? [] : check.consents;

@@ -59,10 +59,9 @@ function againstStarting(
   if (wanted === undefined) {
     if (!isIntermediate(old) || allowed.some(({ code, node }) => code === 'self-signed' && node === name))
       return undefined;
-    return obstacle(
-      `the cluster's CA is the intermediate ${nameOf(old)}, and the file names no next one`,
-      `${write}. For a self-signed CA, add --allow self-signed=${name}`,
-    );
+    const why = `the cluster's CA is the intermediate ${nameOf(old)}, and the file names no next one`;
+    const allow = `self-signed=${name}`;
+    return { obstacle: { why, hint: `${write}. For a self-signed CA, add --allow ${allow}`, allow: [allow] } };
   }
   const hint = `${write}. It needs a name and a key of its own`;
   if (isSame(old, wanted)) return obstacle(`the cluster already has ${nameOf(wanted)} as its CA`, hint);

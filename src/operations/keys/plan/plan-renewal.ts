@@ -135,7 +135,7 @@ function obstacleTo(
   if (controlPlanes.length === 0)
     return {
       why: 'no control plane could be found whose certificates can be renewed',
-      hint: 'read the reasons above. If there is no cluster yet, run kubewright apply',
+      hint: 'run kubewright verify, which shows what the control planes lack. If there is no cluster yet, run kubewright apply',
     };
   if (cluster.state === 'known') return undefined;
   if (lost.length === 0)

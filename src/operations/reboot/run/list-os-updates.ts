@@ -1,3 +1,4 @@
+import { orAllowing } from '../../../errors/advice.ts';
 import pLimit from 'p-limit';
 import { askNode } from '../../../app/fleet/ask-node.ts';
 import { familyOf } from '../../../catalogue/distributions.ts';
@@ -97,6 +98,7 @@ function judgeSources(updates: ReadonlyMap<string, OsUpdates>, { purpose, onProg
         changed: 'nothing',
         details: linesOf(open),
         hint: `correct the sources. To install what the others have, add --allow ${DEAD_PACKAGE_SOURCE}`,
+        ...orAllowing([DEAD_PACKAGE_SOURCE]),
       },
     );
   for (const line of linesOf(lacking)) onProgress(`warning ${DEAD_PACKAGE_SOURCE} ${line}`);

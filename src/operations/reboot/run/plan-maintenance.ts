@@ -1,3 +1,4 @@
+import { orAllowing } from '../../../errors/advice.ts';
 import { allowFlags, wordsOfConsent } from '../../../app/consents/consent-words.ts';
 import { unallowedOf, workloadConsents } from '../../../app/consents/workload-consents.ts';
 import { kubeletSettingsOf } from '../../../app/deploy/kubelet-settings-of.ts';
@@ -292,6 +293,7 @@ async function awaitMachine(name: string, { fleet, signal, deadlineMs, clock }: 
       changed: 'nothing',
       details: [why],
       hint,
+      ...orAllowing([`${FAILED_CHANGE}=${name}`]),
       retry: 'safe',
       cause,
     });

@@ -52,7 +52,7 @@ it('each drain waits for the node that came back last, and for its labels', () =
 
 it('rejects the plan if a node would leave and could not join again, and drafts no later drain', () => {
   const { plan, unsupported } = moved(['/etc/kubernetes']);
-  expect(unsupported).toEqual([
+  expect(unsupported).toMatchObject([
     {
       about: { node: 'w-1' },
       why: expect.stringContaining('it would leave, and could not join again. w-1/') as string,

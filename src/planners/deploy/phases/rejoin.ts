@@ -1,3 +1,4 @@
+import { runAdvice } from '../../../errors/advice.ts';
 import type { DraftBoard } from '../../board/draft-board.ts';
 import { after, byNode, isPlanned, unrefused, type SomeStep, type StepsByNode } from '../../board/step-handle.ts';
 import { Turns } from '../../board/turns.ts';
@@ -98,6 +99,7 @@ function rejectHalfRejoin(
     notes.refused.push({
       about: { node: removal.node },
       why: `it would leave, and could not join again. ${refused.id} is skipped: ${refused.why}`,
+      fix: runAdvice('kubewright verify', 'which shows what to repair first'),
     });
 }
 

@@ -1,3 +1,4 @@
+import { allowing } from '../../../../errors/advice.ts';
 import { AppError } from '../../../../errors/app-error.ts';
 import { SHARED_PKI_FILES } from '../../../../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../../../../facts/snapshot.ts';
@@ -122,6 +123,7 @@ function expectNamed(
           'All pods there end. Everything that was written since the backup is lost for the new cluster, and stays only in copies on the machines',
         ],
         hint: `to continue, add ${flag}`,
+        ...allowing([`replace=${name}`]),
       },
     );
   onProgress(
