@@ -26,6 +26,7 @@ const ORDERED: readonly (readonly [string, string, readonly string[]])[] = [
   ['lost control plane', 'lost etcd data', ['recover --dead cp-2 --allow recover=demo', 'apply']],
   ['lost control plane', 'expired peer certificate', ['certs renew', 'node remove --dead cp-2']],
   ['hung containerd', 'full etcd', ['apply', 'etcd defrag']],
+  ['corrupt member', 'lost containerd unit', ['apply --allow rebuild=cp-2']],
   ['corrupt member', 'full etcd', ['apply --allow rebuild=cp-2', 'etcd defrag']],
   ['damaged database', 'moved etcd', ['apply', 'apply --allow repair=demo', 'apply --allow rebuild=cp-2']],
 ];

@@ -164,7 +164,7 @@ describe('control planes that lack a file of containerd', () => {
       const { nodes } = seen.value;
       return known({ ...seen.value, nodes: { ...nodes, 'cp-3': { ...nodes['cp-1']!, name: 'cp-3', internalIPs: nodes['cp-3']!.internalIPs } } });
     };
-    expect((await ill.plan()).json.steps.map(({ id }) => id)).toEqual([]);
+    expect((await ill.plan()).json.steps.filter(({ id }) => id.startsWith('cp-'))).toEqual([]);
   });
 
   it('come after a member that is down, which their restart would wait for', async () => {

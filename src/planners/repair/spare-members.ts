@@ -1,3 +1,4 @@
+import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
@@ -27,13 +28,14 @@ export function membersAfter(
   snapshot: Snapshot,
 ): readonly QuorumMember[] {
   const members = snapshot.cluster.state === 'known' ? snapshot.cluster.value.etcdMembers : undefined;
-  const staysDown = (name: string): boolean =>
+  const staysDown = ({ name, alarms = [] }: EtcdMemberFact): boolean =>
     attempts.every(({ damage }) => damage.node !== name) &&
     (hostOfNode(snapshot, name).state === 'unreachable' ||
+      alarms.includes('CORRUPT') ||
       damages.some(({ node, isDown, isStarting }) => node === name && isDown && isStarting !== true));
   return (members?.state === 'known' ? members.value : []).map((member) => ({
     ...member,
-    isHealthy: member.isHealthy || !staysDown(member.name),
+    isHealthy: member.isHealthy || !staysDown(member),
   }));
 }
 

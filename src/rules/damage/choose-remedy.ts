@@ -1,7 +1,8 @@
 import { ifLost } from '../../errors/advice.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { controlPlanesOf } from '../verify/expected-cluster.ts';
-import { NO_CURE, type Damage, type DamageInput, type Remedy } from './damage.ts';
+import { adviceForCorrupt } from '../evidence/etcd-space.ts';
+import { NO_CURE, seenClusterOf, type Damage, type DamageInput, type Remedy } from './damage.ts';
 import { quorumFirst } from './lost-data.ts';
 
 /** A repair that an earlier plan of this command had. One command tries each once, so it cannot loop. */
@@ -64,7 +65,11 @@ function afterBlock({ node = '' }: Damage, others: readonly Damage[], { expected
     return { fix: { text }, cure: NO_CURE };
   }
   const down = others.find((each) => each.isDown && each.node !== node && controlPlanes.includes(each.node ?? ''));
-  if (down === undefined) return AFTER_ALL;
+  if (down === undefined) {
+    const members = seenClusterOf({ snapshot })?.etcdMembers;
+    const text = members?.state === 'known' ? adviceForCorrupt(members.value) : undefined;
+    return text === undefined ? AFTER_ALL : { fix: { text }, cure: NO_CURE };
+  }
   return { fix: { ...down.fix, text: `bring back ${down.node} first: ${down.fix.text}` }, cure: NO_CURE };
 }
 
