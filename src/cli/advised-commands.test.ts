@@ -25,8 +25,7 @@ function textsOf(code: string): string {
 const sources = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
   .filter((path) => /\.(tsx?|sh)$/.test(path) && !/\.test\.|(^|\/)(testing|sim)\//.test(path))
   .map((path) => readFileSync(join(SOURCES, path), 'utf8'));
-const texts = sources.filter((code) => /kubewright |--allow /.test(code))
-  .map(textsOf);
+const texts = sources.filter((code) => /kubewright |--allow /.test(code)).map(textsOf);
 
 type Target = Command<CliContext> | RouteMap<CliContext>;
 const COMMANDS = new Map(Object.values(commandGroups).flatMap((group) => Object.entries<Target>(group)));

@@ -44,7 +44,9 @@ describe('an error of a command', () => {
   });
 
   it('that has a safer way than its flag advises that way', async () => {
-    const verbs = failing(new AppError('refused', 'pods would end', { hint: 'move them', ...orAllowing(['pod-loss']) }));
+    const verbs = failing(
+      new AppError('refused', 'pods would end', { hint: 'move them', ...orAllowing(['pod-loss']) }),
+    );
     expect((await runOnBench(['apply', '-f', 'my file'], { verbs })).stderr).toContain(
       "\nnext: move them\n  or: kubewright apply -f 'my file' --allow pod-loss\n",
     );

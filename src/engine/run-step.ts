@@ -228,8 +228,17 @@ async function judgeUnlessStopped<G>(gate: G, look: GateLook<G>): Promise<GateVe
 }
 
 function giveUp<G>(found: Found<G>, look: GateLook<G>, waitedMs: number): AppError {
-  const { why, details, mayOpen, hint = 'run kubewright verify, which shows the cause, then run the command again' } = found.verdict;
+  const {
+    why,
+    details,
+    mayOpen,
+    hint = 'run kubewright verify, which shows the cause, then run the command again',
+  } = found.verdict;
   look.onJudged(found.index, found.verdict);
   if (!mayOpen) return new AppError('refused', why, { details, hint });
-  return new AppError('gate-closed', `${why} (waited ${Math.round(waitedMs / 1000)} s)`, { details, hint, retry: 'safe' });
+  return new AppError('gate-closed', `${why} (waited ${Math.round(waitedMs / 1000)} s)`, {
+    details,
+    hint,
+    retry: 'safe',
+  });
 }

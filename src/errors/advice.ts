@@ -15,7 +15,8 @@ type Allowing = Pick<AppErrorOptions, 'allow' | 'hasSaferWay'>;
 export const allowing = (allow: readonly string[]): Allowing => ({ allow });
 
 /** The same if the hint has a safer way, which then stays the advice. Without values, no flag passes. */
-export const orAllowing = (allow: readonly string[]): Allowing => (allow.length === 0 ? {} : { allow, hasSaferWay: true });
+export const orAllowing = (allow: readonly string[]): Allowing =>
+  allow.length === 0 ? {} : { allow, hasSaferWay: true };
 
 /** The advice of a list of findings is that of the one to fix first. */
 export const fixFirst = ({ node, fix }: { readonly node?: string | undefined; readonly fix: string }): string =>

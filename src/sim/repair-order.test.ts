@@ -162,7 +162,10 @@ describe('control planes that lack a file of containerd', () => {
       const seen = clusterVia(machine);
       if (seen.state !== 'known') return seen;
       const { nodes } = seen.value;
-      return known({ ...seen.value, nodes: { ...nodes, 'cp-3': { ...nodes['cp-1']!, name: 'cp-3', internalIPs: nodes['cp-3']!.internalIPs } } });
+      return known({
+        ...seen.value,
+        nodes: { ...nodes, 'cp-3': { ...nodes['cp-1']!, name: 'cp-3', internalIPs: nodes['cp-3']!.internalIPs } },
+      });
     };
     expect((await ill.plan()).json.steps.filter(({ id }) => id.startsWith('cp-'))).toEqual([]);
   });

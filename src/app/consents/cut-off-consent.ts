@@ -27,7 +27,13 @@ export function checkCutOff(
   const what = `this change cuts off ${nameRanges(workers)}, which others have joined`;
   const flag = allowFlags(CUT_OFF);
   if (purpose.kind === 'run' && !isAllowed)
-    requireFlags(purpose, { what, details: reasons, consents: [CUT_OFF], hint: `${advice}, add ${flag}`, hasSaferWay: true });
+    requireFlags(purpose, {
+      what,
+      details: reasons,
+      consents: [CUT_OFF],
+      hint: `${advice}, add ${flag}`,
+      hasSaferWay: true,
+    });
   else for (const line of [isAllowed ? what : `${what}; the run needs ${flag}`, ...reasons]) onProgress(line);
   return [CUT_OFF];
 }

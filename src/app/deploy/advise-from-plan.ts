@@ -107,17 +107,19 @@ function advised(finding: FindingJson, { plan, json }: Pick<PlannedCluster, 'pla
   const fault = json.faults?.find(({ code, node }) => code === finding.code && node === finding.node);
   if (fault?.command !== undefined && fault.command !== 'kubewright apply') return { ...rest, ...fault };
   // The rest is planned only after the repair.
-  if (json.isRepair === true) {
-    // A repair may have to wait until the member of a reinstalled control plane has left.
-    const ofMembers = json.allow?.filter((word) => word.startsWith('reinstalled=')) ?? [];
-    return fault === undefined ? finding : withFlags({ ...rest, ...fault }, fault.command === undefined ? [] : ofMembers);
-  }
+  if (json.isRepair === true) return fault === undefined ? finding : ofRepair({ ...rest, ...fault }, json);
   if (!plan.steps.some((step) => isFor(finding, step))) {
     const byHand =
       'kubewright apply has no step for this. Run kubewright verify again, and if it stays, correct it by hand';
     return { ...rest, fix: fault === undefined || fault.command !== undefined ? byHand : fault.fix };
   }
   return withFlags(finding, json.allow ?? []);
+}
+
+/** A repair may have to wait until the member of a reinstalled control plane has left. */
+function ofRepair(finding: FindingJson, { allow = [] }: PlanJson): FindingJson {
+  const ofMembers = allow.filter((word) => word.startsWith('reinstalled='));
+  return finding.command === undefined ? finding : withFlags(finding, ofMembers);
 }
 
 function withFlags(finding: FindingJson, allow: readonly string[]): FindingJson {

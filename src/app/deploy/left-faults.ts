@@ -22,14 +22,17 @@ function isOutage({ damages }: LeftDamage, { cluster, snapshot }: Seen): boolean
 /** A refusal that leaves the cure to `verify` gets that of the node whose repair is withheld. */
 export function adviseByFaults(error: unknown, { withheld }: LeftDamage, mode: PlanMode, options: string): unknown {
   const damage = withheld.find(({ node }) => node !== undefined);
-  if (damage === undefined || !(error instanceof AppError) || error.command !== `kubewright verify${options}`) return error;
+  if (damage === undefined || !(error instanceof AppError) || error.command !== `kubewright verify${options}`)
+    return error;
   const { title, evidence } = findingOfDamage(damage);
   // The repair may need the flags that the user has given. Commands that edit the file repair nothing.
   const flag = mode.kind === 'edit' ? undefined : damage.allow;
   return new AppError(error.code, error.what, {
     changed: 'nothing',
     details: [...error.details, title, ...evidence.map((line) => `  ${line}`)],
-    ...(flag === undefined ? advising(damage.fix, options) : { hint: damage.fix.text, ...allowing([`${flag.code}=${flag.name}`]) }),
+    ...(flag === undefined
+      ? advising(damage.fix, options)
+      : { hint: damage.fix.text, ...allowing([`${flag.code}=${flag.name}`]) }),
     cause: error,
   });
 }

@@ -208,7 +208,13 @@ export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, conte
 function withMissingFlags(judged: Judged, purpose: Purpose): Passed {
   const { report, warnings, ignoredChecks } = judged;
   const what = `preflight found ${count(warnings.length, 'warning')}`;
-  requireFlags(purpose, { what, consents: consentsFor(warnings), hint: howToGoOn(judged), hasSaferWay: true, answer: report });
+  requireFlags(purpose, {
+    what,
+    consents: consentsFor(warnings),
+    hint: howToGoOn(judged),
+    hasSaferWay: true,
+    answer: report,
+  });
   return { consents: [], ignoredChecks };
 }
 

@@ -1,6 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { whyFileDiffers } from '../../planners/repair/file-fits.ts';
-import { planRepairs, type RepairInput, withContentCosts, type DamageRepairs } from '../../planners/repair/plan-repairs.ts';
+import {
+  planRepairs,
+  type RepairInput,
+  withContentCosts,
+  type DamageRepairs,
+} from '../../planners/repair/plan-repairs.ts';
 import { faultsOf } from '../../rules/damage/damage-findings.ts';
 import type { Damage, Remedy } from '../../rules/damage/damage.ts';
 import { repairedParts } from '../../planners/repair/repair-content.ts';

@@ -31,7 +31,9 @@ const NEXT = 'next: ';
 
 /** The hint in the advice about a machine. */
 export const hintOf = ({ advice }: UnknownFact): string | undefined =>
-  linesOf(advice).findLast((line) => line.startsWith(NEXT))?.slice(NEXT.length);
+  linesOf(advice)
+    .findLast((line) => line.startsWith(NEXT))
+    ?.slice(NEXT.length);
 
 /** For each machine, why it was not seen, with its advice below. */
 export function unseenLines(facts: readonly UnknownFact[]): readonly string[] {

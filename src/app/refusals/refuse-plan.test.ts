@@ -49,8 +49,7 @@ describe('a plan', () => {
       {
         code: 'cluster-unreachable',
         message: 'cp-1 could not be checked, and may have a cluster; nothing was changed',
-        hint:
-          'look at cp-1. If most control planes are lost: kubewright recover -f cluster.yaml',
+        hint: 'look at cp-1. If most control planes are lost: kubewright recover -f cluster.yaml',
         details: [
           'no control plane answered',
           'cp-1 did not answer in time',

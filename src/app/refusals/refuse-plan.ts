@@ -120,10 +120,15 @@ function adviceForUnseen([first]: readonly UnknownFact[]): string {
 }
 
 /** If only nodes have problems, the file is right. The advice is that of the first problem that no option passes. */
-function adviceForNodes(path: string, unsupported: DeployAnswer['unsupported']): ReturnType<typeof advising> | undefined {
+function adviceForNodes(
+  path: string,
+  unsupported: DeployAnswer['unsupported'],
+): ReturnType<typeof advising> | undefined {
   const fix = areOfNodes(unsupported) ? unsupported.find(({ option }) => option === undefined)?.fix : undefined;
   if (fix === undefined) return undefined;
-  return fix.command === undefined ? { hint: `${fix.text}. Then run the command again` } : advising(fix, ` -f ${quote(path)}`);
+  return fix.command === undefined
+    ? { hint: `${fix.text}. Then run the command again` }
+    : advising(fix, ` -f ${quote(path)}`);
 }
 
 /** The hint. If only options are missing, it contains the exact command. */

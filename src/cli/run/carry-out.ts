@@ -134,7 +134,9 @@ function showEnd<P extends RunnablePlan>(
   const { planned, outcome } = end;
   if (terminal.format === 'text') {
     const { report, ...words } = closing(planned, outcome);
-    const advice = words.advice ?? (outcome.result === 'succeeded' ? adviceForSkipped(planned, again) : adviceForFailed(outcome, again));
+    const advice =
+      words.advice ??
+      (outcome.result === 'succeeded' ? adviceForSkipped(planned, again) : adviceForFailed(outcome, again));
     if (report !== undefined) show(terminal, { ...report, next: undefined }, renderReport);
     show(
       terminal,

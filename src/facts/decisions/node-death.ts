@@ -7,7 +7,10 @@ const FROZEN =
 /** What to do if `whyAlive` gives this reason for a node that the user takes for dead. */
 export const adviceIfAlive = (why: string | undefined, name: string): Advice =>
   why === FROZEN
-    ? runAdvice('kubewright etcd defrag', 'so that the cluster can record that a node is down. Then run this command again')
+    ? runAdvice(
+        'kubewright etcd defrag',
+        'so that the cluster can record that a node is down. Then run this command again',
+      )
     : { text: `make sure that the old machine of ${name} is switched off, and wait a minute` };
 
 /**

@@ -83,11 +83,7 @@ interface OfNode {
 }
 
 /** `key`: of the cluster file. `configMap`: one that is missing or cannot be read, so the file is not at fault. */
-type About =
-  | OfNode
-  | { readonly key: string }
-  | { readonly flag: string }
-  | { readonly configMap: string };
+type About = OfNode | { readonly key: string } | { readonly flag: string } | { readonly configMap: string };
 
 export const isAboutNode = ({ about }: Unsupported, node: string): boolean => 'node' in about && about.node === node;
 export const isAboutKey = ({ about }: Unsupported, key: string): boolean => 'key' in about && about.key === key;

@@ -81,7 +81,11 @@ export function checkQuorum(
     if (verdict.isPermitted || refused.some((other) => isAboutNode(other, node))) continue;
     const down = members.filter(({ isHealthy }) => !isHealthy).map(({ name }) => name);
     const way = `Repair ${down.join(', ')}, or remove ${down.length === 1 ? 'it' : 'them'} from the cluster first`;
-    refused.push({ about: { node }, why: `it cannot ${isJoin ? 'join etcd' : title}: ${verdict.why}. ${way}`, fix: verifyAdvice(down) });
+    refused.push({
+      about: { node },
+      why: `it cannot ${isJoin ? 'join etcd' : title}: ${verdict.why}. ${way}`,
+      fix: verifyAdvice(down),
+    });
   }
   risks.push(...risksOf(turns));
 }

@@ -120,7 +120,9 @@ function isUnrecorded(board: DraftBoard): boolean {
 type Refuse = (why: string, fix: Advice, option?: string) => Unsupported;
 
 const WITHOUT_DEAD: Advice = { text: 'check that you mean this node, and leave out --dead' };
-const switchOff = (node: string): Advice => ({ text: `switch ${node} off, and run kubewright node remove --dead ${node}` });
+const switchOff = (node: string): Advice => ({
+  text: `switch ${node} off, and run kubewright node remove --dead ${node}`,
+});
 const wrongMachine = (node: string): Advice => ({
   text: `compare the address of ${node} in the cluster file with kubectl get node ${node} -o wide, and find out which machine has it now`,
 });
@@ -151,7 +153,8 @@ export function judgeLeaving(
         `--dead ${node}`,
       );
     const alive = board.read(undefined, aliveKey(node));
-    if (alive !== '') return refuse(`it is not known to be dead: ${alive ?? 'the cluster did not answer'}`, adviceIfAlive(alive, node));
+    if (alive !== '')
+      return refuse(`it is not known to be dead: ${alive ?? 'the cluster did not answer'}`, adviceIfAlive(alive, node));
     return {
       node,
       role,
@@ -172,7 +175,11 @@ export function judgeLeaving(
   if (!isOfOthers) return refuse(why, wrongMachine(node));
   return healthOf(board, node) === 'healthy'
     ? withoutMachine(node, 'healthy')
-    : refuse(`${why}. Its pods may still run, so switch it off, and declare it dead`, switchOff(node), `--dead ${node}`);
+    : refuse(
+        `${why}. Its pods may still run, so switch it off, and declare it dead`,
+        switchOff(node),
+        `--dead ${node}`,
+      );
 }
 
 const withoutMachine = (node: string, health: LeavingHealth): Removal => ({
@@ -186,12 +193,7 @@ const withoutMachine = (node: string, health: LeavingHealth): Removal => ({
 });
 
 /** kubewright does not log in there, so only the user can say that nothing writes to its volumes any more. */
-function judgeOtherWorker(
-  board: DraftBoard,
-  node: string,
-  isDead: boolean,
-  refuse: Refuse,
-): Removal | Unsupported {
+function judgeOtherWorker(board: DraftBoard, node: string, isDead: boolean, refuse: Refuse): Removal | Unsupported {
   const alive = board.read(undefined, aliveKey(node));
   if (isDead)
     return alive === ''
@@ -228,7 +230,9 @@ export function judgeRejoining(board: DraftBoard, change: Rejoining, context: De
   } as const;
   switch (hostTraces(board.reading(hostId))) {
     case 'unknown':
-      return refusalOf(change)('its machine is unreachable at the address in the cluster file', { text: `start ${to}, or correct its address in the cluster file` });
+      return refusalOf(change)('its machine is unreachable at the address in the cluster file', {
+        text: `start ${to}, or correct its address in the cluster file`,
+      });
     case 'some': {
       const old = addressOf(board, node);
       if (
@@ -239,9 +243,14 @@ export function judgeRejoining(board: DraftBoard, change: Rejoining, context: De
       )
         return actsAsNode(node, old);
       if (context.dead.has(node))
-        return refusalOf(change)('its machine answers, although --dead names it. Run the command without --dead', WITHOUT_DEAD);
+        return refusalOf(change)(
+          'its machine answers, although --dead names it. Run the command without --dead',
+          WITHOUT_DEAD,
+        );
       const why = whyNotNode(board, { node, hostId }, context);
-      return why === undefined ? { ...rejoins, health: healthOf(board, node) } : refusalOf(change)(why, wrongMachine(node));
+      return why === undefined
+        ? { ...rejoins, health: healthOf(board, node) }
+        : refusalOf(change)(why, wrongMachine(node));
     }
     case 'none':
       if (board.read(undefined, drainedKey(node)) !== true) return judgeBare(board, change, context);

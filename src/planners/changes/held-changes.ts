@@ -22,7 +22,13 @@ export function blockedByHolds(cluster: Cluster, board: DraftBoard, held: Readon
   const blocked = (names: readonly string[], why: string): readonly Unsupported[] =>
     names.length === 0
       ? []
-      : [{ about: { node: nameRanges(names) }, why: `on hold, but ${why}. Remove the hold first`, fix: { text: `remove the hold of ${nameRanges(names)} from the cluster file` } }];
+      : [
+          {
+            about: { node: nameRanges(names) },
+            why: `on hold, but ${why}. Remove the hold first`,
+            fix: { text: `remove the hold of ${nameRanges(names)} from the cluster file` },
+          },
+        ];
   const mode = board.read(undefined, configuredModeKey) ?? kubeProxyModeOf(wide);
   const due = (board.read(undefined, switchDueKey) ?? []).filter((name) => held.has(name));
   // The user may have replaced kube-proxy.

@@ -49,7 +49,11 @@ export function withContentCosts(input: RepairInput, damages: readonly Damage[])
  * Plans the repairs that come before the usual plan, which needs members that work and an API that answers.
  * They make only what is lost. The usual plan then corrects the settings. Pure.
  */
-export function planRepairs(input: RepairInput, damages: readonly Damage[], withheld: readonly Damage[]): DamageRepairs {
+export function planRepairs(
+  input: RepairInput,
+  damages: readonly Damage[],
+  withheld: readonly Damage[],
+): DamageRepairs {
   const all = draftRepairs(input, damages, withheld);
   const members = membersAfter(all.attempts, [...damages, ...withheld], input.snapshot);
   const blocked = unspared(all.attempts, all.plan.steps, members);

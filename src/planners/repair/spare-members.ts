@@ -47,7 +47,9 @@ export function unspared(
 ): readonly Attempt[] {
   const gates = steps.flatMap((step) => step.gates);
   const nodes = gates.flatMap((gate) => (gate.gate === 'etcd-spared' ? gate.node : []));
-  return attempts.filter(({ damage: { node = '' } }) => nodes.includes(node) && !judgeRestart(members, node).isPermitted);
+  return attempts.filter(
+    ({ damage: { node = '' } }) => nodes.includes(node) && !judgeRestart(members, node).isPermitted,
+  );
 }
 
 /** The control planes that the usual plan would remove as dead. It asks for the same flags and the same proofs. */

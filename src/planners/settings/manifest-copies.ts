@@ -26,7 +26,12 @@ export function checkManifestCopies(snapshot: Snapshot, steps: readonly DeploySt
         ({ on, actions }) =>
           'hostId' in on && on.hostId === hostId && actions.some(({ action }) => changes(action, component)),
       );
-      if (isChanged) notes.refused.push({ about: { node: hostId }, why, fix: { text: `on ${hostId}, move ${JSON.stringify(path)} out of ${MANIFESTS_DIR}` } });
+      if (isChanged)
+        notes.refused.push({
+          about: { node: hostId },
+          why,
+          fix: { text: `on ${hostId}, move ${JSON.stringify(path)} out of ${MANIFESTS_DIR}` },
+        });
       else notes.risks.push(`${hostId}: ${why}`);
     }
   }

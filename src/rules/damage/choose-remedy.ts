@@ -86,6 +86,9 @@ export function chooseRemedies(
   const others = damages.flatMap((damage) => (blocked.includes(damage) ? [] : chooseRemedy(damage, attempts, isAsked)));
   return [
     ...quorumFirst(others, input),
-    ...blocked.map((damage): Damage => ({ ...withRemedy(damage, afterBlock(damage, others, input)), isLeftAlone: true })),
+    ...blocked.map((damage): Damage => ({
+      ...withRemedy(damage, afterBlock(damage, others, input)),
+      isLeftAlone: true,
+    })),
   ];
 }
