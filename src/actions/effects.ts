@@ -1,5 +1,6 @@
 import type { ClusterFacts } from '../facts/cluster-facts.ts';
 import type { ApiWrite, RejectionCause } from '../facts/writes/api-write.ts';
+import type { NodeTaint } from '../facts/workloads/workload-facts.ts';
 import type { Content } from '../plan/plan.ts';
 import type { Disruption } from './disruption.ts';
 
@@ -27,6 +28,8 @@ export interface Evicts {
 /** What becomes of a node as a place for pods. */
 export type NodeEffect =
   | Evicts
+  /** It gets these taints. */
+  | { readonly does: 'taints'; readonly node: string; readonly taints: readonly NodeTaint[] }
   /**
    * `closes`, `opens`: it is cordoned or uncordoned. `returns`: its drain ends. `releases`: it is dead, and its pods are
    * deleted. `founds`: it is the first node of a cluster. `leaves`: it loses its Node or its etcd member.
@@ -34,6 +37,8 @@ export type NodeEffect =
   | {
       readonly does: 'closes' | 'opens' | 'returns' | 'releases' | 'founds' | 'joins' | 'leaves';
       readonly node: string;
+      /** Of the etcd member that leaves. One that never started has no name. */
+      readonly peerURL?: string;
     };
 
 /** A file on the step's node gets another content. */
@@ -55,13 +60,13 @@ export interface Effects<A> {
   readonly nodes?: (action: A) => readonly NodeEffect[];
   /** The units that restart on the step's node, or `MACHINE`. */
   readonly restarts?: (action: A) => readonly string[];
-  /** Needed for the manifests of static pods, and for the configuration of the kubelet. */
+  /** Needed for the manifests of static pods, for the configuration of the kubelet, and for a CA from outside. */
   readonly overwrites?: (action: A) => readonly Overwrite[];
   /** How it disturbs a control plane that works. Kinds that stop all of them on purpose, as in a reset, have none. */
   readonly disrupts?: (action: A) => readonly Disruption[];
   /** By how much the number of etcd members changes. */
   readonly members?: (action: A) => -1 | 0 | 1;
-  /** Without a restart, a service of the node does not answer for a moment, or everything on it stops. */
+  /** A service of the node does not answer for a moment although it does not restart, or everything on the node stops. */
   readonly interrupts?: 'service' | 'node';
   /**
    * Its writes through the API, and the pods that it needs.
@@ -80,6 +85,10 @@ export interface Effects<A> {
   readonly admitsPods?: true;
   /** Workloads whose present pod template does not matter, because the action replaces or deletes it. */
   readonly rewritesPodsOf?: (action: A) => readonly string[];
+  /** Workloads whose pods get the images of the release. */
+  readonly newImagesOf?: (action: A) => readonly string[];
+  /** Why it harms workers that get no steps, because others have joined them. */
+  readonly cutsOff?: (action: A) => readonly string[];
   /** The name of the key with which it writes all Secrets again. */
   readonly rewritesSecrets?: (action: A) => string;
   /** Why no guard judges what it stops or deletes. */

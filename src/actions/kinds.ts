@@ -130,6 +130,14 @@ export class BoundKind {
     return this.#effects.rewritesPodsOf?.(this.#action) ?? [];
   }
 
+  newImagesOf(): readonly string[] {
+    return this.#effects.newImagesOf?.(this.#action) ?? [];
+  }
+
+  cutsOff(): readonly string[] {
+    return this.#effects.cutsOff?.(this.#action) ?? [];
+  }
+
   rewritesSecrets(): string | undefined {
     return this.#effects.rewritesSecrets?.(this.#action);
   }

@@ -9,7 +9,7 @@ import { HIGHEST_VERSION } from '../facts/node-versions.ts';
 import { WRITER_ENTRY } from '../facts/record-writer.ts';
 import { ROLLED_BACK_ENTRY } from '../facts/rolled-back.ts';
 import { TRIED_ENTRY } from '../facts/recorded-features.ts';
-import { RETIRED_CAS_ENTRY } from '../operations/keys/facts/retired-cas.ts';
+import { RETIRED_CAS_ENTRY } from '../facts/retired-cas.ts';
 import { agentOf } from '../facts/probes/agent-of.ts';
 
 interface ApiObject {

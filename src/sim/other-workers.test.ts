@@ -1,7 +1,14 @@
-import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { addonsFolder, addonsIndex } from '../addons/run/addon-bundle.ts';
+import { planWithSources } from '../app/deploy/plan-cluster.ts';
+import { firstMode } from '../app/deploy/plan-mode.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import type { Reach } from '../app/fleet/fleet.ts';
 import { clusterStatus } from '../app/inspect/status.ts';
+import { sourceAtHand } from '../app/releases/artifact-source.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { NODE_LIST } from '../facts/kubelet-addresses.ts';
 import { foreignObjects } from '../model/foreign.ts';
@@ -9,7 +16,8 @@ import { toHostId } from '../plan/plan.ts';
 import { nodeStateWords } from '../render/node-state.ts';
 import { controlPlane } from '../spec/testing/cluster-texts.ts';
 import { asLines } from '../util/progress.ts';
-import { applyOn, carryOut, madeFor, never, planOn } from './deployment.ts';
+import { sha256 } from '../util/sha256.ts';
+import { applyOn, carryOut, loadedOf, madeFor, never, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { verifyWorld } from './judge-world.ts';
 import { planWithArtifacts } from './plan-with-artifacts.ts';
@@ -247,6 +255,37 @@ describe('a change that such a worker cannot follow', () => {
     expect((await planOn(world, after)).json.allow).toEqual(['cut-off']);
     goesDown(world, 'spot-1');
     expect((await planOn(world, after)).json.allow).toEqual([]);
+  });
+
+  it("is a new image of an add-on's DaemonSet, if it comes from a bundle", async () => {
+    const bundle = mkdtempSync(join(tmpdir(), 'kw-bundle-'));
+    onTestFinished(() => rmSync(bundle, { recursive: true }));
+    const image = 'quay.io/agent:2';
+    const archive = { architecture: 'amd64', sha256: sha256('image'), sizeBytes: 5 };
+    const archives = [{ ...archive, images: [{ name: image, digest: `sha256:${archive.sha256}` }] }];
+    mkdirSync(addonsFolder(bundle));
+    writeFileSync(join(addonsFolder(bundle), archive.sha256), 'image');
+    writeFileSync(addonsIndex(bundle), JSON.stringify({ addons: [{ name: 'agent', archives }] }));
+    const { cluster } = fileOf('addons: { manifests: { agent: { path: agent } } }');
+    const { release, artifacts } = madeFor(cluster.wide.kubernetesVersion);
+    const run = (kind: string, ...words: readonly string[]) => {
+      const spec = { template: { spec: { containers: [{ name: 'agent', image }] } } };
+      const objects = [{ apiVersion: 'apps/v1', kind, metadata: { name: 'agent' }, spec }];
+      const addonSpecs = cluster.addonSpecs!.map(
+        (addon) => ({ ...addon, type: 'manifests', from: { at: 'preset', objects } }) as const,
+      );
+      const [world, loaded] = [withSpot(), loadedOf({ ...cluster, addonSpecs })];
+      const request = { fleet: new SimOperator(world).fleet, signal: never(), onProgress: () => undefined };
+      const context = { ...request, purpose: allowing(...words), mode: firstMode(loaded) };
+      // It reads real files, which the virtual clock would not wait for.
+      return planWithSources(loaded, { last: { ...sourceAtHand(release, artifacts), bundle } }, context);
+    };
+    await expect(run('DaemonSet')).rejects.toMatchObject({
+      what: 'this change cuts off spot-1, which others have joined',
+      details: [expect.stringContaining(`agent gets ${image}`)],
+    });
+    await run('DaemonSet', 'cut-off');
+    await run('Deployment');
   });
 
   it.each([

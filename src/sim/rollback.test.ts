@@ -1,5 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Consent } from '../app/consents/consents.ts';
+import { loweredVersion } from '../app/refusals/judge-files.ts';
+import { overwrittenFiles } from '../app/workloads/overwritten-files.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { imageVersion } from '../facts/node-versions.ts';
 import { compareVersions } from '../model/kubernetes-version.ts';
@@ -224,6 +226,23 @@ it('is rejected with another setting, or with a raised compatibility version', a
   await expect(planOn(world, at('1.36.3', entry))).rejects.toMatchObject(refusal('also changes'));
   await applyOn(world, at('1.37.2', entry));
   await expect(planOn(world, old)).rejects.toMatchObject(refusal('--min-compatibility-version=1.37'));
+});
+
+it.each([
+  ['an upgrade', 'cp-1/upgrade-etcd', deployed, newer, []],
+  ['an upgrade', 'cp-2/upgrade', deployed, newer, []],
+  ['a rollback', 'cp-1/roll-back-kube-scheduler', upgraded, old, ['downgrade']],
+  ['a rollback', 'cp-1/roll-back-etcd', upgraded, old, ['downgrade']],
+])('continues %s after %s without another flag', async (_what, last, from, loaded, flags) => {
+  const world = copyOf(from);
+  await applyOn(world, loaded, through(last));
+  const purpose = { kind: 'run', consents: { allowed: flags.map((code) => ({ code })) } } as const;
+  const context = { fleet: new SimOperator(world).fleet, signal: never(), onProgress: () => undefined, purpose };
+  const { plan, snapshot, intends } = await world.clock.drive(planWithArtifacts(loaded, madeFor, context));
+  // The rest of a rollback lowers versions on purpose. In an upgrade, nodes that are ahead lower nothing.
+  const lowered = loweredVersion(overwrittenFiles(plan, snapshot.hosts)).map(({ consent }) => consent.code);
+  expect([lowered, intends, plan.steps.length > 0]).toEqual([flags, flags, true]);
+  expect((await planOn(world, loaded)).json.allow).toEqual(flags);
 });
 
 it('needs --allow downgrade, and =objects unless it is known to lose nothing', async () => {

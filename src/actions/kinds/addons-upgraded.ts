@@ -65,6 +65,7 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
   words: ({ images, isRollback }) =>
     `${isRollback ? 'roll back' : 'upgrade'} CoreDNS and kube-proxy: ${Object.values(images).join(', ')}`,
   effects: {
+    newImagesOf: ({ images }) => Object.keys(images),
     // An upgrade changes little besides the image, so the present pod stands for the next one.
     rewritesPodsOf: ({ isRollback }) => (isRollback ? [KUBE_PROXY] : []),
     writes: ({ images }, context) => [

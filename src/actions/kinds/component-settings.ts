@@ -10,6 +10,7 @@ import { podLabelShell } from './mirror-pods-shell.ts';
 import { wakePodShell } from './wake-pod-shell.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { awaitPod, STATIC_POD_SHELL } from '../../shell/component-shell.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
 
 /**
  * A control plane component that is healthy with the command of this manifest.
@@ -110,6 +111,7 @@ export const componentSettingsKind: Kind<ComponentSettingsAction> = {
     `write ${path}; the kubelet starts ${component} with it${isDown ? ', after a restart if needed' : ''}`,
   effects: {
     overwrites: ({ path, content, was }) => [{ path, content: [content], before: was.text }],
+    restarts: ({ isDown }) => (isDown ? [NODE_SERVICES.kubelet] : []),
     disrupts: ({ component }) => restartOf(component),
     untriedWrites: 'the action goes on without them',
     cures: ({ component, content, was }, { texts }) =>

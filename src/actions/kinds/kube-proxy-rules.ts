@@ -184,6 +184,7 @@ export interface KubeProxySwitchedAction {
 export const kubeProxyDueKind: Kind<KubeProxyDueAction> = {
   words: ({ mode }) => `mark all nodes for the kube-proxy mode ${mode}`,
   ...editing({
+    effects: { cutsOff: () => ['they keep the rules of the old kube-proxy mode'] },
     goal: ({ mode }) => `all nodes are marked for the kube-proxy mode ${mode}`,
     edits: ({ mode }) => [{ edit: 'annotations', node: ALL_NODES, annotations: { [SWITCH_DUE_ANNOTATION]: mode } }],
   }),

@@ -84,6 +84,11 @@ export function upgradeShell(config: Content): string {
 
 const changed = (pods: readonly UpgradedPod[]): readonly UpgradedPod[] => pods.filter(({ name }) => name !== 'etcd');
 
+const writtenBy = ({ pods, isRollback }: KubeadmUpgradedAction): readonly string[] => [
+  ...(isRollback ? [] : [KUBELET_CONFIG]),
+  ...changed(pods).map(({ name }) => manifestPath(name)),
+];
+
 export const upgradeProbe = { probe: 'file', path: UPGRADE_DIR, text: false } as const;
 
 /**
@@ -177,8 +182,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
   words: ({ node, version, isRollback }) =>
     `${isRollback ? 'roll back' : 'upgrade'} the control plane of ${node} to ${version} with kubeadm`,
   effects: {
-    overwrites: ({ pods }) =>
-      [KUBELET_CONFIG, ...pods.map(({ name }) => manifestPath(name))].map((path) => ({ path, isOfUpgrade: true })),
+    overwrites: (action) => writtenBy(action).map((path) => ({ path, isOfUpgrade: true })),
     disrupts: ({ pods }) => restartOf(...pods.map(({ name }) => name)),
     writes: ({ node, isFirst, hidesClusterInfo }) => [
       nodePatch(node),
@@ -235,10 +239,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
   }),
   predict: (action, view) => {
     const { version, isFirst } = action;
-    const paths = [
-      ...(action.isRollback ? [] : [KUBELET_CONFIG]),
-      ...changed(action.pods).map(({ name }) => manifestPath(name)),
-    ];
+    const paths = writtenBy(action);
     const after = withHost(view, ({ files }) => ({
       files: { ...writtenAgain(paths, files), [UPGRADE_DIR]: { type: 'absent' }, [RENEWAL_MARK]: { type: 'absent' } },
     }));

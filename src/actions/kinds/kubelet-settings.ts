@@ -125,6 +125,7 @@ function entriesOf({ addresses, former = [], declared }: KubeletAddressesAction)
 }
 
 const listing = editing<KubeletAddressesAction>({
+  effects: { restarts: ({ approver }) => (approver === undefined ? [] : [approver]) },
   goal: () => `${NODE_LIST} lists these nodes`,
   edits: (action) => [{ edit: 'entries', configMap: NODE_LIST, data: entriesOf(action), ifMissing: 'create' }],
 });

@@ -26,7 +26,7 @@ const ask = (node: string): string => askAsKubelet(5, 'get', 'node', node, '-o',
 
 export const kubeletVersionKind: Kind<KubeletVersionAction> = {
   words: ({ node, version }) => `wait until the kubelet of ${node} runs ${version} and the node is Ready`,
-  effects: 'none',
+  effects: { onlyWaits: true },
   details: ({ node }) => ({ command: `kubectl get node ${node}` }),
   progress: ({ node, version }, reading) => doneIf(reading.read(kubeletVersionKey(node)), (value) => value === version),
   lasts: () => ({ mostSeconds: READY_SECONDS }),

@@ -35,7 +35,7 @@ const STILL_UNSTARTED = `voters=$(printf '%s\\n' "$members" | awk -F', ' '$2 == 
 export const memberAbsentKind: Kind<MemberAbsentAction> = {
   words: ({ node }) => `remove the etcd member of ${node}`,
   effects: {
-    nodes: ({ node }) => [{ does: 'leaves', node }],
+    nodes: ({ node, peerURL }) => [{ does: 'leaves', node, peerURL }],
     members: () => -1,
     disrupts: () => ['membership'],
   },

@@ -60,6 +60,7 @@ function endPods(node: string): readonly string[] {
 export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
   words: ({ node }) => `restart the kubelet of ${node}, which then registers the node again`,
   effects: {
+    unguarded: 'only cures and restores have the action',
     interrupts: 'node',
     restarts: () => [NODE_SERVICES.kubelet],
     untriedWrites: 'only repairs have the action',

@@ -45,7 +45,7 @@ const MARK = [
 export const nodeSetAsideKind: MeansKind<NodeSetAsideAction> = {
   words: ({ node, directory, unknownPods }) =>
     `stop everything on ${node}, and keep its data of etcd and its keys in ${directory}${podWords(unknownPods)}`,
-  effects: { unguarded: 'only cures and restores have the action' },
+  effects: { unguarded: 'only cures and restores have the action', interrupts: 'node' },
   details: ({ node, directory }) => ({
     command: [command('cp', '-a', KUBERNETES_DIR, directory), command('mv', `${ETCD_DATA}/member`, directory)].join(
       '\n',

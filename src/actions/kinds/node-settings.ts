@@ -90,6 +90,7 @@ export const nodeSettingsKind: Kind<NodeSettingsAction> = {
   },
   ...editing({
     effects: {
+      nodes: ({ node, taints }) => (taints.length === 0 ? [] : [{ does: 'taints', node, taints }]),
       // The node may then take the pod of a webhook.
       cures: ({ dropTaints }) => (dropTaints.length > 0 ? ['no-answer'] : []),
     },

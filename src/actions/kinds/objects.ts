@@ -9,6 +9,7 @@ import { resourceOf } from './wait.ts';
 import { deleting } from '../deleting.ts';
 import { applyOf, objectsIn, type ApiWrite, coreRef, deletionOf, workloadRef } from '../../facts/writes/api-write.ts';
 import { isWorkload } from '../../model/api-object.ts';
+import { DNS_CACHE_WORKLOAD } from '../../model/dns-cache.ts';
 
 /** Annotation with the digest of what was applied. kubewright recognises applied objects by it. */
 export const APPLIED_ANNOTATION = 'kubewright.dev/applied';
@@ -78,6 +79,7 @@ export const objectsKind: Kind<ObjectsAction> = {
     // Webhooks need the network plugin.
     cures: ({ digestHolder }) => (digestHolder.includes('/DaemonSet/') ? ['no-answer'] : []),
     rewritesPodsOf: ({ digestHolder }) => [digestHolder],
+    newImagesOf: ({ digestHolder }) => [digestHolder],
   },
   details: ({ title, objects: content }) => ({
     command: kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
@@ -152,6 +154,8 @@ export const objectsAbsentKind: Kind<ObjectsAbsentAction> = {
   words: ({ title }) => `delete ${title}`,
   effects: {
     rewritesPodsOf: ({ workload }) => [workload],
+    cutsOff: ({ workload }) =>
+      workload === DNS_CACHE_WORKLOAD ? ['their pods may still ask the DNS cache, which this plan removes'] : [],
     writes: ({ workload, others }) => {
       const object = workloadRef(workload);
       const maps = others.flatMap((other) => /^configmap\/(.*)/i.exec(other)?.[1] ?? []);

@@ -47,7 +47,7 @@ export function shownShell(address: string, { port, certificate, client }: Certi
 export const portCertificatesKind: MeansKind<PortCertificatesAction> = {
   words: ({ node, ports }) =>
     `check the certificates that ${node} shows on port ${ports.map(({ port }) => port).join(', ')}`,
-  effects: 'none',
+  effects: { onlyWaits: true },
   details: () => ({}),
   lasts: ({ ports }) => ({ mostSeconds: ports.length * SHOWN_SECONDS }),
   script: ({ address, ports }) => ({

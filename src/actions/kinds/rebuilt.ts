@@ -121,6 +121,7 @@ const containerdShell = (): string =>
 export const stateSetAsideKind: MeansKind<StateSetAsideAction> = {
   words: ({ node, of }) => `move the state of ${of} on ${node} aside`,
   effects: {
+    unguarded: 'only cures and restores have the action',
     restarts: ({ of }) => [NODE_SERVICES.kubelet, ...(of === 'containerd' ? [NODE_SERVICES.containerd] : [])],
     disrupts: ({ of }) => (of === 'containerd' ? ['runtime'] : []),
   },

@@ -176,7 +176,7 @@ export interface PlaceSecretAction {
 
 export const placeSecretKind: MeansKind<PlaceSecretAction> = {
   words: ({ path, slot }) => `place ${path} (${slot.shown})`,
-  effects: 'none',
+  effects: { overwrites: ({ path, slot }) => [{ path, content: [{ ...slot, type: 'text' }] }] },
   details: ({ path, slot }) => ({
     file: { path, mode: '0600', owner: 'root:root', content: [{ ...slot, type: 'text' }] },
   }),

@@ -7,6 +7,8 @@ import { GIVE_BACK_SHELL } from './given-back.ts';
 import { STAYS_UP_SHELL } from './stays-up-shell.ts';
 import { noteRestart } from './step-rollback-shell.ts';
 import { shellFile } from '../../shell/shell-file.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import { withFile } from '../predict.ts';
 
 /** Starts the ledger's record of a new entry of `os.files`, with a copy of the file that is there now. */
 export interface FileRecordedAction {
@@ -58,6 +60,7 @@ export const fileRestoredKind: MeansKind<FileRestoredAction> = {
   effects: 'none',
   details: () => ({}),
   script: ({ path }) => ({ shell: `${GIVE_BACK_SHELL}\npath=${quote(path)}\n${FORGET}\n${RESTORE}` }),
+  predict: ({ path }, view) => withFile(view, path, { type: 'later', after: 'the ledger' }),
 };
 
 const RESTART = `restart() {
@@ -73,9 +76,16 @@ systemctl daemon-reload`;
 
 const namesOf = ({ units, ifRunning }: UnitsRestartedAction): string => [...units, ...ifRunning].join(', ');
 
+/** systemctl takes a name without a type for a service. */
+const unitsOf = ({ units, ifRunning }: UnitsRestartedAction): readonly string[] =>
+  [...units, ...ifRunning].map((unit) => (unit.includes('.') ? unit : `${unit}.service`));
+
 export const unitsRestartedKind: MeansKind<UnitsRestartedAction> = {
   words: (action) => (namesOf(action) === '' ? 'let systemd read its files again' : `restart ${namesOf(action)}`),
-  effects: { restarts: ({ units, ifRunning }) => [...units, ...ifRunning] },
+  effects: {
+    restarts: unitsOf,
+    disrupts: (action) => (unitsOf(action).includes(NODE_SERVICES.containerd) ? ['runtime'] : []),
+  },
   details: (action) => (namesOf(action) === '' ? {} : { restarts: namesOf(action) }),
   advice: () => 'correct the file or the name of its unit in os.files',
   script: ({ units, ifRunning }) => ({

@@ -55,7 +55,7 @@ const ANY_API_SERVER = `kubernetes:${API_SERVER_PORT}`;
 
 export const addressHandedOverKind: MeansKind<AddressHandedOverAction> = {
   words: ({ node }) => `move the virtual address to another control plane, if ${node} holds it`,
-  effects: 'none',
+  effects: { restarts: () => [VIRTUAL_ADDRESS_UNIT] },
   details: () => ({ command: RESTART }),
   // The address comes from the node, because the cluster file may have the next one already.
   // keepalived announces its end, so another one takes over at once.

@@ -4,6 +4,8 @@ const HARMS = [
   'downgrade',
   'dropped-edits',
   'invalid-tokens',
+  'retired-ca',
+  'cut-off',
   'full-etcd',
   'rejected-writes',
   'failing-starts',
@@ -17,5 +19,5 @@ export type Harm = (typeof HARMS)[number];
  */
 export const OF_CURE: readonly Harm[] = HARMS;
 
-/** The backup decides about versions, settings and tokens. Pods that already run again still count. */
+/** The backup decides about versions, settings, tokens and CAs, and a restore has its own check for workers of others. Pods that already run again still count. */
 export const OF_RESTORE: readonly Harm[] = HARMS.filter((harm) => harm !== 'pod-loss');

@@ -1,9 +1,9 @@
 import type { Action } from '../../actions/action.ts';
+import { kindOf } from '../../actions/kinds.ts';
 import { recordIn } from '../../addons/facts/addon-records.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
-import { DNS_CACHE_WORKLOAD } from '../../model/dns-cache.ts';
 import { allOf } from '../../parts/parts-of.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
 import { SIGNED, startsSigning } from '../../planners/changes/held-changes.ts';
@@ -15,7 +15,7 @@ import { checkCutOff } from '../consents/cut-off-consent.ts';
 import type { ArtifactSource } from '../releases/artifact-source.ts';
 import type { PlanContext } from './plan-context.ts';
 
-/** Finds the changes of a plan that running workers of others cannot follow. A restore has its own check. */
+/** Finds the changes of a plan that running workers of others cannot follow. */
 export function checkOtherWorkers(
   answer: DeployAnswer,
   input: DeployInput,
@@ -23,7 +23,7 @@ export function checkOtherWorkers(
   context: PlanContext,
 ): readonly Consent[] {
   const { cluster, snapshot } = input;
-  if (snapshot.cluster.state !== 'known' || context.mode.kind === 'restore') return [];
+  if (snapshot.cluster.state !== 'known') return [];
   const seen = snapshot.cluster.value;
   const leaving = new Set(answer.removals.map(({ node }) => node));
   const workers = otherWorkersOf(seen, cluster).flatMap(({ name, isSilent }) =>
@@ -38,7 +38,7 @@ export function checkOtherWorkers(
       ...(isPublic ? [] : imagesOfParts(actions, input, seen)),
       ...(source.bundle === undefined ? [] : imagesOfAddons(input.addonWork ?? [], seen)),
     ].flatMap((image) => ofImage(image, cluster.wide)),
-    ...actions.flatMap(ofAction),
+    ...actions.flatMap((action) => kindOf(action).cutsOff()),
     ...(startsSigning(new DraftBoard(snapshot), cluster.wide)
       ? [`with the default ${SIGNED}, the API servers reject the certificates of their kubelets`]
       : []),
@@ -77,12 +77,7 @@ function imagesOfParts(
   input: DeployInput,
   { workloads }: ClusterFacts,
 ): readonly NewImage[] {
-  const changed = new Set(
-    actions.flatMap((action) => {
-      if (action.kind === 'addons-upgraded') return Object.keys(action.images);
-      return action.kind === 'objects' ? [action.digestHolder] : [];
-    }),
-  );
+  const changed = new Set(actions.flatMap((action) => kindOf(action).newImagesOf()));
   return allOf(plannedParts(input)).flatMap(({ artifacts, workloads: [workload] = [] }) => {
     if (workload === undefined || !changed.has(workload.name)) return [];
     const images: readonly string[] = (artifacts?.nodeImages ?? []).map((role) => input.release.images[role]);
@@ -103,11 +98,4 @@ export function imagesOfAddons(
     const known = new Set([...(before?.images ?? []), ...(before?.pinned ?? [])]);
     return about.pinned.filter((image) => !known.has(image)).map((image) => ({ owner: name, image }));
   });
-}
-
-function ofAction(action: Action): readonly string[] {
-  if (action.kind === 'kube-proxy-due') return ['they keep the rules of the old kube-proxy mode'];
-  return action.kind === 'objects-absent' && action.workload === DNS_CACHE_WORKLOAD
-    ? ['their pods may still ask the DNS cache, which this plan removes']
-    : [];
 }

@@ -159,18 +159,19 @@ async function planVersion(
   checkWellFormed(answer.plan, new Set(addons.given.keys()));
 
   // 7. Find the harm that needs `--allow`.
+  const intends = intendedHarm(answer.changes, context);
   const ofRollback = await checkRollbackConsent(answer.changes, look, context);
   const ofRecord = [
     ...checkRecordConsents(answer, addons.input, context),
-    ...checkOtherWorkers(answer, addons.input, source, context),
+    ...(intends.includes('cut-off') ? [] : checkOtherWorkers(answer, addons.input, source, context)),
   ];
   const ofPods = await checkPodSecurity(answer.keys, look, context);
   const ofAddons = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
   const notice = oldPluginNotice(addons.input, lastVersion);
   if (notice !== undefined) context.onProgress(notice, 'notice');
   sayUnknownNodes(look.input, answer.removals, context);
-  const intends = intendedHarm(answer.changes, context);
-  const judged = await refuseUnallowed(answer, { cluster, snapshot, intends }, { ...context, fleet });
+  const setting = { cluster, snapshot, intends, given: addons.given };
+  const judged = await refuseUnallowed(answer, setting, { ...context, fleet });
   const { plan, workloads, dependents } = judged;
   const ofMembers = [...removalConsents(answer.removals), ...memberConsents(answer.unstarted)];
   const consentsNeeded =

@@ -34,9 +34,13 @@ export async function guardPlan<P extends RunnablePlan>(given: P, asking: Asking
 }
 
 async function judged<P extends RunnablePlan>(planned: P, asking: Asking): Promise<P> {
-  const { json, snapshot, desiredCluster: cluster, intends, allowed = [] } = planned;
+  const { json, snapshot, desiredCluster: cluster, intends, given, allowed = [] } = planned;
   const purpose = { kind: 'run', consents: { allowed } } as const;
-  const { plan, workloads } = await judgeEffects(planned.plan, { cluster, snapshot, intends }, { ...asking, purpose });
+  const { plan, workloads } = await judgeEffects(
+    planned.plan,
+    { cluster, snapshot, intends, given },
+    { ...asking, purpose },
+  );
   return workloads === undefined
     ? planned
     : { ...planned, plan, json: { ...json, ...toJson(json.cluster, plan), workloads } };

@@ -28,6 +28,7 @@ it.each<[what: string, action: Action, effect: string]>([
   ['a member that leaves etcd', { kind: 'member-absent', node: 'cp-2', peerURL: 'https://10.0.0.12:2380' }, 'none -1'],
   ['the end of a control plane', { kind: 'node-stopped', units: [], items: [data], others: [] }, 'node -1'],
   ['the end of a worker', { kind: 'node-stopped', units: [], items: [], others: [] }, 'node 0'],
+  ['a reboot', { kind: 'reboot', bootId: 'b' }, 'node 0'],
   ['a defragmentation', { kind: 'etcd-defragmented', node: 'cp-1' }, 'service 0'],
   [
     'a member that moves to a control plane',

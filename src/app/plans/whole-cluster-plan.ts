@@ -173,11 +173,12 @@ export async function wholeClusterPlan(
   { snapshot }: WholeCluster,
   drafted: DeployPlan,
   context: SettleContext,
-  given?: RunnablePlan['given'],
+  readSecrets?: () => RunnablePlan['given'],
 ): Promise<RunnablePlan> {
   const { fleet } = context;
-  checkWellFormed(drafted, new Set(given?.keys()));
   const { plan, workloads } = await judgeEffects(drafted, { cluster, snapshot }, context);
+  const given = readSecrets?.();
+  checkWellFormed(drafted, new Set(given?.keys()));
   return {
     ...runnableFor(cluster, snapshot),
     isJudged: true,

@@ -1,13 +1,15 @@
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import type { SlotId } from '../../plan/plan.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
+import { COMPANY_CA_SLOTS } from '../../planners/nodes/company-ca.ts';
 import type { Harm } from '../consents/harms.ts';
 import { raise } from '../consents/missing-consents.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { judgeWorkloads, type JudgedPlan } from '../workloads/judge-workloads.ts';
 import { overwrittenFiles } from '../workloads/overwritten-files.ts';
-import { droppedEdits, loweredVersion, refuseInvalidTokens } from './judge-files.ts';
+import { droppedEdits, loweredVersion, refuseInvalidTokens, refuseRetiredCa } from './judge-files.ts';
 import { refuseFullEtcd } from './refuse-full-etcd.ts';
 
 export interface PlanSetting {
@@ -17,8 +19,16 @@ export interface PlanSetting {
   readonly snapshot: Snapshot;
   readonly removals?: readonly Removal[];
   readonly intends?: readonly Harm[] | undefined;
+  /** The values of slots that no step provides. */
+  readonly given?: ReadonlyMap<SlotId, Uint8Array> | undefined;
   /** The plan makes the cluster match its file. */
   readonly appliesFile?: true;
+}
+
+/** The certificate of the file's CA is known without its key, which an old checkout may lack. */
+function knownSlots({ cluster, given }: PlanSetting): ReadonlyMap<SlotId, Uint8Array> {
+  const chain = Buffer.from(cluster?.wide.companyCa?.chain ?? '');
+  return new Map<SlotId, Uint8Array>([[COMPANY_CA_SLOTS.certificate.slot, chain], ...(given ?? [])]);
 }
 
 /**
@@ -32,7 +42,8 @@ export async function judgeEffects(
 ): Promise<JudgedPlan> {
   const { cluster, snapshot, intends = [], appliesFile = false } = setting;
   const guards = (harm: Harm): boolean => !intends.includes(harm);
-  const files = overwrittenFiles(plan, snapshot.hosts);
+  const files = overwrittenFiles(plan, snapshot.hosts, knownSlots(setting));
+  if (guards('retired-ca')) refuseRetiredCa(files, snapshot);
   if (guards('invalid-tokens')) refuseInvalidTokens(files, snapshot);
   if (guards('full-etcd') && cluster) await refuseFullEtcd({ plan, cluster, snapshot, appliesFile }, context);
   const objections = [

@@ -1,13 +1,17 @@
 import { AppError } from '../../errors/app-error.ts';
 import { textOfFile } from '../../facts/applied-copy.ts';
-import { KUBELET_CONFIG, manifestPath, MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
+import { newCaFile } from '../../facts/ca-rotation.ts';
+import { CLUSTER_CA, KUBELET_CONFIG, manifestPath, MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
 import { imageIn, imageVersion } from '../../facts/node-versions.ts';
+import { keyDigestOf, retiredKeys } from '../../facts/retired-cas.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
+import { isIntermediate, isSame, nameOf, readCertificates } from '../../model/ca-chain.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import { ETCD_KEY } from '../../model/etcd.ts';
 import { compareVersions, isRelease } from '../../model/kubernetes-version.ts';
 import { AUDIENCES_FLAG, ISSUER_FLAG } from '../../model/token-issuers.ts';
+import { CA_FIELD } from '../../planners/nodes/company-ca.ts';
 import { tokensOfManifest } from '../../planners/settings/token-issuers.ts';
 import { manualFlags } from '../../planners/upgrade/manual-flags.ts';
 import { manualValues } from '../../planners/upgrade/manual-values.ts';
@@ -75,5 +79,36 @@ export function refuseInvalidTokens(files: Files, snapshot: Snapshot): void {
         hint: `keep ${inUse.join(', ')} in the flag --${flag}, then run the command again`,
       });
     }
+  }
+}
+
+/** A rotation brings the second one to all nodes. */
+const TRUSTED: readonly string[] = [CLUSTER_CA, newCaFile('ca.crt')];
+
+/** Throws `refused` if a node would trust a retired CA. All certificates that it has ever signed would be valid again. */
+export function refuseRetiredCa(files: Files, snapshot: Snapshot): void {
+  const trusted = files.flatMap(({ path, text = '' }) =>
+    TRUSTED.includes(path) ? readCertificates(text).slice(0, 1) : [],
+  );
+  if (trusted.length === 0 || snapshot.cluster.state !== 'known') return;
+  const present = knownHosts(snapshot).flatMap(([, host]) => readCertificates(textOfFile(host.files[CLUSTER_CA])));
+  const [[old], retired] = [present, retiredKeys(snapshot)];
+  const refusal = (why: string, otherwise: string): AppError =>
+    new AppError('refused', why, {
+      changed: 'nothing',
+      hint: `get the current cluster file${old ? `, which has the CA ${nameOf(old)}` : ''}. ${otherwise}`,
+    });
+  for (const ca of trusted.filter((each) => !present.some((other) => isSame(each, other)))) {
+    if (retired.includes(keyDigestOf(ca)))
+      throw refusal(
+        `an earlier rotation has retired the key of ${nameOf(ca)}`,
+        `For another rotation, write a new intermediate into ${CA_FIELD}`,
+      );
+    // Earlier releases of kubewright kept no record.
+    if (retired.length === 0 && old && isIntermediate(old) && ca.validFromDate < old.validFromDate)
+      throw refusal(
+        `${nameOf(ca)} is older than the cluster's CA, so an earlier rotation may have retired it`,
+        `If this cluster has never had ${nameOf(ca)}, have its certificate issued again`,
+      );
   }
 }

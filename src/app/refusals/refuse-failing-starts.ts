@@ -154,16 +154,13 @@ interface Changes {
 function changesBy(actions: readonly Action[], node: HostId, { plan, snapshot }: Planned): Changes {
   const now: View = { host: hostOf(snapshot, node), cluster: snapshot.cluster };
   const later = actions.reduce((view, action) => kindOf(action).predict(view), now);
-  const [old = {}, predicted = {}] = [now, later].map(({ host }) => (host.state === 'known' ? host.value.files : {}));
+  const [old, predicted] = [now, later].map(({ host }) => (host.state === 'known' ? host.value : undefined));
   const textOf = (file: FileFact): string | undefined =>
     file.type === 'file' ? plan.texts[file.sha256] : file.type === 'absent' ? '' : undefined;
-  const files = new Map([
-    ...Object.entries(predicted)
-      .filter(([path, file]) => stateOf(file) !== stateOf(old[path]))
-      .map(([path, file]) => [path, textOf(file)] as const),
-    ...actions.flatMap((action) => (action.kind === 'file-restored' ? [[action.path, undefined] as const] : [])),
-  ]);
-  return { files, installsPackages: actions.some(({ kind }) => kind === 'packages') };
+  const files = Object.entries(predicted?.files ?? {})
+    .filter(([path, file]) => stateOf(file) !== stateOf(old?.files[path]))
+    .map(([path, file]) => [path, textOf(file)] as const);
+  return { files: new Map(files), installsPackages: predicted?.packages !== old?.packages };
 }
 
 function stateOf(file: FileFact | undefined): string | undefined {

@@ -1,4 +1,5 @@
 import { verifyAdvice } from '../../errors/advice.ts';
+import { nodeEffectsOf } from '../../actions/kinds.ts';
 import { registeredKey } from '../../actions/kinds/membership.ts';
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { hostTraces } from '../../facts/join-state.ts';
@@ -102,9 +103,11 @@ function turnsOf(steps: readonly DeployStep[], first: readonly ExpectedMember[])
       if (turns.at(-1)?.verdict.isPermitted === true)
         members = [...members, { name: on.hostId, peerURLs: [], isLearner: false, isHealthy: true, isAwaited: false }];
     }
-    for (const { action } of actions)
-      if (action.kind === 'member-absent')
-        members = members.filter(({ name, peerURLs }) => name !== action.node && !peerURLs.includes(action.peerURL));
+    for (const effect of nodeEffectsOf(actions)) {
+      const peerURL = effect.does === 'leaves' ? effect.peerURL : undefined;
+      if (peerURL !== undefined)
+        members = members.filter(({ name, peerURLs }) => name !== effect.node && !peerURLs.includes(peerURL));
+    }
   }
   return turns;
 }

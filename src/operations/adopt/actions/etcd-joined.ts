@@ -137,6 +137,7 @@ const withMember = (view: View, peerURL: string, own: readonly EtcdMemberFact[])
 export const etcdJoinedKind: Kind<EtcdJoinedAction> = {
   words: ({ node }) => `add an etcd member on ${node} as a learner, and give it a vote when it has caught up`,
   effects: {
+    overwrites: () => [{ path: ETCD_MANIFEST }],
     members: () => 1,
     disrupts: () => ['membership'],
   },

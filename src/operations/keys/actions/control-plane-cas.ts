@@ -9,6 +9,7 @@ import {
   CA_ROTATION_DIR,
   CA_ROTATION_MARKS,
   CLUSTER_CAS,
+  newCaFile,
   SIGNING_CA,
   type TrustState,
 } from '../../../facts/ca-rotation.ts';
@@ -168,7 +169,7 @@ export const newCasKind: MeansKind<NewCasAction> = {
     given === undefined
       ? 'make new CAs for the cluster, for etcd and for the front proxy'
       : 'store the intermediate for the cluster, and make new CAs for etcd and for the front proxy',
-  effects: 'none',
+  effects: { overwrites: ({ given }) => (given ? [{ path: newCaFile('ca.crt'), content: [given.certificate] }] : []) },
   details: () => ({}),
   script: ({ given }) => ({
     shell: [

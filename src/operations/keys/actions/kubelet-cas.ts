@@ -49,7 +49,7 @@ const WORDS: Readonly<Record<KubeletCasAction['state'], (node: string) => string
 
 export const kubeletCasKind: MeansKind<KubeletCasAction> = {
   words: ({ node, state }) => WORDS[state](node),
-  effects: { restarts: () => [NODE_SERVICES.kubelet] },
+  effects: { restarts: ({ proxy }) => [NODE_SERVICES.kubelet, proxy.unit] },
   details: ({ proxy }) => ({ restarts: `kubelet, ${proxy.unit}` }),
   script: (action) => {
     const { node, state, given, certificates, proxy, issuers } = action;

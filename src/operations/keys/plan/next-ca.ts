@@ -7,7 +7,7 @@ import type { Cluster } from '../../../model/cluster.ts';
 import { obstacle, type RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
 import { CA_FIELD, knownIssuers, textOnControlPlanes } from '../../../planners/nodes/company-ca.ts';
 import { sha256 } from '../../../util/sha256.ts';
-import { keyDigestOf, retiredKeys } from '../facts/retired-cas.ts';
+import { keyDigestOf, retiredKeys } from '../../../facts/retired-cas.ts';
 import type { CaStanding } from './ca-standing.ts';
 import type { Exceptions } from './whole-cluster.ts';
 
@@ -49,11 +49,7 @@ function againstContinuing(begun: Ca, wanted: Ca): Refusal | undefined {
   );
 }
 
-function againstStarting(
-  { cluster, snapshot, allowed = [] }: Request,
-  old: X509Certificate,
-  wanted: Ca,
-): Refusal | undefined {
+function againstStarting({ cluster, allowed = [] }: Request, old: X509Certificate, wanted: Ca): Refusal | undefined {
   const { name } = cluster.wide;
   const write = `write the next intermediate into ${CA_FIELD}`;
   if (wanted === undefined) {
@@ -68,27 +64,7 @@ function againstStarting(
   // Some programs find only one of two CAs with the same name, and so does a rotation that continues.
   if (old.subject === wanted.subject) return obstacle(`the old CA also has the name ${nameOf(wanted)}`, hint);
   if (old.ca && old.publicKey.equals(wanted.publicKey)) return obstacle(`${nameOf(wanted)} has the old key`, hint);
-  return againstRetired(retiredKeys(snapshot), old, wanted);
-}
-
-/** With a retired CA, all certificates that it has ever signed would be valid again. */
-function againstRetired(
-  retired: readonly string[],
-  old: X509Certificate,
-  wanted: X509Certificate,
-): Refusal | undefined {
-  const update = `get the current cluster file, which has the CA ${nameOf(old)}`;
-  if (retired.includes(keyDigestOf(wanted)))
-    return obstacle(
-      `an earlier rotation has retired the key of ${nameOf(wanted)}`,
-      `${update}. For another rotation, write a new intermediate into ${CA_FIELD}`,
-    );
-  // Earlier releases of kubewright kept no record.
-  if (retired.length > 0 || !isIntermediate(old) || wanted.validFromDate >= old.validFromDate) return undefined;
-  return obstacle(
-    `${nameOf(wanted)} is older than the cluster's CA, so an earlier rotation may have retired it`,
-    `${update}. If this cluster has never had ${nameOf(wanted)}, have its certificate issued again`,
-  );
+  return undefined;
 }
 
 function roundsOf(request: Request, old: Ca, wanted: Ca): NextCa {

@@ -19,7 +19,7 @@ import { keepingPods, oneWorkerFirst } from '../../../planners/machine/keeping-p
 import { hostIdOfNode, servingNodes } from '../../../planners/planning/planning.ts';
 import { componentsToRestart, renewalProofs } from '../../../planners/settings/plan-certificate-renewal.ts';
 import { servingProof } from '../../../planners/settings/plan-components.ts';
-import { RETIRED_CAS_ENTRY } from '../facts/retired-cas.ts';
+import { RETIRED_CAS_ENTRY } from '../../../facts/retired-cas.ts';
 import { caStandings, type CaStanding } from './ca-standing.ts';
 import { planKubeletCertificates, servesWithCa } from './kubelet-cas.ts';
 import { restartOf, type Exceptions } from './whole-cluster.ts';

@@ -65,9 +65,10 @@ export async function planClusterCaRotation(
   const needsKey = answer.plan.steps.some(({ actions }) =>
     actions.some(({ action }) => action.kind === 'new-cas' && action.given !== undefined),
   );
-  const given = needsKey ? companyCaSecrets(cluster, { withIssuers: true, onProgress: context.onProgress }) : undefined;
+  const readSecrets = (): RunnablePlan['given'] =>
+    needsKey ? companyCaSecrets(cluster, { withIssuers: true, onProgress: context.onProgress }) : undefined;
   return {
-    ...(await wholeClusterPlan(loaded, seen, answer.plan, context, given)),
+    ...(await wholeClusterPlan(loaded, seen, answer.plan, context, readSecrets)),
     needsApply: answer.needsApply,
     isPrepared: answer.isPrepared,
     without,

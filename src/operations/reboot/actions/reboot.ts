@@ -30,7 +30,7 @@ const REBOOT = `systemctl reboot || rm -f ${REBOOTING}`;
 
 export const rebootKind: MeansKind<RebootAction> = {
   words: ({ isOptional }) => `reboot${isOptional === true ? ', if the system asks for it after the update' : ''}`,
-  effects: { restarts: () => [MACHINE] },
+  effects: { restarts: () => [MACHINE], interrupts: 'node' },
   details: () => ({ command: 'systemctl reboot', restarts: 'the machine' }),
   script: ({ bootId, isOptional }) => ({
     shell: [

@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
-import { OWN_CONFIG_MAP } from '../../../facts/adoption/adoption-state.ts';
-import type { Snapshot } from '../../../facts/snapshot.ts';
-import { sha256 } from '../../../util/sha256.ts';
+import { OWN_CONFIG_MAP } from './adoption/adoption-state.ts';
+import type { Snapshot } from './snapshot.ts';
+import { sha256 } from '../util/sha256.ts';
 
 /** The entry of kubewright's ConfigMap that lists the keys of the intermediates that rotations have replaced. */
 export const RETIRED_CAS_ENTRY = 'retired-cas';
