@@ -10,9 +10,9 @@ import type { HostFacts } from '../../facts/host-facts.ts';
 import { waitsFor } from '../../plan/waits-for.ts';
 import { guardOf } from './disruption-guard.ts';
 import { isPlanned, type DraftNeed, type StepHandle } from './step-handle.ts';
-import type { DeployPlan, DeployStep, Draft, Reach } from './step-types.ts';
+import type { DeployPlan, DeployStep, Draft, Exemption, Reach } from './step-types.ts';
 import { FREE, NodeAccount, type NodeEntry, type Standing } from './node-account.ts';
-import { END_OF_ROLLOUT, RolloutRule, type Passed } from './rollout-rule.ts';
+import { bringsChange, END_OF_ROLLOUT, RolloutRule, type Passed } from './rollout-rule.ts';
 import { DoubtfulSteps, nodesOf, onceEach } from './step-needs.ts';
 
 /**
@@ -42,6 +42,7 @@ export class DraftBoard {
   readonly texts = collectTexts();
   readonly #basis = recordBasis();
   readonly #observed: Snapshot;
+  readonly #exempt: Exemption | undefined;
   readonly #hosts: Record<HostId, Fact<HostFacts>>;
   #cluster: Snapshot['cluster'];
   readonly #readings = new Map<HostId | undefined, LastReading>();
@@ -61,7 +62,9 @@ export class DraftBoard {
   readonly #doubtfulNodes = new Set<string>();
   readonly #doubtful = new DoubtfulSteps();
 
-  constructor(observed: Snapshot) {
+  /** `exempt`: for a plan in which no draft belongs to a rolling change. */
+  constructor(observed: Snapshot, exempt?: Exemption) {
+    this.#exempt = exempt;
     this.#observed = observed;
     this.#hosts = { ...observed.hosts };
     this.#cluster = observed.cluster;
@@ -339,9 +342,21 @@ export class DraftBoard {
   }
 
   /** Notes what is known of a draft whatever becomes of it. */
-  #note({ id, reach, actions }: Draft): void {
+  #note(draft: Draft): void {
+    const { id, reach, actions } = draft;
+    this.#expectNamedChange(draft);
     if (reach !== undefined) this.#reaches.set(id, reach);
     for (const { action } of actions) this.ask(action);
+  }
+
+  /** The rollout rule cannot stop a change that it does not know. */
+  #expectNamedChange(draft: Draft): void {
+    const { id, changes = [], exempt = this.#exempt, actions } = draft;
+    const [node, { cluster }] = [hostIdOf(draft), this.#observed];
+    if (node === undefined || exempt !== undefined || changes.some((change) => change.node === node)) return;
+    const isMember = cluster.state === 'known' && Object.hasOwn(cluster.value.nodes, node);
+    if (isMember && actions.some(({ action }) => bringsChange(action)))
+      throw new Error(`${id} brings a change to ${node}, so it must name that change, or why it is exempt`);
   }
 
   #expectNoStep(id: string): void {

@@ -8,6 +8,9 @@ import type { Planned } from '../../plan/plan.ts';
 import type { NodeAccount, NodeEntry } from './node-account.ts';
 import type { StepHandle } from './step-handle.ts';
 import { means, type Draft, type Gate, type NodeChange, type Setting } from './step-types.ts';
+import { MACHINE } from '../../actions/effects.ts';
+import { CONTROL_PLANE_COMPONENTS, KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
 
 /** A node that has just had its turn may need a moment to report. */
 const DEADLINE_MS = 120_000;
@@ -23,6 +26,18 @@ export interface Passed {
 
 /** `stops`: the steps after it must not run either. */
 export type Verdict = Passed | { readonly why: string; readonly stops: boolean };
+
+const RUN_PODS: readonly string[] = [NODE_SERVICES.kubelet, NODE_SERVICES.containerd, MACHINE];
+const SETTINGS: readonly string[] = [KUBELET_CONFIG, ...CONTROL_PLANE_COMPONENTS.map(manifestPath)];
+
+/** Whether an action can put a change into effect that breaks its node. */
+export function bringsChange(action: Action): boolean {
+  const kind = kindOf(action);
+  return (
+    kind.restarts().some((unit) => RUN_PODS.includes(unit)) ||
+    kind.overwrites().some(({ path }) => SETTINGS.includes(path))
+  );
+}
 
 type Attempted = ChangeAttempt & { readonly node: string };
 

@@ -144,6 +144,15 @@ export interface NodeChange {
   readonly settings: readonly Setting[];
 }
 
+/** Why the rollout rule need not judge work that changes how a member runs (docs/design/rollouts.md). */
+export type Exemption =
+  | 'it is a cure'
+  | 'the node leaves or joins'
+  | 'its turn needs all other control planes'
+  | 'an earlier step of the turn names the change'
+  | 'the command rejects a cluster with a node that is down'
+  | 'nothing restarts, except a runtime that has stopped';
+
 /** A step as its planner drafts it, before its goals are checked. */
 export interface Draft {
   readonly id: string;
@@ -163,6 +172,8 @@ export interface Draft {
   readonly turn?: TurnOnControlPlane;
   /** The rolling change that the step belongs to. Only a step `before` it may have several nodes. */
   readonly changes?: readonly NodeChange[];
+  /** Needed in place of `changes` if an action `bringsChange`. */
+  readonly exempt?: Exemption;
   /** `before`: it only prepares the change, as a drain does. Default: it makes the whole change, and checks it. */
   readonly part?: 'before' | 'first' | 'last';
   /** Workers that go out of service with a later step, which this one prepares. */

@@ -37,6 +37,7 @@ import { settingsOf } from './settings-of.ts';
 import { isOpenOn, type Actions } from './step-rollback.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
 import { isTrustPath } from '../../shell/trust-store.ts';
+import { bringsChange } from '../board/rollout-rule.ts';
 
 /** The steps that prepare one machine. */
 export interface Preparation {
@@ -139,7 +140,8 @@ function withPodTests(planning: Planning, context: NodeContext, actions: Actions
   const restartsKubelet = actions.some(
     ({ action }) => action.kind === 'unit' && action.unit === KUBELET_UNIT && action.want === 'running',
   );
-  const isTried = (action: Action): boolean => concernsPods(action) || (restartsKubelet && concernsKubelet(action));
+  const isTried = (action: Action): boolean =>
+    bringsChange(action) || concernsPods(action) || (restartsKubelet && concernsKubelet(action));
   const start = actions.findIndex(({ action }) => isTried(action) && isOpenOn(planning, context, action));
   if (start < 0 && !hasTrace(planning, context, TEST_POD_MANIFEST)) return undefined;
   const end = actions.findLastIndex(({ action }) => isTried(action) || action.kind === 'login-checked') + 1;
@@ -193,9 +195,14 @@ function draftPrepare(
   const titleFor = (goals: readonly Action[]): string => updateTitle(goals, planning.machineKeys?.get(name));
   const ofMember = !isNew && { titleFor };
   const draft = { id: prepareId, title: 'prepare the machine', on: { hostId }, ...ofMember, needs, actions: first };
-  const changes = change === undefined ? [] : [change];
+  // `withPodTests` looks for every open action that `bringsChange`.
+  const named =
+    change === undefined
+      ? ({ exempt: 'nothing restarts, except a runtime that has stopped' } as const)
+      : { changes: [change] };
   const why = standing.is === 'left-out' ? standing.why : stopped;
-  const machine = typeof why === 'string' ? turns.refuse(prepareId, hostId, why) : turns.require({ ...draft, changes });
+  const machine =
+    typeof why === 'string' ? turns.refuse(prepareId, hostId, why) : turns.require({ ...draft, ...named });
   const title = planning.wide.pull === undefined ? 'import images' : 'pull images';
   const images = board.add({
     id: imagesId,

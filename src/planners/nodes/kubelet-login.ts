@@ -93,6 +93,7 @@ export function planSignedKubelet(
   return {
     id: `${name}/kubelet-certificate`,
     title: 'start the kubelet with a new certificate',
+    exempt: 'it is a cure',
     on: { hostId },
     needs: after(signature),
     actions: [goal({ kind: 'kubelet-client-certificate', node: name, certificate })],

@@ -32,6 +32,7 @@ export function planMemberRepair(
   const registered = board.add({
     id: `${name}/register`,
     title: 'register the node again',
+    exempt: 'it is a cure',
     on: { hostId: hostIdOfNode(context) },
     needs: after(proxy, manifests),
     actions: [
@@ -68,6 +69,7 @@ function planManifests(planning: Planning, context: NodeContext, traits: HostTra
   return planning.board.add({
     id,
     title: 'write missing manifests again',
+    exempt: 'it is a cure',
     on: { hostId },
     needs: after(prepared),
     actions: CONTROL_PLANE_COMPONENTS.map((component) =>

@@ -71,7 +71,7 @@ export const isOtherFile = ({ cluster, snapshot, memberNode }: Recipient): boole
   whyFileDiffers(cluster, snapshot, memberNode.name) !== undefined;
 
 export function planningOf({ cluster, snapshot, artifacts, release, isContent }: ContentInput): Planning {
-  const board = new DraftBoard(snapshot);
+  const board = new DraftBoard(snapshot, 'it is a cure');
   return {
     wide: cluster.wide,
     board,

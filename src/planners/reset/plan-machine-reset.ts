@@ -54,18 +54,20 @@ export function planMachineReset(
   const items = rejoins ? all.filter(({ path }) => path !== HOSTS_FILE) : all;
   const givenBack = givingBack(items, copies);
   const closed = goal({ kind: 'ledger-closed', stays, keeps, ...(keepsCopies && { keepsSnapshots: true as const }) });
+  const exempt = 'the node leaves or joins';
   if (!isBegun(ledger)) {
     // No script of kubewright ran here, so everything that runs is somebody else's.
     const work =
       copies.length === 0
         ? { title: 'remove uploaded files', actions: [closed] }
         : { title: 'delete copies of secrets', actions: [givenBack, closed] };
-    return { stays, others: [], copies, step: board.add({ id, on: { hostId }, needs, ...work }) };
+    return { stays, others: [], copies, step: board.add({ id, on: { hostId }, needs, exempt, ...work }) };
   }
   const hostsText = textWithoutEndpoint(board, hostId);
   const step = board.add({
     id,
     title: 'remove the cluster from the machine',
+    exempt,
     on: { hostId },
     needs,
     actions: [

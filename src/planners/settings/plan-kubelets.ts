@@ -122,6 +122,7 @@ function kubeletDraft(planning: Planning, context: NodeContext, change: KubeletC
   return {
     id,
     title: 'start the kubelet',
+    exempt: 'it is a cure',
     on: { hostId },
     actions: [goal(unit), means({ kind: 'nodes-ready', nodes: [name], deadlineSeconds: READY_SECONDS })],
   };

@@ -29,7 +29,8 @@ interface ImageChange extends Pick<Draft, 'id' | 'title' | 'gates'>, Pick<Compon
 /** Drafts another manifest for one static pod, without kubeadm. If it does not work, the pod gets its old manifest back. */
 export function changeImage(planning: Planning, context: NodeContext, turns: Turns, change: ImageChange): SomeStep {
   const { board } = planning;
-  const { component, text, raisesEtcdTo, isDown, lacksQuorum, ...step } = change;
+  const { component, text, raisesEtcdTo, isDown, lacksQuorum, ...names } = change;
+  const step = { ...names, exempt: isDown ? 'it is a cure' : 'its turn needs all other control planes' } as const;
   const program = CONTROL_PLANE_PROGRAMS[component];
   const [path, hostId] = [manifestPath(program), hostIdOfNode(context)];
   const [file, before] = [board.read(hostId, fileKey(path)), manifestOn(board, context.node.name, program)];

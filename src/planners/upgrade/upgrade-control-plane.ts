@@ -48,6 +48,7 @@ export function upgradeControlPlane(
     title: `${verbOf(planning)} the control plane to ${version}`,
     on: { hostId: hostIdOfNode(context) },
     gates,
+    exempt: 'its turn needs all other control planes',
     actions: [
       goal({
         kind: 'kubeadm-upgraded',

@@ -125,7 +125,7 @@ function adoptionOf({
   isContent = () => false,
 }: AdoptionInput): Adoption {
   const { wide } = cluster;
-  const board = new DraftBoard(snapshot);
+  const board = new DraftBoard(snapshot, 'the command rejects a cluster with a node that is down');
   const nodes = cluster.nodes.flatMap((node) =>
     found.nodes
       .filter(({ name }) => name === node.name)

@@ -69,7 +69,7 @@ export function planUndo({ cluster, desired, snapshot }: UndoInput): {
   readonly plan: DeployPlan;
   readonly refused: readonly RefusedStep[];
 } {
-  const board = new DraftBoard(snapshot);
+  const board = new DraftBoard(snapshot, 'it is a cure');
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const nodes = contexts.flatMap((context): readonly RecordedNode[] => {
     const host = hostOf(snapshot, hostIdOfNode(context));

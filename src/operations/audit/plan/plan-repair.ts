@@ -75,7 +75,7 @@ export function repairProbes({ findings, view }: Omit<RepairInput, 'snapshot'>):
 }
 
 function draftRepair({ findings, view, snapshot }: RepairInput): RepairPlanning {
-  const planning: RepairPlanning = { board: new DraftBoard(snapshot), view, findings, byHand: [] };
+  const planning: RepairPlanning = { board: new DraftBoard(snapshot, 'it is a cure'), view, findings, byHand: [] };
   const shared = planSharedValues(planning);
   planStableEndpoint(planning, planManifests(planning, shared));
   planLeftovers(planning);

@@ -75,7 +75,7 @@ export function planRecovery({
   dead,
   unusable,
 }: RecoveryInput): Recovery | { readonly obstacle: RecoveryObstacle } {
-  const board = new DraftBoard(snapshot);
+  const board = new DraftBoard(snapshot, 'it is a cure');
   const answer = (survival?: Survival): Recovery => ({ plan: board.plan(desired), refused: board.refused(), survival });
   const hostIds = cluster.nodes.map(({ name }) => toHostId(name));
   if (snapshot.cluster.state === 'known') {

@@ -79,7 +79,7 @@ export function planCaRotation({
   onlyPrepares,
   ...exceptions
 }: CaRotationInput): CaRotationAnswer {
-  const board = new DraftBoard(snapshot);
+  const board = new DraftBoard(snapshot, 'the command rejects a cluster with a node that is down');
   const found = caStandings(board, cluster, exceptions);
   if ('obstacle' in found) return found;
   const { standings } = found;

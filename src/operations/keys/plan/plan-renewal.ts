@@ -70,7 +70,7 @@ const READY_SECONDS = 300;
  * That needs no API server. Pure.
  */
 export function planRenewal({ cluster, desired, snapshot }: RenewalInput): RenewalAnswer {
-  const board = new DraftBoard(snapshot);
+  const board = new DraftBoard(snapshot, 'it is a cure');
   const { trusted } = compareAuthorities(snapshot.hosts, controlPlaneIds(cluster.nodes));
   const nodes = renewableNodes(board, cluster, trusted);
   const controlPlanes = nodes.filter(({ node }) => node.role === 'control-plane');

@@ -101,7 +101,7 @@ export function planSaKeyRotation({
   until,
   ...exceptions
 }: SaKeyRotationInput): SaKeyRotation | { readonly obstacle: RotationObstacle } {
-  const board = new DraftBoard(snapshot);
+  const board = new DraftBoard(snapshot, 'the command rejects a cluster with a node that is down');
   const found = wholeCluster(board, cluster, 'keep old tokens and lose the API', exceptions);
   if ('obstacle' in found) return found;
   const nodes = found.members;

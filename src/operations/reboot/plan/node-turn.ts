@@ -60,7 +60,9 @@ export function draftTurn(
       title: titleOf(reboot),
       on,
       disrupts,
-      ...(updates === undefined && { changes, part: 'first' }),
+      ...(updates === undefined
+        ? { changes, part: 'first' }
+        : { exempt: 'an earlier step of the turn names the change' }),
       actions: [means({ kind: 'reboot', bootId, ...optional })],
     });
   const gates: readonly Gate[] =
