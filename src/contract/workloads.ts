@@ -10,7 +10,7 @@ const concern = z.strictObject({
 /** What a plan does to the pods and volumes of one node. */
 export const nodeWorkloadsSchema = z.strictObject({
   node: z.string(),
-  operation: z.enum(['drain', 'removal', 'kubelet-restart', 'static-pods', 'restore']),
+  operation: z.enum(['drain', 'removal', 'kubelet-restart', 'static-pods', 'taints', 'restore']),
   moves: z
     .array(
       z.strictObject({

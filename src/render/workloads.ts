@@ -18,6 +18,7 @@ const OPERATIONS: Readonly<Record<NodeWorkloadsJson['operation'], string>> = {
   removal: 'removal',
   'kubelet-restart': 'restart of the kubelet',
   'static-pods': 'larger static pods',
+  taints: 'new taints',
   restore: 'restore',
 };
 

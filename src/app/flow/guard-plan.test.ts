@@ -1,26 +1,38 @@
+import { X509Certificate } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { issue } from '../../../test/lab-support/company-ca.ts';
 import type { Action } from '../../actions/action.ts';
 import { MACHINE, type Effects } from '../../actions/effects.ts';
 import type { MeansKind } from '../../actions/kind.ts';
+import { kindOf } from '../../actions/kinds.ts';
 import { registry } from '../../actions/registry.ts';
+import { actionExamples } from '../../actions/testing/action-examples.ts';
 import { VirtualClock } from '../../engine/virtual-clock.ts';
-import { KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { OWN_CONFIG_MAP } from '../../facts/adoption/adoption-state.ts';
+import { CLUSTER_CA, KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
+import { keyDigestOf, RETIRED_CAS_ENTRY } from '../../facts/retired-cas.ts';
 import { budgetJson, nodeJson, podJson, requesting } from '../../facts/workloads/testing/api-objects.ts';
 import { nodePatch } from '../../facts/writes/api-write.ts';
+import { foreignObjects } from '../../model/foreign.ts';
+import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { collectTexts } from '../../plan/texts.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
 import { NodeAccount } from '../../planners/board/node-account.ts';
-import { means, type Draft } from '../../planners/board/step-types.ts';
+import { means, type Draft, type Exemption } from '../../planners/board/step-types.ts';
 import { withFields, withValue } from '../../planners/documents/yaml-edit.ts';
+import { backupKeySlot } from '../../planners/planning/restoration.ts';
 import { applyOn, never, planOn } from '../../sim/deployment.ts';
 import { copyWorld } from '../../sim/grow-world.ts';
 import { SimOperator } from '../../sim/sim-operator.ts';
 import { SimWorld } from '../../sim/sim-world.ts';
 import { fileWith } from '../../sim/testing/small-file.ts';
 import { parseConsent } from '../consents/consent-words.ts';
-import type { Harm } from '../consents/harms.ts';
+import { OF_RESTORE, type Harm } from '../consents/harms.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import { guardPlan } from './guard-plan.ts';
 
@@ -92,6 +104,10 @@ type Case = readonly [node: string, effects: Effects<Action>];
 
 const evicting = (node: string): Case => ['cp-1', { nodes: () => [{ does: 'evicts', node }] }];
 const restarting = (node: string, unit: string): Case => [node, { restarts: () => [unit] }];
+const tainting = (effect: string): Case => [
+  'cp-1',
+  { nodes: () => [{ does: 'taints', node: 'w-2', taints: [{ key: 'gpu', effect }] }] },
+];
 const generating = (node: string): Case => [node, { overwrites: () => [{ path: KUBELET_CONFIG }] }];
 
 function editing(node: string, path: string, edit: (text: string) => string | undefined, more = {}): Case {
@@ -133,6 +149,7 @@ describe('a new kind that only declares its effect', () => {
     ['reboots without a drain', 'pod-loss', `${ENDED} w-1`, restarting('w-1', MACHINE), restarting('cp-1', MACHINE)],
     ['reserves memory', 'pod-loss', `${ENDED} w-2`, reserving('3Gi'), reserving('1Gi')],
     ['enlarges a static pod', 'pod-loss', `${ENDED} cp-1`, requestingMemory('3Gi'), requestingMemory('1Gi')],
+    ['sets a taint that ends pods', 'pod-loss', `${ENDED} w-2`, tainting('NoExecute'), tainting('NoSchedule')],
     ['lowers etcd', 'downgrade', 'rolls etcd back', running('etcd', '3.5.0-0'), running('etcd', '3.9.0-0')],
     [
       'lowers the scheduler',
@@ -196,9 +213,81 @@ describe('a new kind that only declares its effect', () => {
     expect([closing('w-1', 'w-2'), closing('w-1')]).toEqual(['refused', 'planned']);
   });
 
+  it('is judged for the pods that an earlier step has moved', async () => {
+    const moving = delicate();
+    const nodes = ['cp-1', 'w-1'].map((name) => nodeJson(name));
+    moving.workloads = { nodes, pods: [podJson('big-1', 'w-1', { spec: requesting({ memory: '2Gi' }) })] };
+    const [node, grows] = requestingMemory('3Gi');
+    const drain = means({ kind: 'node-drained', node: 'w-1' });
+    const draft = draftWith(grows, node);
+    expect(await refusalOf(draft, {}, moving)).toBeUndefined();
+    expect(await refusalOf({ ...draft, actions: [drain, ...draft.actions] }, {}, moving)).toContain(`${ENDED} cp-1`);
+  });
+
+  it('trusts a retired CA only in a restore', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'kw-retired-'));
+    const [retired, other] = ['retired', 'other'].map((name) => readFileSync(issue(folder, name).certificate));
+    rmSync(folder, { recursive: true });
+    const recorded = { [RETIRED_CAS_ENTRY]: keyDigestOf(new X509Certificate(retired!)) };
+    if (snapshot.cluster.state !== 'known') throw new Error('the cluster does not answer');
+    const seen = snapshot.cluster.value;
+    const configMaps = { ...seen.configMaps, ...foreignObjects({ [OWN_CONFIG_MAP]: recorded }) };
+    const slot = backupKeySlot('ca.crt');
+    const bringing = (certificate: Uint8Array) => ({
+      snapshot: { ...snapshot, cluster: known({ ...seen, configMaps }) },
+      given: new Map([[slot.slot, certificate]]),
+    });
+    const draft = draftWith({ overwrites: () => [{ path: CLUSTER_CA, content: [slot] }] }, 'cp-1');
+    const ofRestore = { ...draft, actions: [means({ kind: 'place-secret', path: CLUSTER_CA, slot })] };
+    for (const each of [draft, ofRestore]) {
+      expect(await refusalOf(each, bringing(retired!))).toMatch(/^refused: .*retired the key of CN=retired/);
+      expect(await refusalOf(each, { ...bringing(retired!), intends: OF_RESTORE })).toBeUndefined();
+      expect(await refusalOf(each, bringing(other!))).toBeUndefined();
+    }
+  });
+
+  it.each([restarting('w-1', NODE_SERVICES.kubelet), restarting('w-1', MACHINE), generating('w-1')])(
+    'must name the change that it brings to %s, or an exemption',
+    (node, effects) => {
+      const add = (draft: Partial<Draft>, exempt?: Exemption): string =>
+        new DraftBoard(snapshot, exempt).addMeans({ ...draftWith(effects, node), ...draft }).state;
+      const naming = (name: string) => ({ changes: [{ node: name, topic: 'kubelet', settings: [] } as const] });
+      for (const draft of [{}, { changes: [] }, naming('w-2')]) expect(() => add(draft)).toThrow('must name');
+      expect([
+        add(naming(node)),
+        add({ exempt: 'it is a cure' }),
+        add({}, 'it is a cure'),
+        add({ on: { hostId: toHostId('new-1') } }),
+      ]).toEqual(['planned', 'planned', 'planned', 'planned']);
+    },
+  );
+
   it('restarts etcd only in its turn', () => {
     const board = new DraftBoard(snapshot);
     expect(() => board.addMeans(draftWith({ disrupts: () => ['etcd'] }, 'cp-1'))).toThrow('turn');
     expect(new DraftBoard(snapshot).addMeans(draftWith('none', 'cp-1')).state).toBe('planned');
+  });
+});
+
+describe('the effects of existing kinds', () => {
+  const refusalFor = (node: string, action: Action) =>
+    refusalOf({ id: `${node}/step`, title: 'step', on: { hostId: toHostId(node) }, actions: [means(action)] });
+
+  it('have the taints of the cluster file', async () => {
+    const taints = [{ key: 'gpu', value: '', effect: 'NoExecute' }] as const;
+    const action = { kind: 'node-settings', node: 'w-2', labels: {}, taints, dropLabels: [], dropTaints: [] } as const;
+    expect(await refusalFor('cp-1', action)).toContain('some pods would be ended on w-2');
+  });
+
+  it('have a unit that os.files names without its type', async () => {
+    const action = { kind: 'units-restarted', units: ['containerd'], ifRunning: [] } as const;
+    expect(await refusalFor('w-2', action)).toContain('w-2 would not work');
+    expect(kindOf(action).disrupts()).toEqual(['runtime']);
+  });
+
+  it("have the kubelet's restart for a component that is down", async () => {
+    const action = actionExamples.find((each) => each.kind === 'component-settings')!;
+    expect(await refusalFor('w-1', action)).toBeUndefined();
+    expect(await refusalFor('w-1', { ...action, isDown: true })).toContain('some pods would be ended on w-1');
   });
 });

@@ -64,8 +64,7 @@ export function judgeBackends(question: BackendQuestion, facts: WorkloadFacts): 
   const served = backends.map((backend) => [backend, servingPods(backend, index)] as const);
   const steps = question.plan.steps.map(({ actions }) => actions.map(({ action }) => action));
   const [closed, emptied] = [new Set<string>(), new Set<string>()];
-  const moved = new Map<Pod, string>();
-  const nodeOf = (pod: Pod): string => moved.get(pod) ?? pod.node;
+  const nodeOf = (pod: Pod): string => index.nodeOf(pod);
   return steps.flatMap((actions, position) => {
     const effects = actions.flatMap((action) => kindOf(action).nodes());
     for (const effect of effects) follow(effect, closed, emptied);
@@ -82,7 +81,7 @@ export function judgeBackends(question: BackendQuestion, facts: WorkloadFacts): 
       for (const pod of pods.filter((each) =>
         kept.some((drain) => drain.node === nodeOf(each) && !isKept(each, drain)),
       ))
-        moved.set(pod, nextNodeOf(pod, pods, moment));
+        index.move(pod, nextNodeOf(pod, pods, moment));
     return outages;
   });
 }
@@ -90,8 +89,11 @@ export function judgeBackends(question: BackendQuestion, facts: WorkloadFacts): 
 /** The scheduler spreads replicas if it can. A pod without another node comes back to its own. */
 function nextNodeOf(pod: Pod, replicas: readonly Pod[], { places, closed, nodeOf }: Moment): string {
   if (pod.sort !== 'plain' || pod.controller === undefined) return nodeOf(pod);
-  const without = (nodes: readonly string[]): string | undefined =>
-    new Placement(places, new Set([...closed, ...nodes])).nodeFor(pod);
+  const without = (nodes: readonly string[]): string | undefined => {
+    const placement = new Placement(places, new Set([...closed, ...nodes]));
+    placement.place(pod);
+    return placement.nodeFor(pod);
+  };
   return without(replicas.map(nodeOf)) ?? (ignoresCordon(pod) ? undefined : without([])) ?? nodeOf(pod);
 }
 

@@ -49,7 +49,8 @@ type Context = Pick<SettleContext, 'fleet' | 'signal' | 'purpose' | 'onProgress'
 /**
  * Judges what a plan does to the user's pods and volumes, before anything is cordoned. For a plan that will run, throws
  * `refused` if a loss or a blocked drain is not allowed.
- * Asks the cluster only if the plan drains or removes a node, restarts a kubelet, or enlarges a static pod.
+ * Asks the cluster only if the plan drains or removes a node, restarts a kubelet, enlarges a static pod,
+ * or sets a taint that ends pods.
  */
 export async function judgeWorkloads(
   plan: DeployPlan,

@@ -4,7 +4,6 @@ import { DRAINED_ANNOTATION, type ClusterFacts } from '../../facts/cluster-facts
 import type { NodeMaintenance } from '../../facts/workloads/judge-maintenance.ts';
 import { lacking } from '../../facts/workloads/amounts.ts';
 import { staticPodIn } from '../../facts/workloads/static-pod.ts';
-import type { Pod } from '../../facts/workloads/workload-facts.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { toHostId, type HostId } from '../../plan/plan.ts';
 import type { DeployPlan, DeployStep } from '../../planners/board/step-types.ts';
@@ -33,33 +32,38 @@ export interface PlanBackground {
 }
 
 const KEEPS_NONE = { keepsSystemPods: false, keeps: undefined };
-const STARTS_KUBELET: readonly string[] = [NODE_SERVICES.kubelet, 'kubelet', MACHINE];
+const STARTS_KUBELET: readonly string[] = [NODE_SERVICES.kubelet, MACHINE];
 
 /**
- * What a plan does to the pods of each node of the cluster.
+ * What a plan does to the pods of the nodes of the cluster, in its order.
  * It follows from the effects of the actions, so no planner can forget to say it.
  */
 export function maintenanceOf(plan: DeployPlan, background: PlanBackground): readonly NodeMaintenance[] {
   const [{ steps, texts }, { cluster, snapshot, nodes, removals, hasCrashed }] = [plan, background];
-  const found = new Map<string, NodeMaintenance>(
-    removals.map((removal) => [removal.node, { node: removal.node, leaves: leavingOf(removal) }]),
-  );
+  const leaving = new Map(removals.map((removal) => [removal.node, leavingOf(removal)]));
   const isContinued =
     hasCrashed || removals.some(({ node }) => nodes[node]?.annotations[DRAINED_ANNOTATION] !== undefined);
   const generatedConfig = configsOfFile(cluster, snapshot);
-  const drained = new Set<string>();
-  const note = (node: string, change: (now: NodeMaintenance) => Partial<NodeMaintenance>): void => {
-    const now = found.get(node) ?? { node };
-    if (Object.hasOwn(nodes, node)) found.set(node, { ...now, ...change(now) });
-  };
+  const found: NodeMaintenance[] = [];
+  const [drained, judged, restarted, growing] = [
+    new Set<string>(),
+    new Set<string>(),
+    new Set<string>(),
+    new Set<string>(),
+  ];
   const follow = (effect: NodeEffect, { id }: DeployStep): void => {
-    if (effect.does === 'returns') drained.delete(effect.node);
+    const { node } = effect;
+    if (effect.does === 'returns') drained.delete(node);
+    if (effect.does === 'taints' && effect.taints.some((taint) => taint.effect === 'NoExecute'))
+      found.push({ node, taints: effect.taints });
     if (effect.does !== 'evicts' && effect.does !== 'releases') return;
+    drained.add(node);
+    if (judged.has(node)) return;
+    judged.add(node);
     const [how, { keepsSystemPods = false, keeps }] = [effect.does, effect.does === 'evicts' ? effect : KEEPS_NONE];
-    drained.add(effect.node);
-    note(effect.node, ({ drain, leaves }) => ({
-      drain: drain ?? { how, together: id, canWait: leaves === undefined || isContinued, keepsSystemPods, keeps },
-    }));
+    const leaves = leaving.get(node);
+    const drain = { how, together: id, canWait: leaves === undefined || isContinued, keepsSystemPods, keeps };
+    found.push({ node, drain, ...(leaves && { leaves }) });
   };
   /** A kubelet reads its new configuration when it starts next. */
   const unread = new Map<string, OverwrittenFile>();
@@ -68,39 +72,32 @@ export function maintenanceOf(plan: DeployPlan, background: PlanBackground): rea
     const config = file && (file.text === undefined ? generatedConfig(node) : fieldsIn(file.text));
     const isDrained = drained.has(node) || nodes[node]?.annotations[DRAINED_ANNOTATION] === 'true';
     unread.delete(node);
-    note(node, (now) =>
-      now.restart !== undefined && config === undefined
-        ? {}
-        : { restart: { config, was: config && configOn(snapshot.hosts[node]), isDrained } },
-    );
+    if (config !== undefined || !restarted.has(node))
+      found.push({ node, restart: { config, was: config && configOn(snapshot.hosts[node]), isDrained } });
+    restarted.add(node);
   };
-  const manifests: OverwrittenFile[] = [];
+  const start = ({ node, text, before }: OverwrittenFile): void => {
+    const pod = text === undefined ? undefined : staticPodIn(text, node);
+    if (pod === undefined) return;
+    if (lacking(pod.requests, staticPodIn(before, node)?.requests ?? {}).length > 0) growing.add(node);
+    found.push({ node, staticPods: [pod] });
+  };
   for (const step of steps) {
     const { on, actions } = step;
     for (const effect of nodeEffectsOf(actions)) follow(effect, step);
     if (!('hostId' in on) || !Object.hasOwn(nodes, on.hostId)) continue;
-    for (const file of overwrittenFiles({ steps: [step], texts }, snapshot.hosts)) {
-      if (file.path === KUBELET_CONFIG) unread.set(file.node, file);
-      if (file.path.startsWith(`${MANIFESTS_DIR}/`)) manifests.push(file);
-    }
+    const files = overwrittenFiles({ steps: [step], texts }, snapshot.hosts);
+    for (const file of files) if (file.path === KUBELET_CONFIG) unread.set(file.node, file);
     const units = actions.flatMap(({ action }) => kindOf(action).restarts());
     if (units.some((unit) => STARTS_KUBELET.includes(unit))) restart(on.hostId);
+    for (const file of files) if (file.path.startsWith(`${MANIFESTS_DIR}/`)) start(file);
   }
-  for (const [node, own] of Map.groupBy(manifests, (each) => each.node)) {
-    const staticPods = growingPods(own);
-    if (staticPods !== undefined) note(node, () => ({ staticPods }));
-  }
-  return [...found.values()];
-}
-
-/** The static pods that these manifests start. Undefined unless one requests more than the pod that it replaces. */
-function growingPods(manifests: readonly OverwrittenFile[]): readonly Pod[] | undefined {
-  const changes = manifests.flatMap(({ node, text, before }) => {
-    const pod = text === undefined ? undefined : staticPodIn(text, node);
-    return pod === undefined ? [] : [{ pod, old: staticPodIn(before, node) }];
-  });
-  const grows = changes.some(({ pod, old }) => lacking(pod.requests, old?.requests ?? {}).length > 0);
-  return grows ? changes.map(({ pod }) => pod) : undefined;
+  const matters = ({ node, drain, staticPods }: NodeMaintenance): boolean =>
+    Object.hasOwn(nodes, node) &&
+    (drain !== undefined || !leaving.has(node)) &&
+    (staticPods === undefined || growing.has(node));
+  const undrained = [...leaving].filter(([node]) => !judged.has(node) || !Object.hasOwn(nodes, node));
+  return [...undrained.map(([node, leaves]) => ({ node, leaves })), ...found.filter(matters)];
 }
 
 /** Local volumes are bound to the name of a node, and lie on its machine. They need both. */

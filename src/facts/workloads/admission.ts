@@ -1,7 +1,7 @@
 import { lacking, minus, plus } from './amounts.ts';
 import type { Concern } from './concern.ts';
 import { tolerates, wantsNode } from './selectors.ts';
-import { idOf, type Amounts, type Place, type Pod } from './workload-facts.ts';
+import { idOf, type Amounts, type NodeTaint, type Place, type Pod } from './workload-facts.ts';
 
 const CRITICAL_PRIORITY = 2_000_000_000;
 /** Settings of the kubelet change only these. Device plugins report the others again. */
@@ -29,6 +29,8 @@ export interface Admissions {
   /** The pods of the node that have not ended. */
   readonly pods: readonly Pod[];
   readonly restarts: boolean;
+  /** Taints that the node gets before. */
+  readonly taints: readonly NodeTaint[];
   /** Whether the restarted kubelet no longer allows a sysctl. */
   readonly forbids: (sysctl: string) => boolean;
   /** Static pods that start afterwards, in this order. Each replaces the pod of its name. */
@@ -36,17 +38,29 @@ export interface Admissions {
 }
 
 /**
- * The pods that a kubelet ends by itself. That is no eviction, so budgets do not count. After a restart, it admits its
+ * The pods that a kubelet ends by itself, or that a taint ends. That is no eviction, so budgets do not count. After a restart, it admits its
  * static pods, and then all others from the oldest to the newest (`HandlePodAdditions`).
  */
-export function judgeAdmissions({ node, pods, restarts, forbids, staticPods }: Admissions): readonly Concern[] {
+export function judgeAdmissions({ node, pods, restarts, taints, forbids, staticPods }: Admissions): Admitted {
   const live = pods.filter(({ deleted }) => deleted === undefined).toSorted(byAdmission);
-  const empty: Admitted = { pods: [], free: node.allocatable, concerns: [] };
-  const running = restarts
-    ? live.reduce((now, pod) => admitAgain(now, pod, { node, forbids }), empty)
-    : live.reduce(adding, empty);
-  return staticPods.reduce(replace, running).concerns;
+  const added = taints.filter(({ key, value = '', effect }) =>
+    node.taints.every((old) => old.key !== key || old.effect !== effect || (old.value ?? '') !== value),
+  );
+  const next = (now: Admitted, pod: Pod): Admitted => {
+    const taint = expelling(pod, added);
+    if (taint !== undefined)
+      return rejecting(
+        now,
+        pod,
+        `it does not tolerate the new taint ${taint.key}:NoExecute, so Kubernetes deletes it whatever its budget allows`,
+      );
+    return restarts ? admitAgain(now, pod, { node, forbids }) : adding(now, pod);
+  };
+  return staticPods.reduce(replace, live.reduce(next, { pods: [], free: node.allocatable, concerns: [] }));
 }
+
+const expelling = ({ sort, tolerations }: Pod, taints: readonly NodeTaint[]): NodeTaint | undefined =>
+  taints.find((each) => sort !== 'static' && each.effect === 'NoExecute' && !tolerates(tolerations, each));
 
 function admitAgain(now: Admitted, pod: Pod, { node, forbids }: Pick<Admissions, 'node' | 'forbids'>): Admitted {
   const sysctl = pod.sysctls?.find(forbids);
@@ -105,9 +119,9 @@ function whyUnfit(pod: Pod, node: Place): string | undefined {
   if (pod.sort === 'static') return undefined;
   if (!wantsNode(pod, node))
     return 'the labels of the node no longer match its node selector or affinity (NodeAffinity)';
-  const taint = node.taints.find(
-    (each) =>
-      each.effect === 'NoExecute' && !each.key.startsWith('node.kubernetes.io/') && !tolerates(pod.tolerations, each),
+  const taint = expelling(
+    pod,
+    node.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/')),
   );
   return taint && `it does not tolerate the taint ${taint.key}`;
 }

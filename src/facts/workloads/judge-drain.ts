@@ -56,7 +56,8 @@ const about = (pod: Pod, effect: Concern['effect'], why: string): Concern => ({
 
 /**
  * Judges the pods of a node with the filters of `kubectl drain` (kubectl/pkg/drain/filters.go), the eviction API, and
- * the room on other nodes.
+ * the room on other nodes. Pods that earlier drains have moved here need room and use up budgets. The rest was said of
+ * them on their first node.
  */
 export function judgeDrain(drain: Drain, index: WorkloadIndex, placement: Placement): DrainVerdict {
   const isOrphan = ({ sort, namespace, controller }: Pod): boolean =>
@@ -77,14 +78,15 @@ export function judgeDrain(drain: Drain, index: WorkloadIndex, placement: Placem
     ),
   );
   const blocked = drain.how === 'evicts' ? blockedPods(live, homeless, drain, index) : new Map<Pod, Concern>();
+  const own = (some: readonly Pod[]): readonly Pod[] => some.filter(({ node }) => node === drain.node);
   const concerns = [
     ...unmanaged.filter(({ deleted }) => deleted === undefined).map((pod) => lost(pod, drain)),
     ...[...blocked].map(([pod, concern]) => withPolicy(pod, concern, drain.policy)),
     ...[...homeless].map(([pod, noPlace]) => pending(pod, noPlace, drain)),
-    ...live.flatMap((pod) => ofScratch(pod, drain)),
-    ...replaced.flatMap((pod) => ofHostData(pod, drain, index)),
-    ...live.flatMap((pod) => (drain.how === 'evicts' && !blocked.has(pod) ? (judgeWait(pod, index) ?? []) : [])),
-    ...pods.flatMap((pod) => ofDelays(pod, drain)),
+    ...own(live).flatMap((pod) => ofScratch(pod, drain)),
+    ...own(replaced).flatMap((pod) => ofHostData(pod, drain, index)),
+    ...own(live).flatMap((pod) => (drain.how === 'evicts' && !blocked.has(pod) ? (judgeWait(pod, index) ?? []) : [])),
+    ...own(pods).flatMap((pod) => ofDelays(pod, drain)),
   ];
   return {
     moves: live.filter((pod) => replaced.includes(pod) && !homeless.has(pod) && !blocked.has(pod)),
@@ -119,7 +121,7 @@ function lost(pod: Pod, { how }: Drain): Concern {
 function blockedPods(
   pods: readonly Pod[],
   homeless: ReadonlyMap<Pod, NoPlace>,
-  { canWait, spent }: Drain,
+  { node, canWait, spent }: Drain,
   index: WorkloadIndex,
 ): ReadonlyMap<Pod, Concern> {
   const blocked = new Map<Pod, Concern>();
@@ -127,8 +129,11 @@ function blockedPods(
   const leftIn = (budget: Budget): number => allowedBy(budget, { index, canWait: true }) - (spent.get(budget) ?? 0);
   for (const pod of pods) {
     const [concern, budget] = [judgeEviction(pod, { index, canWait }), countingBudget(pod, index.budgetsOf(pod))];
-    if (concern !== undefined) blocked.set(pod, concern);
-    else if (budget !== undefined && leftIn(budget) <= 0)
+    const isSpent = budget !== undefined && leftIn(budget) <= 0;
+    // The facts do not show the state of a replacement, and its node is a guess.
+    if (pod.node !== node && isSpent) continue;
+    if (pod.node === node && concern !== undefined) blocked.set(pod, concern);
+    else if (isSpent)
       blocked.set(pod, {
         ...about(
           pod,

@@ -15,8 +15,11 @@ import {
   pinnedTo,
   podJson,
   requesting,
+  spreading,
   volumeJson,
 } from './testing/api-objects.ts';
+import { staticPodIn } from './static-pod.ts';
+import { busyCluster } from './testing/busy-cluster.ts';
 import { drain, upgrade, factsOf, judge, like, web } from '../testing/maintenance-bench.ts';
 
 const removal: NodeMaintenance = { ...drain, leaves: { forGood: true, keepsDisks: false } };
@@ -145,6 +148,75 @@ describe('a pod has nowhere to go', () => {
     expect(lines.flatMap((line) => /^cannot-move pod shop\/(\S+) \[blocked-drain\]/.exec(line)?.[1] ?? [])).toEqual(
       blocked,
     );
+  });
+});
+
+describe('pods that earlier steps have moved', () => {
+  const TAINTED = { spec: { taints: [{ key: 'old', effect: 'NoSchedule' }] } };
+  const turn = (node: string): NodeMaintenance => ({ node, drain: { how: 'evicts', together: node, canWait: true } });
+  const after = (lists: ListedWorkloads, ...nodes: readonly NodeMaintenance[]) => judge(lists, drain, { nodes });
+  const flagged = (lines: readonly string[]) => lines.filter((line) => /\[[a-z-]{2,}\]/.test(line));
+  const pair = (spec: object = {}): ListedWorkloads => ({
+    pods: [podJson('web-1', 'w-1', { spec }), podJson('web-2', 'w-2', { spec })],
+    budgets: [budgetJson('web', [1, 2])],
+  });
+
+  it('block the next drain if their first node takes them no more', () =>
+    expect(
+      flagged(after({ ...pair(), nodes: [nodeJson('w-1', TAINTED), nodeJson('w-2')] }, turn('w-1'), turn('w-2'))),
+    ).toEqual(
+      like(/^cannot-move pod shop\/web-1 \[blocked-drain\] once it has moved here from w-1, .* only 1 of its 2/),
+    ));
+
+  it.each<readonly [string, object, number]>([
+    ['no rules', {}, 2],
+    ['half a node each', requesting({ memory: '1900Mi' }), 2],
+    ['anti-affinity and one spare node', avoiding('web'), 3],
+    ['a spread constraint and one spare node', spreading('web'), 3],
+    ['a whole node each, and one spare node', requesting({ memory: '3Gi' }), 3],
+  ])('are listed once in a healthy upgrade, with %s', (_what, spec, size) => {
+    const names = ['w-1', 'w-2', 'w-3'].slice(0, size);
+    const upgraded = names.flatMap((node) => [turn(node), { node, restart: { config: {}, isDrained: true } }]);
+    const lists = { ...pair(spec), nodes: names.map((name) => nodeJson(name)) };
+    expect(after(lists, ...upgraded)).toEqual(['moves web-1', 'moves web-2']);
+  });
+
+  it('need no flag in the upgrade of a busy cluster', () => {
+    const names = Array.from({ length: 12 }, (_, number) => `w-${number}`);
+    expect(flagged(after(busyCluster(names, 300), ...names.map(turn)))).toEqual([]);
+  });
+
+  it('need the flag for their data only once', () => {
+    const state = { metadata: ownedBy('StatefulSet', 'db'), spec: { volumes: [{ name: 'data', emptyDir: {} }] } };
+    expect(flagged(after({ pods: [podJson('db-0', 'w-1', state)] }, turn('w-1'), turn('w-2')))).toHaveLength(1);
+  });
+
+  const server = staticPodIn(
+    JSON.stringify({ metadata: { name: 'api' }, spec: { priority: 2_000_001_000, ...requesting({ memory: '3Gi' }) } }),
+    'w-2',
+  )!;
+  const grows: NodeMaintenance = { node: 'w-2', staticPods: [server] };
+  const reserves: NodeMaintenance = { ...restart({ kubeReserved: { memory: '3Gi' } }), node: 'w-2' };
+  const big = podJson('big-1', 'w-1', { spec: requesting({ memory: '2Gi' }) });
+
+  it.each([grows, reserves])('are ended by a later step that takes their room', (step) => {
+    expect(flagged(after({ pods: [big] }, turn('w-1'), step))).toEqual(
+      like(/^ended pod shop\/big-1 \[pod-loss\] once it has moved here from w-1/),
+    );
+    expect(after({ pods: [big] }, step, turn('w-1'))).toEqual(like(/^nowhere-to-go .* too little memory/));
+  });
+
+  it('are safe from it if the scheduler has an emptier node, or if they have left again', () => {
+    const pods = [big, podJson('small-1', 'w-2', { spec: requesting({ memory: '500Mi' }) })];
+    const nodes = ['w-1', 'w-2', 'w-3'].map((name) => nodeJson(name));
+    expect(flagged(after({ nodes, pods }, turn('w-1'), grows))).toEqual([]);
+    expect(flagged(after({ pods }, turn('w-1'), turn('w-2'), grows))).toEqual([]);
+  });
+
+  it('do not go to a node that has left', () => {
+    const nodes = ['w-1', 'w-2', 'w-3'].map((name) => nodeJson(name));
+    expect(flagged(after({ nodes, pods: [big] }, { ...removal, node: 'w-3' }, turn('w-1'), grows))).toHaveLength(1);
+    expect(after({ pods: [web] }, { ...removal, node: 'w-2' }, turn('w-1'))).toEqual(like(/there is no other node/));
   });
 });
 

@@ -4,21 +4,32 @@ import { allocatableWith } from './allocatable.ts';
 import type { Concern } from './concern.ts';
 import type { Course } from './homecoming.ts';
 import { judgeDrain, type Drain, type DrainVerdict } from './judge-drain.ts';
-import { Placement, Places } from './placement.ts';
+import { Moves, type Turn } from './moves.ts';
+import { Places } from './placement.ts';
 import { selectsNode } from './selectors.ts';
 import { isWithdrawn } from './sysctls.ts';
-import { hasEnded, type Budget, type Place, type Pod, type Volume, type WorkloadFacts } from './workload-facts.ts';
+import {
+  hasEnded,
+  idOf,
+  type Budget,
+  type NodeTaint,
+  type Place,
+  type Pod,
+  type Volume,
+  type WorkloadFacts,
+} from './workload-facts.ts';
 import { WorkloadIndex } from './workload-index.ts';
 
 type KubeletConfig = Readonly<Record<string, unknown>>;
 
-/** What a plan does to one node. */
+/** What steps of a plan do to one node, in the order of these fields. */
 export interface NodeMaintenance {
   readonly node: string;
   /** `together`: drains with the same text overlap, so their nodes take no pods from each other. */
   readonly drain?: Pick<Drain, 'how' | 'canWait' | 'keepsSystemPods' | 'keeps'> & { readonly together: string };
   /** `forGood`: no node of this name takes pods afterwards. */
   readonly leaves?: { readonly forGood: boolean; readonly keepsDisks: boolean };
+  readonly taints?: readonly NodeTaint[];
   /**
    * `config`: the new KubeletConfiguration, if it changes. `was`: the old one.
    * `isDrained`: only while the node is drained.
@@ -28,11 +39,12 @@ export interface NodeMaintenance {
     readonly was?: KubeletConfig | undefined;
     readonly isDrained: boolean;
   };
-  /** The static pods that start again, in their order. Absent unless one of them requests more than before. */
+  /** The static pods that start again, in their order. */
   readonly staticPods?: readonly Pod[];
 }
 
 export interface Maintenance {
+  /** In the order of the plan. A node may have several entries, but only one with `drain` or `leaves`. */
   readonly nodes: readonly NodeMaintenance[];
   /** Nodes that join, and nodes whose labels or taints the plan changes. Both happen before a node leaves. */
   readonly arrivals: readonly Place[];
@@ -45,30 +57,31 @@ export interface Maintenance {
 
 export interface NodeVerdict extends DrainVerdict {
   readonly node: string;
-  readonly operation: 'drain' | 'removal' | 'kubelet-restart' | 'static-pods';
+  readonly operation: 'drain' | 'removal' | 'kubelet-restart' | 'static-pods' | 'taints';
 }
 
 const NOTHING: DrainVerdict = { moves: [], concerns: [], unmanaged: [] };
 
 /**
- * Judges what drains, removals, restarts of kubelets and larger static pods do to the pods and volumes of each node.
- * Each drain is judged for the pods that its node has now. A node that is not drained and loses no pod is left out.
+ * Judges what drains, removals, taints, restarts of kubelets and larger static pods do to the pods and volumes of each
+ * node. Each finds the pods where the earlier ones have left them. A node that is not drained and loses no pod is left out.
  */
 export function judgeMaintenance(
   { nodes, arrivals, policy, finishes, kubeletFolders }: Maintenance,
   facts: WorkloadFacts,
 ): readonly NodeVerdict[] {
-  const index = new WorkloadIndex(facts, finishes);
-  const present = new Places(index, facts.nodes);
-  const later =
-    arrivals.length === 0
-      ? present
-      : new Places(index, [...new Map([...facts.nodes, ...arrivals].map((place) => [place.name, place])).values()]);
+  const [start, index] = [new WorkloadIndex(facts), new WorkloadIndex(facts, finishes)];
+  const present = new Places(start, facts.nodes);
+  const later = [...new Map([...facts.nodes, ...arrivals].map((place) => [place.name, place])).values()];
   const staysClosed = ({ node, drain, leaves }: NodeMaintenance): boolean =>
     drain !== undefined && leaves === undefined && finishes?.has(node) === false;
-  const placementOf = placements(nodes, staysClosed, [present, later]);
+  const moves = new Moves(
+    index,
+    later,
+    nodes.flatMap((each) => turnOf(each, staysClosed(each))),
+  );
   const course = {
-    places: [...new Set([present, later])],
+    places: arrivals.length === 0 ? [present] : [present, new Places(start, later)],
     emptied: emptiedOf(nodes, present, finishes),
     waiting: facts.pods.filter((pod) => pod.node === '' && !hasEnded(pod)),
   };
@@ -82,28 +95,48 @@ export function judgeMaintenance(
   );
   const lasting = facts.volumes.filter(({ claim }) => !ephemeral.has(claim));
   const spentForGood = new Map<Budget, number>();
-  return nodes.flatMap((maintenance): readonly NodeVerdict[] => {
+  const judge = (maintenance: NodeMaintenance, place: Place): DrainVerdict => {
     const { node, drain, leaves } = maintenance;
-    const place = present.byName.get(node);
-    if (place === undefined) return [];
     const returns = leaves?.forGood !== true;
+    const losesDisks = leaves?.keepsDisks === false;
     const spent = returns && !staysClosed(maintenance) ? new Map<Budget, number>() : spentForGood;
     const drained =
       drain === undefined
         ? NOTHING
-        : judgeDrain(
-            { node, ...drain, returns, losesDisks: gone.has(node), kubeletFolders, course, policy, spent },
-            index,
-            placementOf(maintenance),
-          );
-    const used = new Set(gone.has(node) ? index.podsOn(node).flatMap((pod) => index.volumesOf(pod)) : []);
+        : moves.drain(node, (placement) => {
+            const verdict = judgeDrain(
+              { node, ...drain, returns, losesDisks, kubeletFolders, course, policy, spent },
+              index,
+              placement,
+            );
+            return { ...verdict, concerns: withOrigins(verdict.concerns, node, index.podsOn(node)) };
+          });
+    const used = new Set(losesDisks ? start.podsOn(node).flatMap((pod) => start.volumesOf(pod)) : []);
     const concerns = [
-      ...(gone.has(node) ? judgeLocalVolumes(lasting, { node: place, staying, used }) : []),
+      ...(losesDisks ? judgeLocalVolumes(lasting, { node: place, staying, used }) : []),
       ...drained.concerns,
-      ...(leaves === undefined ? ofKubelet(place, maintenance, index) : []),
+      ...(leaves === undefined ? ofKubelet(place, maintenance, moves) : []),
     ];
-    const isUntouched = (leaves ?? drain) === undefined && concerns.length === 0;
-    return isUntouched ? [] : [{ ...drained, node, operation: operationOf(maintenance), concerns }];
+    return { ...drained, moves: drained.moves.filter((pod) => pod.node === node), concerns };
+  };
+  const judged = nodes.flatMap((each) => {
+    const place = present.byName.get(each.node);
+    return place === undefined ? [] : [{ each, verdict: judge(each, place) }];
+  });
+  return [...Map.groupBy(judged, ({ each }) => each.node)]
+    .flatMap(([node, own]): readonly NodeVerdict[] => {
+      const concerns = own.flatMap(({ verdict }) => verdict.concerns);
+      const first = own.find(({ each }) => each.leaves ?? each.drain) ?? own.find(({ verdict }) => verdict.concerns[0]);
+      return first === undefined ? [] : [{ ...first.verdict, node, operation: operationOf(first.each), concerns }];
+    })
+    .toSorted((a, b) => Number(b.operation === 'removal') - Number(a.operation === 'removal'));
+}
+
+/** Says how a pod of another node comes to be on this one. */
+function withOrigins(concerns: readonly Concern[], node: string, pods: readonly Pod[]): readonly Concern[] {
+  return concerns.map((concern) => {
+    const pod = pods.find((each) => each.node !== node && concern.object === `pod ${idOf(each)}`);
+    return pod ? { ...concern, why: `once it has moved here from ${pod.node}, ${concern.why}` } : concern;
   });
 }
 
@@ -121,55 +154,36 @@ function emptiedOf(
   );
 }
 
-function operationOf({ drain, leaves, restart }: NodeMaintenance): NodeVerdict['operation'] {
+function operationOf({ drain, leaves, restart, taints }: NodeMaintenance): NodeVerdict['operation'] {
   if (leaves !== undefined) return 'removal';
   if (drain !== undefined) return 'drain';
+  if (taints !== undefined) return 'taints';
   return restart === undefined ? 'static-pods' : 'kubelet-restart';
 }
 
 /**
  * The pods of all nodes that leave for good share the room that is left, and so do those of all nodes that stay drained.
- * A pod that first moves to another of these nodes must leave that one too. Other drains give the room back.
+ * A pod that first moves to another of these nodes must leave that one too.
  */
-function placements(
-  nodes: readonly NodeMaintenance[],
-  staysClosed: (maintenance: NodeMaintenance) => boolean,
-  [present, later]: readonly [Places, Places],
-): (maintenance: NodeMaintenance) => Placement {
-  const keyOf = (each: NodeMaintenance): string => {
-    const { node, drain, leaves } = each;
-    if (leaves !== undefined) return leaves.forGood ? 'for good' : `alone ${node}`;
-    return staysClosed(each) ? 'drained' : `with ${drain?.together ?? node}`;
-  };
-  const away = new Map<string, Set<string>>();
-  for (const each of nodes) away.set(keyOf(each), (away.get(keyOf(each)) ?? new Set<string>()).add(each.node));
-  const made = new Map<string, Placement>();
-  return (maintenance) => {
-    const key = keyOf(maintenance);
-    const placement =
-      made.get(key) ?? new Placement(maintenance.leaves === undefined ? present : later, away.get(key) ?? new Set());
-    made.set(key, placement);
-    return placement;
-  };
+function turnOf({ node, drain, leaves }: NodeMaintenance, staysClosed: boolean): readonly Turn[] {
+  if (leaves !== undefined) return [{ node, key: leaves.forGood ? 'for good' : `alone ${node}`, leaves }];
+  return drain === undefined ? [] : [{ node, key: staysClosed ? 'drained' : `with ${drain.together}` }];
 }
 
-function ofKubelet(
-  node: Place,
-  { restart, staticPods = [] }: NodeMaintenance,
-  index: WorkloadIndex,
-): readonly Concern[] {
-  if (restart === undefined && staticPods.length === 0) return [];
-  // Static pods change after the node is back, when the evicted pods may have returned.
-  const isEmptied = restart?.isDrained === true && staticPods.length === 0;
-  const pods = index.activeOn(node.name).filter(({ sort }) => !isEmptied || sort !== 'plain');
+/** Judges the pods that are on a node by now, and records what it has afterwards. */
+function ofKubelet(place: Place, maintenance: NodeMaintenance, moves: Moves): readonly Concern[] {
+  const { restart, taints = [], staticPods = [] } = maintenance;
+  if (restart === undefined && taints.length + staticPods.length === 0) return [];
+  const index = moves.settled();
+  const node = afterRestart({ ...place, allocatable: index.allocatableOf(place) }, restart);
+  const pods = index.activeOn(node.name).filter(({ sort }) => restart?.isDrained !== true || sort !== 'plain');
   const forbids = (sysctl: string): boolean => isWithdrawn(sysctl, restart?.was, restart?.config);
-  return judgeAdmissions({
-    node: afterRestart(node, restart),
-    pods,
-    restarts: restart !== undefined,
-    forbids,
-    staticPods,
-  });
+  const after = judgeAdmissions({ node, pods, restarts: restart !== undefined, taints, forbids, staticPods });
+  const kept = new Set(after.pods);
+  for (const pod of pods) if (!kept.has(pod)) index.move(pod);
+  for (const pod of staticPods) if (kept.has(pod)) index.move(pod, node.name);
+  if (node.allocatable !== undefined) index.resize(node.name, node.allocatable);
+  return withOrigins(after.concerns, node.name, pods);
 }
 
 function afterRestart(node: Place, restart: NodeMaintenance['restart']): Place {

@@ -23,10 +23,11 @@ class Tally {
   constructor({ domains, byNode, counts }: PodGroup, away: ReadonlySet<string>) {
     const nodes = away.size < byNode.size ? [...away] : [...byNode.keys()].filter((node) => away.has(node));
     this.domains = domains;
-    this.leaving = new Set(nodes.flatMap((node) => byNode.get(node) ?? []).filter(({ sort }) => sort === 'plain'));
+    const leavingOf = (node: string): readonly Pod[] => byNode.get(node)?.filter(({ sort }) => sort === 'plain') ?? [];
+    this.leaving = new Set(nodes.flatMap(leavingOf));
     this.#before = counts;
     this.#occupied = counts.size;
-    for (const { node } of this.leaving) this.add(node, -1);
+    for (const node of nodes) this.add(node, -leavingOf(node).length);
   }
 
   get isEmpty(): boolean {
@@ -65,6 +66,10 @@ export class Neighbours {
   constructor(groups: PodGroups, away: ReadonlySet<string>) {
     this.#groups = groups;
     this.#away = away;
+  }
+
+  movedTo(pod: Pod): string | undefined {
+    return this.#moved.get(pod);
   }
 
   move(pod: Pod, node: string): void {

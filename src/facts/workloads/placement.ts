@@ -7,14 +7,13 @@ import { isKeptOffByCordon, isSilent, selectsNode, taintsAgainst, wantsNode } fr
 import type { Amounts, Place, Pod, Volume } from './workload-facts.ts';
 import { append, type WorkloadIndex } from './workload-index.ts';
 
-/** What stays the same for all drains of a plan. */
+/** The nodes that may take pods, with what all drains of a plan share. */
 export class Places {
   readonly index: WorkloadIndex;
   readonly all: readonly Place[];
   readonly byName: ReadonlyMap<string, Place>;
   readonly byLabel: NodesByLabel;
   readonly groups: PodGroups;
-  readonly #free = new Map<string, Amounts | undefined>();
 
   constructor(index: WorkloadIndex, all: readonly Place[]) {
     this.index = index;
@@ -22,15 +21,6 @@ export class Places {
     this.groups = new PodGroups(index, all);
     this.byName = new Map(all.map((place) => [place.name, place]));
     this.byLabel = new NodesByLabel(all);
-    for (const { name, allocatable } of all)
-      this.#free.set(
-        name,
-        allocatable && index.activeOn(name).reduce((free, { requests }) => minus(free, requests), allocatable),
-      );
-  }
-
-  freeOn(node: string): Amounts | undefined {
-    return this.#free.get(node);
   }
 }
 
@@ -68,7 +58,11 @@ export class Placement {
   /** The search starts after the last node that took a pod. That spreads the pods, as the scheduler does. */
   #next = 0;
 
-  constructor(places: Places, away: ReadonlySet<string>) {
+  readonly #further: number;
+
+  /** `further`: the search goes on for so many nodes after the first that fits, and takes the emptiest. */
+  constructor(places: Places, away: ReadonlySet<string>, further = 0) {
+    this.#further = further;
     this.#places = places;
     this.#away = away;
     this.#neighbours = new Neighbours(places.groups, away);
@@ -85,10 +79,9 @@ export class Placement {
     return answer;
   }
 
-  /** The node that takes the pod's replacement, if there is one. */
+  /** The node that `place` has found for the pod's replacement. */
   nodeFor(pod: Pod): string | undefined {
-    this.place(pod);
-    return [...this.#placed].find(([, pods]) => pods.includes(pod))?.[0];
+    return this.#neighbours.movedTo(pod);
   }
 
   #search(pod: Pod): NoPlace | undefined {
@@ -107,13 +100,16 @@ export class Placement {
     if (stranded !== undefined) return stranded;
     const filters = this.#neighbours.filtersOf(pod);
     const reasons = new Map<string, NoPlace[]>();
-    for (let tried = 0; tried < all.length; tried += 1) {
+    const fitting: { readonly node: Place; readonly tried: number; readonly room: number }[] = [];
+    for (let tried = 0; tried < all.length && tried <= (fitting[0]?.tried ?? tried) + this.#further; tried += 1) {
       const node = all[(this.#next + tried) % all.length];
       if (node === undefined || this.#away.has(node.name)) continue;
       const reason = this.#whyNever(pod, node, filters) ?? this.#whyNotNow(pod, node);
-      if (reason === undefined) return this.#reserve(pod, node, tried);
-      append(reasons, reason.why, reason);
+      if (reason === undefined) fitting.push({ node, tried, room: this.#roomAfter(pod, node) });
+      else append(reasons, reason.why, reason);
     }
+    const [best] = fitting.toSorted((a, b) => b.room - a.room);
+    if (best !== undefined) return this.#reserve(pod, best.node, best.tried);
     const found = [...reasons.values()].flat();
     const answer = {
       why: noneTakesIt([...reasons].map(([why, { length }]) => [why, length])),
@@ -135,8 +131,16 @@ export class Placement {
     return { why, isCertain: true, countsDrained: false };
   }
 
-  #reserve(pod: Pod, { name }: Place, tried: number): undefined {
-    const free = this.#freeOn(name);
+  /** As the scheduler's score `LeastAllocated`. The number of pods stands for those without requests. */
+  #roomAfter({ requests }: Pod, node: Place): number {
+    const [all, free] = [this.#places.index.allocatableOf(node), this.#freeOn(node)];
+    const share = (name: string): number =>
+      all && free ? ((free[name] ?? 0) - (requests[name] ?? 0)) / (all[name] || 1) : 1;
+    return share('cpu') + share('memory') + share('pods');
+  }
+
+  #reserve(pod: Pod, node: Place, tried: number): undefined {
+    const [{ name }, free] = [node, this.#freeOn(node)];
     this.#free.set(name, free && minus(free, pod.requests));
     append(this.#placed, name, pod);
     this.#neighbours.move(pod, name);
@@ -144,15 +148,16 @@ export class Placement {
     return undefined;
   }
 
-  #freeOn(node: string): Amounts | undefined {
-    return this.#free.get(node) ?? this.#places.freeOn(node);
+  #freeOn(node: Place): Amounts | undefined {
+    return this.#free.get(node.name) ?? this.#places.index.freeOn(node);
   }
 
   #whyNever(pod: Pod, node: Place, filters: readonly Filter[]): NoPlace | undefined {
     const why = whyExcluded(pod, node, this.#places.index);
     if (why !== undefined) return { why, isCertain: true };
     // The drain of a broken node may be part of its cure, which another broken node must not prevent.
-    if (node.staysDown) return { why: 'down', isCertain: !isSilent(this.#places.byName.get(pod.node)) };
+    if (node.staysDown)
+      return { why: 'down', isCertain: !isSilent(this.#places.byName.get(this.#places.index.nodeOf(pod))) };
     return filters.reduce<NoPlace | undefined>((found, filter) => found ?? filter(node), undefined);
   }
 
@@ -167,7 +172,7 @@ export class Placement {
       ),
     );
     if (port !== undefined) return notNow(`host port ${port.port} in use`);
-    const free = this.#freeOn(node.name);
+    const free = this.#freeOn(node);
     const [short] = free === undefined ? [] : lacking(pod.requests, free);
     return short === undefined ? undefined : notNow(short === 'pods' ? 'too many pods' : `too little ${short}`);
   }

@@ -10,12 +10,12 @@ export interface Domains {
   readonly sizes: ReadonlyMap<string, number>;
 }
 
-/** The pods that a rule counts, where they run now. */
+/** The pods that a rule counts, where the index has them. */
 export interface PodGroup {
   readonly domains: Domains;
-  readonly byNode: ReadonlyMap<string, readonly Pod[]>;
+  readonly byNode: Map<string, Pod[]>;
   /** The number of pods by domain. Domains without pods are left out. */
-  readonly counts: ReadonlyMap<string, number>;
+  readonly counts: Map<string, number>;
 }
 
 /**
@@ -27,11 +27,18 @@ export class PodGroups {
   readonly #nodes: readonly Place[];
   readonly #domains = new Map<string, Domains>();
   readonly #groups = new Map<string, PodGroup>();
+  readonly #ofPod = new Map<Pod, PodGroup[]>();
   #repelling: ReadonlyMap<Pod, readonly PodGroup[]> | undefined;
 
   constructor(index: WorkloadIndex, nodes: readonly Place[]) {
     this.#index = index;
     this.#nodes = nodes;
+    index.onMove((pod, from, to) => {
+      for (const group of this.#ofPod.get(pod) ?? []) {
+        leave(group, pod, from);
+        enter(group, pod, to);
+      }
+    });
   }
 
   /** The pods that all of these terms select. */
@@ -40,7 +47,7 @@ export class PodGroups {
       const [first = [], ...others] = terms.map((term) => this.#index.selectedBy(term));
       const sets = others.map((pods) => new Set(pods));
       const pods = first.filter((pod) => sets.every((set) => set.has(pod)));
-      return groupOf(pods, this.#domainsOf(topologyKey));
+      return this.#groupOf(pods, this.#domainsOf(topologyKey));
     });
   }
 
@@ -73,8 +80,17 @@ export class PodGroups {
           ? []
           : this.#index.selected(pod.namespace, selector).filter(({ deleted }) => deleted === undefined);
       const domains = remembered(this.#domains, ofNodes, () => domainsOf(this.#nodes.filter(counts), topologyKey));
-      return groupOf(pods, domains);
+      return this.#groupOf(pods, domains);
     });
+  }
+
+  #groupOf(pods: readonly Pod[], domains: Domains): PodGroup {
+    const group: PodGroup = { domains, byNode: new Map(), counts: new Map() };
+    for (const pod of pods.filter((each) => !hasEnded(each))) {
+      enter(group, pod, this.#index.nodeOf(pod));
+      append(this.#ofPod, pod, group);
+    }
+    return group;
   }
 
   #domainsOf(topologyKey: string): Domains {
@@ -88,7 +104,7 @@ export class PodGroups {
         remembered(owners, JSON.stringify(term), () => ({ term, pods: [] })).pods.push(pod);
     const repelling = new Map<Pod, PodGroup[]>();
     for (const { term, pods } of owners.values()) {
-      const group = groupOf(pods, this.#domainsOf(term.topologyKey));
+      const group = this.#groupOf(pods, this.#domainsOf(term.topologyKey));
       for (const pod of this.#index.selectedBy(term)) append(repelling, pod, group);
     }
     return repelling;
@@ -106,12 +122,19 @@ function domainsOf(nodes: readonly Place[], topologyKey: string): Domains {
   return { byNode, sizes };
 }
 
-function groupOf(pods: readonly Pod[], domains: Domains): PodGroup {
-  const [byNode, counts] = [new Map<string, Pod[]>(), new Map<string, number>()];
-  for (const pod of pods.filter((each) => !hasEnded(each))) {
-    const domain = domains.byNode.get(pod.node);
-    append(byNode, pod.node, pod);
-    if (domain !== undefined) counts.set(domain, (counts.get(domain) ?? 0) + 1);
-  }
-  return { domains, byNode, counts };
+function enter(group: PodGroup, pod: Pod, node: string): void {
+  append(group.byNode, node, pod);
+  addCount(group, node, 1);
+}
+
+function leave(group: PodGroup, pod: Pod, node: string): void {
+  group.byNode.set(node, group.byNode.get(node)?.filter((other) => other !== pod) ?? []);
+  addCount(group, node, -1);
+}
+
+function addCount({ domains, counts }: PodGroup, node: string, pods: number): void {
+  const domain = domains.byNode.get(node);
+  if (domain === undefined) return;
+  counts.set(domain, (counts.get(domain) ?? 0) + pods);
+  if (counts.get(domain) === 0) counts.delete(domain);
 }

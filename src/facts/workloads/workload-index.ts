@@ -1,8 +1,12 @@
+import { remembered } from '../../util/remembered.ts';
+import { minus } from './amounts.ts';
 import { selects } from './selectors.ts';
 import {
   hasEnded,
+  type Amounts,
   type Budget,
   type LabelSelector,
+  type Place,
   type Pod,
   type PodTerm,
   type Volume,
@@ -50,6 +54,7 @@ function byNamespace(pods: readonly Pod[]): ReadonlyMap<string, LabelIndex> {
 /**
  * Answers questions about pods without a search through all of them.
  * So the time of a judgement grows with the cluster, not with its square.
+ * A judge that follows a plan records in it what each step leaves behind.
  */
 export class WorkloadIndex {
   readonly facts: WorkloadFacts;
@@ -61,6 +66,10 @@ export class WorkloadIndex {
   readonly #faulty = new Map<Budget, Pod[]>();
   readonly #awaited = new Map<Budget, Pod[]>();
   readonly #volumes = new Map<string, Volume[]>();
+  readonly #moved = new Map<Pod, string>();
+  readonly #followers: ((pod: Pod, from: string, to: string) => void)[] = [];
+  readonly #allocatable = new Map<string, Amounts>();
+  readonly #free = new Map<string, Amounts>();
 
   /** `finishes`: see `Maintenance`. */
   constructor(facts: WorkloadFacts, finishes: ReadonlySet<string> = new Set()) {
@@ -96,6 +105,44 @@ export class WorkloadIndex {
       const lists = pod.fault !== undefined && resumed.size === 0 ? this.#faulty : this.#awaited;
       for (const budget of budgets) append(lists, budget, pod);
     }
+  }
+
+  /** The node of a pod, or of its replacement after the moves so far. `pod.node` is where it was before the plan. */
+  nodeOf(pod: Pod): string {
+    return this.#moved.get(pod) ?? pod.node;
+  }
+
+  /** Without a node, the pod ends. A `Placement` from before is no longer valid. */
+  move(pod: Pod, to = ''): void {
+    const from = this.nodeOf(pod);
+    this.#byNode.set(
+      from,
+      this.podsOn(from).filter((other) => other !== pod),
+    );
+    append(this.#byNode, to, pod);
+    this.#moved.set(pod, to);
+    for (const node of [from, to]) this.#free.delete(node);
+    for (const follow of this.#followers) follow(pod, from, to);
+  }
+
+  onMove(follow: (pod: Pod, from: string, to: string) => void): void {
+    this.#followers.push(follow);
+  }
+
+  resize(node: string, allocatable: Amounts): void {
+    this.#allocatable.set(node, allocatable);
+    this.#free.delete(node);
+  }
+
+  allocatableOf({ name, allocatable }: Place): Amounts | undefined {
+    return this.#allocatable.get(name) ?? allocatable;
+  }
+
+  freeOn(node: Place): Amounts | undefined {
+    const all = this.allocatableOf(node);
+    const left = (start: Amounts): Amounts =>
+      this.activeOn(node.name).reduce((free, { requests }) => minus(free, requests), start);
+    return all && remembered(this.#free, node.name, () => left(all));
   }
 
   podsOn(node: string): readonly Pod[] {
