@@ -98,7 +98,8 @@ function judgeRemains({ machines, cluster }: SimWorld): readonly string[] {
 /** Applies the rules of `verify` that need neither pods nor a network. They read nothing that a planner made. */
 function judgeRules(expected: ExpectedCluster, snapshot: Snapshot, { wide }: Cluster): readonly string[] {
   const parts = partListsOf({ wide }, snapshot);
-  const input = { expected, parts, snapshot, reach: {}, podView: unknown('there are no pods here'), now: new Date() };
+  const podView = unknown('there are no pods here');
+  const input = { expected, parts, settings: [], snapshot, reach: {}, podView, now: new Date() };
   const rules = [
     ...identityRules,
     kubeletCertificate,

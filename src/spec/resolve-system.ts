@@ -8,12 +8,14 @@ import { DATA_DIRS, PLAIN_SYSTEM, sysctlValue, type NodeSystem } from '../model/
 import { isWithinRange } from '../model/ranges.ts';
 import type { ClusterScoped } from '../model/scope.ts';
 import { canonicalJson, compareStrings } from '../util/canonical-json.ts';
+import { isFields } from '../util/fields.ts';
 import { mergeTrees, type Tree } from '../util/merge-trees.ts';
 import { containerdDropIn } from './containerd-toml.ts';
 import { withoutRepeatedFields } from './repeated-fields.ts';
 import type { ClusterFile, NodeEntry, PoolEntry } from './schema.ts';
 
 type Spec = ClusterFile['spec'];
+type Os = NonNullable<NodeEntry['os']>;
 type Level = Pick<NodeEntry, 'os' | 'containerd'> & {
   readonly kubelet?: { readonly dataDir?: string | undefined } | undefined;
 };
@@ -36,7 +38,6 @@ export function systemResolver(spec: Spec): (node: NodeEntry) => NodeSystem | un
 }
 
 function merged(levels: readonly Level[]): NodeSystem | undefined {
-  const oses = levels.flatMap(({ os }) => os ?? []);
   const dataDirOf = (program: keyof typeof DATA_DIRS): string | undefined => {
     const path = levels.flatMap((level) => level[program]?.dataDir ?? []).at(-1);
     return path === DATA_DIRS[program] ? undefined : path;
@@ -46,19 +47,13 @@ function merged(levels: readonly Level[]): NodeSystem | undefined {
     levels.flatMap(({ containerd }) => containerd ?? []),
     containerdDataDir,
   );
-  const sysctls = new Map(
-    oses.flatMap((os) =>
-      Object.entries(os.sysctls).map(([name, value]) => [name, sysctlValue(String(value))] as const),
-    ),
-  );
-  const hosts = new Map(
-    oses.flatMap((os) => Object.entries(os.hosts ?? {}).map(([name, given]) => [name, addressesOf(given)] as const)),
-  );
+  const given = levels
+    .flatMap(({ os }) => (os === undefined ? [] : Object.entries<unknown>(valuesOf(os))))
+    .filter(([, value]) => !['[]', '{}'].includes(JSON.stringify(value)));
+  const byKey = Object.fromEntries(Map.groupBy(given, ([key]) => key));
   const system: NodeSystem = {
-    packages: sortedSet(oses.flatMap(({ packages }) => packages)),
-    modules: sortedSet(oses.flatMap(({ modules }) => modules.map((name) => name.replaceAll('-', '_')))),
-    sysctls: Object.fromEntries([...sysctls].toSorted(([a], [b]) => compareStrings(a, b))),
-    ...(hosts.size > 0 && { hosts: Object.fromEntries([...hosts].toSorted(([a], [b]) => compareStrings(a, b))) }),
+    ...PLAIN_SYSTEM,
+    ...mapValues(byKey, (entries) => mergedValue(entries.map(([, value]) => value))),
     ...(containerdConfig !== undefined && { containerdConfig }),
     ...(containerdDataDir !== undefined && { containerdDataDir }),
     ...(kubeletDataDir !== undefined && { kubeletDataDir }),
@@ -66,11 +61,27 @@ function merged(levels: readonly Level[]): NodeSystem | undefined {
   return canonicalJson(system) === canonicalJson(PLAIN_SYSTEM) ? undefined : system;
 }
 
-const addressesOf = (given: string | readonly string[]): readonly string[] => [
-  ...new Set([given].flat().map(canonicalIPv6)),
-];
+/** A key of `os` does not compile without its field in `NodeSystem`. `withUserFiles` reads the two that name files. */
+function valuesOf({ files: _files, trustedCAs: _cas, ...os }: Os): Pick<NodeSystem, keyof typeof os> {
+  return {
+    ...os,
+    modules: os.modules.map((name) => name.replaceAll('-', '_')),
+    sysctls: mapValues(os.sysctls, (value) => sysctlValue(String(value))),
+    hosts: mapValues(os.hosts ?? {}, (given) => [...new Set([given].flat().map(canonicalIPv6))]),
+  };
+}
 
-const sortedSet = (names: readonly string[]): readonly string[] => [...new Set(names)].toSorted(compareStrings);
+/** Sorted, so that the order in the file does not matter. */
+function mergedValue(values: readonly unknown[]): unknown {
+  if (values.every(Array.isArray)) return [...new Set(values.flat())].toSorted(compareStrings);
+  if (!values.every(isFields)) return values.at(-1);
+  return Object.fromEntries(
+    values.flatMap((each) => Object.entries(each)).toSorted(([a], [b]) => compareStrings(a, b)),
+  );
+}
+
+const mapValues = <A, B>(record: Readonly<Record<string, A>>, change: (value: A) => B): Readonly<Record<string, B>> =>
+  Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value)]));
 
 /** The node's own fields of KubeletConfiguration, over those of its pool. */
 export function ownKubeletConfig(spec: Spec, node: NodeEntry): Tree {

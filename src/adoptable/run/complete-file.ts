@@ -13,6 +13,7 @@ import { canonicalJson } from '../../util/canonical-json.ts';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
 import { KUBESPRAYS_RESOLVED } from '../../shell/resolver-shell.ts';
 import { laterFindings, splitLater } from './later-keys.ts';
+import { aboutKey } from '../../planners/machine/settings/node-settings.ts';
 
 /** The cluster file with the settings of the running cluster. Nothing is written yet. */
 export interface CompletedFile {
@@ -23,21 +24,16 @@ export interface CompletedFile {
 }
 
 /**
- * Keys that an adoption carries out, or that describe only the workstation.
+ * Keys that an adoption carries out, or that describe only the workstation. Settings of nodes say so themselves.
  * Any other would change the cluster in a way that `--undo` does not know. Most of those wait (`later-keys.ts`).
  */
-const OF_NODES = 'role|labels|taints|ssh|hold|os\\.(sysctls|hosts|trustedCAs)';
 const CARRIED_OUT = new RegExp(
   `^(apiVersion|kind|metadata|spec\\.(${[
-    'kubernetes|ssh|network|dns|proxy|registries|rollout|distribution|defaults|kubeProxy|controlPlane',
-    'cloudProvider|otherWorkers|(nodes\\.)?kubelet\\.extraArgs|nodes\\.extraAddresses',
-    `os\\.files\\.${KUBESPRAYS_RESOLVED}`,
-    'os\\.(sysctls|hosts|trustedCAs)|(containerd|kubelet)\\.(config|dataDir)|' +
-      'addons\\.metricsServer|endpoint\\.(mode|workerPort|kubeVip|external)',
-    'kubelet\\.(allowedAddresses|listenOn)|machines\\.(selinux|reservedCgroups)',
-    `nodes\\.(${OF_NODES}|name|address|ipv6Address|kubeVip|pool|apiServer|controllerManager|` +
-      'scheduler|etcd|(containerd|kubelet)\\.(config|dataDir))',
-    `pools\\.[^.]+\\.(${OF_NODES}|maxUnavailable|kubelet|containerd)`,
+    'kubernetes|ssh|network|dns|rollout|distribution|defaults|kubeProxy|controlPlane|cloudProvider|otherWorkers',
+    'addons\\.metricsServer|endpoint\\.(mode|external)',
+    '(nodes|pools\\.[^.]+)\\.(name|role|ssh|hold|pool|maxUnavailable|address|ipv6Address|extraAddresses)',
+    // The adoption reads these from the nodes.
+    `pools\\.[^.]+\\.containerd|os\\.files\\.${KUBESPRAYS_RESOLVED}`,
   ].join('|')}))(\\.|$)`,
 );
 const SHOWN_CHARACTERS = 160;
@@ -65,7 +61,8 @@ export function completeFile(given: LoadedCluster, notes: Notes): CompletedFile 
   const evidence = [...addresses, ...notes.settings].flatMap((setting) => write(document, setting, notes));
   // These keys now have the values of the running cluster.
   const read = notes.settings.flatMap((setting) => (setting.node === undefined ? [`${setting.path.join('.')}.`] : []));
-  const isCarriedOut = (key: string): boolean => CARRIED_OUT.test(key) || read.some((own) => `${key}.`.startsWith(own));
+  const isCarriedOut = (key: string): boolean =>
+    aboutKey(key)?.adoption === 'applied' || CARRIED_OUT.test(key) || read.some((own) => `${key}.`.startsWith(own));
   const { now, later } = splitLater(document.toJS());
   for (const key of new Set(keysOf(now).filter((each) => !isCarriedOut(each))))
     notes.reject('adopt-file', `${path} has ${key}`, {

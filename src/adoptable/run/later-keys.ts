@@ -1,3 +1,4 @@
+import { aboutKey } from '../../planners/machine/settings/node-settings.ts';
 import type { Finding } from '../../rules/finding.ts';
 import { KUBESPRAYS_RESOLVED } from '../../shell/resolver-shell.ts';
 import { isFields } from '../../util/fields.ts';
@@ -5,21 +6,19 @@ import { BASE_SPEC, KUBELET_DROP_INS } from '../facts/survey.ts';
 
 /**
  * Keys that the cluster does not show, and whose effect `--undo` could not take back.
- * They stay in the file, and the adoption works without them.
+ * They stay in the file, and the adoption works without them. Settings of nodes say so themselves.
  */
-const LATER = new RegExp(
-  String.raw`^spec\.(podSecurity|monitoring|network\.policy|backup|addons\.(gateway|charts|manifests)|` +
-    String.raw`machines\.(swap|kernelModules|firewall|nodeNetworks|apiClients)|` +
-    String.raw`(nodes\.|pools\.[^.]+\.)?os\.(packages|modules|files\.(?<file>.+)))$`,
-);
+const LATER = /^spec\.(podSecurity|monitoring|network\.policy|addons\.(gateway|charts|manifests))$/;
 
 /** The adoption reads these from the nodes, and its settings of the kubelet and of containerd rely on them. */
 const isReadFromNodes = (path: string): boolean =>
   path === KUBESPRAYS_RESOLVED || path === BASE_SPEC || KUBELET_DROP_INS.some((each) => path.startsWith(`${each}/`));
 
 function isLater(key: string): boolean {
-  const match = LATER.exec(key);
-  return match !== null && !isReadFromNodes(match.groups?.['file'] ?? '');
+  // Each entry of `os.files` counts by itself.
+  const [ofFiles, path] = /\.os\.files(?:\.(.+))?$/.exec(key) ?? [];
+  if (ofFiles !== undefined && (path === undefined || isReadFromNodes(path))) return false;
+  return LATER.test(key) || aboutKey(key)?.adoption === 'later';
 }
 
 /** The content of a cluster file without the keys that wait for the first `apply`, and those keys. */

@@ -76,7 +76,7 @@ it.each([
     const diagnosis = await world.clock.drive(diagnoseDamage({ snapshot }, { ...requestWith([ALL]), comparesData }));
     expect(diagnosis.seen.hashes).toHaveLength(size);
     const [parts, podView] = [partListsOf(cluster), unknownFact(NO_PODS)];
-    const input = { expected: expectedOf(cluster), snapshot, parts, reach: {}, podView, now: new Date() };
+    const input = { expected: expectedOf(cluster), snapshot, parts, settings: [], reach: {}, podView, now: new Date() };
     const notices = reportOf(input, diagnosis, new Map()).findings.filter(({ code }) => code === 'not-checked');
     expect(
       notices.map(({ severity, evidence }) => [severity, evidence.map((line) => line.includes('100 MB'))]),

@@ -11,7 +11,7 @@ import { podSecurityOf } from '../../model/pod-security.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
 import { defaultsOfCluster, wantedDefaults } from '../../planners/changes/cluster-record.ts';
 import { CLUSTER_NAMESPACES } from '../../planners/files/api-server.ts';
-import type { ChangedKey } from '../../planners/settings/changed-keys.ts';
+import type { ChangedKey } from '../../planners/changes/changed-key.ts';
 import { allowFlags } from '../consents/consent-words.ts';
 import { allowedIn, type Consent } from '../consents/consents.ts';
 import { requireFlags } from '../consents/missing-consents.ts';

@@ -3,7 +3,7 @@ import type { SecretSource } from '../../model/secret-source.ts';
 import { slotId, type SlotId } from '../../plan/plan.ts';
 import { loginSlot } from '../../planners/files/registries.ts';
 import { ACCESS_KEY_ID_SLOT, SECRET_ACCESS_KEY_SLOT } from '../../planners/files/snapshot-uploads.ts';
-import { userFileSlot } from '../../planners/machine/user-files.ts';
+import { userFileSlot } from '../../planners/machine/settings/user-files.ts';
 import type { IsContent } from '../../planners/planning/planning.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { REPLACEMENT, decodeText } from '../../util/decode-text.ts';

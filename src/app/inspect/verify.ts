@@ -40,6 +40,7 @@ import { symptomsOfChecks } from '../../rules/verify/symptoms-of-checks.ts';
 import { surveyMembers } from '../damage/survey-members.ts';
 import { finalReport, NO_PODS, reportOf, type Advise, type Checked } from './verify-report.ts';
 import { DNS_CACHE_ADDRESS } from '../../model/dns-cache.ts';
+import { settingChecks } from '../../planners/machine/settings/node-settings.ts';
 
 /**
  * Enough for an image that the node already has, and for two scrapes of metrics-server.
@@ -195,7 +196,7 @@ async function withSecondLook(
   };
 }
 
-type Outside = Pick<VerifyInput, 'expected' | 'reach' | 'parts' | 'snapshot' | 'leftOut' | 'isAfterRun'>;
+type Outside = Pick<VerifyInput, 'expected' | 'reach' | 'parts' | 'settings' | 'snapshot' | 'leftOut' | 'isAfterRun'>;
 
 function diagnose(
   first: Outside,
@@ -259,7 +260,9 @@ async function observeFromOutside(
   expected: ExpectedCluster,
   { onHost = () => undefined, onHostsSeen }: HostListener = {},
 ): Promise<Outside> {
-  const probes = [...roles.flatMap((role) => verifyProbes({ role })), ...nodeSettingsProbes(expected), ...damageProbes];
+  const settings = settingChecks();
+  const ofSettings = nodeSettingsProbes(expected, settings);
+  const probes = [...roles.flatMap((role) => verifyProbes({ role })), ...ofSettings, ...damageProbes];
   const controlPlanes = controlPlaneIds(expected.nodes);
   const targets = {
     endpointHost: expected.endpoint.host,
@@ -275,7 +278,7 @@ async function observeFromOutside(
   ]);
   const away = [...leftOut].map(([name, why]) => [name, { state: 'unreachable', why }] as const);
   const snapshot = { ...seen, hosts: { ...seen.hosts, ...Object.fromEntries(away) } };
-  return { expected, snapshot, reach, leftOut, isAfterRun, parts: partListsOf(cluster, snapshot) };
+  return { expected, snapshot, reach, leftOut, isAfterRun, settings, parts: partListsOf(cluster, snapshot) };
 }
 
 async function addonFacts(

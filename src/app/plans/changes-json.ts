@@ -2,8 +2,8 @@ import type { ChangeJson, SettingJson } from '../../contract/plan.ts';
 import { shownValue } from '../../facts/machine/credentials.ts';
 import type { Change } from '../../planners/changes/change.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
-import type { ChangedKey } from '../../planners/settings/changed-keys.ts';
-import { keyEffect } from '../../planners/settings/key-effects.ts';
+import type { ChangedKey } from '../../planners/changes/changed-key.ts';
+import { keyEffect } from '../../planners/settings/changed-keys.ts';
 
 type Json = Extract<ChangeJson, { change: 'setting' }>['to'];
 

@@ -7,7 +7,7 @@ import type { Rejoin } from '../nodes/moving-control-planes.ts';
 import type { QuorumNotes } from '../changes/check-quorum.ts';
 import type { Planning } from '../planning/planning.ts';
 import type { UpgradeChoices } from '../upgrade/plan-upgrade.ts';
-import type { ChangedKey } from '../settings/changed-keys.ts';
+import type { ChangedKey } from '../changes/changed-key.ts';
 
 /** Nodes that leave, grouped by the way they leave. */
 interface Departures {

@@ -11,13 +11,12 @@ import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { KUBELET_DROP_IN } from '../../shell/remote-paths.ts';
 import { goal, means } from '../board/step-types.ts';
-import { patchFiles, unwantedPatches, type NodeFile } from '../documents/patches.ts';
+import { patchFiles, unwantedPatches } from '../documents/patches.ts';
 import { firstKeysActions } from '../encryption/enable-encryption.ts';
 import { apiProxyFiles, apiProxyOf } from '../files/api-proxy.ts';
 import { apiServerFiles } from '../files/api-server.ts';
 import { KUBELET_APPROVER_INPUTS, KUBELET_APPROVER_UNIT, kubeletApproverFiles } from '../files/kubelet-approver.ts';
 import { KUBELET_UNIT, kubeletFiles } from '../files/kubelet.ts';
-import { proxyDropIn, proxyFile } from '../files/outbound-proxy.ts';
 import { renewalTimerFiles } from '../files/renewal-timer.ts';
 import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { SHUTDOWN_INPUTS, SHUTDOWN_UNIT, shutdownFiles } from '../files/shutdown.ts';
@@ -26,41 +25,30 @@ import { blobOf } from '../planning/artifact-refs.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
 import { artifactsOf, hostIdOfNode, joinStateOf, traitsOf, type Planning } from '../planning/planning.ts';
 import { filesInUse } from './control-plane-files.ts';
-import { fileOfNode } from './file-of-node.ts';
-import { firewallActions } from './firewall-actions.ts';
+import { fileOfNode, fileGoals } from './file-of-node.ts';
 import { hasForeignRuntime } from './foreign-runtime.ts';
-import { exactFilter } from './kubelet-filter.ts';
 import { newFlags } from './kubelet-flags.ts';
-import { kernelActions } from './machine-actions.ts';
 import { programActions, runtimePrograms } from './program-actions.ts';
 import { outdatedBy, restartedKubelet } from './read-at-start.ts';
-import { registryActions } from './registry-actions.ts';
 import { kubeletSlices, runtimeSlice } from './reserved-cgroups.ts';
 import { runningRuntime, runtimeSettings } from './runtime-settings.ts';
-import { snapshotActions } from './snapshot-actions.ts';
-import {
-  agentActions,
-  dataFolders,
-  etcdFolder,
-  extraPackages,
-  hostsActions,
-  isHostsFileUnseen,
-  kernelSettings,
-  needrestartActions,
-} from './system-actions.ts';
-import { fileConflict, userFileActions } from './user-files.ts';
+import { agentActions, etcdFolder, needrestartActions, runningUnit } from './system-actions.ts';
 import { copyActions, newVersions } from './applied-copy.ts';
 import type { Actions } from './step-rollback.ts';
-import { trustActions } from './trusted-cas.ts';
+import type { Machine, Stage } from './settings/node-setting.ts';
+import { allSettings } from './settings/node-settings.ts';
+import { fileConflict } from './settings/user-files.ts';
+import { hostsActions, isHostsFileUnseen } from './settings/hosts.ts';
+import { proxyGoal } from './settings/proxy.ts';
 
-export type ActionsOrObstacle = readonly Planned<Action>[] | string;
+export type ActionsOrObstacle = Actions | string;
 
 export function actionsOrObstacle(planning: Planning, context: NodeContext): ActionsOrObstacle {
   const traits = traitsOf(planning, context);
   const family = traits && familyOf(traits.platform);
   return traits === undefined || family === undefined || isHostsFileUnseen(planning, context)
     ? obstacleOf(traits, family)
-    : prepareActions(planning, context, { traits, family });
+    : prepareActions(planning, context, { traits, family, isRuntimeKept: keepsRuntime(planning, context) });
 }
 
 function obstacleOf(traits: HostTraits | undefined, family: DistributionFamily | undefined): string {
@@ -70,22 +58,17 @@ function obstacleOf(traits: HostTraits | undefined, family: DistributionFamily |
   return `kubewright could not read ${HOSTS_FILE}, which it only edits and never replaces`;
 }
 
-/** Properties of a machine, and the names that its distribution uses. */
-interface Machine {
-  readonly traits: HostTraits;
-  readonly family: DistributionFamily;
-}
-
 function prepareActions(planning: Planning, context: NodeContext, machine: Machine): ActionsOrObstacle {
-  const { traits, family } = machine;
-  const isRuntimeKept = keepsRuntime(planning, context);
+  const { traits, family, isRuntimeKept } = machine;
+  const settingsAt = (stage: Stage): Actions =>
+    allSettings().flatMap(({ actions }) =>
+      actions === 'elsewhere' ? [] : (actions[stage]?.(planning, context, machine) ?? []),
+    );
   const joinState = joinStateOf(planning, context);
   const isMember = joinState === 'joined';
-  const userFiles = userFileActions(planning, context);
-  const trust = trustActions(planning, context, family);
+  const [userFiles, trust] = [settingsAt('files'), settingsAt('trust')];
   const own = ownInputs(planning, context, isRuntimeKept, trust);
   const outdated = outdatedBy(planning, context, [...userFiles, ...own]);
-  const hasNames = systemOf(context.node).hosts !== undefined;
   // In an adoption, the kubelet restarts in a step of its own.
   const restartsKubelet = outdated.kubelet && isMember && planning.isAdopting !== true;
   const actions: Planned<Action>[] = [];
@@ -93,36 +76,31 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   actions.push(...needrestartActions(planning, context));
   if (joinState === 'absent') actions.push(...leftoverActions(planning, context));
   // The mirror of the packages may need both.
-  if (hasNames) actions.push(...hostsActions(planning, context));
-  actions.push(...trust);
+  actions.push(...settingsAt('names'), ...trust);
   actions.push(packagesGoal(planning, context, machine, isMember));
-  actions.push(...extraPackages(context, family), ...keepalivedActions(context, family));
-  actions.push(...userFiles);
-  actions.push(...kernelActions(planning, context, traits));
-  // Members get their rules in a step before all joins.
-  if (!isMember) actions.push(...firewallActions(planning, context));
+  actions.push(...settingsAt('packages'), ...keepalivedActions(context, family));
+  actions.push(...userFiles, ...settingsAt('machine'));
   if (!isMember) actions.push(...agentActions(planning, context));
-  actions.push(...systemActions(planning, context, traits));
+  actions.push(...systemActions(planning, context, traits), ...settingsAt('system'), ...etcdFolder(planning, context));
 
-  actions.push(...programActions(planning, context, isRuntimeKept));
-  if (!isRuntimeKept) actions.push(...runtimeSettings(planning, context, traits));
-  actions.push(proxyGoal(planning, context, CONTAINERD_UNIT), ...registryActions(planning, context));
+  actions.push(...programActions(planning, context, isRuntimeKept), ...settingsAt('runtime'));
   if (!isRuntimeKept) actions.push(runningRuntime(planning, context, outdated.runtime));
   else if (outdated.runtime) actions.push(means({ kind: 'runtime-restarted', inputs: [] }));
 
-  actions.push(...kubeletActions(planning, context, family, restartsKubelet));
+  actions.push(...kubeletActions(planning, context, family, restartsKubelet), ...settingsAt('kubelet'));
+  actions.push(goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }));
   if (restartsKubelet) actions.push(restartedKubelet(planning, context));
   actions.push(...filesForKubeadm(planning, context, traits));
   // Members record new settings only after these work.
   if (!isMember) actions.push(...copyActions(planning, context, newVersions(planning)));
   // Members get these in the step that reloads their proxy. Control planes then do not wait for each other.
   if (!isMember) actions.push(...fileGoals(planning, context, apiProxyFiles(apiProxyOf(context))));
-  if (!hasNames) actions.push(...hostsActions(planning, context));
+  if (systemOf(context.node).hosts === undefined) actions.push(...hostsActions(planning, context));
 
   actions.push(...approverActions(planning, context));
   actions.push(...renewalTimerActions(planning, context));
   actions.push(...shutdownActions(planning, context));
-  actions.push(...snapshotActions(planning, context));
+  actions.push(...settingsAt('last'));
   return fileConflict(context, actions) ?? actions;
 }
 
@@ -137,19 +115,12 @@ function ownInputs(planning: Planning, context: NodeContext, isRuntimeKept: bool
   ];
 }
 
-function fileGoals(planning: Planning, context: NodeContext, files: readonly NodeFile[]): readonly Planned<Action>[] {
-  return files.map((file) => goal(fileOfNode(planning, context, file)));
-}
-
-function systemActions(planning: Planning, context: NodeContext, traits: HostTraits): readonly Planned<Action>[] {
+function systemActions(planning: Planning, context: NodeContext, traits: HostTraits): Actions {
   return [
     ...fileGoals(planning, context, [recorderFile, ...kernelFiles(traits)]),
     ...wantedModules(traits).map((name) => goal({ kind: 'module', name })),
     ...wantedSysctls(traits).map(([name, value]) => goal({ kind: 'sysctl', name, value })),
     ...ipv6Actions(planning, context, traits),
-    ...kernelSettings(planning, context, traits),
-    ...dataFolders(planning, context),
-    ...etcdFolder(planning, context),
   ];
 }
 
@@ -158,25 +129,16 @@ function kubeletActions(
   context: NodeContext,
   family: DistributionFamily,
   isRestarted: boolean,
-): readonly Planned<Action>[] {
+): Actions {
   // A restart within the pod test takes new flags along, because the old ones may name a file that is gone.
   const takesFlags = isRestarted && !runsOtherKubelet(planning, context);
   const waitsForTurn = !takesFlags && newFlags(planning, context) !== undefined;
   const files = kubeletFiles(context, family).filter(({ path }) => !waitsForTurn || path !== KUBELET_DROP_IN);
-  return [
-    ...fileGoals(planning, context, files),
-    proxyGoal(planning, context, KUBELET_UNIT),
-    ...kubeletSlices(planning, context),
-    // The filters of members change in steps of their own.
-    ...(planning.isAdopting === true || joinStateOf(planning, context) !== 'joined'
-      ? exactFilter(planning, context)
-      : []),
-    goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }),
-  ];
+  return fileGoals(planning, context, files);
 }
 
 /** Patches, and the files that the flags of a control plane name. */
-function filesForKubeadm(planning: Planning, context: NodeContext, traits: HostTraits): readonly Planned<Action>[] {
+function filesForKubeadm(planning: Planning, context: NodeContext, traits: HostTraits): Actions {
   const because = 'the cluster file has no flags for it on this node';
   const ofApiServer = context.node.role === 'control-plane' ? apiServerFiles(planning.wide, planning.defaults) : [];
   return [
@@ -188,40 +150,28 @@ function filesForKubeadm(planning: Planning, context: NodeContext, traits: HostT
   ];
 }
 
-function shutdownActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
-  return [
-    ...fileGoals(planning, context, shutdownFiles),
-    goal({ kind: 'unit', unit: SHUTDOWN_UNIT, want: 'running', inputs: SHUTDOWN_INPUTS, onChange: 'restart' }),
-  ];
+function shutdownActions(planning: Planning, context: NodeContext): Actions {
+  return [...fileGoals(planning, context, shutdownFiles), runningUnit(SHUTDOWN_UNIT, SHUTDOWN_INPUTS)];
 }
 
 /** Installs the approver on control planes, if kubelets request their serving certificates from the cluster. */
-function approverActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+function approverActions(planning: Planning, context: NodeContext): Actions {
   if (!planning.defaults.has('signed-kubelet-certificates') || context.node.role === 'worker') return [];
   return [
-    ...kubeletApproverFiles.map((wanted) => goal(fileOfNode(planning, context, wanted))),
-    goal({
-      kind: 'unit',
-      unit: KUBELET_APPROVER_UNIT,
-      want: 'running',
-      inputs: KUBELET_APPROVER_INPUTS,
-      onChange: 'restart',
-    }),
+    ...fileGoals(planning, context, kubeletApproverFiles),
+    runningUnit(KUBELET_APPROVER_UNIT, KUBELET_APPROVER_INPUTS),
   ];
 }
 
 /** An adoption only replaces the timer that a cluster has. Others get theirs with the first `apply`. */
-function renewalTimerActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+function renewalTimerActions(planning: Planning, context: NodeContext): Actions {
   const waits = planning.isAdopting === true && !planning.defaults.has('certificate-timer');
   if (waits || context.node.role === 'worker') return [];
-  return [
-    ...fileGoals(planning, context, renewalTimerFiles(context)),
-    goal({ kind: 'unit', unit: RENEWAL_TIMER, want: 'running', inputs: [], onChange: 'restart' }),
-  ];
+  return [...fileGoals(planning, context, renewalTimerFiles(context)), runningUnit(RENEWAL_TIMER, [])];
 }
 
 /** Only for machines that are not members yet. On members, these files belong to the cluster. */
-function leftoverActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+function leftoverActions(planning: Planning, context: NodeContext): Actions {
   const found = planning.board.read(hostIdOfNode(context), leftoversKey);
   const because = 'it belongs to pods of an earlier cluster';
   const stateFiles = KUBELET_STATE_FILES.map((path) => goal({ kind: 'absent', path, because, secret: false }));
@@ -252,15 +202,6 @@ function packagesGoal(
   });
 }
 
-function proxyGoal(planning: Planning, context: NodeContext, unit: string): Planned<Action> {
-  const wanted = proxyFile(unit, context);
-  return goal(
-    wanted === undefined
-      ? { kind: 'absent', path: proxyDropIn(unit), because: 'the cluster has no proxy', secret: false }
-      : fileOfNode(planning, context, wanted),
-  );
-}
-
 /**
  * Whether the runtime stays as it is until the node's turn in an upgrade. A new one that does not work would otherwise
  * stop all workers at once. The new images come before that turn,
@@ -285,7 +226,7 @@ function keepsRuntime(planning: Planning, context: NodeContext): boolean {
 }
 
 /** containerd, runc and the CNI plugins, with their settings. Containers keep running while containerd restarts. */
-export function runtimeActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+export function runtimeActions(planning: Planning, context: NodeContext): Actions {
   const traits = traitsOf(planning, context);
   return traits === undefined
     ? []
@@ -300,11 +241,7 @@ const FORWARDING = 'net.ipv6.conf.all.forwarding';
 const BRIDGES = 'net.bridge.bridge-nf-call-ip6tables';
 
 /** Kernel settings of a node in a dual-stack cluster. They must follow the module br_netfilter. */
-function ipv6Actions(
-  planning: Planning,
-  context: NodeContext,
-  { platform, sysctls }: HostTraits,
-): readonly Planned<Action>[] {
+function ipv6Actions(planning: Planning, context: NodeContext, { platform, sysctls }: HostTraits): Actions {
   if (planning.wide.network.ipv6 === undefined) return [];
   // A container cannot load the module. It has the settings for both families, or for none.
   const hasBridges = platform.container === 'none' || sysctls['net.bridge.bridge-nf-call-iptables'] !== undefined;
@@ -320,10 +257,7 @@ function ipv6Actions(
  * Installs keepalived on control planes of a cluster with a virtual address.
  * The package's own unit does not start without a configuration.
  */
-function keepalivedActions(
-  { node, wide }: NodeContext,
-  { packageManager }: DistributionFamily,
-): readonly Planned<Action>[] {
+function keepalivedActions({ node, wide }: NodeContext, { packageManager }: DistributionFamily): Actions {
   if (node.role === 'worker' || wide.virtualAddress === undefined) return [];
   return [goal({ kind: 'packages', manager: packageManager, names: ['keepalived'], keepOff: [] })];
 }

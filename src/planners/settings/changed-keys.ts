@@ -1,30 +1,33 @@
+import type { Action } from '../../actions/action.ts';
+import { etcdOf } from '../../catalogue/etcd-patches.ts';
+import { imageIn, imageVersion } from '../../facts/node-versions.ts';
 import { authorOf, type Author } from '../../facts/setting-authors.ts';
+import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { ClusterWide, NodeContext } from '../../model/cluster.ts';
+import { ETCD_KEY } from '../../model/etcd.ts';
+import type { HostId } from '../../plan/plan.ts';
+import { ADMISSION_CONFIG } from '../../shell/remote-paths.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
+import type { Fields } from '../../util/fields.ts';
 import type { Change } from '../changes/change.ts';
+import {
+  below,
+  differenceOf,
+  differences,
+  entryFor,
+  onNode,
+  type ChangedKey,
+  type Keys,
+} from '../changes/changed-key.ts';
 import { heldConfiguration } from '../changes/cluster-record.ts';
 import { shownSetting } from '../changes/component-changes.ts';
 import { settingsTree } from '../documents/shared-text.ts';
-import { isControlPlane, joinStateOf, type Planning } from '../planning/planning.ts';
-import { below, flagKeys, foundOn, wantedOn, type Settings } from './machine-settings.ts';
-import { formerAddresses } from './plan-serving-certificate.ts';
-import { ADMISSION_CONFIG } from '../../shell/remote-paths.ts';
-import { etcdOf } from '../../catalogue/etcd-patches.ts';
-import { imageIn, imageVersion } from '../../facts/node-versions.ts';
-import { ETCD_KEY } from '../../model/etcd.ts';
+import { flagKeys } from '../machine/settings/components.ts';
+import { aboutKey, allSettings } from '../machine/settings/node-settings.ts';
 import { manifestOn } from '../planning/needs-etcd-bridge.ts';
-
-/** A key of the cluster file whose value the cluster does not have. */
-export interface ChangedKey {
-  readonly key: string;
-  /** Undefined: not set. */
-  readonly from: unknown;
-  readonly to: unknown;
-  /** Absent for settings of the whole cluster. */
-  readonly nodes?: readonly string[];
-  /** Who applied the value that goes. */
-  readonly applied?: Author;
-}
+import { isControlPlane, joinStateOf, hostIdOfNode, type Planning } from '../planning/planning.ts';
+import { CLUSTER_EFFECTS, actionKeys, sharedKeys } from './cluster-keys.ts';
+import { formerAddresses } from './plan-serving-certificate.ts';
 
 export const NAME_KEYS = {
   virtual: 'spec.endpoint.virtualAddress',
@@ -39,11 +42,7 @@ export function onlyIn(value: unknown, other: unknown): readonly unknown[] {
 }
 
 /** The changes of a running cluster in the user's keys. Call it before the first draft. */
-export function changedKeys(
-  planning: Planning,
-  contexts: readonly NodeContext[],
-  changes: readonly Change[],
-): readonly ChangedKey[] {
+export function changedKeys(planning: Planning, contexts: readonly NodeContext[], changes: readonly Change[]): Keys {
   const members = contexts.filter((context) => joinStateOf(planning, context) === 'joined');
   const shared = changes.flatMap((change) =>
     change.change === 'setting' && change.field !== NAME_KEYS.others
@@ -64,7 +63,7 @@ export function changedKeys(
 }
 
 /** Removing the key changes nothing. */
-function etcdKeys({ board, wide, release }: Planning, members: readonly NodeContext[]): readonly ChangedKey[] {
+function etcdKeys({ board, wide, release }: Planning, members: readonly NodeContext[]): Keys {
   if (wide.etcdVersion !== etcdOf(release).version) return [];
   const found = members
     .filter(isControlPlane)
@@ -74,7 +73,7 @@ function etcdKeys({ board, wide, release }: Planning, members: readonly NodeCont
 }
 
 /** The keys that a new cluster gets. */
-export function firstKeys(planning: Planning, contexts: readonly NodeContext[]): readonly ChangedKey[] {
+export function firstKeys(planning: Planning, contexts: readonly NodeContext[]): Keys {
   const { wide } = planning;
   const flags = flagKeys((component) => wide.args[component].map(({ name, value }) => `${name}=${value}`));
   const files = (wide.files ?? []).flatMap(({ key, path }) => (key === undefined ? [] : [[key, path] as const]));
@@ -82,8 +81,8 @@ export function firstKeys(planning: Planning, contexts: readonly NodeContext[]):
     ...wantedNames(wide),
     ...below('spec.controlPlane', flags),
     ...below('spec.controlPlane.files', Object.fromEntries(files)),
-    ...below('spec.kubelet.config', settingsTree(wide.kubeletConfig) as unknown as Settings),
-    ...below('spec.kubeProxy.config', settingsTree(wide.kubeProxyConfig) as unknown as Settings),
+    ...below('spec.kubelet.config', settingsTree(wide.kubeletConfig) as unknown as Fields),
+    ...below('spec.kubeProxy.config', settingsTree(wide.kubeProxyConfig) as unknown as Fields),
     'spec.podSecurity': wide.podSecurity,
     'spec.kubeProxy.mode': wide.kubeProxyMode,
   };
@@ -91,11 +90,11 @@ export function firstKeys(planning: Planning, contexts: readonly NodeContext[]):
 }
 
 /** The cluster has `spec.podSecurity` only as a flag, which the user has not written. */
-function withPodSecurity(change: ChangedKey, { podSecurity }: ClusterWide): readonly ChangedKey[] {
+function withPodSecurity(change: ChangedKey, { podSecurity }: ClusterWide): Keys {
   const flag = `admission-control-config-file=${ADMISSION_CONFIG}`;
   const has = (flags: unknown): boolean => Array.isArray(flags) && flags.includes(flag);
   if (has(change.from) === has(change.to)) return [change];
-  const split = (flags: unknown, otherwise?: string): Settings => ({
+  const split = (flags: unknown, otherwise?: string): Fields => ({
     [change.key]: onlyIn(flags, flag),
     'spec.podSecurity': has(flags) ? 'baseline' : otherwise,
   });
@@ -107,25 +106,8 @@ function authorIn({ board }: Planning, key: string, value: unknown): Author | un
   return cluster.state === 'known' ? authorOf(cluster.value, key, value) : undefined;
 }
 
-export function differences(found: Settings, wanted: Settings): readonly ChangedKey[] {
-  return Object.keys({ ...found, ...wanted })
-    .toSorted(compareStrings)
-    .map((key) => ({ key, from: found[key], to: wanted[key] }))
-    .filter(({ from, to }) => shownSetting(from ?? []) !== shownSetting(to ?? []));
-}
-
-export const differenceOf = (key: string, from: unknown, to: unknown): readonly ChangedKey[] =>
-  differences({ [key]: from }, { [key]: to });
-
-const NOT_SHOWN = '(not shown)';
-
-/** A change of a secret, or of a value that is too long for a line. */
-export function hiddenChange(key: string, wasSet: boolean, isSet: boolean): ChangedKey {
-  return { key, from: wasSet ? NOT_SHOWN : undefined, to: isSet ? NOT_SHOWN : undefined };
-}
-
 /** Nodes with the same change share an entry. */
-export function mergedByNodes(changes: readonly ChangedKey[]): readonly ChangedKey[] {
+function mergedByNodes(changes: Keys): Keys {
   const groups = new Map<string, ChangedKey & { readonly nodes: string[] }>();
   for (const { nodes = [], ...change } of changes) {
     const id = JSON.stringify(change);
@@ -136,25 +118,57 @@ export function mergedByNodes(changes: readonly ChangedKey[]): readonly ChangedK
   return [...groups.values()].map(({ nodes, ...change }) => (nodes.length === 0 ? change : { ...change, nodes }));
 }
 
-function ofMachines(planning: Planning, members: readonly NodeContext[]): readonly ChangedKey[] {
-  const parsed = new Map<string, unknown>();
-  const changes = members.flatMap((context) => {
-    const own = differences(foundOn(planning, context, parsed), wantedOn(planning, context));
-    return own.map((change) => ({ ...change, nodes: [context.node.name] }));
-  });
-  return mergedByNodes(changes);
+const wantedOn = (planning: Planning, context: NodeContext): Fields =>
+  joined(allSettings().map((each) => ('wanted' in each ? each.wanted(planning, context) : {})));
+
+const foundOn = (planning: Planning, context: NodeContext): Fields =>
+  joined(allSettings().map((each) => ('found' in each ? each.found(planning, context) : {})));
+
+const joined = (all: readonly Fields[]): Fields => Object.fromEntries(all.flatMap((each) => Object.entries(each)));
+
+function ofMachines(planning: Planning, members: readonly NodeContext[]): Keys {
+  const keysOn = (context: NodeContext): Keys => differences(foundOn(planning, context), wantedOn(planning, context));
+  return mergedByNodes(members.flatMap((context) => onNode(context.node.name, keysOn(context))));
 }
 
-function byKey(all: readonly string[], virtual: string | undefined, external: string | undefined): Settings {
+/**
+ * The changed keys that only the planned steps reveal. Call it after the last draft.
+ * It reads the snapshot and not the board, so that no digest of a secret enters the plan's basis.
+ */
+export function stepKeys(planning: Planning, contexts: readonly NodeContext[], snapshot: Snapshot): Keys {
+  if (snapshot.cluster.state !== 'known') return [];
+  const cluster = snapshot.cluster.value;
+  const byHost = new Map<HostId | undefined, Action[]>();
+  for (const { on, actions } of planning.board.steps()) {
+    const hostId = 'hostId' in on ? on.hostId : undefined;
+    const all = byHost.get(hostId) ?? [];
+    all.push(...actions.map(({ action }) => action));
+    byHost.set(hostId, all);
+  }
+  if (byHost.size === 0) return [];
+  const [hosts, settings] = [new Map(knownHosts(snapshot)), allSettings()];
+  const ofMembers = contexts.flatMap((context) => {
+    const { name } = context.node;
+    const [facts, actions] = [hosts.get(hostIdOfNode(context)), byHost.get(hostIdOfNode(context))];
+    if (facts === undefined || actions === undefined || cluster.nodes[name] === undefined) return [];
+    const member = { ...context, facts, actions, isContent: planning.isContent };
+    return settings.flatMap((each) => ('revealed' in each ? onNode(name, each.revealed(member)) : []));
+  });
+  const readers = [actionKeys, ...settings.flatMap((each) => ('inAction' in each ? each.inAction : []))];
+  const ofActions = [...byHost.values()].flat().flatMap((action) => readers.flatMap((read) => read(action, cluster)));
+  return mergedByNodes([...ofMembers, ...ofActions, ...sharedKeys(planning, cluster)]);
+}
+
+function byKey(all: readonly string[], virtual: string | undefined, external: string | undefined): Fields {
   const others = all.filter((name) => name !== virtual && name !== external).toSorted(compareStrings);
   return { [NAME_KEYS.virtual]: virtual, [NAME_KEYS.external]: external, [NAME_KEYS.others]: others };
 }
 
-const wantedNames = ({ certSANs, virtualAddress, external }: ClusterWide): Settings =>
+const wantedNames = ({ certSANs, virtualAddress, external }: ClusterWide): Fields =>
   byKey(certSANs, virtualAddress, external?.host);
 
 /** kubeadm has the names of three keys in one list. keepalived and the record of authors tell them apart. */
-function foundNames(planning: Planning, members: readonly NodeContext[]): Settings {
+function foundNames(planning: Planning, members: readonly NodeContext[]): Fields {
   const { board, wide } = planning;
   const all = heldConfiguration(board)?.apiServer?.certSANs ?? [];
   const [former] = members.filter(isControlPlane).flatMap((context) => formerAddresses(planning, context));
@@ -168,4 +182,38 @@ function foundNames(planning: Planning, members: readonly NodeContext[]): Settin
     virtual,
     external,
   );
+}
+
+const isName = ({ key }: ChangedKey): boolean => Object.values<string>(NAME_KEYS).includes(key);
+
+/** What users of the cluster notice of a change. */
+export function keyEffect(change: ChangedKey): string | undefined {
+  const { key, from, to } = change;
+  if (key.startsWith('spec.addons.') && to === true) return 'installs the add-on';
+  if (!isName(change)) return aboutKey(key)?.effect ?? entryFor(key, CLUSTER_EFFECTS);
+  if (key !== NAME_KEYS.virtual) return 'the API servers get new certificates, without a restart';
+  if (to === undefined) return 'the API no longer answers there';
+  return from === undefined ? 'the API answers there too' : 'the new address serves before the old one goes';
+}
+
+/** Warns of each address of the API that goes. */
+export function lostAddresses(changes: Keys, { certSANs }: ClusterWide): readonly string[] {
+  return changes
+    .filter(isName)
+    .flatMap(({ key, from, to }) =>
+      onlyIn(from, key === NAME_KEYS.virtual ? to : certSANs).map(
+        (name) =>
+          `kubeconfigs with the address ${String(name)} stop working, because ${key} no longer has it. Get a new one afterwards with kubewright kubeconfig --merge, or --out FILE`,
+      ),
+    );
+}
+
+/** The keys that change the runtime or the kernel, by node. An error names them if no pod starts afterwards. */
+export function machineKeys(changes: Keys): ReadonlyMap<string, readonly string[]> {
+  const byNode = new Map<string, readonly string[]>();
+  for (const { key, nodes = [] } of changes) {
+    const [short] = /^(containerd|os)\.\w+|^spec\.proxy/.exec(key) ?? [];
+    if (short !== undefined) for (const node of nodes) byNode.set(node, [...new Set(byNode.get(node)).add(short)]);
+  }
+  return byNode;
 }

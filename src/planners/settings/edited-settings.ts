@@ -20,12 +20,12 @@ import { hostIdOfNode, isControlPlane, traitsOf, type Planning } from '../planni
 import { differingFields, type CountsAsNothing } from './differing-fields.ts';
 import { kubeProxyZeros } from './kube-proxy-zeros.ts';
 import { kubeletZeros } from './kubelet-zeros.ts';
-import { flagsIn } from './machine-settings.ts';
 import { mergePatch } from './merge-patch.ts';
 import { isSwitching, kubeProxyChange } from './plan-kube-proxy.ts';
 import { differingFieldsReader } from './plan-kubelets.ts';
 import { wantedCommand } from './static-pod-command.ts';
 import { commandIn } from './static-pod-manifest.ts';
+import { flagsIn } from '../machine/settings/components.ts';
 
 /**
  * A plan compares what runs with the file. Here, a difference counts only if the file agrees with the record of what
@@ -80,7 +80,7 @@ export function editedComponents(planning: Planning, context: NodeContext): read
     const text = textOn(planning, context, manifestPath(topic));
     const found = commandIn(text, topic);
     if (found === undefined) return [];
-    const patched = flagsIn(readYaml(textOn(planning, context, componentPatch(component)))).map((flag) => `--${flag}`);
+    const patched = flagsIn(textOn(planning, context, componentPatch(component))).map((flag) => `--${flag}`);
     const pending = differingFlags(
       [...heldFlags(held)[component].map(wordOf), ...patched],
       [...flagsWithDefaults(component, wide, defaults), ...args.openFor(node)[component]].map(wordOf),

@@ -1,146 +1,24 @@
-import { isAdopted } from '../../facts/adoption/adoption-record.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
-import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
-import { registryCaPath } from '../../facts/machine/system-files.ts';
-import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { recordedFeatures } from '../../facts/recorded-features.ts';
-import { CONTAINERD_PROGRAM, isFromStore } from '../../facts/runtime-program.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import { EXISTING_CLUSTER } from '../../model/etcd.ts';
 import type { Feature, Features } from '../../model/features.ts';
-import { overridesOf, sysctlsUnder } from '../../model/kernel-settings.ts';
-import { sysctlValue, systemOn, type NodeSystem, type TrustedCa, type UserFile } from '../../model/node-system.ts';
 import { tolerance } from '../../model/quorum.ts';
-import { sha256 } from '../../util/sha256.ts';
-import { dataFolderProbes, otherDataFolders } from '../evidence/data-folders.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import { controlPlanesOf, type ExpectedCluster } from '../verify/expected-cluster.ts';
 import { onHost } from '../verify/identity-rule.ts';
-import type { VerifyInput, VerifyRule } from '../verify/verify-input.ts';
-import { HOSTS_FILE } from '../../facts/kubernetes-paths.ts';
-import { namesIn } from '../../facts/machine/host-names.ts';
-import { shownCa } from '../../facts/machine/trusted-ca-list.ts';
-import { anchorPaths } from '../../shell/trust-store.ts';
+import type { VerifyInput, VerifyRule, SettingCheck } from '../verify/verify-input.ts';
 import { isPendingOn } from '../../facts/drift.ts';
+import { PLAIN_SYSTEM } from '../../model/node-system.ts';
 
 /** The probes of this rule follow from the cluster file. */
-export function nodeSettingsProbes({ nodes, registryCas = {} }: ExpectedCluster): readonly ProbeRequest[] {
-  const systems = [...new Set(nodes.flatMap(({ system }) => system ?? []))];
-  return [
-    ...Object.keys(registryCas).map((name) => ({ probe: 'file', path: registryCaPath(name), text: false }) as const),
-    ...systems.flatMap(
-      ({ packages, modules, sysctls, files = [], trustedCAs = [], hosts }): readonly ProbeRequest[] => [
-        ...(trustedCAs === 'unread' ? [] : trustedCAs)
-          .flatMap(({ id }) => anchorPaths(id))
-          .map((path) => ({ probe: 'file', path, text: false }) as const),
-        ...(hosts === undefined ? [] : [{ probe: 'file', path: HOSTS_FILE, text: true } as const]),
-        ...files.map(({ path }) => ({ probe: 'file', path, text: false }) as const),
-        ...packages.map((name) => ({ probe: 'package', name }) as const),
-        ...modules.map((name) => ({ probe: 'module', name }) as const),
-        ...Object.keys(sysctls).map((name) => ({ probe: 'sysctl', name }) as const),
-        ...dataFolderProbes,
-        { probe: 'file', path: CONTAINERD_PROGRAM, text: false },
-      ],
-    ),
-  ];
-}
-
-/**
- * An adopted node keeps its containerd until the first upgrade. The settings of the cluster file are for the next one.
- */
-function hasOldRuntime(host: HostFacts): boolean {
-  const program = host.files[CONTAINERD_PROGRAM];
-  return isAdopted(host) && program !== undefined && !isFromStore(program);
-}
-
-type Differences = (system: NodeSystem, host: HostFacts) => readonly string[];
-
-/** A new setting of nodes does not compile without its check. */
-const DIFFERENCES: Readonly<Record<keyof NodeSystem, Differences>> = {
-  packages: ({ packages }, host) =>
-    packages.flatMap((name) => (host.packages[name] === undefined ? [`package ${name} is not installed`] : [])),
-  modules: ({ modules }, host) =>
-    modules.flatMap((name) =>
-      host.platform.kernelModules.includes(name) ? [] : [`kernel module ${name} is not loaded`],
-    ),
-  sysctls: ({ sysctls }, host) =>
-    Object.entries(sysctls).flatMap(([entry, wanted]) =>
-      sysctlsUnder(entry, overridesOf(entry, sysctls), host.sysctls).flatMap((name) => {
-        const found = sysctlValue(host.sysctls[name] ?? 'missing');
-        return found === wanted ? [] : [`${name} is ${found}, not ${wanted}`];
-      }),
-    ),
-  containerdConfig: runtimeDifferences,
-  containerdDataDir: otherDataFolders,
-  kubeletDataDir: otherDataFolders,
-  files: ({ files = [] }, host) => files.flatMap((file) => fileDifferences(file, host)),
-  trustedCAs: trustDifferences,
-  hosts: nameDifferences,
-};
-
-function systemDifferences(system: NodeSystem, host: HostFacts): readonly string[] {
-  const applying = systemOn(system, host.platform);
-  return [...new Set(Object.values(DIFFERENCES))].flatMap((differences) => differences(applying, host));
-}
-
-function runtimeDifferences({ containerdConfig }: NodeSystem, host: HostFacts): readonly string[] {
-  const runtime = host.units[NODE_SERVICES.containerd];
-  const isStale =
-    containerdConfig !== undefined &&
-    runtime?.active === 'active' &&
-    runtime.startedWith?.includes(`${OWN_DROP_IN} ${sha256(containerdConfig)}\n`) !== true;
-  return isStale && !hasOldRuntime(host)
-    ? ['containerd was started with other settings than those of the cluster file']
-    : [];
-}
-
-function trustDifferences({ trustedCAs = [] }: NodeSystem, { files }: HostFacts): readonly string[] {
-  if (trustedCAs === 'unread') return [];
-  const has = ({ id, pem }: TrustedCa): boolean =>
-    anchorPaths(id).some((path) => files[path]?.type === 'file' && files[path].sha256 === sha256(pem));
-  return trustedCAs.flatMap((ca) => (has(ca) ? [] : [`it does not have the CA ${shownCa(ca)}`]));
-}
-
-/** Distributions give the machine's own name a loopback address, which is no conflict. */
-function nameDifferences({ hosts = {} }: NodeSystem, { files }: HostFacts): readonly string[] {
-  const file = files[HOSTS_FILE];
-  const found = namesIn(file?.type === 'file' ? (file.text ?? '').split('\n') : []);
-  return Object.entries(hosts).flatMap(([name, wanted]) => {
-    const addresses = found.get(name) ?? [];
-    const isRival = (address: string): boolean =>
-      !wanted.includes(address) &&
-      !/^127\.|^::1$/.test(address) &&
-      wanted.some((own) => own.includes(':') === address.includes(':'));
-    return [
-      ...wanted
-        .filter((address) => !addresses.includes(address))
-        .map((address) => `${HOSTS_FILE} lacks ${address} ${name}`),
-      ...addresses
-        .filter(isRival)
-        .map((address) => `${HOSTS_FILE} also has ${address} ${name}. Remove that line if apply leaves it`),
-    ];
-  });
-}
-
-/** `verify` needs no secrets, so only `plan` compares their texts. */
-function fileDifferences({ path, mode, owner, content }: UserFile, { files }: HostFacts): readonly string[] {
-  const found = files[path];
-  if (found?.type !== 'file') return [`${path} is missing`];
-  if ('text' in content && found.sha256 !== sha256(content.text)) return [`${path} has another text`];
-  return [
-    ...(mode === undefined || found.mode === mode ? [] : [`${path} does not have the mode ${mode}`]),
-    ...(owner === undefined || found.owner === owner ? [] : [`${path} does not have the owner ${owner}`]),
-  ];
-}
-
-function missingCas({ registryCas = {} }: ExpectedCluster, { files }: HostFacts): readonly string[] {
-  return Object.entries(registryCas).flatMap(([name, ca]) => {
-    const file = files[registryCaPath(name)];
-    return file?.type === 'file' && file.sha256 === sha256(ca)
-      ? []
-      : [`it does not have the CA of the registry ${name}`];
-  });
+export function nodeSettingsProbes(
+  expected: ExpectedCluster,
+  checks: readonly SettingCheck[],
+): readonly ProbeRequest[] {
+  const systems = [...new Set(expected.nodes.map(({ system }) => system ?? PLAIN_SYSTEM))];
+  return systems.flatMap((system) => checks.flatMap(({ probes }) => probes(system, expected)));
 }
 
 /** The node's own records show the settings of the file, so somebody has changed the node since. */
@@ -159,18 +37,16 @@ export const nodeSettings: VerifyRule = defineRule({
     input.expected.nodes
       .filter(({ system }) => system !== undefined || input.expected.registryCas !== undefined)
       .flatMap((node) =>
-        onHost(node, input, 'its settings', (host) => [
-          ...(node.system?.trustedCAs === 'unread'
-            ? [{ node: node.name, what: 'its CAs', why: 'a file of os.trustedCAs could not be read' }]
-            : []),
-          ...complainOf(
-            [
-              ...(node.system === undefined ? [] : systemDifferences(node.system, host)),
-              ...missingCas(input.expected, host),
-            ],
-            { node: node.name, ...(wasApplied(node.name, input) && { severity: 'error' }) },
-          ),
-        ]),
+        onHost(node, input, 'its settings', (host) => {
+          const found = input.settings.flatMap((each) =>
+            each.differences(node.system ?? PLAIN_SYSTEM, host, input.expected),
+          );
+          const lines = found.filter((each) => typeof each === 'string');
+          return [
+            ...found.flatMap((each) => (typeof each === 'string' ? [] : { node: node.name, ...each })),
+            ...complainOf(lines, { node: node.name, ...(wasApplied(node.name, input) && { severity: 'error' }) }),
+          ];
+        }),
       ),
 });
 

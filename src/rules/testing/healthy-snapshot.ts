@@ -12,6 +12,7 @@ import { toHostId } from '../../plan/plan.ts';
 import { LAST_SNAPSHOT } from '../../shell/remote-paths.ts';
 import type { ExpectedCluster, ExpectedNode } from '../verify/expected-cluster.ts';
 import type { VerifyInput } from '../verify/verify-input.ts';
+import { settingChecks } from '../../planners/machine/settings/node-settings.ts';
 
 const ENDPOINT = { host: 'api.demo.kubewright.internal', port: 7443 };
 const NOT_AFTER = '2027-01-01T00:00:00.000Z';
@@ -297,6 +298,7 @@ export const healthyPodView: PodViewFacts = {
 export const healthyInput: VerifyInput = {
   expected: healthyExpected,
   parts: plainLists(),
+  settings: settingChecks(),
   snapshot: {
     hosts: Object.fromEntries(healthyExpected.nodes.map((node) => [toHostId(node.name), known(healthyHost(node))])),
     cluster: known(healthyClusterFacts),

@@ -1,14 +1,18 @@
 import type { AddonHealth } from '../../addons/facts/addon-health.ts';
 import type { PresetProofs } from '../../addons/facts/preset-proofs.ts';
+import type { Drift } from '../../facts/drift.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import type { Observed } from '../../facts/observed.ts';
 import type { PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
 import type { ReachFacts } from '../../facts/pod-view/reach-facts.ts';
-import type { Observed } from '../../facts/observed.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
+import type { NodeSystem } from '../../model/node-system.ts';
 import type { PartLists } from '../../model/part-lists.ts';
+import type { Unseen } from '../finding.ts';
 import type { Rule } from '../rule.ts';
 import type { ExpectedCluster, ExpectedNode } from './expected-cluster.ts';
-import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
-import type { Drift } from '../../facts/drift.ts';
 
 /** Input for the identity proof of a node. */
 export interface IdentityInput {
@@ -16,10 +20,18 @@ export interface IdentityInput {
   readonly snapshot: Pick<Snapshot, 'hosts'> & { readonly cluster: Observed<ClusterOverview> };
 }
 
+/** Compares a setting of nodes with a machine. It gets no secrets, and nothing that a planner has made. */
+export interface SettingCheck {
+  readonly probes: (system: NodeSystem, cluster: ExpectedCluster) => readonly ProbeRequest[];
+  /** Lines of evidence. `system` is `PLAIN_SYSTEM` if the file has no such settings for the node. */
+  readonly differences: (system: NodeSystem, host: HostFacts, cluster: ExpectedCluster) => readonly (string | Unseen)[];
+}
+
 /** Input of all rules of `verify`. */
 export interface VerifyInput extends IdentityInput {
   readonly snapshot: Snapshot;
   readonly parts: PartLists;
+  readonly settings: readonly SettingCheck[];
   /** The API servers that each host reaches, by node. */
   readonly reach: Readonly<Record<string, Observed<ReachFacts>>>;
   readonly podView: Observed<PodViewFacts>;

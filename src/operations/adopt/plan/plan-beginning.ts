@@ -23,7 +23,7 @@ import { fileOfNode } from '../../../planners/machine/file-of-node.ts';
 import { checksLogin, keepingLogin } from '../../../planners/machine/keeping-login.ts';
 import { actionsOrObstacle } from '../../../planners/machine/prepare-actions.ts';
 import { imageActions } from '../../../planners/machine/prepare.ts';
-import { withOwnLines } from '../../../planners/machine/system-actions.ts';
+import { withOwnLines } from '../../../planners/machine/settings/hosts.ts';
 import { artifactRef, blobOf } from '../../../planners/planning/artifact-refs.ts';
 import {
   artifactsOf,

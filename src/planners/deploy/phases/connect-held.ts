@@ -20,7 +20,7 @@ import { CONTAINERD_UNIT } from '../../files/runtime.ts';
 import { fileOfNode } from '../../machine/file-of-node.ts';
 import { ruleActions, wantedRules } from '../../machine/firewall-actions.ts';
 import { keepingLogin } from '../../machine/keeping-login.ts';
-import { widerFilter } from '../../machine/kubelet-filter.ts';
+import { widerFilter } from '../../machine/settings/kubelet-filter.ts';
 import { imageActions } from '../../machine/prepare.ts';
 import { RELOAD_FILTER } from './settings.ts';
 

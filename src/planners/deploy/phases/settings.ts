@@ -9,7 +9,7 @@ import { heldConfiguration } from '../../changes/cluster-record.ts';
 import { heldFlags } from '../../changes/component-changes.ts';
 import { planEncryption } from '../../encryption/enable-encryption.ts';
 import { KUBELET_UNIT } from '../../files/kubelet.ts';
-import { exactFilter, widerFilter } from '../../machine/kubelet-filter.ts';
+import { exactFilter, widerFilter } from '../../machine/settings/kubelet-filter.ts';
 import { agentsOn } from '../../nodes/await-joined.ts';
 import { isLeftOut, hostIdOfNode, isControlPlane, joinStateOf, type Planning } from '../../planning/planning.ts';
 import { modeRisks, NO_IPSET } from '../../settings/kube-proxy-risks.ts';

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import type { Cluster } from '../../model/cluster.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
-import { loadCluster } from '../../spec/load-cluster.ts';
-import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
-import { canonicalJson } from '../../util/canonical-json.ts';
-import { sha256 } from '../../util/sha256.ts';
-import { REGISTRY_LIST, loginSlot, registryList, registryPath } from '../files/registries.ts';
-import { planDeploy } from '../deploy/plan-deploy.ts';
-import type { DeployPlan } from '../board/step-types.ts';
-import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { foldPlan, settle } from '../testing/fold-plan.ts';
-import { withFiles } from '../testing/running.ts';
-import { nodeBytes } from '../testing/plan-bytes.ts';
+import type { Cluster } from '../../../model/cluster.ts';
+import type { Snapshot } from '../../../facts/snapshot.ts';
+import { loadCluster } from '../../../spec/load-cluster.ts';
+import { clusterText, loadOptions } from '../../../spec/testing/cluster-texts.ts';
+import { canonicalJson } from '../../../util/canonical-json.ts';
+import { sha256 } from '../../../util/sha256.ts';
+import { REGISTRY_LIST, loginSlot, registryList, registryPath } from '../../files/registries.ts';
+import { planDeploy } from '../../deploy/plan-deploy.ts';
+import type { DeployPlan } from '../../board/step-types.ts';
+import { bareMachines, inputFor } from '../../testing/deploy-input.ts';
+import { foldPlan, settle } from '../../testing/fold-plan.ts';
+import { withFiles } from '../../testing/running.ts';
+import { nodeBytes } from '../../testing/plan-bytes.ts';
 
 const REGISTRIES = `registries:
   docker.io: { mirrors: [https://mirror.example.com, "https://r.example.com:5000/v2/hub"] }

@@ -2,57 +2,39 @@ import type { Action } from '../../actions/action.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { coreDnsStateOf } from '../../facts/coredns-state.ts';
 import { DECLARED_ENTRY, NODE_LIST } from '../../facts/kubelet-addresses.ts';
-import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
-import type { NodeContext, Taint } from '../../model/cluster.ts';
+import { readYaml } from '../../facts/read-yaml.ts';
 import { settingsInCorefile } from '../../model/corefile.ts';
+import { DNS_CACHE_ADDRESS, DNS_CACHE_WORKLOAD } from '../../model/dns-cache.ts';
 import { builtInAddons } from '../../parts/addons/built-in-addons.ts';
 import { policies } from '../../parts/addons/policies/policies.ts';
 import { mainWorkloadOf } from '../../parts/part.ts';
-import type { HostId } from '../../plan/plan.ts';
+import { isFields, type Fields } from '../../util/fields.ts';
+import { below, differenceOf, differences, hiddenChange, type Keys } from '../changes/changed-key.ts';
 import { APPLIED_ENTRY, APPLIED_SETTINGS } from '../documents/applied-settings.ts';
-import { readYaml } from '../../facts/read-yaml.ts';
-import { isFields } from '../../util/fields.ts';
-import { hostIdOfNode, type Planning } from '../planning/planning.ts';
-import { differenceOf, differences, hiddenChange, mergedByNodes, type ChangedKey } from './changed-keys.ts';
-import { below } from './machine-settings.ts';
-import { machineStepKeys } from './machine-step-keys.ts';
-import { DNS_CACHE_ADDRESS, DNS_CACHE_WORKLOAD } from '../../model/dns-cache.ts';
+import type { Planning } from '../planning/planning.ts';
 
-type Keys = readonly ChangedKey[];
+/** What users notice of a change of the cluster's own keys. A setting of nodes has its effect in its module. */
+export const CLUSTER_EFFECTS = Object.entries({
+  'dns.clusterDNS dns.cache': 'restarts the kubelet, and counts for new pods',
+  'dns.replicas': 'starts or ends pods of CoreDNS',
+  'dns.resources dns.nodeSelector dns.tolerations': 'replaces the pods of CoreDNS',
+  'dns.upstreams dns.stubDomains dns.extraPlugins dns.extraServers': 'changes the Corefile of CoreDNS',
+  'network.mtu': 'counts after a reboot of each node',
+  'network.policy': 'decides whether NetworkPolicies are enforced',
+  'controlPlane.etcd.version': 'restarts one etcd member after another',
+  'controlPlane.schedulable': 'counts for new pods',
+  'controlPlane.clusterInfo': 'decides who may read the ConfigMap cluster-info',
+  'controlPlane.keyType controlPlane.certificateLifetimeDays': 'counts for later joins and renewals',
+  otherWorkers: 'decides which other workers get serving certificates',
+  kubeProxy: 'replaces the pods of kube-proxy',
+  podSecurity: 'restarts one API server after another',
+  addons: 'removes the add-on',
+}).flatMap(([keys, effect]) => keys.split(' ').map((key) => [key, effect] as const));
 
-/**
- * The changed keys that only the planned steps reveal. Call it after the last draft.
- * It reads the snapshot and not the board, so that no digest of a secret enters the plan's basis.
- */
-export function stepKeys(planning: Planning, contexts: readonly NodeContext[], snapshot: Snapshot): Keys {
-  if (snapshot.cluster.state !== 'known') return [];
-  const cluster = snapshot.cluster.value;
-  const byHost = new Map<HostId | undefined, Action[]>();
-  for (const { on, actions } of planning.board.steps()) {
-    const hostId = 'hostId' in on ? on.hostId : undefined;
-    const all = byHost.get(hostId) ?? [];
-    all.push(...actions.map(({ action }) => action));
-    byHost.set(hostId, all);
-  }
-  if (byHost.size === 0) return [];
-  const hosts = new Map(knownHosts(snapshot));
-  const ofMachines = contexts.flatMap((context) => {
-    const { name } = context.node;
-    const [facts, actions] = [hosts.get(hostIdOfNode(context)), byHost.get(hostIdOfNode(context))];
-    if (facts === undefined || actions === undefined || cluster.nodes[name] === undefined) return [];
-    return onNode(name, machineStepKeys({ ...context, facts, actions, isContent: planning.isContent }));
-  });
-  const ofActions = [...byHost.values()].flat().flatMap((action) => actionKeys(action, cluster));
-  return mergedByNodes([...ofMachines, ...ofActions, ...sharedKeys(planning, cluster)]);
-}
-
-const onNode = (name: string, keys: Keys): Keys => keys.map((key) => ({ ...key, nodes: [name] }));
-
-function actionKeys(action: Action, cluster: ClusterFacts): Keys {
+export function actionKeys(action: Action, cluster: ClusterFacts): Keys {
   if (action.kind === 'dns-settings') return dnsKeys(action, cluster);
   if (action.kind === 'kubelet-addresses')
     return differences(declaredIn(cluster.configMaps[NODE_LIST]?.[DECLARED_ENTRY]), declaredIn(action.declared));
-  if (action.kind === 'node-settings') return onNode(action.node, nodeKeys(action, cluster));
   if (action.kind === 'control-plane-schedulable' && cluster.nodes[action.node] !== undefined)
     return differenceOf('spec.controlPlane.schedulable', !action.isSchedulable, action.isSchedulable);
   if (action.kind !== 'cluster-info-access') return [];
@@ -60,7 +42,7 @@ function actionKeys(action: Action, cluster: ClusterFacts): Keys {
   return differenceOf('spec.controlPlane.clusterInfo', from, to);
 }
 
-function declaredIn(entry: string | null | undefined): ReturnType<typeof below> {
+function declaredIn(entry: string | null | undefined): Fields {
   const [namePrefix, network] = entry?.split(' ') ?? [];
   return below('spec.otherWorkers', { namePrefix, network });
 }
@@ -77,25 +59,7 @@ function dnsKeys(action: Extract<Action, { kind: 'dns-settings' }>, cluster: Clu
   );
 }
 
-const taintWords = (taints: readonly Readonly<Partial<Record<keyof Taint, string>>>[]): readonly string[] =>
-  taints.map(({ key, value = '', effect }) => `${key}${value === '' ? '' : `=${value}`}:${effect}`).toSorted();
-
-function nodeKeys(action: Extract<Action, { kind: 'node-settings' }>, { nodes }: ClusterFacts): Keys {
-  const now = nodes[action.node];
-  if (now === undefined) return [];
-  const { labels, dropLabels, taints, dropTaints } = action;
-  const own = now.taints.filter(
-    ({ key, effect }) =>
-      dropTaints.includes(`${key}:${effect}`) || taints.some((taint) => taint.key === key && taint.effect === effect),
-  );
-  const found = Object.entries(now.labels).filter(([name]) => Object.hasOwn(labels, name) || dropLabels.includes(name));
-  return [
-    ...differences(below('labels', Object.fromEntries(found)), below('labels', labels)),
-    ...differenceOf('taints', taintWords(own), taintWords(taints)),
-  ];
-}
-
-function sharedKeys({ wide }: Planning, { configMaps, workloads }: ClusterFacts): Keys {
+export function sharedKeys({ wide }: Planning, { configMaps, workloads }: ClusterFacts): Keys {
   const applied = readYaml(configMaps[APPLIED_SETTINGS]?.[APPLIED_ENTRY] ?? '');
   if (!isFields(applied)) return [];
   const { mtu, policy } = wide.network;

@@ -1,17 +1,42 @@
-import type { Action } from '../../actions/action.ts';
-import { kindOf } from '../../actions/kinds.ts';
-import { fileAction, type FileAction } from '../../actions/kinds/file.ts';
-import { fileKey, platformKey } from '../../facts/keys.ts';
-import { shownText } from '../../facts/machine/credentials.ts';
-import { USER_FILE_LIST, parseFileList, printFileList, type ListedFile } from '../../facts/machine/user-file-list.ts';
-import { systemOf, type NodeContext } from '../../model/cluster.ts';
-import type { UserFile } from '../../model/node-system.ts';
-import { slotId, USER_FILE_SLOTS, type Slot, type Planned } from '../../plan/plan.ts';
-import { sha256 } from '../../util/sha256.ts';
-import { goal, means } from '../board/step-types.ts';
-import { hostIdOfNode, type Planning } from '../planning/planning.ts';
-import { fileOfNode } from './file-of-node.ts';
-import { secretFile } from './secret-file.ts';
+import type { Action } from '../../../actions/action.ts';
+import { kindOf } from '../../../actions/kinds.ts';
+import { fileAction, type FileAction } from '../../../actions/kinds/file.ts';
+import type { HostFacts } from '../../../facts/host-facts.ts';
+import { fileKey, platformKey } from '../../../facts/keys.ts';
+import { shownText } from '../../../facts/machine/credentials.ts';
+import {
+  USER_FILE_LIST,
+  parseFileList,
+  printFileList,
+  type ListedFile,
+} from '../../../facts/machine/user-file-list.ts';
+import { systemOf, type NodeContext } from '../../../model/cluster.ts';
+import type { UserFile } from '../../../model/node-system.ts';
+import { slotId, USER_FILE_SLOTS, type Slot } from '../../../plan/plan.ts';
+import { sha256 } from '../../../util/sha256.ts';
+import { goal, means } from '../../board/step-types.ts';
+import { below, differences, hiddenChange, type Keys } from '../../changes/changed-key.ts';
+import { hostIdOfNode, type Planning } from '../../planning/planning.ts';
+import { fileOfNode, textOn } from '../file-of-node.ts';
+import { secretFile } from '../secret-file.ts';
+import type { Actions } from '../step-rollback.ts';
+import { actionAt, textAt, type Member } from './member.ts';
+import type { NodeSetting } from './node-setting.ts';
+
+export const userFiles: NodeSetting = {
+  keys: { 'os.files': 'later' },
+  effect: 'restarts only the units that this plan names',
+  actions: { files: userFileActions },
+  wanted: (_planning, { node }) => ({ 'os.files': systemOf(node).files?.map(({ path }) => path) }),
+  found: (planning, context) => ({
+    'os.files': parseFileList(textOn(planning, context, USER_FILE_LIST)).map(({ path }) => path),
+  }),
+  revealed: (member) => (systemOf(member.node).files ?? []).flatMap((file) => userFileKeys(member, file)),
+  check: {
+    probes: ({ files = [] }) => files.map(({ path }) => ({ probe: 'file', path, text: false })),
+    differences: ({ files = [] }, host) => files.flatMap((file) => fileDifferences(file, host)),
+  },
+};
 
 export function userFileSlot(key: string): Slot<'text'> {
   return {
@@ -23,15 +48,14 @@ export function userFileSlot(key: string): Slot<'text'> {
 }
 
 /**
- * `os.files`. The node's list names each change before it begins, and until its unit has restarted.
+ * The node's list names each change before it begins, and until its unit has restarted.
  * So a run that dies loses neither a file nor a restart.
  */
-export function userFileActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+export function userFileActions(planning: Planning, context: NodeContext): Actions {
   const { board } = planning;
   const hostId = hostIdOfNode(context);
   const { files = [] } = systemOf(context.node);
-  const list = board.read(hostId, fileKey(USER_FILE_LIST));
-  const listed = parseFileList(list?.type === 'file' ? (list.text ?? '') : '');
+  const listed = parseFileList(textOn(planning, context, USER_FILE_LIST));
   const wanted = files.map((file) => {
     const before = listed.find(({ path }) => path === file.path);
     const isSecret = 'secret' in file.content || before?.isSecret === true;
@@ -100,7 +124,7 @@ function shownWrite({ board }: Planning, context: NodeContext, { path, mode, own
 const OF_SSHD = /^\/etc\/(ssh\/sshd_config|(default|sysconfig)\/sshd?$|systemd\/system\/sshd?\.service)/;
 const SSHD_UNITS = ['ssh.service', 'sshd.service'];
 
-function restartsFor(changing: readonly ListedFile[], gone: readonly ListedFile[]): readonly Planned<Action>[] {
+function restartsFor(changing: readonly ListedFile[], gone: readonly ListedFile[]): Actions {
   const unitsOf = (files: readonly ListedFile[]): readonly string[] => [
     ...new Set(files.flatMap(({ restart }) => restart ?? [])),
   ];
@@ -132,9 +156,35 @@ function finalList({ board }: Planning, files: readonly ListedFile[], before: st
 }
 
 /** Why the machine cannot be prepared, if a file of the user has the path of one of kubewright's. */
-export function fileConflict({ node }: NodeContext, actions: readonly Planned<Action>[]): string | undefined {
+export function fileConflict({ node }: NodeContext, actions: Actions): string | undefined {
   const writersOf = (path: string): number =>
     actions.filter(({ role, action }) => role === 'goal' && 'path' in action && action.path === path).length;
   const taken = systemOf(node).files?.find(({ path }) => writersOf(path) > 1);
   return taken && `os.files has ${taken.path}, which kubewright writes itself. Remove that entry`;
+}
+
+/** A new entry is a change of `os.files` itself. */
+function userFileKeys(member: Member, { path, mode, owner, restart, content }: UserFile): Keys {
+  const listed = parseFileList(textAt(member, USER_FILE_LIST)).find((file) => file.path === path);
+  const now = member.facts.files[path];
+  if (listed === undefined || now?.type !== 'file') return [];
+  const key = `os.files[${path}]`;
+  const [field, part] = 'secret' in content ? ['secret', userFileSlot(content.secret)] : ['content', content.text];
+  const found = { mode: now.mode, owner: now.owner, restart: listed.restart };
+  const hasNewText = actionAt(member, path) !== undefined && !member.isContent([part], now.sha256);
+  return [
+    ...(hasNewText ? [hiddenChange(`${key}.${field}`, true, true)] : []),
+    ...differences(below(key, found), below(key, { mode: mode ?? now.mode, owner: owner ?? now.owner, restart })),
+  ];
+}
+
+/** `verify` needs no secrets, so only `plan` compares their texts. */
+function fileDifferences({ path, mode, owner, content }: UserFile, { files }: HostFacts): readonly string[] {
+  const found = files[path];
+  if (found?.type !== 'file') return [`${path} is missing`];
+  if ('text' in content && found.sha256 !== sha256(content.text)) return [`${path} has another text`];
+  return [
+    ...(mode === undefined || found.mode === mode ? [] : [`${path} does not have the mode ${mode}`]),
+    ...(owner === undefined || found.owner === owner ? [] : [`${path} does not have the owner ${owner}`]),
+  ];
 }
