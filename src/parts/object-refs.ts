@@ -7,6 +7,7 @@ const NAMESPACED = {
   DaemonSet: 'apps/v1',
   Deployment: 'apps/v1',
   PodDisruptionBudget: 'policy/v1',
+  Role: RBAC,
   RoleBinding: RBAC,
   Service: 'v1',
   ServiceAccount: 'v1',

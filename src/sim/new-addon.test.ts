@@ -92,7 +92,7 @@ it('an add-on with a line in the list is planned, observed, awaited, verified an
 
   const { plan } = await planOn(world, loadedOf(off));
   expect(plan.steps.flatMap(({ actions }) => actions)).toMatchObject([
-    { action: { kind: 'objects-absent', workload: WORKLOAD, others: ['storageclass/cards'] } },
+    { action: { kind: 'objects-absent', workload: WORKLOAD, others: [{ kind: 'StorageClass', name: 'cards' }] } },
   ]);
   await actionsOf(world, off);
   expect(world.cluster!.workloads).not.toHaveProperty([WORKLOAD]);

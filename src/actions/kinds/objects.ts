@@ -1,13 +1,14 @@
 import type { ClusterFacts, WorkloadFact } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { foreign } from '../../model/foreign.ts';
+import { objectName, type ObjectRef } from '../../model/part-lists.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { doneUnless, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { resourceOf } from './wait.ts';
 import { deleting } from '../deleting.ts';
-import { applyOf, objectsIn, type ApiWrite, coreRef, deletionOf, workloadRef } from '../../facts/writes/api-write.ts';
+import { applyOf, objectsIn, type ApiWrite, deletionOf, workloadRef } from '../../facts/writes/api-write.ts';
 import { isWorkload } from '../../model/api-object.ts';
 import { DNS_CACHE_WORKLOAD } from '../../model/dns-cache.ts';
 
@@ -141,13 +142,13 @@ export interface ObjectsAbsentAction {
   readonly title: string;
   /** `namespace/Kind/name`. It is deleted last: while it exists, the others may exist too. */
   readonly workload: string;
-  /** The other objects of its namespace or of the cluster, as `kind/name`. */
-  readonly others: readonly string[];
+  /** The other objects of its namespace or of the cluster. */
+  readonly others: readonly ObjectRef[];
 }
 
 function deletion({ workload, others }: ObjectsAbsentAction): string {
   const [namespace, resource] = resourceOf(workload);
-  return kubectl('-n', namespace, 'delete', '--ignore-not-found', ...others, resource);
+  return kubectl('-n', namespace, 'delete', '--ignore-not-found', ...others.map(objectName), resource);
 }
 
 export const objectsAbsentKind: Kind<ObjectsAbsentAction> = {
@@ -156,11 +157,7 @@ export const objectsAbsentKind: Kind<ObjectsAbsentAction> = {
     rewritesPodsOf: ({ workload }) => [workload],
     cutsOff: ({ workload }) =>
       workload === DNS_CACHE_WORKLOAD ? ['their pods may still ask the DNS cache, which this plan removes'] : [],
-    writes: ({ workload, others }) => {
-      const object = workloadRef(workload);
-      const maps = others.flatMap((other) => /^configmap\/(.*)/i.exec(other)?.[1] ?? []);
-      return [...maps.map((name) => coreRef('ConfigMap', `${object.namespace}/${name}`)), object].map(deletionOf);
-    },
+    writes: ({ workload, others }) => [...others, workloadRef(workload)].map(deletionOf),
   },
   details: (action) => ({ command: deletion(action) }),
   progress: ({ workload }, reading) =>

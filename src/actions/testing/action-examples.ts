@@ -373,7 +373,7 @@ export const actionExamples: readonly Action[] = [
     kind: 'objects-absent',
     title: 'flannel',
     workload: 'kube-flannel/DaemonSet/kube-flannel-ds',
-    others: ['clusterrole/flannel'],
+    others: [{ apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', name: 'flannel' }],
   },
   { kind: 'workload-restarted', workload: 'kube-system/DaemonSet/kube-proxy', digest: 'd1' },
 ];

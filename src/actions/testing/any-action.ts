@@ -391,7 +391,11 @@ const byKind: AnyFields<ActionKind> = {
     unit: fc.constantFrom('a.service', 'b@x.service'),
     files: fc.subarray(['/etc/a', '/etc/b']),
   }),
-  'objects-absent': fc.record({ title: word, workload, others: fc.constant(['configmap/x', 'clusterrole/y']) }),
+  'objects-absent': fc.record({
+    title: word,
+    workload,
+    others: fc.constant([{ apiVersion: 'v1', kind: 'ConfigMap', namespace: 'n', name: 'x' }]),
+  }),
   'workload-restarted': fc.record({ workload, digest: fc.constantFrom('0123', '89ab') }),
 };
 

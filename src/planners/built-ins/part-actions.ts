@@ -56,7 +56,7 @@ export function removePart(planning: Planning, addon: BuiltInAddon, context: Par
   const { title, cleanup, objects = [] } = addon;
   const workload = mainWorkloadOf(addon);
   if (planning.board.read(undefined, isOwnKey(workload)) !== true) return [];
-  const others = objects.map(objectName).filter((name) => name !== resourceOf(workload)[1]);
+  const others = objects.filter((ref) => objectName(ref) !== resourceOf(workload)[1]);
   const absent = goal({ kind: 'objects-absent', title, workload, others });
   if (cleanup === undefined) return [absent];
   const { action: replace } = objectsAction(planning, cleanup.title, cleanup.documents(context), workload);

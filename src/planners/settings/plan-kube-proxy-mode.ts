@@ -2,6 +2,7 @@ import type { Action } from '../../actions/action.ts';
 import { configuredModeKey, kubeProxyPresenceKey, switchDueKey } from '../../facts/kube-proxy-state.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
+import { objectRefs } from '../../parts/object-refs.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { KUBE_PROXY_WORKLOAD } from '../../facts/shared-names.ts';
@@ -15,13 +16,13 @@ import { awaitPlugin } from '../planning/plugin-waits.ts';
 import { hasOneNode } from '../drains/drain-drafts.ts';
 
 /** What kubeadm creates next to the DaemonSet (kubeadm phases/addons/proxy). */
-const OTHER_OBJECTS = [
-  'configmap/kube-proxy',
-  'serviceaccount/kube-proxy',
-  'role/kube-proxy',
-  'rolebinding/kube-proxy',
-  'clusterrolebinding/kubeadm:node-proxier',
-];
+const OTHER_OBJECTS = objectRefs('kube-system', [
+  ['ConfigMap', 'kube-proxy'],
+  ['ServiceAccount', 'kube-proxy'],
+  ['Role', 'kube-proxy'],
+  ['RoleBinding', 'kube-proxy'],
+  ['ClusterRoleBinding', 'kubeadm:node-proxier'],
+]);
 
 interface ModeChange {
   /** Nodes of the cluster that stay. */
