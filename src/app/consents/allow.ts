@@ -39,7 +39,11 @@ export const membershipWords = [
 
 export const workloadWords = [
   { code: 'blocked-drain', takes: '[=NODE]', meaning: 'try a drain although some pods cannot move' },
-  { code: 'pod-loss', takes: '[=NODE]', meaning: 'terminate pods that will not come back' },
+  {
+    code: 'pod-loss',
+    takes: '[=NODE]',
+    meaning: 'terminate pods that will not come back, or without regard to their budget',
+  },
   { code: 'data-loss', takes: '[=NODE]', meaning: 'continue although data on the node is lost' },
   { code: 'webhook-outage', takes: '[=NODE]', meaning: 'leave the last pod of a webhook on a drained node' },
 ] as const satisfies readonly AllowWord[];

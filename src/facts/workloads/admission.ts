@@ -47,12 +47,13 @@ export function judgeAdmissions({ node, pods, restarts, taints, forbids, staticP
     node.taints.every((old) => old.key !== key || old.effect !== effect || (old.value ?? '') !== value),
   );
   const next = (now: Admitted, pod: Pod): Admitted => {
-    const taint = expelling(pod, added);
+    const lasting = pod.tolerations.filter(({ tolerationSeconds }) => tolerationSeconds === undefined);
+    const taint = expelling({ ...pod, tolerations: lasting }, added);
     if (taint !== undefined)
       return rejecting(
         now,
         pod,
-        `it does not tolerate the new taint ${taint.key}:NoExecute, so Kubernetes deletes it whatever its budget allows`,
+        `it does not tolerate the new taint ${taint.key}:NoExecute for good, so Kubernetes deletes it whatever its budget allows`,
       );
     return restarts ? admitAgain(now, pod, { node, forbids }) : adding(now, pod);
   };

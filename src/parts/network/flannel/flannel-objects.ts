@@ -194,7 +194,8 @@ function daemonSet(
           hostNetwork: true,
           priorityClassName: 'system-node-critical',
           serviceAccountName: 'flannel',
-          tolerations: [{ operator: 'Exists', effect: 'NoSchedule' }],
+          // A node with a NoExecute taint needs its network too.
+          tolerations: isClosed ? [{ operator: 'Exists' }] : [{ operator: 'Exists', effect: 'NoSchedule' }],
           ...(!isQuick && { initContainers: initContainers(images) }),
           containers: [
             {
