@@ -19,6 +19,20 @@ it.each([
   expect([exitCode, stderr.trimEnd().split('\n').at(-1)], stderr).toEqual([5, `next: kubewright ${next}`]);
 });
 
+it('plan advises apply for a repair, because it does not take that flag', async () => {
+  const { run, file } = withFaults('moved kube-scheduler', 'control plane that is off');
+  file.remove(['cp-1']);
+  const { stderr } = await run(['plan']);
+  expect(stderr).toContain('\nnext: kubewright apply --allow repair=cp-2');
+});
+
+it('advises apply for a node that was deleted from the file before an edit', async () => {
+  const { run, file } = withFaults('lost worker');
+  file.remove(['w-1']);
+  const { stderr } = await run(['node', 'remove', 'cp-3', '--yes']);
+  expect(stderr).toContain('kubewright apply -f cluster.yaml --dead w-1');
+});
+
 it('a failed run ends with the advice of its first failure', async () => {
   const { run } = withFaults('lost control plane', 'full etcd');
   expect((await run(['node', 'remove', '--dead', 'cp-2', '--yes'])).stdout).toContain(
@@ -31,4 +45,5 @@ it('one apply removes a dead control plane, and makes the repair that its member
   file.remove(['cp-3']);
   const { exitCode, stdout, stderr } = await run(['apply', '--dead', 'cp-3', '--yes']);
   expect([exitCode, ill.world.violations], `${stderr}${stdout}`).toEqual([0, []]);
+  expect(stderr.split('the repair has ended')[0]).toContain('stops all writes');
 });

@@ -1,3 +1,5 @@
+import { AppError } from '../../errors/app-error.ts';
+import { quote } from '../../shell/quote.ts';
 import type { Action } from '../../actions/action.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import type { OnProgress } from '../../util/progress.ts';
@@ -53,12 +55,14 @@ export function deployOperation(
   const context: PlanContext = { ...request, purpose, mode, onArtifact: artifactNarrator(onProgress) };
   const planner = async (): Promise<PlanWith> => planWith ?? (await verbs.plan()).planCluster;
   // By then, the file has its edits, and the nodes have joined or left.
-  const { edited: _written, unlisted: _removed, ...saved } = loaded;
+  const { edited, unlisted: _removed, ...saved } = loaded;
   const planAgain = async (reached: string | undefined, repaired: readonly Attempt[] = []): Promise<PlannedCluster> => {
     const plan = await planner();
-    return reached === undefined
-      ? plan(saved, { ...context, mode: { kind: 'apply', changed, repaired } })
-      : plan(saved, { ...context, mode: { kind: 'next-version', repaired }, dead: undefined });
+    const next =
+      reached === undefined
+        ? plan(saved, { ...context, mode: { kind: 'apply', changed, repaired } })
+        : plan(saved, { ...context, mode: { kind: 'next-version', repaired }, dead: undefined });
+    return edited === undefined ? next : next.catch(leftToApply(loaded.path));
   };
   const planRest = async (repair: PlannedCluster, result: RunResult, reached?: string): Promise<PlannedCluster> => {
     const rest = await planAgain(reached, attemptsAfter(repair, result));
@@ -103,6 +107,16 @@ export function deployOperation(
     // With `until` or a reviewed plan, the user has allowed only one plan.
     planNext: until === undefined && reviewed === undefined ? planAgain : undefined,
     planRest,
+  };
+}
+
+/** A command that has saved its edit cannot run again with more flags. */
+function leftToApply(path: string): (cause: unknown) => never {
+  return (cause) => {
+    if (!(cause instanceof AppError) || cause.allow === undefined) throw cause;
+    const { code, what, details, answer } = cause;
+    const hint = `the file has the edit, so run kubewright apply -f ${quote(path)}: ${cause.hint}`;
+    throw new AppError(code, what, { changed: 'nothing', hint, details, cause, ...(answer && { answer }) });
   };
 }
 

@@ -96,7 +96,12 @@ export function planWithSources(loaded: LoadedCluster, offered: Sources, given: 
       return { ...planned, repaired: repairedIn(context.mode) };
     } catch (error) {
       const options = ` -f ${quote(loaded.path)}`;
-      throw explainByFaults(adviseByFaults(error, left, context.mode, options), left, look.input, options);
+      throw explainByFaults(
+        adviseByFaults(error, left, { ...context, cluster: look.input.cluster }, options),
+        left,
+        look.input,
+        options,
+      );
     }
   });
 }

@@ -190,12 +190,13 @@ interface Found extends Pick<PlannedCluster, 'loaded' | 'obtained'>, Pick<Diagno
 }
 
 function plannedOf(
-  { plan, attempts, removals }: DamageRepairs,
+  { plan, attempts, removals, risks }: DamageRepairs,
   { look, damages, ...rest }: Found,
   context: PlanContext,
 ): PlannedCluster {
   const { cluster, snapshot } = look.input;
   checkWellFormed(plan, new Set(look.secrets.keys()));
+  for (const line of risks) context.onProgress(line);
   const costly = attempts.flatMap(({ damage }) => damage.allow ?? []).map(({ code, name }) => ({ code, node: name }));
   const needed = distinctConsents([...removalConsents(removals), ...costly]);
   const consentsNeeded = context.purpose.kind === 'run' ? [] : needed;

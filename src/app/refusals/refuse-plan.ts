@@ -50,7 +50,7 @@ function refuseDuringCaRotation({ steps }: Pick<DeployPlan, 'steps'>, snapshot: 
  * `host-unreachable` means that a machine is unreachable and not known as a member.
  */
 export function refuseWhatCannotBe(
-  { cluster, path, edited }: LoadedCluster,
+  { cluster, path, edited, unedited }: LoadedCluster,
   snapshot: Snapshot,
   {
     unsupported,
@@ -60,10 +60,13 @@ export function refuseWhatCannotBe(
   }: Pick<DeployAnswer, 'unsupported' | 'unobserved' | 'wayToObserve'> & Partial<Pick<DeployAnswer, 'plan'>>,
 ): void {
   if (unsupported.length > 0) {
+    const isOfEdit = unsupported.every(
+      ({ about }) => 'node' in about && unedited?.nodes.some(({ name }) => name === about.node),
+    );
     throw new AppError('refused', headlineOf(edited === undefined ? path : `the edit of ${path}`, unsupported), {
       changed: 'nothing',
       details: unsupported.map(unsupportedLine),
-      ...(adviceForNodes(path, unsupported) ?? { hint: howToGoOn(path, unsupported, edited !== undefined) }),
+      ...(adviceForNodes(path, unsupported) ?? { hint: howToGoOn(path, unsupported, isOfEdit) }),
     });
   }
   const { members, strangers } = unseenMachines({ cluster }, snapshot);

@@ -30,6 +30,7 @@ export interface DamageRepairs extends Repairs {
   readonly blocked: readonly Attempt[];
   /** Their etcd members leave before the repairs. */
   readonly removals: readonly Removal[];
+  readonly risks: readonly string[];
 }
 
 function damagedOf(input: RepairInput): Damaged {
@@ -74,7 +75,8 @@ function draftRepairs(
 ): DamageRepairs {
   const damaged = damagedOf(input);
   const [{ board }, { contexts }] = [damaged.planning, damaged];
-  if (removals.length > 0) planDeadMembers(damaged.planning, contexts, removals, [...damages, ...withheld]);
+  const risks =
+    removals.length === 0 ? [] : planDeadMembers(damaged.planning, contexts, removals, [...damages, ...withheld]);
   const lastSteps = planNodeRepairs(
     damages.filter(({ condition }) => condition === undefined),
     damaged,
@@ -102,5 +104,5 @@ function draftRepairs(
     });
   };
   const attempts = damages.flatMap((damage) => present([stepOf(damage)]).map(({ id }) => ({ damage, step: id })));
-  return { plan: board.plan(input.desired), attempts, blocked: [], removals };
+  return { plan: board.plan(input.desired), attempts, blocked: [], removals, risks };
 }

@@ -61,16 +61,17 @@ export function deadControlPlanes({ cluster, snapshot, dead = new Set(), reinsta
   );
 }
 
-/** All later drafts wait for it. The rest of each removal stays with the usual plan, as after an interruption. */
+/** Returns its risks. All later drafts wait for it. The rest of each removal stays with the usual plan, as after an interruption. */
 export function planDeadMembers(
   planning: Planning,
   contexts: readonly NodeContext[],
   removals: readonly Removal[],
   damages: readonly Damage[],
-): void {
+): readonly string[] {
   const notes = { refused: [], risks: [] };
   const works = (context: NodeContext): boolean =>
     isControlPlane(context) && !damages.some(({ node, isDown }) => isDown && node === context.node.name);
   const saved = offerSavedEtcd(planning, contexts.filter(works), { removals, notes });
   planDownMembers(planning.board, removals, { notes, saved });
+  return notes.risks;
 }
