@@ -32,6 +32,8 @@ export interface Exchange {
    * For programs whose processes may read it, or may write after the trailer.
    */
   readonly endsSession?: boolean;
+  /** See `SshLink.open`. */
+  readonly isLasting?: boolean;
   /**
    * Called in each try: when the request is on its way over an open connection,
    * and when the host has started its program.
@@ -47,7 +49,7 @@ export interface Exchange {
 async function contact(exchange: Exchange): Promise<Contact | AppError> {
   const { link, signal } = exchange;
   const nonce = newNonce();
-  const call = await link.open(encodeFrame(exchange.request(nonce)), signal);
+  const call = await link.open(encodeFrame(exchange.request(nonce)), signal, exchange.isLasting);
   exchange.onStage?.('sent');
   if (exchange.endsSession === true) call.endInput();
   const parts = parse(call, nonce, link.target);

@@ -5,6 +5,7 @@ import { fetchProgram } from './programs/fetch.ts';
 import { followProgram } from './programs/follow.ts';
 import { lockProgram, unlockProgram } from './programs/lock.ts';
 import { readProgram } from './programs/read.ts';
+import { relayProgram } from './programs/relay.ts';
 import { reportLoginProgram } from './programs/report-login.ts';
 import { runnerProgram } from './programs/runner.ts';
 import { shareProgram, unshareProgram } from './programs/share.ts';
@@ -14,6 +15,7 @@ import { uploadProgram } from './programs/upload.ts';
 /** The constant shell programs, one per operation. They are built once per layout. */
 export interface HostPrograms {
   readonly read: string;
+  readonly relay: string;
   readonly start: string;
   /** The program of the transient unit. `start` writes it into the run's directory. */
   readonly runner: string;
@@ -32,6 +34,7 @@ export interface HostPrograms {
 export function hostPrograms(layout: HostLayout): HostPrograms {
   return {
     read: readProgram(layout),
+    relay: relayProgram(layout),
     start: startProgram(layout),
     runner: runnerProgram(layout),
     follow: followProgram(layout),

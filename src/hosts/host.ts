@@ -1,3 +1,4 @@
+import type { ApiCall, ApiReply } from '../shell/api-call.ts';
 import type { PackedFile } from './packed-file.ts';
 import type { FetchOutcome, FetchRequest, ShareRequest, ShareState } from './shared-files.ts';
 import type { Duplex } from 'node:stream';
@@ -164,6 +165,15 @@ export interface ReadOptions {
   readonly onLines?: (lines: string) => void;
 }
 
+export interface ApiOptions extends Pick<ReadOptions, 'signal' | 'topic' | 'onSent'> {
+  /** Shell that connects descriptor 3 and standard output to the API server. Calls with the same share a connection. */
+  readonly login: string;
+  /** How long the API server may send no part of any answer. */
+  readonly timeoutMs: number;
+  /** Counts the answer as it arrives, after decompression. If it throws, the call ends with that error. */
+  readonly onBytes?: (bytes: number) => void;
+}
+
 /**
  * One machine. Every call throws `host-unreachable` if the machine is unreachable or rejects the login. The host
  * multiplies every time limit by the user's factor (`timeout-factor.ts`), and gives the factor to scripts
@@ -182,6 +192,8 @@ export interface Host {
   readonly endAccepting?: () => AcceptedKeys;
   /** Opens a TCP connection to a port on the host's loopback address. If that fails, the stream has an error. */
   readonly forward?: (port: number, signal: AbortSignal) => Promise<Duplex>;
+  /** Sends a read or a dry run to the API server that the login reaches. Calls may overlap. */
+  readonly api?: (call: ApiCall, options: ApiOptions) => Promise<ApiReply>;
   /** Runs a script that changes nothing, and returns its standard output. Needs one round trip. */
   read(script: string, options: ReadOptions): Promise<string>;
   /**

@@ -1,8 +1,10 @@
+import { ApiClient } from './api-client.ts';
 import { downloadFile } from './download-host.ts';
 import type { HostPrograms } from './host-programs.ts';
 import type { Host } from './host.ts';
 import { lockHost, unlockHost } from './lock-host.ts';
 import { logInAgain } from './log-in-again.ts';
+import { openRelay } from './open-relay.ts';
 import type { Patience } from './patience.ts';
 import { readHost } from './read-host.ts';
 import { attachedFrame, followFrame, startFrame } from './run-frames.ts';
@@ -19,6 +21,9 @@ import { uploadBlob } from './upload-host.ts';
 export function openSshHost(link: SshLink, programs: HostPrograms, patience: Patience): Host {
   const { reconnectMs, loginMs, lockMs, endMs, followMs } = patience;
   const caller = { link, programs, stallMs: patience.stallMs };
+  const client = new ApiClient(link, patience.idleMs, (login, signal) =>
+    openRelay({ link, program: programs.relay, loginMs }, login, signal),
+  );
   return {
     target: link.target,
     traffic: () => link.meter.traffic(),
@@ -27,6 +32,7 @@ export function openSshHost(link: SshLink, programs: HostPrograms, patience: Pat
     isConnected: () => link.isConnected,
     endAccepting: () => link.keys.endAccepting(),
     forward: (port, signal) => link.forward(port, signal),
+    api: (call, options) => client.send(call, { ...options, timeoutMs: scaled(options.timeoutMs) }),
     read: (script, options) =>
       readHost(link, programs.read, script, { ...options, timeoutMs: scaled(options.timeoutMs), loginMs }),
     run: (given, signal) => {

@@ -54,6 +54,7 @@ export class SshLink implements Connection {
   readonly #settings: LinkSettings;
   readonly #sessions = pLimit(MAX_SESSIONS);
   readonly #idle: IdleSessions;
+  readonly #lasting = new Set<SshSession>();
   #connecting: Promise<void> | undefined;
   /**
    * Until one session has become root with the password, sessions try one after another.
@@ -88,20 +89,38 @@ export class SshLink implements Connection {
   /**
    * Sends a request, in an idle session if there is one.
    * Throws `host-unreachable` if no connection is possible, and `sudo-refused` if the user cannot become root.
+   * A request that `isLasting` ends with the connection, and keeps it from the pool only while somebody has `reserve`.
    */
-  async open(frame: Uint8Array, signal: AbortSignal): Promise<SshCall> {
-    const free = await this.#slot(signal);
+  async open(frame: Uint8Array, signal: AbortSignal, isLasting = false): Promise<SshCall> {
+    const free = await this.#slot(signal, isLasting);
     const session = await this.#rootSession(signal).catch((error: unknown) => {
       free();
       throw error;
     });
     const stopWatching = killOnAbort(session, signal);
+    if (isLasting) this.#lasting.add(session);
     return new SshCall(session, this.target, frame, async (isReady) => {
       stopWatching();
+      this.#lasting.delete(session);
       if (isReady && !this.#closed) this.#idle.keep(session);
       else await session.close();
       free();
     });
+  }
+
+  /** Waits for a place in the pool. The pool does not close the connection until the result is disposed. */
+  async reserve(signal: AbortSignal): Promise<Disposable> {
+    const { granted, release } = this.#settings.pool.lease(this);
+    await unlessInterrupted(granted, this.target, signal).catch((error: unknown) => {
+      release();
+      throw error;
+    });
+    return { [Symbol.dispose]: release };
+  }
+
+  /** Other sockets of this host may have names that start with this path. */
+  get socketPath(): string {
+    return this.#settings.socketPath;
   }
 
   /** Returns when ssh has started, unless it has to wait for other hosts. */
@@ -118,10 +137,8 @@ export class SshLink implements Connection {
   }
 
   async #connectInTurn(signal: AbortSignal): Promise<void> {
-    const { granted, release } = this.#settings.pool.lease(this);
-    await unlessInterrupted(granted, this.target, signal)
-      .then(() => this.#connect(signal))
-      .finally(release);
+    using _place = await this.reserve(signal);
+    await this.#connect(signal);
   }
 
   /** Whether the host has accepted the connection. The login may still be under way. */
@@ -184,6 +201,7 @@ export class SshLink implements Connection {
   }
 
   async disconnect(): Promise<void> {
+    for (const session of this.#lasting) session.kill();
     // The master holds the streams of all sessions. If the host is silent, they close only with the master.
     await Promise.all([this.#idle.closeAll(), this.#closeMaster()]);
   }
@@ -225,7 +243,7 @@ export class SshLink implements Connection {
    * Reserves the connection and one of its sessions. The caller must release them.
    * If the caller is interrupted while it waits, it leaves the queue.
    */
-  async #slot(signal: AbortSignal): Promise<() => void> {
+  async #slot(signal: AbortSignal, isLasting: boolean): Promise<() => void> {
     const lease = this.#settings.pool.lease(this);
     const taken = new Promise<() => void>((resolve) => {
       void this.#sessions(() => new Promise<void>((release) => resolve(release)));
@@ -236,6 +254,7 @@ export class SshLink implements Connection {
     };
     try {
       await unlessInterrupted(Promise.all([lease.granted, taken]), this.target, signal);
+      if (isLasting) lease.release();
       return free;
     } catch (error) {
       free();
@@ -279,7 +298,7 @@ export function throwIfInterrupted(target: HostTarget, signal: AbortSignal): voi
     throw new AppError('interrupted', `interrupted while working on ${target.name}`, { retry: 'safe' });
 }
 
-async function unlessInterrupted<T>(work: Promise<T>, target: HostTarget, signal: AbortSignal): Promise<T> {
+export async function unlessInterrupted<T>(work: Promise<T>, target: HostTarget, signal: AbortSignal): Promise<T> {
   const settled = new AbortController();
   const interrupted = new Promise<void>((resolve) => {
     if (signal.aborted) resolve();

@@ -23,15 +23,19 @@ const takeServerOf = (...kubeconfigs: readonly string[]): string =>
 /** Shell after which `api` asks the cluster's endpoint, as kubectl does. It then reaches the other API servers. */
 export const USE_ENDPOINT = takeServerOf(ADMIN_KUBECONFIG);
 
-/**
- * Shell function `api`: curl as an administrator, to the API server on the same node.
- * A look sends about a dozen requests. With one kubectl for each, it would take ten times as much CPU time on busy
- * nodes. Needs `$d`, the script's own directory in memory. The key stays there until the script ends.
- */
-export const API_ACCESS = [
+/** Shell that sets `$own` to the API server on the same node, and writes an administrator's login to `$d/admin`. */
+export const TAKE_ADMIN = [
   takeServerOf(CONTROLLER_KUBECONFIG, ADMIN_KUBECONFIG),
   'for part in certificate key; do ' +
     `sed -n "/^ *client-$part-data: */ { s///p; q; }" ${ADMIN_KUBECONFIG} 2> /dev/null | base64 -d; done > "$d/admin"`,
+].join('\n');
+
+/**
+ * Shell function `api`: curl as an administrator, to the API server on the same node. It is for steps, and for answers
+ * that must stay on the node. Needs `$d`, the script's own directory in memory. The key stays there until the end.
+ */
+export const API_ACCESS = [
+  TAKE_ADMIN,
   'api() {',
   `  [ -s "$d/admin" ] || { echo 'there is no ${ADMIN_KUBECONFIG}' >&2; return 1; }`,
   `  ${curlAsAdmin(AUTHORITY_FILE)}`,
