@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 import type { Fleet } from '../../src/app/fleet/fleet.ts';
+import { wholeAnswer } from '../../src/app/testing/whole-answer.ts';
 import { defaultVersion, minors } from '../../src/catalogue/catalogue.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
 import type { Cluster } from '../../src/model/cluster.ts';
@@ -36,11 +37,12 @@ export function remembering(fleet: Fleet): Fleet {
       const read: typeof host.read = async (script, options) => {
         const ofScript = answers.get(script) ?? new Map<string, string>();
         answers.set(script, ofScript);
-        const answer = ofScript.get(hostId) ?? (await host.read(script, options));
+        const answer = ofScript.get(hostId) ?? (await wholeAnswer(host, script, options));
         ofScript.set(hostId, answer);
         return answer;
       };
-      return [hostId, { ...host, read }];
+      const { api: _inTheAnswers, ...rest } = host;
+      return [hostId, { ...rest, read }];
     }),
   );
 }

@@ -2,6 +2,7 @@
 // and keeps their answers. `replay SIZE FOLDER` reads these, so that the simulation does not count.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { wholeAnswer } from '../../src/app/testing/whole-answer.ts';
 import type { Host } from '../../src/hosts/host.ts';
 import { toHostId } from '../../src/plan/plan.ts';
 import { loadedOf, planFor } from '../../src/sim/deployment.ts';
@@ -27,7 +28,7 @@ function hostOf(name: string, address: string): Host {
     reads += 1;
     const path = join(folder, `${name}.${reads}`);
     const machine = simulated?.get(toHostId(name));
-    if (machine !== undefined) writeFileSync(path, await machine.read(script, options));
+    if (machine !== undefined) writeFileSync(path, await wholeAnswer(machine, script, options));
     return readFileSync(path, 'utf8');
   };
   return { target: { name, address, user: 'root' }, read } as Host;

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { API_CLIENT_LISTS, apiClientsOf } from './api-clients.ts';
-import { ListReader } from './api/api-lists.ts';
-import { encodeLists } from './api/testing/encode-lists.ts';
+import { listedOf } from './api/testing/list-replies.ts';
 
 const named = (path: string, more: object = {}) => {
   const [namespace, name] = path.split('/');
@@ -24,7 +23,7 @@ function clientsWith(...more: readonly object[]) {
     { kind: 'Group', name: 'system:serviceaccounts:ci' },
     { kind: 'User', name: 'jane' },
   ];
-  const answer = encodeLists(API_CLIENT_LISTS, {
+  const listed = listedOf(API_CLIENT_LISTS, {
     // An account without a namespace is in that of the binding.
     bindings: [{ ...named('shop/b'), subjects: [{ kind: 'ServiceAccount', name: 'operator' }] }],
     clusterBindings: [
@@ -54,7 +53,7 @@ function clientsWith(...more: readonly object[]) {
       pod('ci/etcd-cp-1', 'default', 'Node'),
     ],
   });
-  return apiClientsOf(new ListReader(API_CLIENT_LISTS).take(answer).whole());
+  return apiClientsOf(listed);
 }
 
 it('finds the workloads whose service accounts have permissions, and pods that nobody would start again', () =>

@@ -1,4 +1,5 @@
 import type { ApiLists } from './api/api-lists.ts';
+import type { ApiRead } from './api/api-reads.ts';
 import type { MergedProbes } from './probe-request.ts';
 
 /** Ids of the questions whose answer in the simulation does not depend on their arguments. */
@@ -12,6 +13,7 @@ type PlainId =
   | 'audit-cluster'
   | 'audit-discovery'
   | 'audit-files'
+  | 'audit-kubectl'
   | 'backup-member'
   | 'backup-revision'
   | 'backup-volumes'
@@ -66,17 +68,23 @@ export type Topic =
     }
   | { readonly id: 'etcd-members'; readonly servers: readonly string[] | undefined }
   | { readonly id: 'host'; readonly probes: MergedProbes }
-  | { readonly id: 'lists'; readonly lists: ApiLists }
   | { readonly id: 'next-start'; readonly units: readonly string[]; readonly reboots: boolean };
+
+/** What the workstation asks an API server about. `sim/api-answers.ts` must have a model for each id. */
+export type ApiTopic =
+  | { readonly id: 'audit-cluster' | 'cluster' | 'live-addons' | 'overview' | 'status' }
+  | { readonly id: 'lists'; readonly lists: ApiLists };
 
 /** A script that a node runs without a lock, with the parser of its output and its limits. `askNode` sends it. */
 export type Question<T> = Topic & {
   readonly script: string;
-  readonly parse: (answer: string) => T;
+  /** Sections that the workstation reads meanwhile from the node's API server. The id must be an `ApiTopic`. */
+  readonly reads?: readonly ApiRead[];
+  /** The reads outlast a slow API server. Otherwise they give up soon, so that the next one can be asked. */
+  readonly isPatient?: true;
+  readonly parse: (answer: string, fromApi?: ReadonlyMap<string, string>) => T;
   /** The host multiplies it by the user's factor. */
   readonly timeoutMs: number;
   /** For the whole output, if 16 MiB are too few. */
   readonly limitBytes?: number;
-  /** Takes whole lines as they arrive. `parse` then gets only the rest. */
-  readonly onLines?: (lines: string) => void;
 };

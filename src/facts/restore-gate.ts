@@ -1,4 +1,5 @@
-import type { ApiQuestion } from './api/api-questions.ts';
+import type { Named } from './api/api-lists.ts';
+import { rowsRead } from './api/api-reads.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import { linesOf } from './observe/sections.ts';
 
@@ -12,11 +13,11 @@ export const RESTORE_KEY = 'kubewright.dev/restore';
 
 const POLICIES = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies';
 
-export const restoreGateSection: ApiQuestion = {
-  name: 'gate',
-  form: ['.metadata.name'],
-  paths: [`${POLICIES}?fieldSelector=metadata.name%3D${RESTORE_GATE}`],
-};
+export const restoreGateSection = rowsRead(
+  'gate',
+  { path: POLICIES, fields: `metadata.name=${RESTORE_GATE}` },
+  ({ metadata }: Named) => [metadata.name],
+);
 
 export function parseRestoreGate(sections: ReadonlyMap<string, string>): Pick<ClusterFacts, 'hasRestoreGate'> {
   return linesOf(sections.get('gate') ?? '').includes(RESTORE_GATE) ? { hasRestoreGate: true } : {};

@@ -61,7 +61,7 @@ printf '}\\n'`;
 export type Section = ScriptSection | ApiQuestion;
 
 /** Shell that starts the sections in the background. */
-export function startSections(sections: readonly Section[]): string {
+function startSections(sections: readonly Section[]): string {
   const questions = sections.filter((section) => 'paths' in section);
   const shells = sections.filter((section) => 'shell' in section).map(runSection);
   const asking = questions.length === 0 ? [] : [`${ASK_FUNCTION}\n{ ${askShell(questions)}\n}`];
@@ -117,7 +117,7 @@ export interface Unread {
 }
 
 /** An API that the cluster lacks has no objects. */
-const NOT_SERVED = /error: 404$/;
+const NOT_SERVED = /error: 404$|with status 404 for /;
 
 /** The failures of sections that an answer can do without. `subjects`: what each of them is about. */
 export function unreadOf(

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { servingRequestsSection, withServingRequests } from './serving-requests.ts';
 import { nodeFact } from './testing/fact-arbitraries.ts';
@@ -23,7 +22,6 @@ it('leaves requests of nodes that the cluster does not have', () =>
 
 it('prints the newest request of each node only', () => {
   const lines = [lineOf('w-1', 'csr-a', 'Approved', '9'), lineOf('w-1', 'csr-z'), lineOf('w-2', 'csr-b')];
-  const input = lines.join('\n');
-  const printed = execFileSync('/bin/sh', ['-c', servingRequestsSection.filter], { input, encoding: 'utf8' });
+  const printed = servingRequestsSection.print(lines);
   expect(printed.trim().split('\n').toSorted()).toEqual([lines[0], lines[2]]);
 });

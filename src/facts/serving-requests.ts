@@ -1,20 +1,28 @@
+import type { CertificateSigningRequest } from 'kubernetes-types/certificates/v1.d.ts';
+import type { Named } from './api/api-lists.ts';
+import { rowsRead, type ListRead } from './api/api-reads.ts';
 import type { NodeFact, ServingRequest } from './cluster-facts.ts';
 import { fieldsOf, linesOf } from './observe/sections.ts';
-import type { ApiQuestion } from './api/api-questions.ts';
 
-/**
- * The newest request of each kubelet for a serving certificate, one a line.
- * A node that floods the cluster with requests therefore cannot make the answer longer.
- */
-export const servingRequestsSection = {
-  name: 'requests',
-  paths: [
-    '/apis/certificates.k8s.io/v1/certificatesigningrequests?fieldSelector=' +
-      encodeURIComponent('spec.signerName=kubernetes.io/kubelet-serving'),
+const ALL_REQUESTS = rowsRead(
+  'requests',
+  {
+    path: '/apis/certificates.k8s.io/v1/certificatesigningrequests',
+    fields: 'spec.signerName=kubernetes.io/kubelet-serving',
+  },
+  ({ metadata, spec, status }: Named<CertificateSigningRequest>) => [
+    encodeURIComponent(spec.username ?? ''),
+    metadata.creationTimestamp,
+    encodeURIComponent(metadata.name),
+    status?.conditions?.map(({ type }) => type).join(' '),
   ],
-  form: ['%.spec.username', '.metadata.creationTimestamp', '%.metadata.name', '.status.conditions[].type'],
-  filter: `awk -F'|' '$0 > newest[$1] { newest[$1] = $0 } END { for (user in newest) print newest[user] }'`,
-} as const satisfies ApiQuestion;
+);
+
+/** The newest request of each kubelet for a serving certificate, one a line. */
+export const servingRequestsSection: ListRead = {
+  ...ALL_REQUESTS,
+  print: (rows) => ALL_REQUESTS.print([...new Map(rows.toSorted().map((row) => [fieldsOf(row, 2)[0], row])).values()]),
+};
 
 const USER = 'system%3Anode%3A';
 

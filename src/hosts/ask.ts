@@ -10,7 +10,7 @@ export interface Answer {
   readonly remarks: readonly string[];
 }
 
-type Taking = Pick<ReadOptions, 'limitBytes' | 'onLines'>;
+type Taking = Pick<ReadOptions, 'limitBytes'>;
 
 /**
  * Sends a request that is safe to repeat, and returns the whole answer.
@@ -38,7 +38,7 @@ async function askOnce(exchange: Exchange, taking: Taking): Promise<Answer | App
 async function collect(
   { call, first, parts }: Contact,
   target: HostTarget,
-  { limitBytes = ANSWER_LIMIT_BYTES, onLines }: Taking,
+  { limitBytes = ANSWER_LIMIT_BYTES }: Taking,
 ): Promise<Answer | undefined> {
   const chunks: Buffer[] = [];
   let size = 0;
@@ -49,8 +49,7 @@ async function collect(
     if (part.type !== 'lines') continue;
     size += part.bytes.length;
     if (size > limitBytes) throw tooMuch(target, limitBytes);
-    if (onLines === undefined) chunks.push(part.bytes);
-    else onLines(part.bytes.toString('utf8'));
+    chunks.push(part.bytes);
   }
   return undefined;
 }

@@ -158,11 +158,6 @@ export interface ReadOptions {
   readonly onSent?: () => void;
   /** For the whole output, instead of the usual 16 MiB. That limit stays for each line. */
   readonly limitBytes?: number;
-  /**
-   * Takes whole lines of the output as they arrive. `read` then returns only what it has not passed on. If it throws,
-   * the script ends. After a lost connection, it gets the output again from its start.
-   */
-  readonly onLines?: (lines: string) => void;
 }
 
 export interface ApiOptions extends Pick<ReadOptions, 'signal' | 'topic' | 'onSent'> {

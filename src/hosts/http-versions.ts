@@ -26,12 +26,15 @@ const HEADERS = { 'user-agent': 'kubewright', 'accept-encoding': 'gzip' };
 const WINDOW_BYTES = 4 * 1024 ** 2;
 /** For the bodies of dry runs that are on their way. */
 const SESSION_MEGABYTES = 128;
+/** As much as the API server takes. A selector may name thousands of nodes. */
+const HEADER_BYTES = 1024 ** 2;
 
 export function http2Client(socket: Socket): HttpClient {
   const session = connect('https://kubernetes', {
     createConnection: () => socket,
     settings: { initialWindowSize: WINDOW_BYTES, enablePush: false },
     maxSessionMemory: SESSION_MEGABYTES,
+    maxSendHeaderBlockLength: HEADER_BYTES,
   });
   session.once('connect', () => session.destroyed || session.setLocalWindowSize(WINDOW_BYTES));
   // Each open request fails too, and reports it.

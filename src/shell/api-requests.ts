@@ -54,11 +54,6 @@ export function apiGet(path: string): string {
   return command('api', '-f', urlOf(path));
 }
 
-/** The same in another form, such as only the metadata. */
-export function apiAs(mediaType: string, path: string): string {
-  return command('api', '-f', '-H', `Accept: ${mediaType}`, urlOf(path));
-}
-
 /** Shell that prints the API's answers for these paths, over one connection, in the form that `listedObjects` reads. */
 export function apiList(...paths: readonly string[]): string {
   return (

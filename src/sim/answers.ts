@@ -1,14 +1,12 @@
 import { recordedRefs } from '../addons/facts/addon-records.ts';
-import { API_CLIENT_LISTS } from '../facts/api-clients.ts';
-import { encodeLists } from '../facts/api/testing/encode-lists.ts';
 import { ADMIN_CONF, KUBELET_CONFIG, manifestPath } from '../facts/kubernetes-paths.ts';
 import { NEXT_START_MARK } from '../facts/next-start/next-start.ts';
 import type { Topic } from '../facts/question.ts';
 import { updatesAnswer } from '../operations/reboot/testing/reboot-effects.ts';
 import { encodeAnswers } from './encode-answers.ts';
-import { encodeCluster, encodeLiveAddons, encodeNoCluster } from './encode-cluster.ts';
+import { encodeClusterScript, encodeLiveAddons, encodeNoCluster } from './encode-cluster.ts';
 import { encodeHost } from './encode-host.ts';
-import { listsOfPods, replyOfPods, samplesOfPods } from './encode-pods.ts';
+import { replyOfPods, samplesOfPods } from './encode-pods.ts';
 import { encodeHashes, encodeMembersAt, encodeSurvey } from './encode-survey.ts';
 import { encodeLosses, encodeUpgrade } from './encode-upgrade.ts';
 import { encodePodSecurity } from './encode-workloads.ts';
@@ -20,19 +18,10 @@ import type { SimWorld } from './sim-world.ts';
 
 type Answer<Asked = Topic> = (world: SimWorld, machine: SimMachine, topic: Asked, script: string) => string;
 
-const KUBE_PROXY = { namespace: 'kube-system', name: 'kube-proxy' };
-/** Only kube-proxy may use the API. */
-const API_CLIENTS = {
-  clusterBindings: [
-    { metadata: { name: 'kubeadm:node-proxier' }, subjects: [{ kind: 'ServiceAccount', ...KUBE_PROXY }] },
-  ],
-  daemonSets: [{ metadata: KUBE_PROXY, spec: { template: { spec: { serviceAccountName: 'kube-proxy' } } } }],
-};
-
 const ofCluster: Answer = (world, machine) => {
   useSecrets(world, world.servers());
   const seen = world.clusterVia(machine);
-  return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);
+  return seen.state === 'known' ? encodeClusterScript(seen.value) : encodeNoCluster(seen.why);
 };
 
 const beforeUpgrade: Answer = (world, machine) => {
@@ -62,6 +51,7 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   'audit-cluster': nothing,
   'audit-discovery': nothing,
   'audit-files': nothing,
+  'audit-kubectl': () => '#there is no kubectl\n',
   'backup-member': nothing,
   'backup-revision': nothing,
   'backup-volumes': nothing,
@@ -95,11 +85,6 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   inventory: nothing,
   'key-files': nothing,
   listen: nothing,
-  lists: (world, _machine, { lists }) => {
-    if (lists === API_CLIENT_LISTS) return encodeLists(lists, API_CLIENTS);
-    const pods = world.cluster?.pods;
-    return encodeLists(lists, pods === undefined ? world.workloads : listsOfPods(world, pods));
-  },
   // The simulation keeps the records of add-ons, but not their objects.
   'live-addons': (world) =>
     Object.values(world.cluster?.addonRecords ?? {}).flatMap(recordedRefs).length === 0 ? encodeLiveAddons() : '{}',

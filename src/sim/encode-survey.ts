@@ -3,7 +3,7 @@ import { PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
 import type { Topic } from '../facts/question.ts';
 import { known } from '../plan/fact.ts';
 import { ETCD_UNIT } from '../shell/adoption-paths.ts';
-import { encodeCluster, encodeNoCluster } from './encode-cluster.ts';
+import { encodeClusterScript, encodeNoCluster } from './encode-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 import { etcdVersionIn } from '../facts/node-versions.ts';
@@ -30,7 +30,7 @@ export function encodeMembersAt(world: SimWorld, machine: SimMachine, servers: r
   const hasLogin = [`${PKI_DIR}/etcd/healthcheck-client.crt`, manifestPath('etcd')].some((path) => machine.has(path));
   const isAnswered = seen.state === 'known' && world.answersAt(servers) && hasLogin;
   return isAnswered
-    ? encodeCluster({ ...seen.value, etcdMembers: known(world.memberFacts()) })
+    ? encodeClusterScript({ ...seen.value, etcdMembers: known(world.memberFacts()) })
     : encodeNoCluster('context deadline exceeded');
 }
 
@@ -58,7 +58,7 @@ export function encodeSurvey(
   const seen = world.clusterVia(machine);
   const ofCluster =
     seen.state === 'known'
-      ? (JSON.parse(encodeCluster({ ...seen.value, etcdMembers: known(world.memberFacts()) })) as Record<
+      ? (JSON.parse(encodeClusterScript({ ...seen.value, etcdMembers: known(world.memberFacts()) })) as Record<
           string,
           string
         >)

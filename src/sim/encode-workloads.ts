@@ -1,8 +1,7 @@
-import { ListReader } from '../facts/api/api-lists.ts';
-import { listsScript } from '../facts/api/lists-script.ts';
-import { encodeLists } from '../facts/api/testing/encode-lists.ts';
+import { listedOf, listReplies } from '../facts/api/testing/list-replies.ts';
 import { WORKLOAD_LISTS, workloadsOf } from '../facts/workloads/parse-workloads.ts';
 import type { WorkloadFacts } from '../facts/workloads/workload-facts.ts';
+import type { Host } from '../hosts/host.ts';
 
 /** Objects as the API lists them. */
 export type ListedWorkloads = Readonly<Partial<Record<keyof typeof WORKLOAD_LISTS, readonly object[]>>>;
@@ -13,10 +12,12 @@ export const encodePodSecurity = (output: string | undefined): string =>
     'namespaces.exit': output === undefined ? 1 : 0,
   });
 
-export const WORKLOADS_SCRIPT = listsScript(WORKLOAD_LISTS);
+/** The facts that a drain gets of these objects. */
+export const workloadsIn = (lists: ListedWorkloads): WorkloadFacts => workloadsOf(listedOf(WORKLOAD_LISTS, lists));
 
-/** The answer of that script for these objects. */
-export const encodeWorkloads = (lists: ListedWorkloads): string => encodeLists(WORKLOAD_LISTS, lists);
-
-export const parseWorkloads = (answer: string): WorkloadFacts =>
-  workloadsOf(new ListReader(WORKLOAD_LISTS).take(answer).whole());
+/** The host with an API server that has only these objects. Other questions need their sections from `read`. */
+export const withWorkloads = (host: Host, lists: ListedWorkloads): Host => ({
+  ...host,
+  api: async (call, { topic }) =>
+    topic?.id === 'lists' ? listReplies(WORKLOAD_LISTS, lists)(call) : { status: 200, text: '{"items":[]}' },
+});

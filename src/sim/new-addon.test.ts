@@ -3,7 +3,7 @@ import { observeFleet } from '../app/look/observe-fleet.ts';
 import { partListsOf } from '../app/look/part-lists-of.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { controlPlaneIds } from '../facts/decisions/control-plane-authorities.ts';
-import { clusterScript } from '../facts/observe/cluster-script.ts';
+import { clusterReads } from '../facts/observe/cluster-script.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { portsBetween } from '../model/node-ports.ts';
 import { sharedDocument } from '../model/scope.ts';
@@ -82,9 +82,9 @@ it('an add-on with a line in the list is planned, observed, awaited, verified an
   ]);
   expect(await findingsOf(world, on)).toEqual([]);
 
-  const script = clusterScript(watchedObjects());
+  const reads = JSON.stringify(clusterReads(watchedObjects()));
   for (const path of ['/apis/storage.k8s.io/v1/storageclasses/cards', '/apis/apps/v1/daemonsets'])
-    expect(script).toContain(path);
+    expect(reads).toContain(path);
   world.cluster!.objects = { ...world.cluster!.objects, 'storageclass/cards': null };
   expect(await actionsOf(world, on)).toContain(
     'cluster/greeter: apply the greeter, because storageclass/cards was changed',

@@ -1,6 +1,7 @@
 import { compileActions } from '../actions/compile.ts';
 import type { Fleet } from '../app/fleet/fleet.ts';
 import { AppError } from '../errors/app-error.ts';
+import type { ApiTopic } from '../facts/question.ts';
 import { topicIn } from '../facts/testing/topic-in.ts';
 import { hostPrograms } from '../hosts/host-programs.ts';
 import type { Host, HostRunEvent, LockAnswer, LockHolder, RunRequest } from '../hosts/host.ts';
@@ -9,6 +10,7 @@ import { TrafficMeter } from '../hosts/traffic-meter.ts';
 import type { HostId } from '../plan/plan.ts';
 import { hostLayout } from '../shell/remote-paths.ts';
 import { answerTo } from './answers.ts';
+import { repliesTo, type Replies } from './api-answers.ts';
 import { startScript } from './run-script.ts';
 import type { SimJob } from './sim-job.ts';
 import type { SimMachine } from './sim-machine.ts';
@@ -65,6 +67,7 @@ export class SimOperator {
 
   #host(hostId: HostId, machine: SimMachine): Host {
     const meter = new TrafficMeter();
+    const servers = new WeakMap<object, Replies>();
     return {
       target: { name: hostId, address: machine.address, user: 'root' },
       traffic: () => meter.traffic(),
@@ -73,6 +76,14 @@ export class SimOperator {
         await this.#reach(machine),
         answerTo(topicIn(options), this.#world, machine, script)
       ),
+      api: async (call, options) => {
+        meter.sent(call.path.length);
+        await this.#reach(machine);
+        const topic = options.topic as ApiTopic;
+        const replies = servers.get(topic) ?? repliesTo(topic, this.#world, machine);
+        servers.set(topic, replies);
+        return replies(call);
+      },
       run: (request) => (meter.sent(sizeOf(request)), this.#run(machine, request)),
       follow: (run) => this.#follow(machine, run),
       logInAgain: async () => {

@@ -13,7 +13,7 @@ import { goal, type DeployPlan } from '../planners/board/step-types.ts';
 import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { asLines } from '../util/progress.ts';
 import { applyOn, loadedOf, madeFor, planOn } from './deployment.ts';
-import { encodeWorkloads, type ListedWorkloads, parseWorkloads } from './encode-workloads.ts';
+import { type ListedWorkloads, workloadsIn } from './encode-workloads.ts';
 import { copyWorld } from './grow-world.ts';
 import { planWithArtifacts } from './plan-with-artifacts.ts';
 import { SimOperator } from './sim-operator.ts';
@@ -181,7 +181,7 @@ describe('an upgrade with a webhook for its own pods, which has a replica on eac
 
 it('a batch gets smaller if the webhook could move within it', () => {
   const why = (lists: ListedWorkloads): string | undefined => {
-    const facts = parseWorkloads(encodeWorkloads({ ...forNodes, ...lists }));
+    const facts = workloadsIn({ ...forNodes, ...lists });
     return whyNotTogether([{ node: 'w-1' }, { node: 'w-2' }], new Places(new WorkloadIndex(facts), facts.nodes));
   };
   expect(why({ nodes: roomy })).toBe('the webhook guard.example.com would have no other node');
@@ -211,7 +211,7 @@ describe('the removal of the only node for a webhook of Nodes', () => {
   ])('is not refused if the node is down: $kind', (action) => {
     const plan = { steps: [{ actions: [goal(action)] }], texts: {} } as unknown as DeployPlan;
     const question = { plan, nodes: {}, arrivals: [], leaving: new Set(['w-1']), shutsPodsDown: () => false };
-    expect(judgeBackends(question, parseWorkloads(encodeWorkloads(forNodes)))).toEqual([]);
+    expect(judgeBackends(question, workloadsIn(forNodes))).toEqual([]);
   });
 });
 

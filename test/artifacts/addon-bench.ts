@@ -10,18 +10,19 @@ import { inputName } from '../../src/actions/kind.ts';
 import { planAddons, type AddonPlan, type AddonRequest } from '../../src/addons/run/plan-addons.ts';
 import { LocalTools } from '../../src/addons/run/local-tools.ts';
 import { readClusterFile } from '../../src/app/files/cluster-file.ts';
+import { ApiReader } from '../../src/app/fleet/api-reader.ts';
+import { readSections } from '../../src/app/fleet/read-sections.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { addonRecordsSection, parseAddonRecords, type AddonRecords } from '../../src/addons/facts/addon-records.ts';
 import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
-import { sectionsOf } from '../../src/facts/observe/sections.ts';
-import { sectionScript } from '../../src/facts/section-script.ts';
+import type { Host } from '../../src/hosts/host.ts';
 import type { Cluster } from '../../src/model/cluster.ts';
 import { addonActions } from '../../src/addons/plan/addon-actions.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { HELM } from '../../src/shell/addon-shell.ts';
-import { API_ACCESS } from '../../src/shell/api-requests.ts';
 import { ALL_FEATURES } from '../../src/model/features.ts';
+import { localApi } from './local-api.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { EC_KEY, openssl } from '../lab-support/openssl.ts';
 import { addonDrift } from '../../src/addons/run/addon-drift.ts';
@@ -44,6 +45,8 @@ export interface StepResult {
 export class AddonBench {
   readonly #local = new LocalPrograms();
   readonly #agent = new Agent({ keepAlive: true, maxSockets: 4 });
+  readonly #api = localApi(this.#local.root.path, (login) => this.#moved(login));
+  readonly #asked = new WeakSet<object>();
   #programs = { helm: '', kubectl: '' };
   /** Scripts that plans have sent to the control plane, and programs that they have asked for. */
   readonly used = { roundTrips: 0, programs: 0 };
@@ -172,11 +175,19 @@ export class AddonBench {
     return (await runProgram('sh', [], { stdin: `{\n${this.#moved(script)}\n}` })).stdout;
   };
 
+  /** The same for the API. All requests of a question without a script count as one round trip. */
+  readonly #counted: NonNullable<Host['api']> = (call, options) => {
+    const { topic = { id: '' } } = options;
+    if (topic.id !== 'live-addons' && !this.#asked.has(topic)) this.used.roundTrips += 1;
+    this.#asked.add(topic);
+    return this.#api(call, options);
+  };
+
+  readonly host = { read: this.read, api: this.#counted };
+
   async records(): Promise<AddonRecords> {
-    return (
-      parseAddonRecords(sectionsOf(await this.read(sectionScript([addonRecordsSection], API_ACCESS)))).addonRecords ??
-      {}
-    );
+    using reader = new ApiReader({ api: this.#api }, { topic: { id: 'cluster' }, signal: NEVER, timeoutMs: 60_000 });
+    return parseAddonRecords(await readSections(reader, [addonRecordsSection])).addonRecords ?? {};
   }
 
   /** `spec` is added to that of a small cluster. */
@@ -234,7 +245,7 @@ export class AddonBench {
       ...usual,
       entries,
       records,
-      host: this,
+      host: this.host,
       localTools,
       onProgress: () => undefined,
       ...changes,

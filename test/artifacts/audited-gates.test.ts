@@ -6,7 +6,7 @@ import { encoded, recorded } from '../../src/facts/testing/recorded-answers.ts';
 import type { Host } from '../../src/hosts/host.ts';
 import { auditUpgrade } from '../../src/operations/audit/run/audit-upgrade.ts';
 import { ALL, base64, world } from '../../src/operations/audit/testing/answering-machines.ts';
-import { encodeWorkloads, WORKLOADS_SCRIPT } from '../../src/sim/encode-workloads.ts';
+import { withWorkloads } from '../../src/sim/encode-workloads.ts';
 
 const { signal } = new AbortController();
 const KUBELET = 'kubelet\0--kubeconfig=/etc/kubernetes/kubelet.conf\0';
@@ -21,15 +21,14 @@ function hostAt(address: string): Host {
       .replace('v1.36.3', 'v1.35.4')
       .replace(base64(KUBELET), base64(KUBELET + GATES));
   const read: Host['read'] = async (script, options) => {
-    if (script === WORKLOADS_SCRIPT) return encodeWorkloads({ nodes: [], pods: [], budgets: [] });
     if (script.includes('apiserver_requested_deprecated_apis')) return encoded({ apis: 'exit 0', 'apis.exit': '0' });
-    if (script.includes('.metadata.uid')) return encoded(recorded('cluster'));
+    if (options.topic?.id === 'cluster') return encoded(recorded('cluster'));
     const answer = await host.read(script, options);
     if (!answer.startsWith('{')) return answer;
     const sections = Object.entries(JSON.parse(answer) as Record<string, string>);
     return encoded(Object.fromEntries(sections.map(([name, text]) => [name, edited(text)])));
   };
-  return { ...host, read };
+  return withWorkloads({ ...host, read }, {});
 }
 
 const audit = (version: string) =>

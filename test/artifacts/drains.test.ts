@@ -3,16 +3,17 @@
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
+import { readLists } from '../../src/app/look/read-lists.ts';
 import { ADMIN_CONF } from '../../src/facts/kubernetes-paths.ts';
 import { namespaceManifest } from '../../src/facts/pod-view/probe-manifest.ts';
 import { SICKNESS_SECTIONS, parseSickness } from '../../src/facts/pod-view/sickness.ts';
 import { NAMESPACE_INPUT, takeNamespace } from '../../src/facts/pod-view/take-namespace.ts';
 import { conditionsScript, unmetConditions } from '../../src/facts/workloads/conditions.ts';
 import { judgeMaintenance } from '../../src/facts/workloads/judge-maintenance.ts';
-import { parseWorkloads, WORKLOADS_SCRIPT } from '../../src/sim/encode-workloads.ts';
+import { WORKLOAD_LISTS, workloadsOf } from '../../src/facts/workloads/parse-workloads.ts';
 import { DEFAULT_DRAIN, type DrainPolicy } from '../../src/model/rollout.ts';
 import { LocalPrograms } from './local-programs.ts';
-import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { hostOn, readOn, serveAsControlPlane } from './local-control-plane.ts';
 import { sectionsOf } from '../../src/facts/observe/sections.ts';
 import { OWN_DIRECTORY, sectionScript } from '../../src/facts/section-script.ts';
 import { API_ACCESS } from '../../src/shell/api-requests.ts';
@@ -301,7 +302,9 @@ it(
     'which ends only if the plan names it',
   async () => {
     create(node('bare'), pod('bare-owned', { ownerReferences: [OWNER] }));
-    const facts = parseWorkloads(sh(WORKLOADS_SCRIPT.replaceAll('limit=500', 'limit=2')));
+    const facts = workloadsOf(
+      await readLists(hostOn(local, { page: 2 }), WORKLOAD_LISTS, new AbortController().signal),
+    );
     expect(facts.nodes.map(({ name }) => `node/${name}`)).toEqual(
       local.kubectl('get', 'nodes', '-o', 'name').trim().split('\n'),
     );

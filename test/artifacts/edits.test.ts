@@ -4,26 +4,26 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
 import { editExamples } from '../../src/actions/edits/testing/edit-examples.ts';
 import { kindOf } from '../../src/actions/kinds.ts';
+import { readCluster } from '../../src/app/look/observe-fleet.ts';
 import { attemptAnnotation } from '../../src/facts/attempts.ts';
 import type { ClusterFacts } from '../../src/facts/cluster-facts.ts';
 import { OLD_ANNOTATIONS } from '../../src/facts/node-record.ts';
-import { clusterScript } from '../../src/facts/observe/cluster-script.ts';
-import { parseCluster } from '../../src/facts/observe/parse-cluster.ts';
 import type { View } from '../../src/facts/snapshot.ts';
 import { dryRunRequest, parseAnswers, requestsScript } from '../../src/facts/writes/requests-script.ts';
-import { watchedObjects } from '../../src/parts/lists-of.ts';
 import { unknown } from '../../src/plan/fact.ts';
 import { toHostId } from '../../src/plan/plan.ts';
-import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { hostOn, readOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 
 const local = new LocalPrograms();
 const ATTEMPT = attemptAnnotation('kubelet');
 const NOT_FOUND = 404;
 
-function look(): View {
-  const answer = readOn(local, `etcdctl() { false; }\n${clusterScript(watchedObjects())}`);
-  return { host: unknown('not asked'), cluster: parseCluster(answer, toHostId('cp-1'), watchedObjects()) };
+const { signal } = new AbortController();
+
+async function look(): Promise<View> {
+  const host = hostOn(local, { before: 'etcdctl() { false; }' });
+  return { host: unknown('not asked'), cluster: await readCluster(toHostId('cp-1'), host, signal) };
 }
 
 function factsIn({ cluster }: View): ClusterFacts {
@@ -97,16 +97,16 @@ it('deletes the attempts of many nodes', async () => {
   expect(await local.run({ kind: 'attempts-closed', topic: 'kubelet', nodes: ['w-1', 'w-2'] })).toMatchObject({
     exitCode: 0,
   });
-  now = look();
+  now = await look();
   expect(Object.values(factsIn(now).nodes).map(({ annotations }) => ATTEMPT in annotations)).toEqual([false, false]);
 });
 
 it.each(editExamples)('$kind does what its dry run and its prediction say (%#)', async (action) => {
-  const [kind, before] = [kindOf(action), now ?? look()];
+  const [kind, before] = [kindOf(action), now ?? (await look())];
   const progressOn = (view: View) => kind.progress({ read: (key) => key.pick(view) });
   const tried = dryRun(action, before);
   const run = await local.run(action);
-  now = look();
+  now = await look();
   expect(run).toMatchObject({ exitCode: 0 });
   expect([progressOn(before), progressOn(now)]).toEqual(['absent', 'done']);
   expect(editedIn(kind.predict(before))).toEqual(editedIn(now));

@@ -3,19 +3,17 @@ import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { readCluster } from '../../src/app/look/observe-fleet.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
-import { sectionsOf } from '../../src/facts/observe/sections.ts';
-import { parseSomePolicy, somePolicySection } from '../../src/facts/probes/some-policy.ts';
-import { sectionScript } from '../../src/facts/section-script.ts';
 import { ALL_FEATURES } from '../../src/model/features.ts';
 import { flannelObjects } from '../../src/parts/network/flannel/flannel-objects.ts';
 import { flannelStart } from '../../src/parts/network/flannel/flannel-start.ts';
 import { RELEASE_SHELL } from '../../src/parts/network/flannel/held-pods.ts';
+import { toHostId } from '../../src/plan/plan.ts';
 import { clusterOf, plainEntry } from '../../src/planners/testing/any-cluster.ts';
-import { API_ACCESS } from '../../src/shell/api-requests.ts';
-import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { hostOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 
 const local = new LocalPrograms();
@@ -158,9 +156,9 @@ it('keeps holds when flannel restarts, and ends them when policies are turned of
   expect(held()).toEqual([]);
 });
 
-it('shows verify that the cluster has policies', () => {
-  const { somePolicy } = parseSomePolicy(sectionsOf(readOn(local, sectionScript([somePolicySection], API_ACCESS))));
-  expect(somePolicy).toBe('bank/all');
+it('shows verify that the cluster has policies', async () => {
+  const seen = await readCluster(toHostId('cp-1'), hostOn(local), new AbortController().signal);
+  expect(seen).toMatchObject({ value: { somePolicy: 'bank/all' } });
 });
 
 it('moves the overlay to the new address of a node', () => {

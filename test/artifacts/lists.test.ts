@@ -1,20 +1,22 @@
 // Lists that are longer than a page, from a real API server.
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { liveAddonsScript, parseLiveAddons, POD_IMAGES } from '../../src/addons/facts/live-addons.ts';
+import { liveAddonsQuestion, POD_IMAGES } from '../../src/addons/facts/live-addons.ts';
+import { askNode } from '../../src/app/fleet/ask-node.ts';
+import { readCluster } from '../../src/app/look/observe-fleet.ts';
+import { readLists } from '../../src/app/look/read-lists.ts';
 import { API_CLIENT_LISTS, apiClientsOf } from '../../src/facts/api-clients.ts';
-import { ListReader, type ApiLists, type Named } from '../../src/facts/api/api-lists.ts';
-import { listsScript } from '../../src/facts/api/lists-script.ts';
+import type { ApiLists, Named } from '../../src/facts/api/api-lists.ts';
 import { parseTrouble } from '../../src/facts/diagnosis/parse-trouble.ts';
 import { TROUBLE_SCRIPT } from '../../src/facts/diagnosis/trouble-script.ts';
 import { ADMIN_CONF } from '../../src/facts/kubernetes-paths.ts';
-import { parseStatusView, statusScript } from '../../src/facts/observe/status-view.ts';
 import { coreRef, MANY, patchOf, type ApiWrite } from '../../src/facts/writes/api-write.ts';
 import { parseSamples, samplesScript } from '../../src/facts/writes/samples-script.ts';
-import { clusterViewScript } from '../../src/operations/audit/facts/cluster-view-script.ts';
-import { parseClusterView } from '../../src/operations/audit/facts/parse-cluster-view.ts';
+import type { Host } from '../../src/hosts/host.ts';
+import { readClusterView } from '../../src/operations/audit/run/read-cluster-view.ts';
 import { toHostId } from '../../src/plan/plan.ts';
-import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { pollUntil } from '../../src/util/poll.ts';
+import { hostOn, readOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 
 const local = new LocalPrograms();
@@ -26,7 +28,10 @@ const read = (script: string): string =>
     local,
     script.replaceAll(/limit=500|(?<=^PAGE=)500/gm, (size) => size.replace('500', '2')),
   );
-const list = <Lists extends ApiLists>(lists: Lists) => new ListReader(lists).take(read(listsScript(lists))).whole();
+const { signal } = new AbortController();
+const list = <Lists extends ApiLists>(lists: Lists) => readLists(hostOn(local, { page: 2 }), lists, signal);
+const audit = (host: Host) =>
+  readClusterView(host, { server: `https://127.0.0.1:${local.ports.api}`, kubeconfigs: [ADMIN_CONF], etcd: undefined }, 'cp-1', signal);
 const object = (kind: string, metadata: object, rest: object = {}) => ({ apiVersion: 'v1', kind, metadata, ...rest });
 
 beforeAll(async () => {
@@ -82,49 +87,41 @@ beforeAll(async () => {
 });
 afterAll(() => local.remove());
 
-it('a status and an audit see all Nodes, the audit also without curl', () => {
-  const server = `https://127.0.0.1:${local.ports.api}`;
-  const audit = clusterViewScript({ server, kubeconfigs: [ADMIN_CONF], etcd: undefined });
-  const views = [
-    parseStatusView(readOn(local, statusScript()), toHostId('cp-1')),
-    ...['curl', 'kubectl'].map((program) =>
-      parseClusterView(readOn(local, `${program}() { false; }\n${audit}`), 'cp-1'),
-    ),
-  ];
+it('a look and an audit see all Nodes', async () => {
+  const host = hostOn(local, { page: 40, before: 'etcdctl() { false; }' });
+  const views = [await readCluster(toHostId('cp-1'), host, signal), await audit(host)];
   for (const view of views) expect(view.state === 'known' ? Object.keys(view.value.nodes) : view).toEqual(NODES);
 });
 
-it('an audit sees all pods of kube-system next to all Nodes', ({ onTestFinished }) => {
+it('an audit sees all pods of kube-system next to all Nodes', async ({ onTestFinished }) => {
   const spec = { containers: [{ name: 'p', image: 'p' }] };
   const items = NODES.map((name) => object('Pod', { name, namespace: 'kube-system' }, { spec }));
   writeFileSync(local.root.at('objects.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   local.kubectl('create', '--validate=false', '-f', local.root.at('objects.json'));
   onTestFinished(() => void local.kubectl('delete', '--raw', '/api/v1/namespaces/kube-system/pods'));
-  const server = `https://127.0.0.1:${local.ports.api}`;
-  const script = clusterViewScript({ server, kubeconfigs: [ADMIN_CONF], etcd: undefined });
-  const view = parseClusterView(readOn(local, script), 'cp-1');
+  const view = await audit(hostOn(local, { page: 40 }));
   if (view.state !== 'known') throw new Error(view.why);
   expect([Object.keys(view.value.nodes), view.value.pods.map(({ name }) => name)]).toEqual([NODES, NODES]);
 });
 
-it('finds workloads that may use the API', () => {
+it('finds workloads that may use the API', async () => {
   for (const name of ['operator', 'web', 'zeta']) local.kubectl('create', 'deployment', name, '--image=none');
   local.kubectl('set', 'serviceaccount', 'deployment/zeta', 'operator');
   local.kubectl('create', 'rolebinding', 'operator', '--clusterrole=view', '--serviceaccount=default:operator');
-  expect(apiClientsOf(list(API_CLIENT_LISTS))).toEqual({
+  expect(apiClientsOf(await list(API_CLIENT_LISTS))).toEqual({
     workloads: ['default/Deployment/zeta'],
     others: [],
     members: [],
   });
 });
 
-it("reads Helm's last revision, and the images of all pods", () => {
-  expect(parseLiveAddons(read(liveAddonsScript({}))).releases.get('default/web')).toMatchObject({
+it("reads Helm's last revision, and the images of all pods", async () => {
+  expect((await askNode(hostOn(local, { page: 2 }), liveAddonsQuestion({}), signal)).releases.get('default/web')).toMatchObject({
     revision: 3,
     status: 'failed',
     wasDeployed: true,
   });
-  expect(list({ pods: POD_IMAGES }).pods).toEqual(['a', 'b', 'c', 'd']);
+  expect((await list({ pods: POD_IMAGES })).pods).toEqual(['a', 'b', 'c', 'd']);
 });
 
 it('samples one object of each namespace, and sends only names', () => {
@@ -146,20 +143,20 @@ it('an explanation has the warnings of all namespaces', () => {
   expect([warnings.map(({ reason }) => reason).sort(), unread]).toEqual([['default', 'kube-system'], undefined]);
 });
 
-it('starts a list again whose token has expired', () => {
+it('starts a list again whose token has expired', async () => {
   const lists = { nodes: { path: '/api/v1/nodes', keep: ({ metadata }: Named) => [metadata.name] } };
   // The second request waits until etcd has compacted. A Node goes meanwhile, which the first page had.
-  const kubectl = `kubectl --kubeconfig ${ADMIN_CONF}`;
-  const late = `curl() {
-  case $* in *continue=*) if mkdir "$d/waited" 2> /dev/null; then
-    ${kubectl} delete node w-0 > /dev/null
-    while command curl -f "$@" > /dev/null 2>&1; do sleep 1; done
-  fi ;; esac
-  command curl "$@"
-}`;
-  const answer = readOn(local, `${late}\n${listsScript(lists).replace('limit=500', 'limit=60')}`);
-  expect([answer.match(/#list/g)?.length, new ListReader(lists).take(answer).whole().nodes]).toEqual([
-    2,
-    NODES.slice(1),
-  ]);
+  const host = hostOn(local, { page: 60 });
+  const statuses: number[] = [];
+  const api: Host['api'] = async (call, options) => {
+    if (statuses.length === 1) {
+      local.kubectl('delete', 'node', 'w-0');
+      const hasExpired = async () => (await host.api(call, options)).status !== 200 || undefined;
+      await pollUntil(hasExpired, { what: 'a compaction', deadlineMs: 120_000, everyMs: 1000 });
+    }
+    const reply = await host.api(call, options);
+    statuses.push(reply.status);
+    return reply;
+  };
+  expect([(await readLists({ api }, lists, signal)).nodes, statuses]).toEqual([NODES.slice(1), [200, 410, 200, 200]]);
 });

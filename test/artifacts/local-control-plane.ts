@@ -1,7 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from 'vitest';
+import { readingHost } from '../../src/app/testing/reading-host.ts';
 import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
+import type { Host } from '../../src/hosts/host.ts';
+import { localApi } from './local-api.ts';
 import type { LocalPrograms } from './local-programs.ts';
 import { movedScript } from './moved-script.ts';
 import { openssl } from '../lab-support/openssl.ts';
@@ -56,4 +59,23 @@ export function readOn({ root }: LocalPrograms, script: string): string {
   });
   expect(status, stderr).toBe(0);
   return stdout;
+}
+
+interface Changes {
+  /** Shell that runs before each script and each login. */
+  readonly before?: string;
+  /** Items in a page, in place of 500. */
+  readonly page?: number | string;
+}
+
+/** The control plane as a host that answers questions. */
+export function hostOn(
+  local: LocalPrograms,
+  { before = '', page = 500 }: Changes = {},
+): Required<Pick<Host, 'api'>> & Host {
+  const api = localApi(local.root.path, (login) => movedScript(local.root.path, `${before}\n${login}`));
+  return {
+    ...readingHost('cp-1', (script) => readOn(local, `${before}\n${script}`)),
+    api: (call, options) => api({ ...call, path: call.path.replace('limit=500', `limit=${page}`) }, options),
+  };
 }

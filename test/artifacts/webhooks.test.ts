@@ -6,16 +6,17 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
 import { predictedNode } from '../../src/actions/predict.ts';
 import { actionExamples } from '../../src/actions/testing/action-examples.ts';
+import { readLists } from '../../src/app/look/read-lists.ts';
 import { refuseRejectedWrites } from '../../src/app/refusals/refuse-rejected-writes.ts';
 import type { Consent } from '../../src/app/consents/consents.ts';
 import { readingHost } from '../../src/app/testing/reading-host.ts';
 import type { AppError } from '../../src/errors/app-error.ts';
+import { WORKLOAD_LISTS, workloadsOf } from '../../src/facts/workloads/parse-workloads.ts';
 import { toHostId } from '../../src/plan/plan.ts';
 import { goal, type DeployPlan, type DeployStep } from '../../src/planners/board/step-types.ts';
 import { judgeBackends, type Outage } from '../../src/app/workloads/judge-backends.ts';
-import { parseWorkloads, WORKLOADS_SCRIPT } from '../../src/sim/encode-workloads.ts';
 import { asLines } from '../../src/util/progress.ts';
-import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { hostOn, readOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { startWebhook, type LocalWebhook } from './local-webhook.ts';
 
@@ -493,22 +494,22 @@ describe('the last pod of a webhook', () => {
       spec,
     });
     const only: Action = { kind: 'node-drained', node: 'only' };
-    const judge = (): readonly Outage[] => {
+    const judge = async (): Promise<readonly Outage[]> => {
       const plan = { steps: [stepOf(only)], texts: {} } as unknown as DeployPlan;
       const question = { plan, nodes, arrivals: [], leaving: new Set<string>(), shutsPodsDown: () => false };
-      return judgeBackends(question, parseWorkloads(readOn(local, WORKLOADS_SCRIPT)));
+      return judgeBackends(question, workloadsOf(await readLists(hostOn(local), WORKLOAD_LISTS, new AbortController().signal)));
     };
     // No other node has room for it.
     for (const node of local.kubectl('get', 'nodes', '-o', 'name').trim().split('\n'))
       setStatus('default', node, { allocatable: { pods: '0', cpu: '0' } });
-    expect(judge()).toEqual([
+    expect(await judge()).toEqual([
       { node: 'only', concern: expect.objectContaining({ why: expect.stringContaining('aggregated API v1.custom') }) },
     ]);
     local.kubectl('delete', 'apiservice', 'v1.custom.example.com');
 
     await intercept(['nodes'], 'allow', { clientConfig: { service } });
     const why = expect.stringContaining('the webhook guard.example.com, which must answer to update Node only');
-    expect(judge()).toMatchObject([
+    expect(await judge()).toMatchObject([
       { keeps: 'app=last', concern: { object: 'pod shop/last-0', why, needs: 'webhook-outage' } },
     ]);
     // The API server agrees that this update needs the service.

@@ -29,7 +29,7 @@ openssl req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.crt -subj /CN=k
 printf '%s' '{"gitVersion":"v6.6.6"}' > version
 printf ok > readyz
 printf '%s' '{"metadata":{"uid":"evil"}}' > api/v1/namespaces/kube-system
-printf '%s' '${NODES}' > 'api/v1/nodes?limit=100'
+printf '%s' '${NODES}' > 'api/v1/nodes?limit=500'
 printf '%s' '{"items":[]}' > '${SLICES}/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes'
 cp ca.crt /etc/kubernetes/pki/ca.crt
 ca=$(base64 -w0 < ca.crt); key=$(base64 -w0 < ca.key)

@@ -37,21 +37,11 @@ test('an endless line is refused as an endless answer is', async () => {
   ).toBeLessThan(20 * MIB);
 });
 
-test('lines that stream have the limit of their reader, and do not stay', async () => {
-  let taken = 0;
-  const onLines = (lines: string): void => void (taken += lines.length);
-  const options = { signal, timeoutMs: 60_000, limitBytes: 24 * MIB, onLines };
+test('a reader can have a limit of its own, and the next answer is not mixed with the rest', async () => {
+  const options = { signal, timeoutMs: 60_000, limitBytes: 24 * MIB };
   const lines = `yes ${'x'.repeat(1023)}`;
-  expect([await opened.host.read(`${lines} | head -c ${20 * MIB}`, options), taken]).toEqual(['', 20 * MIB]);
+  expect((await opened.host.read(`${lines} | head -c ${20 * MIB}`, options)).length).toBe(20 * MIB);
   expect(await received(() => opened.host.read(lines, options), `more than ${24 * MIB} bytes`)).toBeLessThan(28 * MIB);
-});
-
-test('a reader that has seen enough ends the answer, and the next one is not mixed with it', async () => {
-  const options = { signal, timeoutMs: 20_000 };
-  const onLines = (): never => {
-    throw new RangeError('enough');
-  };
-  await expect(opened.host.read('yes', { ...options, onLines })).rejects.toThrow('enough');
   expect(await opened.host.read('echo next', options)).toBe('next\n');
 });
 

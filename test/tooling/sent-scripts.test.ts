@@ -10,7 +10,6 @@ import { OWN_ADDRESSES } from '../../src/facts/decisions/node-address.ts';
 import { mergeProbes, type ProbeRequest } from '../../src/facts/probe-request.ts';
 import { runsShell } from '../../src/facts/probes/runs.ts';
 import { paths } from '../../src/facts/surroundings/survey.ts';
-import { WORKLOAD_LISTS } from '../../src/facts/workloads/parse-workloads.ts';
 import {
   keyFilesShell,
   MEMBER_SHELL,
@@ -18,7 +17,6 @@ import {
   volumesShell,
 } from '../../src/operations/backup/facts/backup-shell.ts';
 import { PODS_SHELL } from '../../src/operations/backup/run/restore/unknown-pods.ts';
-import { watchedObjects } from '../../src/parts/lists-of.ts';
 import { hostLayout } from '../../src/shell/remote-paths.ts';
 import { LIST_SNAPSHOTS, snapshotKeysShell } from '../../src/shell/snapshot-shell.ts';
 
@@ -62,18 +60,13 @@ const EVERY_PROBE: { readonly [P in ProbeRequest['probe']]: Omit<Extract<ProbeRe
 const probes = Object.entries(EVERY_PROBE).map(([probe, rest]) => ({ probe, ...rest }) as ProbeRequest);
 const lists = (...names: readonly string[]) => Object.fromEntries(names.map((name) => [name, [PATH]]));
 
+const LOGIN = { server: SERVER, kubeconfig: PATH };
+
 /** Arguments that turn on every part of a script. A name that two files export has its folder in front. */
 const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   apiAnswerScript: ['/api/v1/nodes'],
   apiUseScript: [['1.37'], { server: SERVER, pid: 7 }],
-  clusterScript: [watchedObjects()],
-  clusterViewScript: [
-    {
-      server: SERVER,
-      kubeconfigs: [PATH],
-      etcd: { endpoints: SERVER, caFile: PATH, certFile: PATH, keyFile: PATH, pid: 7 },
-    },
-  ],
+  clusterViewScript: [LOGIN, { endpoints: SERVER, caFile: PATH, certFile: PATH, keyFile: PATH, pid: 7 }, [SERVER]],
   conditionsScript: [[{ resource: 'pods', namespace: 'shop', selector: 'app=web', for: 'condition=Ready' }]],
   confirmServersScript: [{ processes: [] }, [SERVER]],
   dialScript: [1500, [PORT, { ...PORT, protocol: 'udp' }].map((port) => ({ ...port, to: 'cp-1', address: ADDRESS }))],
@@ -90,7 +83,7 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   ],
   installedObjectsScript: [['/api/v1/services']],
   listenScript: ['0123abcd', ADDRESS, [PORT, { ...PORT, protocol: 'udp' }]],
-  listsScript: [WORKLOAD_LISTS],
+  kubectlGetScript: [LOGIN, '/api/v1/nodes'],
   liveAddonsScript: [{}, [OBJECT]],
   podSecurityScript: ['baseline', ['kube-system']],
   lossesScript: [apiAdditionsAfter['1.36']],
@@ -124,6 +117,7 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   ],
   readinessScript: [SERVER],
   releaseManifestsScript: [[OBJECT]],
+  otherLoginScript: [LOGIN],
   requestsScript: [[{ method: 'PATCH', path: '/api/v1/nodes/w-1?dryRun=All', headers: ['Accept: */*'], body: {} }]],
   samplesScript: [['evict', 'patch'].map((verb) => ({ verb, object: { apiVersion: 'v1', kind: 'Pod', name: '' } }))],
   searchScript: [[ADDRESS], SERVER],

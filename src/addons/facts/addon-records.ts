@@ -1,10 +1,10 @@
 import { gunzipSync } from 'node:zlib';
+import type { ApiRead } from '../../facts/api/api-reads.ts';
 import { below, isJobOrPod, itemsOf, textOf } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import { listedObjects } from '../../facts/observe/listed-objects.ts';
 import { whyUnanswered } from '../../facts/section-script.ts';
 import { parseListing, type ListedObject } from './object-listing.ts';
-import type { ApiQuestion } from '../../facts/api/api-questions.ts';
 
 /** Each chart and set of manifests has one ConfigMap in kube-system. This label has the add-on's name. */
 export const ADDON_LABEL = 'kubewright.dev/addon';
@@ -56,7 +56,7 @@ export type AddonRecords = Readonly<Record<string, AddonRecord>>;
 const SECTION = 'addon-records';
 const LARGEST_BYTES = 32 * 1024 * 1024;
 
-export const addonRecordsSection: ApiQuestion = {
+export const addonRecordsSection: ApiRead = {
   name: SECTION,
   form: 'list',
   paths: [`/api/v1/namespaces/kube-system/configmaps?labelSelector=${encodeURIComponent(ADDON_LABEL)}`],

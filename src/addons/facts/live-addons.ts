@@ -1,15 +1,15 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { itemsRead, type ApiRead } from '../../facts/api/api-reads.ts';
 import type { Question } from '../../facts/question.ts';
 import type { ApiKind } from '../../model/api-kinds.ts';
 import { below, identityOf, itemsOf, textOf } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import { LISTING, ONLY_UNSERVED, REVISION_LABEL, SECRETS_LABEL } from '../../shell/addon-shell.ts';
-import { API_ACCESS, apiAs } from '../../shell/api-requests.ts';
 import { kubectl, OWN_API_SERVER } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import { LIST_FUNCTION, ListReader, listShell, type ApiList, type Named } from '../../facts/api/api-lists.ts';
-import { sectionsOf, unreadable } from '../../facts/observe/sections.ts';
+import type { ApiList, Named } from '../../facts/api/api-lists.ts';
+import { sectionsOf, unreadable, type Sections } from '../../facts/observe/sections.ts';
 import { sectionScript, whyUnanswered } from '../../facts/section-script.ts';
 import { recordedRefs, type AddonRecords } from './addon-records.ts';
 import { parseListing, type ListedObject } from './object-listing.ts';
@@ -66,17 +66,27 @@ function listingShell(refs: readonly ObjectRef[]): string {
 }
 
 /** Of the Secrets in which Helm keeps its revisions. Their contents stay on the API server. */
-const REVISIONS = {
-  path: '/api/v1/secrets',
-  labels: 'owner=helm',
-  isMetadata: true,
-  keep: ({ metadata: { namespace = '', labels = {} } }: Named): readonly Revision[] => [{ namespace, labels }],
-} satisfies ApiList;
+const REVISIONS = itemsRead(
+  'releases',
+  { path: '/api/v1/secrets', labels: 'owner=helm', isMetadata: true },
+  ({ metadata: { namespace, labels } }: Named) => ({ metadata: { namespace, labels } }),
+);
+
+const READS: readonly ApiRead[] = [
+  REVISIONS,
+  { name: 'core', form: 'object', paths: ['/api'], accept: DISCOVERY },
+  { name: 'groups', form: 'object', paths: ['/apis'], accept: DISCOVERY },
+];
 
 interface Revision {
   readonly namespace: string;
-  readonly labels: Readonly<Record<string, string>>;
+  readonly labels: unknown;
 }
+
+const revisionIn = (secret: unknown): Revision => ({
+  namespace: textOf(below(secret, 'metadata', 'namespace')),
+  labels: below(secret, 'metadata', 'labels'),
+});
 
 export const POD_IMAGES = {
   path: '/api/v1/pods',
@@ -86,18 +96,13 @@ export const POD_IMAGES = {
 
 /** One script for all add-ons. It changes nothing. `more` are objects to list besides those of the records. */
 export function liveAddonsScript(records: AddonRecords, more: readonly ObjectRef[] = []): string {
-  const sections = [
-    { name: 'objects', shell: listingShell([...Object.values(records).flatMap(recordedRefs), ...more]) },
-    { name: 'releases', shell: `${LIST_FUNCTION}\n${listShell('releases', REVISIONS)}` },
-    { name: 'core', shell: apiAs(DISCOVERY, '/api') },
-    { name: 'groups', shell: apiAs(DISCOVERY, '/apis') },
-  ];
-  return `${OWN_API_SERVER}\n${sectionScript(sections, API_ACCESS)}`;
+  const shell = listingShell([...Object.values(records).flatMap(recordedRefs), ...more]);
+  return `${OWN_API_SERVER}\n${sectionScript([{ name: 'objects', shell }])}`;
 }
 
 /** Throws `remote-failed` if a part of the answer is missing. */
-export function parseLiveAddons(answer: string): LiveAddons {
-  const sections = sectionsOf(answer);
+function parseLiveAddons(answer: string, fromApi?: Sections): LiveAddons {
+  const sections = sectionsOf(answer, fromApi);
   const why = whyUnanswered(sections, ['objects', 'releases', 'core', 'groups']);
   if (why !== undefined) throw unreadable(`the add-ons could not be read: ${why}`);
   const items = (name: string): readonly unknown[] => {
@@ -109,13 +114,13 @@ export function parseLiveAddons(answer: string): LiveAddons {
   };
   return {
     objects: new Map(parseListing(sections.get('objects') ?? '').map((object) => [identityOf(object.ref), object])),
-    releases: releasesOf(new ListReader({ releases: REVISIONS }).take(sections.get('releases') ?? '').whole().releases),
+    releases: releasesOf(items('releases').map(revisionIn)),
     kinds: [...items('core'), ...items('groups')].flatMap(kindsOf),
   };
 }
 
 function releasesOf(secrets: readonly Revision[]): ReadonlyMap<string, ReleaseFact> {
-  const label = ({ labels }: Revision, key: string): string => textOf(labels[key]);
+  const label = ({ labels }: Revision, key: string): string => textOf(below(labels, key));
   const revisionOf = (secret: Revision): number => Number(label(secret, 'version')) || 0;
   const releases = new Map<string, ReleaseFact>();
   for (const secret of secrets.toSorted((a, b) => revisionOf(a) - revisionOf(b))) {
@@ -156,6 +161,8 @@ function kindsOf(group: unknown): readonly ApiKind[] {
 export const liveAddonsQuestion = (records: AddonRecords, more: readonly ObjectRef[] = []): Question<LiveAddons> => ({
   id: 'live-addons',
   script: liveAddonsScript(records, more),
+  reads: READS,
+  isPatient: true,
   parse: parseLiveAddons,
   timeoutMs: 90_000,
 });

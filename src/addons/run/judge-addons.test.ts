@@ -1,6 +1,5 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { encodePage } from '../../facts/api/testing/encode-lists.ts';
 import { EXAMPLE_ABOUT } from '../testing/addon-examples.ts';
 import type { AddonRecord, AddonRecords } from '../facts/addon-records.ts';
 import type { DryRun } from '../facts/dry-run.ts';
@@ -72,7 +71,7 @@ describe('a revision whose objects no record lists', () => {
       data: { release: base64(base64(gzipSync(JSON.stringify({ manifest })))) },
     };
     const secrets = JSON.stringify({ items: [secret] });
-    const releases = `#list releases\n${encodePage({ items: [{ metadata: secret.metadata }] })}`;
+    const releases = JSON.stringify({ items: [{ metadata: secret.metadata }] });
     let roundTrips = 0;
     const read = (script: string): Promise<string> => {
       roundTrips += 1;

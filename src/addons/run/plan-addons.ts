@@ -58,7 +58,7 @@ export interface AddonRequest extends SupplyContext, Offline {
   readonly entries: readonly AddonSpec[];
   readonly records: AddonRecords;
   /** A control plane. Undefined if the cluster does not exist yet. */
-  readonly host: Pick<Host, 'read'> | undefined;
+  readonly host: Pick<Host, 'read' | 'api'> | undefined;
   /** The version of Kubernetes after this plan. */
   readonly kubernetes: string;
   /** Versions that an upgrade will reach. All add-ons must fit them, also those that do not change. */

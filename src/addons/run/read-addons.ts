@@ -53,7 +53,7 @@ function managedReleases({ entries, records }: Addons): readonly ReleaseName[] {
  * One round trip to a control plane. It takes two more if somebody else has made the last revision of a release, or if
  * its step did not finish. No record lists all its objects, but Helm would delete those that the next revision lacks.
  */
-export async function readLive(host: Pick<Host, 'read'>, addons: Addons, signal: AbortSignal): Promise<LiveAddons> {
+export async function readLive(host: Pick<Host, 'read' | 'api'>, addons: Addons, signal: AbortSignal): Promise<LiveAddons> {
   const live = await askNode(host, liveAddonsQuestion(addons.records), signal);
   const unlisted = managedReleases(addons).filter((release) => {
     const last = live.releases.get(releaseKey(release));
@@ -94,7 +94,7 @@ const OF_HOOKS = { manager: 'helm', ignored: [], recorded: {}, isClientSide: fal
 
 /** Tries all objects of kinds that the cluster serves. By `identityOf`. */
 export async function readDryRuns(
-  host: Pick<Host, 'read'>,
+  host: Pick<Host, 'read' | 'api'>,
   all: readonly Rendered[],
   { kinds }: LiveAddons,
   signal: AbortSignal,

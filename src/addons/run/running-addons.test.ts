@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { FakeRoot } from '../../actions/testing/run-compiled.ts';
-import { encodePage } from '../../facts/api/testing/encode-lists.ts';
 import type { AddonRecords } from '../facts/addon-records.ts';
 import { parseListing } from '../facts/object-listing.ts';
 import { addonActions } from '../plan/addon-actions.ts';
@@ -53,7 +52,7 @@ function answerOf({ listing = '', status, secrets = '', live = {}, applied = liv
   const revision = { metadata: { namespace: 'shop', name: 'sh.helm.release.v1.shop.v1', labels } };
   const sections = {
     objects: listing,
-    releases: `#list releases\n${encodePage({ items: status === undefined ? [] : [revision] })}`,
+    releases: JSON.stringify({ items: status === undefined ? [] : [revision] }),
     core: JSON.stringify({ items: [{ versions: [{ version: 'v1', resources }] }] }),
     groups: '{}',
     live: packed(settings(live)),

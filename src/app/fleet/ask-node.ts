@@ -1,24 +1,33 @@
-import type { Question } from '../../facts/question.ts';
+import type { ApiTopic, Question } from '../../facts/question.ts';
 import type { Host } from '../../hosts/host.ts';
+import { ApiReader } from './api-reader.ts';
+import { readSections } from './read-sections.ts';
+
+export type AskedHost = Pick<Host, 'read' | 'api'>;
 
 /**
- * Asks in one round trip. Throws the errors of `Host.read` and of the question's parser.
+ * Asks in one round trip, and reads the API meanwhile. Throws the errors of the host and of the question's parser.
  * `onSent` is called when the script is on its way, after any wait for a connection.
  */
 export async function askNode<T>(
-  host: Pick<Host, 'read'>,
+  host: AskedHost,
   question: Question<T>,
   signal: AbortSignal,
   onSent?: () => void,
 ): Promise<T> {
-  const { script, parse, timeoutMs, limitBytes, onLines, ...topic } = question;
-  const answer = await host.read(script, {
-    signal,
-    timeoutMs,
-    topic,
-    ...(limitBytes !== undefined && { limitBytes }),
-    ...(onLines !== undefined && { onLines }),
-    ...(onSent !== undefined && { onSent }),
-  });
-  return parse(answer);
+  const { script, parse, timeoutMs, limitBytes, isPatient, ...topic } = question;
+  const answer = (): Promise<string> =>
+    host.read(script, {
+      signal,
+      timeoutMs,
+      topic,
+      ...(limitBytes !== undefined && { limitBytes }),
+      ...(onSent !== undefined && { onSent }),
+    });
+  if (topic.reads === undefined || host.api === undefined) return parse(await answer());
+  using reader = new ApiReader(host, { topic: topic as ApiTopic, signal, timeoutMs, isLook: isPatient !== true });
+  const sections = readSections(reader, topic.reads);
+  // If both fail, the error of the script counts.
+  sections.catch(() => undefined);
+  return parse(await answer(), await sections);
 }

@@ -1,6 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { LOOK_LIMIT_BYTES } from '../../facts/api/api-lists.ts';
-import { overviewScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
+import { clusterReads, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
 import { hostScript } from '../../facts/observe/host-script.ts';
 import { parseCluster, parseMembers, parseOverviewAnswer } from '../../facts/observe/parse-cluster.ts';
 import { parseHost } from '../../facts/observe/parse-host.ts';
@@ -20,7 +19,7 @@ import { askNode } from '../fleet/ask-node.ts';
 import { firstWholeAnswer } from './first-whole-answer.ts';
 import { lookAtFleet, type FleetLook } from './look-at-fleet.ts';
 import { unseenFact } from './unseen-fact.ts';
-import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
+import { OVERVIEW_READS, type ClusterOverview } from '../../facts/probes/cluster-overview.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 
 const HOST_TIMEOUT_MS = 30_000;
@@ -28,18 +27,18 @@ const CLUSTER_TIMEOUT_MS = 30_000;
 
 const clusterQuestion = (via: HostId): Question<Fact<ClusterFacts>> => ({
   id: 'cluster',
-  script: clusterScript(watchedObjects()),
-  parse: (answer) => parseCluster(answer, via, watchedObjects()),
+  script: clusterScript(),
+  reads: clusterReads(watchedObjects()),
+  parse: (answer, fromApi) => parseCluster(answer, via, watchedObjects(), fromApi),
   timeoutMs: CLUSTER_TIMEOUT_MS,
-  limitBytes: LOOK_LIMIT_BYTES,
 });
 
 const overviewQuestion = (via: HostId): Question<Fact<ClusterOverview>> => ({
   id: 'overview',
-  script: overviewScript(),
-  parse: (answer) => parseOverviewAnswer(answer, via),
+  script: etcdScript(),
+  reads: OVERVIEW_READS,
+  parse: (answer, fromApi) => parseOverviewAnswer(answer, via, fromApi),
   timeoutMs: CLUSTER_TIMEOUT_MS,
-  limitBytes: LOOK_LIMIT_BYTES,
 });
 
 const membersQuestion = (via: HostId, servers?: readonly string[]): Question<Fact<readonly EtcdMemberFact[]>> => ({

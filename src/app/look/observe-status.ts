@@ -1,6 +1,5 @@
-import { LOOK_LIMIT_BYTES } from '../../facts/api/api-lists.ts';
 import { CONTROL_PLANE_TRACES } from '../../facts/decisions/control-plane-authorities.ts';
-import { parseStatusView, statusScript, type StatusView } from '../../facts/observe/status-view.ts';
+import { parseStatusView, STATUS_READS, statusScript, type StatusView } from '../../facts/observe/status-view.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Question } from '../../facts/question.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -27,9 +26,9 @@ const PATIENCE_MS = 2000;
 const statusQuestion = (via: HostId): Question<Fact<StatusView>> => ({
   id: 'status',
   script: statusScript(),
-  parse: (answer) => parseStatusView(answer, via),
+  reads: STATUS_READS,
+  parse: (answer, fromApi) => parseStatusView(answer, via, fromApi),
   timeoutMs: STATUS_LOOK_MS,
-  limitBytes: LOOK_LIMIT_BYTES,
 });
 
 export type StatusSnapshot = Seen<StatusView>;

@@ -1,29 +1,17 @@
-import { ListReader, LISTS_LIMIT_BYTES, type ApiLists, type Listed } from '../../facts/api/api-lists.ts';
-import { listsScript } from '../../facts/api/lists-script.ts';
-import type { Question } from '../../facts/question.ts';
+import type { ApiLists, Listed } from '../../facts/api/api-lists.ts';
 import type { Host } from '../../hosts/host.ts';
-import { askNode } from '../fleet/ask-node.ts';
+import { ApiReader } from '../fleet/api-reader.ts';
 
-/** Its reader keeps the pages, so it can be asked only once. */
-function listsQuestion<Lists extends ApiLists>(lists: Lists): Question<Listed<Lists>> {
-  const reader = new ListReader(lists);
-  return {
-    id: 'lists',
-    script: listsScript(lists),
-    parse: (rest) => reader.take(rest).whole(),
-    // For the largest cluster over a slow line. An API server that hangs fails sooner, at the limit of a page.
-    timeoutMs: 900_000,
-    limitBytes: LISTS_LIMIT_BYTES,
-    onLines: (lines) => void reader.take(lines),
-    lists,
-  };
-}
+/** For the largest cluster over a slow line. An API server that hangs fails sooner, at the limit of a page. */
+const TIMEOUT_MS = 900_000;
 
-/** Reads whole lists through a control plane, in one round trip. Throws `remote-failed` if one is incomplete. */
-export function readLists<Lists extends ApiLists>(
-  host: Pick<Host, 'read'>,
+/** Reads whole lists through a control plane, all at once. Throws `remote-failed` if one is incomplete. */
+export async function readLists<Lists extends ApiLists>(
+  host: Pick<Host, 'api'>,
   lists: Lists,
   signal: AbortSignal,
 ): Promise<Listed<Lists>> {
-  return askNode(host, listsQuestion(lists), signal);
+  using reader = new ApiReader(host, { topic: { id: 'lists', lists }, signal, timeoutMs: TIMEOUT_MS });
+  const entries = Object.entries(lists).map(async ([name, list]) => [name, await reader.list(list)] as const);
+  return Object.fromEntries(await Promise.all(entries)) as Listed<Lists>;
 }

@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { listedObjects } from '../observe/listed-objects.ts';
 import { sectionsOf } from '../observe/sections.ts';
 import { tokenSection } from '../probes/bootstrap-tokens.ts';
 import { sectionScript, whyUnanswered } from '../section-script.ts';
@@ -48,30 +47,21 @@ async function ask(
   return { sections: sectionsOf(stdout), pauses: stderr, ...seen };
 }
 
+const rows = (name: string, path = `/${name}`): ApiQuestion => ({ name, form: ['.name'], paths: [path] });
+const ONE = { items: [{ name: '1' }] };
+
 it('asks all questions over one connection', async () => {
-  const a = { kind: 'A', text: ',,%s\\' };
-  const { sections, connections } = await ask(
-    [
-      { name: 'absent', form: 'object', paths: ['/none'] },
-      { name: 'one', form: 'object', paths: ['/a'] },
-      { name: 'many', form: 'list', paths: ['/a', '/none', '/b'] },
-      { name: 'lines', form: 'lines', paths: ['/none', '/a'], filter: 'grep -c kind' },
-    ],
-    { '/a': a, '/b': { kind: 'BList', items: [{}] } },
-  );
-  expect(connections).toBe(1);
-  expect(whyUnanswered(sections, ['one', 'many', 'lines'])).toBeUndefined();
+  const questions = [rows('absent'), rows('a'), { ...rows('counted', '/a'), filter: 'grep -c .' }];
+  const { sections, connections } = await ask(questions, { '/a?limit=500': { items: [{ name: 'x' }] } });
+  expect([connections, sections.get('a'), sections.get('counted')]).toEqual([1, 'x\n', '1\n']);
   expect(whyUnanswered(sections, ['absent'])).toContain('404');
-  expect(JSON.parse(sections.get('one')!)).toEqual(a);
-  expect(listedObjects(sections.get('many')!)).toEqual([a, { kind: 'B' }]);
-  expect(sections.get('lines')).toBe('2\n');
 });
 
 it('waits once for a server that hangs, and keeps only the answers before', async () => {
   const names = ['a', 'b', 'c', 'd'];
   const { sections, requests } = await ask(
-    names.map((name) => ({ name, form: 'object', paths: [`/${name}`] })),
-    { '/a': {}, '/b': 'hangs', '/c': 'hangs', '/d': {} },
+    names.map((name) => rows(name)),
+    { '/a?limit=500': ONE, '/b?limit=500': 'hangs', '/c?limit=500': 'hangs', '/d?limit=500': ONE },
   );
   expect(requests).toBe(2);
   expect(names.map((name) => sections.get(`${name}.exit`))).toEqual(['0', '28', '28', '28']);
@@ -79,39 +69,26 @@ it('waits once for a server that hangs, and keeps only the answers before', asyn
 });
 
 it('continues after one slow request to a server that works, but not after a second', async () => {
-  const paths = { a: ['/ok', '/ok'], b: ['/slow', '/ok'], c: ['/ok', '/ok'], d: ['/slow'], e: ['/ok'] };
+  const paths = { a: '/ok', b: '/ok', c: '/slow', d: '/ok', e: '/ok', f: '/slow', g: '/ok' };
   const { sections } = await ask(
-    Object.entries(paths).map(([name, some]) => ({ name, form: 'list', paths: some })),
-    { '/ok': {}, '/slow': 'hangs' },
+    Object.entries(paths).map(([name, path]) => rows(name, path)),
+    { '/ok?limit=500': ONE, '/slow?limit=500': 'hangs' },
   );
-  expect(Object.keys(paths).map((name) => sections.get(`${name}.exit`))).toEqual(['0', '28', '0', '28', '28']);
-  expect(listedObjects(sections.get('c')!)).toEqual([{}, {}]);
+  expect(Object.keys(paths).map((name) => Number(sections.get(`${name}.exit`)))).toEqual([0, 0, 28, 0, 0, 28, 28]);
 });
 
 it('asks a busy server again after a pause, three times at most', async () => {
   const { sections, pauses } = await ask(
-    [
-      { name: 'one', form: 'object', paths: ['/a'] },
-      { name: 'many', form: 'list', paths: ['/b', '/c'] },
-      { name: 'rows', form: ['.name'], paths: ['/d'] },
-      { name: 'never', form: 'object', paths: ['/e'] },
-    ],
+    [rows('a'), rows('d'), rows('never')],
     {
-      ...{ '/a': {}, '/b': { kind: 'B' }, '/c': { kind: 'C' } },
-      '/d?limit=500': { metadata: { continue: 'x' }, items: [{ name: '1' }] },
+      '/a?limit=500': ONE,
+      '/d?limit=500': { metadata: { continue: 'x' }, ...ONE },
       '/d?continue=x&limit=500': { items: [{ name: '2' }] },
     },
-    { '/a': 1, '/c': 3, '/d?continue=x&limit=500': 1, '/e': 4 },
+    { '/a?limit=500': 3, '/d?continue=x&limit=500': 1, '/never?limit=500': 4 },
   );
-  expect(whyUnanswered(sections, ['one', 'many', 'rows'])).toBeUndefined();
-  expect([sections.get('one'), sections.get('rows'), pauses]).toEqual(['{}\n', '1\n2\n', '1\n1\n1\n']);
-  expect(listedObjects(sections.get('many')!)).toEqual([{ kind: 'B' }, { kind: 'C' }]);
+  expect([sections.get('a'), sections.get('d'), pauses]).toEqual(['1\n', '1\n2\n', '1\n1\n1\n']);
   expect(whyUnanswered(sections, ['never'])).toContain('429');
-});
-
-it.each(['list', 'lines'] as const)('does not take the answer of a busy server for the form %s', async (form) => {
-  const { sections } = await ask([{ name: 'a', form, paths: ['/a', '/b'] }], { '/a': {}, '/b': {} }, { '/a': 4 });
-  expect(whyUnanswered(sections, ['a'])).toContain('429');
 });
 
 it.each(['', '{"items":[{"name":"1"},'])('does not take %j for a whole list', async (text) => {
@@ -121,15 +98,12 @@ it.each(['', '{"items":[{"name":"1"},'])('does not take %j for a whole list', as
 
 it('reads all pages of a list, and fails if one is missing', async () => {
   const page = (name: string, next?: string) => ({ metadata: { continue: next }, items: [{ name }] });
-  const { sections } = await ask(
-    ['a', 'b'].map((name) => ({ name, form: ['.name'], paths: [`/${name}`] })),
-    {
-      '/a?limit=500': page('1', 'x *'),
-      '/a?continue=x%20%2A&limit=500': page('2', 'y'),
-      '/a?continue=y&limit=500': page('3'),
-      '/b?limit=500': page('1', 'lost'),
-    },
-  );
+  const { sections } = await ask([rows('a'), rows('b')], {
+    '/a?limit=500': page('1', 'x *'),
+    '/a?continue=x%20%2A&limit=500': page('2', 'y'),
+    '/a?continue=y&limit=500': page('3'),
+    '/b?limit=500': page('1', 'lost'),
+  });
   expect(['a', 'a.exit', 'b.exit'].map((name) => sections.get(name))).toEqual(['1\n2\n3\n', '0', '22']);
 });
 

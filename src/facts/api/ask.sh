@@ -1,4 +1,4 @@
-# Shell function `kw_ask NAME FORM PATH...`, which needs `api`. The requests follow one another.
+# Shell function `kw_ask NAME COLUMNS PATH...`, which needs `api`. The requests follow one another.
 # An API server that hangs costs one time limit, however many questions remain, or two if it stops in the middle.
 # `kw_accept` may have the media type for all answers.
 
@@ -18,9 +18,7 @@ kw_ask() {
     set -- $asked; requests=$(($# / 3)); request=0
     while [ "$request" -lt "$requests" ]; do
       request=$((request + 1)); body=$d/$1.$request; url=$API_URL$3
-      case $2:$3 in
-        object:* | items:*) body=$d/$1 ;;
-        list:* | lines:*) ;;
+      case $3 in
         *'?'*) url="$url&limit=$PAGE" ;;
         *) url="$url?limit=$PAGE" ;;
       esac

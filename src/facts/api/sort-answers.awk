@@ -1,9 +1,9 @@
-# Turns the bodies into sections, and prints the requests that remain. Its input has a line `STATUS [COMPLAINT]`
-# for each request that was sent. If the client failed, the last of them is incomplete.
+# Turns the bodies into sections, and prints the requests that remain. Its input has a line with the status
+# of each request that was sent. If the client failed, the last of them is incomplete.
 # A list gets its exit code only with its last page.
 
 # Puts the names of the questions that are asked again into `again`. After a timeout, these are the later ones, if the
-# server works. One answer does not show that, because `/version` needs no etcd.
+# server works. One answer does not show that.
 function chooseRepeats(   n) {
   if (retries == 0 || (failed && (failed != timedOut || answered < 2))) return
   for (n = 1; n <= requests; n++) {
@@ -11,17 +11,6 @@ function chooseRepeats(   n) {
     if (status[n] == 429 || (failed && n > answered)) again[asked[n * 3 - 2]] = 1
   }
   if (failed) delete again[asked[answered * 3 + 1]]
-}
-function copy(file, out,   piece, comma) {
-  RS = ","
-  while ((getline piece < file) > 0) { printf "%s%s", comma, piece >> out; comma = "," }
-  close(file)
-}
-# Empties a page that is not the whole list, and marks it. The token comes before the items.
-function markLong(file,   start) {
-  RS = "["; getline start < file; close(file)
-  if (start !~ /"continue":"[^"]/) return
-  print start "[]}" > file; print "yes" > (file ".long")
 }
 function fail(out, code, why) { exits[out] = code; print why > (out ".error") }
 function refused(out, code) { fail(out, 22, "curl: (22) The requested URL returned error: " code) }
@@ -34,19 +23,14 @@ BEGIN {
   for (n = 1; n <= requests; n++) {
     name = asked[n * 3 - 2]; form = asked[n * 3 - 1]; url = asked[n * 3]; out = d "/" name; body = out "." n
     if (name in again) { print name, form, url; continue }
-    if (!(out in exits)) { exits[out] = 0; if (form == "list") printf "{\"items\":[" >> out }
+    if (!(out in exits)) exits[out] = 0
     if (n > answered) fail(out, failed ? failed : 1, complaint)
-    else if (status[n] ~ / /) fail(out, 1, substr(status[n], 5))
-    else if (status[n] == 429) refused(out, 429)
-    else if (form == "lines") { copy(body, out); print "" >> out }
-    else if (form == "list") { copy(body, out); printf "%s", (asked[n * 3 + 1] == name ? "," : "]}") >> out }
     else if (status[n] == 410 && retries > 0 && sub(/[?&]continue=.*/, "", url)) {
       # The token has expired, so the list starts again.
       printf "" > out; delete exits[out]; isBusy = 1; print name, form, url
     }
     else if (status[n] != 200) refused(out, status[n])
-    else if (form == "items") markLong(out)
-    else if (form != "object") {
+    else {
       if (!rows(body, form, out)) { fail(out, 1, "the API server sent an incomplete list"); continue }
       printf "" > body
       print encoded(head["resourceVersion"]) > (out ".version")

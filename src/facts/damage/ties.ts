@@ -1,6 +1,9 @@
+import type { Lease } from 'kubernetes-types/coordination/v1.d.ts';
+import type { EndpointSlice } from 'kubernetes-types/discovery/v1.d.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import { apiPathOf, parseAddonObjects, type AddonObjects } from '../addon-objects.ts';
-import type { ApiQuestion } from '../api/api-questions.ts';
+import type { Named } from '../api/api-lists.ts';
+import { rowsRead, type ApiRead } from '../api/api-reads.ts';
 import { fieldsOf, linesOf } from '../observe/sections.ts';
 import { whyUnanswered } from '../section-script.ts';
 
@@ -19,19 +22,24 @@ export interface Ties {
   readonly renewals?: Readonly<Record<string, string>>;
 }
 
-export const leaseSection: ApiQuestion = {
-  name: 'leases',
-  paths: [LEASES_PATH],
-  form: ['.metadata.name', '.spec.renewTime'],
-};
+export const leaseSection = rowsRead('leases', { path: LEASES_PATH }, ({ metadata, spec }: Named<Lease>) => [
+  metadata.name,
+  spec?.renewTime,
+]);
 
-export const tieSections = (objects: readonly ObjectRef[]): readonly ApiQuestion[] => [
+const servedSection = rowsRead(
+  'served',
+  { path: '/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices' },
+  // A slice without endpoints has `null`.
+  ({ metadata, endpoints }: Named<Partial<EndpointSlice>>) => [
+    metadata.labels?.['kubernetes.io/service-name'],
+    endpoints?.[0]?.addresses[0],
+  ],
+);
+
+export const tieSections = (objects: readonly ObjectRef[]): readonly ApiRead[] => [
   leaseSection,
-  {
-    name: 'served',
-    paths: ['/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices'],
-    form: ['.metadata.labels.kubernetes.io/service-name', '.endpoints.0.addresses.0'],
-  },
+  servedSection,
   ...(objects.length === 0 ? [] : [{ name: 'ties', form: 'list', paths: objects.map(apiPathOf) } as const]),
 ];
 

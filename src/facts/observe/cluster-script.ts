@@ -1,6 +1,8 @@
 import type { Watched } from '../../model/part-lists.ts';
 import { apiPathOf } from '../addon-objects.ts';
 import { addonRecordsSection } from '../../addons/facts/addon-records.ts';
+import type { Named } from '../api/api-lists.ts';
+import { rowsRead, type ApiRead } from '../api/api-reads.ts';
 import { RECORD_LABEL, RECORD_NAMESPACE } from '../node-record.ts';
 import { API_ACCESS } from '../../shell/api-requests.ts';
 import { OWN_MEMBER, etcdctlAt } from '../../shell/kubectl.ts';
@@ -9,12 +11,12 @@ import { DEPARTED_NODES } from '../departed-nodes.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';
 import { NODE_LIST } from '../kubelet-addresses.ts';
 import { tokenSection } from '../probes/bootstrap-tokens.ts';
-import { OVERVIEW_SECTIONS } from '../probes/cluster-overview.ts';
+import { OVERVIEW_READS } from '../probes/cluster-overview.ts';
 import { etcdMemberSections } from '../probes/etcd-members.ts';
 import { somePolicySection } from '../probes/some-policy.ts';
 import { podSection } from '../probes/workloads.ts';
 import { servingRequestsSection } from '../serving-requests.ts';
-import { sectionScript, type Section } from '../section-script.ts';
+import { sectionScript } from '../section-script.ts';
 import { KEPT_SETTINGS_NAME } from '../kept-settings.ts';
 import { pluginSection } from '../probes/plugin-state.ts';
 import { anonymousSection } from '../probes/cluster-info-access.ts';
@@ -70,14 +72,17 @@ const RECORDS =
   `/api/v1/namespaces/${RECORD_NAMESPACE}/configmaps?labelSelector=` +
   encodeURIComponent(`${RECORD_LABEL.key}=${RECORD_LABEL.value}`);
 
-/** Requests that hang can end the later ones, so those that a plan can do without come last. */
-const sections = (watched: Watched): readonly Section[] => [
-  ...OVERVIEW_SECTIONS,
-  { name: 'uid', form: ['.metadata.uid'], paths: ['/api/v1/namespaces?fieldSelector=metadata.name%3Dkube-system'] },
+const UID = rowsRead('uid', { path: '/api/v1/namespaces', fields: 'metadata.name=kube-system' }, (namespace: Named) => [
+  namespace.metadata.uid,
+]);
+
+/** What a look at the cluster reads from the API server of one control plane. */
+export const clusterReads = (watched: Watched): readonly ApiRead[] => [
+  ...OVERVIEW_READS,
+  UID,
   { name: 'system', form: 'list', paths: sharedObjects('kube-system') },
   { name: 'public', form: 'list', paths: sharedObjects('kube-public') },
   podSection,
-  tokenSection(),
   { name: 'records', form: 'list', paths: [RECORDS] },
   { name: 'workloads', form: 'list', paths: workloadLists(watched) },
   addonRecordsSection,
@@ -88,25 +93,14 @@ const sections = (watched: Watched): readonly Section[] => [
   servingRequestsSection,
   ...tieSections(watched.kubeadmObjects ?? []),
   somePolicySection,
-  ...etcdMemberSections(members),
 ];
 
-/**
- * The script that reads the cluster through one control plane, for `sectionsOf`.
- * It asks only the servers of that control plane.
- */
-export function clusterScript(watched: Watched): string {
-  return sectionScript(sections(watched), API_ACCESS);
+/** The rest of that look, which runs on the control plane: the secret of a token must stay there. */
+export function clusterScript(): string {
+  return sectionScript([tokenSection(), ...etcdMemberSections(members)], API_ACCESS);
 }
 
-/** The part of `clusterScript` about the members of etcd, for gates that need nothing else. */
+/** The part of `clusterScript` about the members of etcd, for gates. */
 export function etcdScript(servers: readonly string[] = [OWN_MEMBER]): string {
   return sectionScript(etcdMemberSections(membersAt(servers)));
-}
-
-/**
- * The part of `clusterScript` about nodes, API servers and etcd. Gates use it, because they ask often.
- */
-export function overviewScript(): string {
-  return sectionScript([...OVERVIEW_SECTIONS, ...etcdMemberSections(members)], API_ACCESS);
 }

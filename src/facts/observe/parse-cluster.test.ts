@@ -355,7 +355,7 @@ describe('an answer that cannot be believed is unknown, with why', () => {
 });
 
 it('the script parses, and asks for no secret', () => {
-  const script = clusterScript(watchedObjects());
+  const script = clusterScript();
   execFileSync('sh', ['-n'], { input: script });
   expect(script).not.toMatch(/token-secret|client-key|ca\.key/);
 });

@@ -17,7 +17,7 @@ import { parseSomePolicy } from '../probes/some-policy.ts';
 import { downAmong, otherWorkersOf } from '../decisions/node-owners.ts';
 import { systemPodsIn, workloadFact, type SystemPod } from '../probes/workloads.ts';
 import { unreadOf, whyUnanswered } from '../section-script.ts';
-import { sectionsOf } from './sections.ts';
+import { sectionsOf, type Sections } from './sections.ts';
 import type { WorkloadJson } from '../probes/workload-json.ts';
 import { parsePluginState } from '../probes/plugin-state.ts';
 import { parseAnonymous } from '../probes/cluster-info-access.ts';
@@ -32,8 +32,8 @@ interface ConfigMapJson {
 }
 
 /** Reads one control plane's answer to `clusterScript`. Unknown, with the reason, if its API server did not answer. */
-export function parseCluster(answer: string, via: HostId, watched: Watched): Fact<ClusterFacts> {
-  return orUnreadable(via, () => factsOf(sectionsOf(answer), via, watched));
+export function parseCluster(answer: string, via: HostId, watched: Watched, fromApi?: Sections): Fact<ClusterFacts> {
+  return orUnreadable(via, () => factsOf(sectionsOf(answer, fromApi), via, watched));
 }
 
 /** Reads one control plane's answer to `etcdScript`. */
@@ -41,10 +41,10 @@ export function parseMembers(answer: string, via: HostId): Fact<readonly EtcdMem
   return orUnreadable(via, () => parseEtcdMembers(sectionsOf(answer)));
 }
 
-/** Reads one control plane's answer to `overviewScript`. */
-export function parseOverviewAnswer(answer: string, via: HostId): Fact<ClusterOverview> {
+/** Reads one control plane's answer to `etcdScript` and `OVERVIEW_READS`. */
+export function parseOverviewAnswer(answer: string, via: HostId, fromApi?: Sections): Fact<ClusterOverview> {
   return orUnreadable(via, () => {
-    const sections = sectionsOf(answer);
+    const sections = sectionsOf(answer, fromApi);
     const why = whyUnanswered(sections, ['version', 'nodes', 'slices']);
     return why === undefined ? known(parseOverview(sections)) : unknown(`${via}: ${why}`);
   });

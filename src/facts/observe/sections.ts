@@ -1,6 +1,8 @@
 import { AppError } from '../../errors/app-error.ts';
-import { LIST_START, LISTS_SECTION } from '../api/api-lists.ts';
 import { PACKED, unpackSections } from './packed-sections.ts';
+
+/** Texts by name. A section may also have `NAME.exit` and `NAME.error`. */
+export type Sections = ReadonlyMap<string, string>;
 
 /** The lines of a section, without empty ones. */
 export function linesOf(text: string): readonly string[] {
@@ -47,22 +49,17 @@ export function unreadable(why: string): AppError {
 
 /**
  * The decoded sections of an answer, by name. Texts are in base64, and exit codes are numbers.
- * Throws `remote-failed` if the answer does not have the script's format.
+ * Throws `remote-failed` if the answer does not have the script's format. `fromApi` has the other sections.
  */
-export function sectionsOf(answer: string): ReadonlyMap<string, string> {
-  if (answer.startsWith(LIST_START)) {
-    const end = answer.indexOf('\n{') + 1;
-    if (end === 0) throw unreadable('it has no sections');
-    return new Map([...sectionsOf(answer.slice(end)), [LISTS_SECTION, answer.slice(0, end)]]);
-  }
-  const parsed = parseObject(answer);
-  return new Map(
-    Object.entries(parsed).flatMap(([name, value]): readonly (readonly [string, string])[] => {
+export function sectionsOf(answer: string, fromApi: Sections = new Map()): Sections {
+  const printed = Object.entries(parseObject(answer)).flatMap(
+    ([name, value]): readonly (readonly [string, string])[] => {
       if (typeof value === 'number') return [[name, String(value)]];
       if (typeof value !== 'string') throw unreadable(`section ${name} is no text`);
       return name === PACKED ? unpackSections(decodeBase64(value)) : [[name, decodeBase64(value)]];
-    }),
+    },
   );
+  return new Map([...fromApi, ...printed]);
 }
 
 function parseObject(answer: string): object {

@@ -34,7 +34,7 @@ describe('the view of a status', () => {
     expect(parseStatusView('', via)).toMatchObject({ state: 'unknown' });
   });
 
-  it('asks for less than ten seconds, the API next to the three questions to etcd', () => {
-    expect(statusScript().match(/ &$/gm)).toHaveLength(4);
+  it('sends the three questions to etcd at once', () => {
+    expect(statusScript().match(/ &$/gm)).toHaveLength(3);
   });
 });

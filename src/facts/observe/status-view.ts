@@ -1,15 +1,15 @@
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
-import { API_ACCESS } from '../../shell/api-requests.ts';
 import { etcdctl } from '../../shell/kubectl.ts';
 import { addonRecordsSection, parseAddonRecords, type AddonRecords } from '../../addons/facts/addon-records.ts';
+import type { ApiRead } from '../api/api-reads.ts';
 import { DEPARTED_NODES } from '../departed-nodes.ts';
 import { KUBELET_ADDRESSES } from '../kubelet-addresses.ts';
-import { OVERVIEW_SECTIONS, parseOverview, type ClusterOverview } from '../probes/cluster-overview.ts';
+import { OVERVIEW_READS, parseOverview, type ClusterOverview } from '../probes/cluster-overview.ts';
 import { etcdMemberSections } from '../probes/etcd-members.ts';
-import { sectionScript, whyUnanswered, type Section } from '../section-script.ts';
+import { sectionScript, whyUnanswered } from '../section-script.ts';
 import { configMapsOf } from './parse-cluster.ts';
-import { sectionsOf } from './sections.ts';
+import { sectionsOf, type Sections } from './sections.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
 import { OPERATED_AGENTS, parsePluginState, pluginSection, type PluginState } from '../probes/plugin-state.ts';
 import type { WorkloadJson } from '../probes/workload-json.ts';
@@ -35,30 +35,28 @@ export type StatusView = ClusterOverview & {
 const ETCD_TIMEOUT = timeFlag('--command-timeout', 2);
 const members = (...words: readonly string[]): string => etcdctl(ETCD_TIMEOUT, '-w', 'json', ...words);
 
-/** The script that reads the status through one control plane. */
-export function statusScript(): string {
-  const sections: readonly Section[] = [
-    ...OVERVIEW_SECTIONS,
-    {
-      name: 'departed',
-      form: 'list',
-      paths: [DEPARTED_NODES, KUBELET_ADDRESSES].map(
-        ({ namespace, name }) => `/api/v1/namespaces/${namespace}/configmaps/${name}`,
-      ),
-    },
-    addonRecordsSection,
-    pluginSection,
-    leaseSection,
-    { name: 'operated', form: 'object', paths: ['/apis/apps/v1/namespaces/calico-system/daemonsets/calico-node'] },
-    ...etcdMemberSections(members),
-  ];
-  return sectionScript(sections, API_ACCESS);
-}
+/** The part of a status that runs on a control plane. */
+export const statusScript = (): string => sectionScript(etcdMemberSections(members));
+
+export const STATUS_READS: readonly ApiRead[] = [
+  ...OVERVIEW_READS,
+  {
+    name: 'departed',
+    form: 'list',
+    paths: [DEPARTED_NODES, KUBELET_ADDRESSES].map(
+      ({ namespace, name }) => `/api/v1/namespaces/${namespace}/configmaps/${name}`,
+    ),
+  },
+  addonRecordsSection,
+  pluginSection,
+  leaseSection,
+  { name: 'operated', form: 'object', paths: ['/apis/apps/v1/namespaces/calico-system/daemonsets/calico-node'] },
+];
 
 /** Reads one control plane's answer to `statusScript`. Unknown, with the reason, if its API server did not answer. */
-export function parseStatusView(answer: string, via: HostId): Fact<StatusView> {
+export function parseStatusView(answer: string, via: HostId, fromApi?: Sections): Fact<StatusView> {
   try {
-    const sections = sectionsOf(answer);
+    const sections = sectionsOf(answer, fromApi);
     const why = whyUnanswered(sections, ['version', 'nodes', 'slices']);
     if (why !== undefined) return unknown(`${via}: ${why}`);
     return known({

@@ -3,6 +3,8 @@ import type { BootstrapTokenFact } from '../cluster-facts.ts';
 import { decodeBase64, fieldsOf, linesOf } from '../observe/sections.ts';
 import type { ApiQuestion } from '../api/api-questions.ts';
 
+export const TOKEN_TYPE = 'bootstrap.kubernetes.io/token';
+
 /**
  * Lists the ids and descriptions of bootstrap tokens. The secret half of a token stays in the cluster.
  * `further` are more fields of each token.
@@ -10,7 +12,7 @@ import type { ApiQuestion } from '../api/api-questions.ts';
 export function tokenSection(further: readonly '.data.expiration'[] = []): ApiQuestion {
   return {
     name: 'tokens',
-    paths: ['/api/v1/namespaces/kube-system/secrets?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken'],
+    paths: [`/api/v1/namespaces/kube-system/secrets?fieldSelector=${encodeURIComponent(`type=${TOKEN_TYPE}`)}`],
     form: ['.data.token-id', '.data.description', ...further],
   };
 }

@@ -2,12 +2,12 @@ import type { Node, NodeCondition, NodeSystemInfo } from 'kubernetes-types/core/
 import { PROVIDED_ADDRESSES } from '../../model/cloud-provider.ts';
 import { canonicalIPv6 } from '../../model/ipv6.ts';
 import { parseReported, reportedIn } from '../../model/reported.ts';
+import { itemsIn, itemsRead, type ApiRead } from '../api/api-reads.ts';
 import { NO_NETWORK, NODE_PRESSURES, type ClusterFacts, type NodeFact } from '../cluster-facts.ts';
 import { plainLine } from '../diagnosis/plain-line.ts';
 import { withServingRequests } from '../serving-requests.ts';
 import { parseEtcdMembers } from './etcd-members.ts';
-import { itemsIn, type Named } from '../api/api-lists.ts';
-import { itemsQuestion, type ApiQuestion } from '../api/api-questions.ts';
+import type { Named } from '../api/api-lists.ts';
 
 /** The facts that every look at a cluster reads. */
 export type ClusterOverview = Pick<ClusterFacts, 'version' | 'nodes' | 'apiEndpoints' | 'etcdMembers'>;
@@ -29,11 +29,22 @@ export interface SliceJson {
 }
 
 /** `etcdMemberSections` asks for the rest of the overview. */
-export const OVERVIEW_SECTIONS: readonly ApiQuestion[] = [
+export const OVERVIEW_READS: readonly ApiRead[] = [
   { name: 'version', form: 'object', paths: ['/version'] },
-  itemsQuestion('nodes', { path: NODES_PATH }),
+  itemsRead('nodes', { path: NODES_PATH }, trimNode),
   { name: 'slices', form: 'object', paths: [ENDPOINTS_PATH] },
 ];
+
+/** Images and managed fields are most of a Node. */
+function trimNode({ metadata, spec, status }: NodeJson): object {
+  const { conditions, addresses, nodeInfo } = status ?? {};
+  const needsManagers = conditions?.some((each) => each.type === 'NetworkUnavailable' && each.status === 'True');
+  return {
+    metadata: needsManagers === true ? metadata : { ...metadata, managedFields: undefined },
+    spec,
+    status: { conditions, addresses, nodeInfo },
+  };
+}
 
 /** Throws if the answers do not have the form of API objects. */
 export function parseOverview(sections: ReadonlyMap<string, string>): ClusterOverview {
@@ -41,7 +52,7 @@ export function parseOverview(sections: ReadonlyMap<string, string>): ClusterOve
   return {
     version: json<{ gitVersion: string }>('version').gitVersion,
     nodes: withServingRequests(
-      Object.fromEntries(itemsIn(sections, 'nodes', { path: NODES_PATH, keep: entryOf })),
+      Object.fromEntries(itemsIn<NodeJson>(sections, 'nodes').map(entryOf)),
       (sections.get('requests.exit')?.trim() ?? '0') === '0' ? sections.get('requests') : undefined,
     ),
     apiEndpoints: (json<{ items?: readonly SliceJson[] }>('slices').items ?? []).flatMap(readyAddresses).sort(),
@@ -50,10 +61,10 @@ export function parseOverview(sections: ReadonlyMap<string, string>): ClusterOve
 }
 
 /** Throws for a name that no API server accepts, because the whole answer is then not trustworthy. */
-function entryOf(node: NodeJson): readonly (readonly [name: string, fact: NodeFact])[] {
+function entryOf(node: NodeJson): readonly [name: string, fact: NodeFact] {
   if (parseReported('node-name', node.metadata.name) === undefined)
     throw new Error('it lists a node whose name is not a node name');
-  return [[node.metadata.name, nodeFact(node)]];
+  return [node.metadata.name, nodeFact(node)];
 }
 
 /** A qualified name. A kubelet can add any number of them to its Node. */

@@ -1,7 +1,7 @@
 import { isPortNumber, type Tunnel } from '../../model/network-agent.ts';
+import type { ApiRead } from '../api/api-reads.ts';
 import { plainLine } from '../diagnosis/plain-line.ts';
 import { linesOf } from '../observe/sections.ts';
-import type { ApiQuestion } from '../api/api-questions.ts';
 import { forwardsToResolver } from './resolver.ts';
 
 /** What the objects of a network plugin and a DNS cache show besides their DaemonSets. */
@@ -42,7 +42,7 @@ const PATHS = [
 ];
 
 /** One answer a line. The API answers with plain text for a group that it lacks. */
-export const pluginSection: ApiQuestion = { name: 'plugin', form: 'lines', paths: PATHS };
+export const pluginSection: ApiRead = { name: 'plugin', form: 'lines', paths: PATHS };
 
 interface Answer {
   readonly kind?: string;

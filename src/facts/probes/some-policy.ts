@@ -1,8 +1,8 @@
-import type { ApiQuestion } from '../api/api-questions.ts';
+import type { ApiRead } from '../api/api-reads.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
 
-/** Columns would read all pages, and one policy is enough. */
-export const somePolicySection: ApiQuestion = {
+/** One policy is enough. */
+export const somePolicySection: ApiRead = {
   name: 'anypolicy',
   paths: ['/apis/networking.k8s.io/v1/networkpolicies?limit=1'],
   form: 'object',

@@ -1,10 +1,10 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { itemsIn, itemsRead } from '../api/api-reads.ts';
 import { isProxyVariable } from '../machine/proxy-variables.ts';
 import type { WorkloadFact } from '../cluster-facts.ts';
 import { agentOf } from './agent-of.ts';
 import type { WorkloadJson } from './workload-json.ts';
-import { itemsIn, type Named } from '../api/api-lists.ts';
-import { itemsQuestion, type ApiQuestion } from '../api/api-questions.ts';
+import type { Named } from '../api/api-lists.ts';
 
 /** A pod of kube-system. Fields that it lacks are empty. */
 export interface SystemPod {
@@ -18,23 +18,28 @@ export interface SystemPod {
 }
 
 const NAMESPACE = 'kube-system';
-const PODS = {
-  path: `/api/v1/namespaces/${NAMESPACE}/pods`,
-  keep: ({ metadata, spec, status }: Named<Pod>): readonly SystemPod[] => {
+
+export const podSection = itemsRead(
+  'pods',
+  { path: `/api/v1/namespaces/${NAMESPACE}/pods` },
+  ({ metadata: { name, ownerReferences, deletionTimestamp }, spec, status }: Named<Pod>) => ({
+    metadata: { name, ownerReferences, deletionTimestamp },
+    spec: { nodeName: spec?.nodeName },
+    status: { hostIP: status?.hostIP, conditions: status?.conditions?.filter(({ type }) => type === 'Ready') },
+  }),
+);
+
+/** Throws if the answer is no list of pods. */
+export function systemPodsIn(sections: ReadonlyMap<string, string>): readonly SystemPod[] {
+  return itemsIn<Named<Pod>>(sections, 'pods').map(({ metadata, spec, status }) => {
     const [owner] = metadata.ownerReferences ?? [];
     const [node, hostIP] = [spec?.nodeName ?? '', status?.hostIP ?? ''];
     const isEnding = metadata.deletionTimestamp !== undefined;
     const isUnready = status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'False') === true;
     const { name } = metadata;
-    return [{ name, owner: owner ? `${owner.kind}/${owner.name}` : '', node, hostIP, isEnding, isUnready }];
-  },
-};
-
-export const podSection: ApiQuestion = itemsQuestion('pods', PODS);
-
-/** Throws if the answer is not the whole list. */
-export const systemPodsIn = (sections: ReadonlyMap<string, string>): readonly SystemPod[] =>
-  itemsIn(sections, 'pods', PODS);
+    return { name, owner: owner ? `${owner.kind}/${owner.name}` : '', node, hostIP, isEnding, isUnready };
+  });
+}
 
 const outdatedOf = (outdated: number): Pick<WorkloadFact, 'outdated'> => (outdated > 0 ? { outdated } : {});
 

@@ -1,13 +1,12 @@
 import { expect } from 'vitest';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
-import { encodeWorkloads, type ListedWorkloads, parseWorkloads } from '../../sim/encode-workloads.ts';
+import { type ListedWorkloads, workloadsIn } from '../../sim/encode-workloads.ts';
 import { judgeMaintenance, type Maintenance, type NodeMaintenance } from '../workloads/judge-maintenance.ts';
 import { nodeJson, podJson } from '../workloads/testing/api-objects.ts';
 
 export const drain: NodeMaintenance = { node: 'w-1', drain: { how: 'evicts', together: '', canWait: false } };
 export const upgrade: NodeMaintenance = { node: 'w-1', drain: { how: 'evicts', together: '', canWait: true } };
-export const factsOf = (lists: ListedWorkloads) =>
-  parseWorkloads(encodeWorkloads({ nodes: [nodeJson('w-1'), nodeJson('w-2')], ...lists }));
+export const factsOf = (lists: ListedWorkloads) => workloadsIn({ nodes: [nodeJson('w-1'), nodeJson('w-2')], ...lists });
 
 /** One line for each pod that moves, and for each concern. */
 export function judge(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
-import { encodeWorkloads, type ListedWorkloads, parseWorkloads } from '../../sim/encode-workloads.ts';
+import { type ListedWorkloads, workloadsIn } from '../../sim/encode-workloads.ts';
 import { judgeMaintenance, type NodeMaintenance } from './judge-maintenance.ts';
 import {
   HOSTNAME,
@@ -21,7 +21,7 @@ const STUCK = /^web-1: no other node takes it: /;
 
 /** One line for each concern. Without one, all pods move. */
 function judge(lists: ListedWorkloads, nodes: readonly NodeMaintenance[] = [drainOf('w-1')]): readonly string[] {
-  const facts = parseWorkloads(encodeWorkloads({ nodes: zoned('a', 'b'), ...lists }));
+  const facts = workloadsIn({ nodes: zoned('a', 'b'), ...lists });
   return judgeMaintenance({ nodes, arrivals: [], policy: DEFAULT_DRAIN }, facts).flatMap(({ concerns }) =>
     concerns.map(({ object, why, needs }) => `${object.replace('pod shop/', '')}: ${needs ?? why}`),
   );

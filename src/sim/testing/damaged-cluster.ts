@@ -6,6 +6,7 @@ import { firstLook } from '../../app/deploy/look-for-plan.ts';
 import type { PlanContext, PlannedCluster } from '../../app/deploy/plan-context.ts';
 import { runOperation } from '../../app/flow/run-operation.ts';
 import { sourceAtHand } from '../../app/releases/artifact-source.ts';
+import { wholeAnswer } from '../../app/testing/whole-answer.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import type { RunEvent } from '../../engine/events.ts';
 import { isJournalled } from '../../engine/journal.ts';
@@ -223,8 +224,8 @@ export class DamagedCluster implements SimDamage {
       if (id === 'inspection') return encoded(this.answers(name, inspectionOf(world, world.machine(name))));
       if (id === 'trouble') return troubleAnswer({});
       if (id === 'served-cluster') return encoded(this.answers(name, { namespace: '' }));
-      const answer = await host.read(script, options);
-      if (!/"(etcddata|slices)":/.test(answer)) return answer;
+      const answer = await wholeAnswer(host, script, options);
+      if (!/"(etcddata|tokens)":/.test(answer)) return answer;
       const sections = Object.entries(JSON.parse(answer) as Sections).map(
         ([key, text]) => [key, Buffer.from(text, 'base64').toString()] as const,
       );

@@ -1,4 +1,5 @@
 import * as fc from 'fast-check';
+import { wholeAnswer } from '../../app/testing/whole-answer.ts';
 import type { VirtualClock } from '../../engine/virtual-clock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { ADMIN_CONF, CLUSTER_CA, manifestPath } from '../../facts/kubernetes-paths.ts';
@@ -98,7 +99,7 @@ export function hostile(
     const { id } = topicIn(options);
     if (id === 'api-readiness') return poses ? 'ok' : 'no';
     if (ABOUT_CLUSTER.includes(id))
-      return poses ? falseCluster(await honest().read(script, options)) : host.read(script, options);
+      return poses ? falseCluster(await wholeAnswer(honest(), script, options)) : host.read(script, options);
     const answer = JSON.parse((await host.read(script, options)) || '{}') as Sections;
     const lines = {
       ...answer,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { assert } from 'vitest';
 import { parseDocument } from 'yaml';
-import { addonRecordsSection } from '../../../src/addons/facts/addon-records.ts';
+import { ADDON_LABEL } from '../../../src/addons/facts/addon-records.ts';
 import { writeLock } from '../../../src/app/artifacts/artifact-lock.ts';
 import type { Purpose } from '../../../src/app/consents/consents.ts';
 import type { DeployVerbs, PlanWith } from '../../../src/app/deploy/deploy-operation.ts';
@@ -11,7 +11,6 @@ import { firstMode } from '../../../src/app/deploy/plan-mode.ts';
 import { verifyApplied } from '../../../src/app/deploy/verify-applied.ts';
 import { readClusterFile, type LoadedCluster } from '../../../src/app/files/cluster-file.ts';
 import { saveEditedFile } from '../../../src/app/files/save-edited-file.ts';
-import { sectionScript } from '../../../src/facts/section-script.ts';
 import type { Host } from '../../../src/hosts/host.ts';
 import type { AddonSpec } from '../../../src/model/addon-spec.ts';
 import { below, objectWords, refOf, type ApiObject } from '../../../src/model/api-object.ts';
@@ -27,14 +26,20 @@ import {
   foreign,
   run,
 } from '../../../src/operations/adopt/testing/adopting.ts';
-import { API_ACCESS } from '../../../src/shell/api-requests.ts';
 import { carryOut, madeFor } from '../../../src/sim/deployment.ts';
 import { SimOperator } from '../../../src/sim/sim-operator.ts';
 import { asLines } from '../../../src/util/progress.ts';
 import { AddonBench } from '../../artifacts/addon-bench.ts';
 import { hasInternet, upstreamChart } from '../upstream-charts.ts';
 
-const OF_ADDONS = /"\$d\/(installed-\w+|releases|release0|lookup)"|dryRun=All/;
+const OF_ADDONS = [
+  'addon-dry-runs',
+  'api-object',
+  'installed-names',
+  'installed-objects',
+  'live-addons',
+  'release-manifests',
+];
 
 export const runWith = (...addons: readonly string[]): Purpose => ({
   kind: 'run',
@@ -78,14 +83,15 @@ export class AdoptedBench {
   }
 
   #withRealAddons(host: Host): Host {
-    const read: Host['read'] = async (script, options) => {
-      if (OF_ADDONS.test(script)) return this.api.read(script);
-      const answer = await host.read(script, options);
-      if (!script.includes(addonRecordsSection.name)) return answer;
-      const records = await this.api.read(sectionScript([addonRecordsSection], API_ACCESS));
-      return JSON.stringify({ ...(JSON.parse(answer) as object), ...(JSON.parse(records) as object) });
+    const isReal = (topic?: { readonly id: string }): boolean => OF_ADDONS.includes(topic?.id ?? '');
+    return {
+      ...host,
+      read: (script, options) => (isReal(options.topic) ? this.api.read(script) : host.read(script, options)),
+      api: (call, options) =>
+        isReal(options.topic) || call.path.endsWith(encodeURIComponent(ADDON_LABEL))
+          ? this.api.host.api(call, options)
+          : host.api!(call, options),
     };
-    return { ...host, read };
   }
 
   #context(): PlanRequest {

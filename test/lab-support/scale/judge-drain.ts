@@ -3,11 +3,11 @@
 import { readLists } from '../../../src/app/look/read-lists.ts';
 import { judgeMaintenance } from '../../../src/facts/workloads/judge-maintenance.ts';
 import { WORKLOAD_LISTS, workloadsOf } from '../../../src/facts/workloads/parse-workloads.ts';
-import type { Host, HostTarget } from '../../../src/hosts/host.ts';
+import type { HostTarget } from '../../../src/hosts/host.ts';
 import { openSshHosts } from '../../../src/hosts/open-ssh-hosts.ts';
 import { DEFAULT_DRAIN } from '../../../src/model/rollout.ts';
 import type { HostLayout } from '../../../src/shell/remote-paths.ts';
-import { movedScript } from '../../artifacts/moved-script.ts';
+import { movedHost } from '../../artifacts/moved-script.ts';
 
 export interface DrainQuestion {
   readonly target: HostTarget;
@@ -33,8 +33,7 @@ const { signal } = new AbortController();
 const start = performance.now();
 await using opened = openSshHosts([target], { signal, layout });
 const host = opened.hosts.get(target.name)!;
-const read: Host['read'] = (script, options) => host.read(movedScript(root, script), options);
-const facts = workloadsOf(await readLists({ read }, WORKLOAD_LISTS, signal));
+const facts = workloadsOf(await readLists(movedHost(root, host), WORKLOAD_LISTS, signal));
 const drains = nodes.map((node) => ({ node, drain: { how: 'evicts', together: 'batch', canWait: true } as const }));
 const verdicts = judgeMaintenance({ nodes: drains, arrivals: [], policy: DEFAULT_DRAIN }, facts);
 const judged: JudgedDrain = {

@@ -3,14 +3,15 @@ import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { bundleAddons } from '../../../src/addons/run/pin-addons.ts';
+import { askNode } from '../../../src/app/fleet/ask-node.ts';
 import { release, defaultVersion } from '../../../src/catalogue/catalogue.ts';
 import { addonHealth } from '../../../src/addons/facts/addon-health.ts';
-import { parseLiveAddons, liveAddonsScript } from '../../../src/addons/facts/live-addons.ts';
 import { sha256 } from '../../../src/util/sha256.ts';
 import { startChartServer, type ChartServer } from '../../lab-support/chart-server.ts';
 import { chartFiles, configMap, crd, resource, SHOP_TEMPLATES } from '../../lab-support/own-charts.ts';
 import { AddonBench } from '../../artifacts/addon-bench.ts';
 import { chart, flags, objects, refusal } from '../../artifacts/addon-files.ts';
+import { liveAddonsQuestion } from '../../../src/addons/facts/live-addons.ts';
 
 /** It needs no lab: a real API server on loopback takes the objects. */
 const bench = new AddonBench();
@@ -168,7 +169,11 @@ describe('a chart from a server', () => {
     expect(images.get('amd64')?.get('images-addon/remote')?.images).toEqual([{ name: IMAGE, digest }]);
     expect(pins).toMatchObject([{ images: [{ name: IMAGE, architecture: 'amd64', digest }] }]);
     const records = await bench.records();
-    const health = addonHealth([], records, parseLiveAddons(await bench.read(liveAddonsScript(records))));
+    const health = addonHealth(
+      [],
+      records,
+      await askNode(bench.host, liveAddonsQuestion(records), new AbortController().signal),
+    );
     expect(health.find(({ name }) => name === 'remote')).toMatchObject({
       version: '1.0.0',
       state: 'unhealthy',

@@ -15,7 +15,7 @@ import type { Host } from '../../../src/hosts/host.ts';
 import { DEFAULT_DRAIN } from '../../../src/model/rollout.ts';
 import { toHostId } from '../../../src/plan/plan.ts';
 import { restartOfWorkload } from '../../../src/planners/settings/restart-workload.ts';
-import { movedScript } from '../../artifacts/moved-script.ts';
+import { movedHost } from '../../artifacts/moved-script.ts';
 import type { DrainQuestion, JudgedDrain } from '../../lab-support/scale/judge-drain.ts';
 import { LargeCluster, namespaceOf, REPLICAS } from '../../lab-support/scale/large-cluster.ts';
 import { nodeName, podTemplate, times } from '../../lab-support/scale/large-objects.ts';
@@ -68,7 +68,7 @@ const podsOn = (node: string): readonly string[] =>
 beforeAll(async () => {
   bench = await startHostBench();
   opened = bench.open();
-  host = { ...opened.host, read: (script, options) => opened.host.read(movedScript(local.root.path, script), options) };
+  host = movedHost(local.root.path, opened.host);
   await cluster.start(NODES, signal);
   await cluster.growTo(PODS / 10, NOISE_BYTES);
   const runs: JudgedDrain[] = [];
@@ -91,8 +91,7 @@ it("judges a drain in kubectl's time for the pods, with half of its memory, and 
     kubectl.push(await getPods());
   }
   const [seconds, peakBytes] = [least(ours, 'seconds'), Math.max(...ours.map((run) => run.peakBytes))];
-  // The answer is in base64.
-  const packedBytes = (least(ours, 'receivedBytes') * 3) / 4;
+  const packedBytes = least(ours, 'receivedBytes');
   const words = (time: number, bytes: number): string => `${time.toFixed(1)} s and ${Math.round(bytes / MIB)} MiB`;
   console.log(
     `${NODES} Nodes, ${PODS} pods, ${Math.round(packedBytes / MIB)} MiB packed: ${words(seconds, peakBytes)}; ` +

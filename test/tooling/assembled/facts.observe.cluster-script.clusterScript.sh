@@ -94,16 +94,6 @@ function chooseRepeats(   n) {
   }
   if (failed) delete again[asked[answered * 3 + 1]]
 }
-function copy(file, out,   piece, comma) {
-  RS = ","
-  while ((getline piece < file) > 0) { printf "%s%s", comma, piece >> out; comma = "," }
-  close(file)
-}
-function markLong(file,   start) {
-  RS = "["; getline start < file; close(file)
-  if (start !~ /"continue":"[^"]/) return
-  print start "[]}" > file; print "yes" > (file ".long")
-}
 function fail(out, code, why) { exits[out] = code; print why > (out ".error") }
 function refused(out, code) { fail(out, 22, "curl: (22) The requested URL returned error: " code) }
 BEGIN {
@@ -115,18 +105,13 @@ BEGIN {
   for (n = 1; n <= requests; n++) {
     name = asked[n * 3 - 2]; form = asked[n * 3 - 1]; url = asked[n * 3]; out = d "/" name; body = out "." n
     if (name in again) { print name, form, url; continue }
-    if (!(out in exits)) { exits[out] = 0; if (form == "list") printf "{\"items\":[" >> out }
+    if (!(out in exits)) exits[out] = 0
     if (n > answered) fail(out, failed ? failed : 1, complaint)
-    else if (status[n] ~ / /) fail(out, 1, substr(status[n], 5))
-    else if (status[n] == 429) refused(out, 429)
-    else if (form == "lines") { copy(body, out); print "" >> out }
-    else if (form == "list") { copy(body, out); printf "%s", (asked[n * 3 + 1] == name ? "," : "]}") >> out }
     else if (status[n] == 410 && retries > 0 && sub(/[?&]continue=.*/, "", url)) {
       printf "" > out; delete exits[out]; isBusy = 1; print name, form, url
     }
     else if (status[n] != 200) refused(out, status[n])
-    else if (form == "items") markLong(out)
-    else if (form != "object") {
+    else {
       if (!rows(body, form, out)) { fail(out, 1, "the API server sent an incomplete list"); continue }
       printf "" > body
       print encoded(head["resourceVersion"]) > (out ".version")
@@ -151,9 +136,7 @@ kw_ask() {
     set -- $asked; requests=$(($# / 3)); request=0
     while [ "$request" -lt "$requests" ]; do
       request=$((request + 1)); body=$d/$1.$request; url=$API_URL$3
-      case $2:$3 in
-        object:* | items:*) body=$d/$1 ;;
-        list:* | lines:*) ;;
+      case $3 in
         *'?'*) url="$url&limit=$PAGE" ;;
         *) url="$url?limit=$PAGE" ;;
       esac
@@ -168,43 +151,8 @@ kw_ask() {
   done
   set +f
 }
-{ for f in version nodes slices uid system public pods tokens records workloads addon-records anonymous gate addons plugin requests leases served ties anypolicy; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done
-kw_ask version object /version nodes items '/api/v1/nodes?limit=100' slices object '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes' uid .metadata.uid '/api/v1/namespaces?fieldSelector=metadata.name%3Dkube-system' system list /api/v1/namespaces/kube-system/configmaps/kubeadm-config system list /api/v1/namespaces/kube-system/configmaps/kubelet-config system list /api/v1/namespaces/kube-system/configmaps/kube-proxy system list /api/v1/namespaces/kube-system/configmaps/coredns system list /api/v1/namespaces/kube-system/configmaps/kubewright system list /api/v1/namespaces/kube-system/configmaps/kubewright-kept system list /api/v1/namespaces/kube-system/configmaps/kubewright-addresses system list /api/v1/namespaces/kube-system/configmaps/kubewright-departed system list /api/v1/namespaces/kube-system/services/kube-dns public list /api/v1/namespaces/kube-public/configmaps/cluster-info pods items '/api/v1/namespaces/kube-system/pods?limit=100' tokens '.data.token-id|.data.description' '/api/v1/namespaces/kube-system/secrets?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken' records list '/api/v1/namespaces/kube-system/configmaps?labelSelector=kubewright.dev%2Frecord%3Dnode-settings' workloads list /apis/apps/v1/daemonsets workloads list /apis/apps/v1/namespaces/kube-system/deployments addon-records list '/api/v1/namespaces/kube-system/configmaps?labelSelector=kubewright.dev%2Faddon' anonymous list /apis/rbac.authorization.k8s.io/v1/namespaces/kube-public/rolebindings/kubeadm:bootstrap-signer-clusterinfo gate .metadata.name '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies?fieldSelector=metadata.name%3Dkubewright-restore' addons list /apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy addons list /api/v1/namespaces/kube-flannel addons list /api/v1/namespaces/kube-flannel/serviceaccounts/flannel addons list /apis/rbac.authorization.k8s.io/v1/clusterroles/flannel addons list /apis/rbac.authorization.k8s.io/v1/clusterrolebindings/flannel addons list /api/v1/namespaces/kube-flannel/configmaps/kube-flannel-cfg addons list /apis/apps/v1/namespaces/kube-flannel/daemonsets/kube-flannel-ds addons list /apis/apps/v1/namespaces/kube-system/deployments/coredns addons list /apis/apiregistration.k8s.io/v1/apiservices/v1beta1.metrics.k8s.io addons list /apis/rbac.authorization.k8s.io/v1/clusterroles/system:aggregated-metrics-reader addons list /apis/rbac.authorization.k8s.io/v1/clusterroles/system:metrics-server addons list /apis/rbac.authorization.k8s.io/v1/clusterrolebindings/metrics-server:system:auth-delegator addons list /apis/rbac.authorization.k8s.io/v1/clusterrolebindings/system:metrics-server addons list /apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/rolebindings/metrics-server-auth-reader addons list /apis/policy/v1/namespaces/kube-system/poddisruptionbudgets/metrics-server addons list /api/v1/namespaces/kube-system/services/metrics-server addons list /api/v1/namespaces/kube-system/serviceaccounts/metrics-server addons list /apis/apps/v1/namespaces/kube-system/deployments/metrics-server addons list /api/v1/namespaces/kube-system/configmaps/kube-router-netpol addons list /api/v1/namespaces/kube-system/serviceaccounts/kube-router-netpol addons list /apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kube-router-netpol addons list /apis/rbac.authorization.k8s.io/v1/clusterroles/kube-router-netpol addons list /apis/apps/v1/namespaces/kube-system/daemonsets/kube-router-netpol addons list /api/v1/namespaces/kube-system/configmaps/kubewright-dns-cache addons list /apis/apps/v1/namespaces/kube-system/daemonsets/kubewright-dns-cache plugin lines /apis/operator.tigera.io/v1/tigerastatuses/calico plugin lines /apis/operator.tigera.io/v1/tigerastatuses/ippools plugin lines /apis/crd.projectcalico.org/v1/felixconfigurations/default plugin lines /api/v1/namespaces/kube-system/configmaps/cilium-config plugin lines /api/v1/namespaces/kube-system/configmaps/calico-config plugin lines /api/v1/namespaces/kube-system/configmaps/nodelocaldns requests '%.spec.username|.metadata.creationTimestamp|%.metadata.name|.status.conditions[].type' '/apis/certificates.k8s.io/v1/certificatesigningrequests?fieldSelector=spec.signerName%3Dkubernetes.io%2Fkubelet-serving' leases '.metadata.name|.spec.renewTime' /apis/coordination.k8s.io/v1/namespaces/kube-system/leases served '.metadata.labels.kubernetes.io/service-name|.endpoints.0.addresses.0' /apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices ties list /apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/roles/kubeadm:nodes-kubeadm-config ties list /apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/rolebindings/kubeadm:nodes-kubeadm-config ties list /apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/roles/kubeadm:kubelet-config ties list /apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/rolebindings/kubeadm:kubelet-config ties list /apis/rbac.authorization.k8s.io/v1/namespaces/kube-public/roles/kubeadm:bootstrap-signer-clusterinfo ties list /apis/rbac.authorization.k8s.io/v1/clusterroles/kubeadm:get-nodes ties list /apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kubeadm:get-nodes ties list /apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kubeadm:kubelet-bootstrap ties list /apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kubeadm:node-autoapprove-bootstrap ties list /apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kubeadm:node-autoapprove-certificate-rotation ties list /apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kubeadm:apiserver-kubelet-client ties list /api/v1/namespaces/kube-system/serviceaccounts/kube-proxy ties list /apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kubeadm:node-proxier ties list /apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/roles/kube-proxy ties list /apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/rolebindings/kube-proxy ties list /api/v1/namespaces/kube-system/serviceaccounts/coredns ties list /apis/rbac.authorization.k8s.io/v1/clusterroles/system:coredns ties list /apis/rbac.authorization.k8s.io/v1/clusterrolebindings/system:coredns ties list /api/v1/namespaces/kube-system/services/kube-dns anypolicy object '/apis/networking.k8s.io/v1/networkpolicies?limit=1'
-API_URL=https://kubernetes
-CURL_TIMED_OUT=28
-LIST_PAGE_SECONDS=30
-BUSY_RETRIES=5
-LIST_RETRIES=2
-
-kw_list() {
-  list_page=$d/$1.page; list_token=; list_pause=0; list_failures=0
-  while :; do
-    list_status=$(api --max-time "$((LIST_PAGE_SECONDS * ${KW_FACTOR:-1}))" -H "Accept: $2" -w '%{http_code}\n' \
-      -o "$list_page" "$API_URL$3${list_token:+&continue=$list_token}" 2> "$list_page.failure" < /dev/null)
-    list_exit=$?
-    case $list_exit:$list_status in
-      0:200)
-        [ -n "$list_token" ] || echo "#list $1"
-        gzip -1 < "$list_page" | base64 -w 65536 && echo '#page' || return 1
-        list_token=$(head -c 4096 "$list_page" | sed -n 's/"items":.*//; s/.*"continue":"\([^"]*\)".*/\1/p')
-        list_pause=0
-        [ -n "$list_token" ] || return 0 ;;
-      0:429)
-        [ "$((list_pause += 1))" -le "$BUSY_RETRIES" ] || break
-        sleep "$list_pause" ;;
-      0:410 | 0:5* | "$CURL_TIMED_OUT":* | 16:* | 18:* | 52:* | 56:* | 92:*)
-        [ "$((list_failures += 1))" -le "$LIST_RETRIES" ] || break
-        if [ "$list_status" = 410 ]; then list_token=; else sleep 1; fi ;;
-      *) break ;;
-    esac
-  done
-  if [ "$list_exit" = 0 ]; then echo "the API server answered with status $list_status for ${3%%[?]*}"
-  else cat "$list_page.failure"; fi >&2
-  return 1
-}
-[ ! -s "$d/nodes.long" ] || { true > "$d/nodes.long"; kw_list nodes application/json '/api/v1/nodes?limit=500' 2> "$d/nodes.error"; echo $? > "$d/nodes.exit"; }
-[ ! -s "$d/pods.long" ] || { true > "$d/pods.long"; kw_list pods application/json '/api/v1/namespaces/kube-system/pods?limit=500' 2> "$d/pods.error"; echo $? > "$d/pods.exit"; }
-[ ! -s "$d/requests" ] || { kept=$(awk -F'|' '$0 > newest[$1] { newest[$1] = $0 } END { for (user in newest) print newest[user] }' < "$d/requests"); printf '%s\n' "$kept" > "$d/requests"; }
+{ for f in tokens; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done
+kw_ask tokens '.data.token-id|.data.description' '/api/v1/namespaces/kube-system/secrets?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken'
 } &
 ( ( etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key --dial-timeout=$((2 * ${KW_FACTOR:-1}))s --command-timeout=$((4 * ${KW_FACTOR:-1}))s --command-timeout=$((5 * ${KW_FACTOR:-1}))s -w json member list
 ) > "$d/members" 2> "$d/members.error" </dev/null; echo $? > "$d/members.exit" ) &
@@ -216,7 +164,7 @@ wait
 
 wait
 printf '{'
-for f in version nodes slices uid system public pods tokens records workloads addon-records anonymous gate addons plugin requests leases served ties anypolicy members health status; do
+for f in tokens members health status; do
   { read -r x < "$d/$f.exit"; } 2>/dev/null && printf '"%s.exit":%s,' "$f" "$x"
   [ ! -s "$d/$f.error" ] || { printf '"%s.error":"' "$f"; tail -c 2000 "$d/$f.error" | base64 -w0; printf '",'; }
 done
@@ -225,7 +173,7 @@ printf '"packed":"'
 read -r kw_mark < /proc/sys/kernel/random/uuid || exit 1
 echo "$kw_mark"
 set --
-for f in version nodes slices uid system public pods tokens records workloads addon-records anonymous gate addons plugin requests leases served ties anypolicy members health status; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
+for f in tokens members health status; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
 exec cat "$@"
 } 2>/dev/null </dev/null | base64 -w0
 printf '"'

@@ -94,16 +94,6 @@ function chooseRepeats(   n) {
   }
   if (failed) delete again[asked[answered * 3 + 1]]
 }
-function copy(file, out,   piece, comma) {
-  RS = ","
-  while ((getline piece < file) > 0) { printf "%s%s", comma, piece >> out; comma = "," }
-  close(file)
-}
-function markLong(file,   start) {
-  RS = "["; getline start < file; close(file)
-  if (start !~ /"continue":"[^"]/) return
-  print start "[]}" > file; print "yes" > (file ".long")
-}
 function fail(out, code, why) { exits[out] = code; print why > (out ".error") }
 function refused(out, code) { fail(out, 22, "curl: (22) The requested URL returned error: " code) }
 BEGIN {
@@ -115,18 +105,13 @@ BEGIN {
   for (n = 1; n <= requests; n++) {
     name = asked[n * 3 - 2]; form = asked[n * 3 - 1]; url = asked[n * 3]; out = d "/" name; body = out "." n
     if (name in again) { print name, form, url; continue }
-    if (!(out in exits)) { exits[out] = 0; if (form == "list") printf "{\"items\":[" >> out }
+    if (!(out in exits)) exits[out] = 0
     if (n > answered) fail(out, failed ? failed : 1, complaint)
-    else if (status[n] ~ / /) fail(out, 1, substr(status[n], 5))
-    else if (status[n] == 429) refused(out, 429)
-    else if (form == "lines") { copy(body, out); print "" >> out }
-    else if (form == "list") { copy(body, out); printf "%s", (asked[n * 3 + 1] == name ? "," : "]}") >> out }
     else if (status[n] == 410 && retries > 0 && sub(/[?&]continue=.*/, "", url)) {
       printf "" > out; delete exits[out]; isBusy = 1; print name, form, url
     }
     else if (status[n] != 200) refused(out, status[n])
-    else if (form == "items") markLong(out)
-    else if (form != "object") {
+    else {
       if (!rows(body, form, out)) { fail(out, 1, "the API server sent an incomplete list"); continue }
       printf "" > body
       print encoded(head["resourceVersion"]) > (out ".version")
@@ -151,9 +136,7 @@ kw_ask() {
     set -- $asked; requests=$(($# / 3)); request=0
     while [ "$request" -lt "$requests" ]; do
       request=$((request + 1)); body=$d/$1.$request; url=$API_URL$3
-      case $2:$3 in
-        object:* | items:*) body=$d/$1 ;;
-        list:* | lines:*) ;;
+      case $3 in
         *'?'*) url="$url&limit=$PAGE" ;;
         *) url="$url?limit=$PAGE" ;;
       esac

@@ -25,7 +25,7 @@ const objectQuestion = (path: string): Question<unknown> => ({
 });
 
 /** Each path takes one round trip, once. All renderings of a plan therefore see the same objects. */
-export function clusterReader(host: Pick<Host, 'read'>, signal: AbortSignal): ClusterReader {
+export function clusterReader(host: Pick<Host, 'read' | 'api'>, signal: AbortSignal): ClusterReader {
   const answers = new Map<string, Promise<unknown>>();
   return (path) => {
     const answer = answers.get(path) ?? askNode(host, objectQuestion(path), signal);

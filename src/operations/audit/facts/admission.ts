@@ -1,7 +1,13 @@
 import { X509Certificate } from 'node:crypto';
-import { decodeBase64, fieldsOf, linesOf } from '../../../facts/observe/sections.ts';
-import type { ScriptSection } from '../../../facts/section-script.ts';
-import type { ApiQuestion } from '../../../facts/api/api-questions.ts';
+import type {
+  RuleWithOperations,
+  ValidatingWebhookConfiguration,
+} from 'kubernetes-types/admissionregistration/v1.d.ts';
+import type { EndpointSlice } from 'kubernetes-types/discovery/v1.d.ts';
+import type { Named } from '../../../facts/api/api-lists.ts';
+import { itemsIn, itemsRead, rowsRead, type ApiRead } from '../../../facts/api/api-reads.ts';
+import { decodeBase64, fieldsOf, linesOf, type Sections } from '../../../facts/observe/sections.ts';
+import { whyUnanswered } from '../../../facts/section-script.ts';
 
 /** A webhook that the API server must ask before it accepts an object. */
 export interface WebhookView {
@@ -24,68 +30,54 @@ export interface UnservedApi {
   readonly why: string;
 }
 
-const EACH_RULE =
-  '{{range .rules}}{{range .operations}}{{.}},{{end}};{{range .apiGroups}}' +
-  '{{.}},{{end}};{{range .resources}}{{.}},{{end}}|{{end}}';
-const WEBHOOKS = [
-  '{{range .items}}{{$kind := .kind}}{{$configuration := .metadata.name}}' +
-    '{{range .webhooks}}{{if ne .failurePolicy "Ignore"}}',
-  '{{$kind}}/{{$configuration}}|{{.name}}|{{with .clientConfig.service}}' +
-    '{{.namespace}}/{{.name}}{{end}}|{{with .clientConfig.caBundle}}{{.}}{{end}}|',
-  `${EACH_RULE}{{"\\n"}}{{end}}{{end}}{{end}}`,
-].join('');
-const READY = '{{range .items}}{{range .endpoints}}{{if .conditions.ready}}ready{{end}}{{end}}{{end}}';
-
 /** Far more services than webhooks of a cluster use. */
 const MOST_SERVICES = 100;
 
-type Get = (...words: readonly string[]) => string;
+/** A mutating one has the same fields, as far as they count here. */
+type Configuration = Named<ValidatingWebhookConfiguration>;
 
-const CONFIGURATIONS = ['validatingwebhookconfigurations', 'mutatingwebhookconfigurations'];
+/** The published types lack the aggregator's. */
+interface ApiServiceJson {
+  readonly status?: { readonly conditions?: readonly Partial<Record<'type' | 'status' | 'reason', string>>[] };
+}
 
-export const ADMISSION_QUESTIONS: readonly ApiQuestion[] = [
-  ...CONFIGURATIONS.map((name) => ({
-    name,
-    paths: [`/apis/admissionregistration.k8s.io/v1/${name}`],
-    form: ['.metadata.name'],
-  })),
-  {
-    name: 'apis',
-    paths: ['/apis/apiregistration.k8s.io/v1/apiservices'],
-    form: ['.metadata.name', '.status.conditions[type=Available].status', '%.status.conditions[type=Available].reason'],
-    filter: `awk -F'|' '$2 != "" && $2 != "True" { print $1 "|" $3 }'`,
-  },
+export const WEBHOOK_SECTIONS = ['validatingwebhookconfiguration', 'mutatingwebhookconfiguration'] as const;
+
+export const ADMISSION_READS: readonly ApiRead[] = [
+  ...WEBHOOK_SECTIONS.map((kind) =>
+    itemsRead(kind, { path: `/apis/admissionregistration.k8s.io/v1/${kind}s` }, (each: Configuration) => ({
+      metadata: { name: each.metadata.name },
+      webhooks: each.webhooks?.filter(({ failurePolicy }) => failurePolicy !== 'Ignore'),
+    })),
+  ),
+  rowsRead('apis', { path: '/apis/apiregistration.k8s.io/v1/apiservices' }, (api: Named<ApiServiceJson>) => {
+    const { status = 'True', reason = '' } = api.status?.conditions?.find(({ type }) => type === 'Available') ?? {};
+    return status === 'True' ? [] : [api.metadata.name, encodeURIComponent(reason)];
+  }),
 ];
 
-/**
- * Follows `ADMISSION_QUESTIONS`, and asks nothing if they found no webhooks.
- * `get` builds a command line from the arguments of `kubectl get`.
- */
-export function webhooksSection(get: Get): ScriptSection {
-  const hasNone = CONFIGURATIONS.map((name) => `[ ! -s "$d/${name}" ] && [ ! -s "$d/${name}.error" ]`).join(' && ');
-  return { name: 'webhooks', shell: `${hasNone} || ${get(CONFIGURATIONS.join(','), '-o', `go-template=${WEBHOOKS}`)}` };
+export const BACKEND = 'backend ';
+
+/** For each service of a webhook, a section with a line if it has a ready endpoint. They follow `ADMISSION_READS`. */
+export function backendReads(sections: Sections): readonly ApiRead[] {
+  const services = new Set(parseWebhooks(sections)?.flatMap(({ service }) => service || []));
+  return [...services].slice(0, MOST_SERVICES).map((service) => {
+    const [namespace = '', name = ''] = service.split('/');
+    const path = `/apis/discovery.k8s.io/v1/namespaces/${encodeURIComponent(namespace)}/endpointslices`;
+    const labels = `kubernetes.io/service-name=${name}`;
+    return rowsRead(BACKEND + service, { path, labels }, ({ endpoints }: Partial<EndpointSlice>) =>
+      endpoints?.some(({ conditions }) => conditions?.ready === true) === true ? ['ready'] : [],
+    );
+  });
 }
 
-/** Prints for each service in the section `webhooks` whether it has a ready endpoint: `namespace/name|ready...`. */
-export function backendsSection(get: Get): ScriptSection {
-  return {
-    name: 'backends',
-    shell: `[ ! -s "$d/webhooks" ] || cut -d'|' -f3 "$d/webhooks" | grep / | sort -u \
-| head -n ${MOST_SERVICES} | while IFS=/ read -r space name; do
-  ready=$(${get('endpointslices', '-o', `go-template=${READY}`)} -n "$space" \
--l "kubernetes.io/service-name=$name" </dev/null) && printf '%s/%s|%s\\n' "$space" "$name" "$ready"
-done`,
-  };
-}
+/** The published type lacks the resources. */
+type Rule = RuleWithOperations & { readonly resources?: readonly string[] };
 
-function judgesNewPods(rule: string): boolean {
-  const [operations = [], groups = [], resources = []] = rule.split(';').map((words) => words.split(','));
+function judgesNewPods({ operations = [], apiGroups = [], resources = [] }: Rule): boolean {
   const has = (words: readonly string[], ...wanted: readonly string[]): boolean =>
     wanted.some((word) => words.includes(word));
-  // The last comma leaves an empty word, and the core API group is also an empty word.
-  // Two empty words therefore mean that the group is in the list.
-  const isCore = has(groups, '*') || groups.filter((group) => group === '').length > 1;
-  return has(operations, '*', 'CREATE') && isCore && has(resources, '*', '*/*', 'pods');
+  return has(operations, '*', 'CREATE') && has(apiGroups, '*', '') && has(resources, '*', '*/*', 'pods');
 }
 
 function endOf(bundle: string): Pick<WebhookView, 'authorityEnds'> {
@@ -98,20 +90,29 @@ function endOf(bundle: string): Pick<WebhookView, 'authorityEnds'> {
   }
 }
 
-/** Webhooks whose failure rejects objects. A service counts as served if nothing is known about it. */
-export function parseWebhooks(webhooks: string, backends: string): readonly WebhookView[] {
-  const ready = new Map(linesOf(backends).map((line) => fieldsOf(line, 2) as [string, string]));
-  return linesOf(webhooks).map((line) => {
-    const [configuration = '', name = '', service = '', bundle = '', ...rules] = line.split('|');
-    return {
-      configuration: configuration.replace(/^\w+/, (kind) => kind.toLowerCase()),
-      name,
-      service,
-      isServed: service === '' || ready.get(service) !== '',
-      judgesPods: rules.some(judgesNewPods),
-      ...endOf(bundle),
-    };
-  });
+/**
+ * Webhooks whose failure rejects objects. Undefined if they were not read.
+ * A service counts as served if nothing is known about it.
+ */
+export function parseWebhooks(sections: Sections): readonly WebhookView[] | undefined {
+  if (whyUnanswered(sections, WEBHOOK_SECTIONS) !== undefined) return undefined;
+  const isServed = (section: string): boolean =>
+    whyUnanswered(sections, [section]) !== undefined || sections.get(section) !== '';
+  return WEBHOOK_SECTIONS.flatMap((kind) =>
+    itemsIn<Configuration>(sections, kind).flatMap(({ metadata, webhooks = [] }) =>
+      webhooks.map(({ name, rules = [], clientConfig: { service: at, caBundle = '' } }) => {
+        const service = at === undefined ? '' : `${at.namespace}/${at.name}`;
+        return {
+          configuration: `${kind}/${metadata.name}`,
+          name: String(name),
+          service,
+          isServed: isServed(BACKEND + service),
+          judgesPods: rules.some(judgesNewPods),
+          ...endOf(caBundle),
+        };
+      }),
+    ),
+  );
 }
 
 export function parseUnservedApis(text: string): readonly UnservedApi[] {

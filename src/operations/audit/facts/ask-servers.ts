@@ -1,6 +1,6 @@
 import { limit } from '../../../shell/time-limit.ts';
 
-const MOST_SERVERS = 16;
+export const MOST_SERVERS = 16;
 const ANSWER_SECONDS = 2;
 
 /**

@@ -1,24 +1,23 @@
-import { command } from '../../../shell/quote.ts';
-import { timeFlag } from '../../../shell/time-limit.ts';
+import { ASK_FUNCTION, askShell } from '../../../facts/api/api-questions.ts';
+import type { ApiRead } from '../../../facts/api/api-reads.ts';
 import { leaseSection } from '../../../facts/damage/ties.ts';
-import { tokenSection } from '../../../facts/probes/bootstrap-tokens.ts';
-import { OVERVIEW_SECTIONS } from '../../../facts/probes/cluster-overview.ts';
+import { configMapsOf } from '../../../facts/observe/parse-cluster.ts';
+import type { Sections } from '../../../facts/observe/sections.ts';
+import { TOKEN_TYPE, tokenSection } from '../../../facts/probes/bootstrap-tokens.ts';
+import { OVERVIEW_READS } from '../../../facts/probes/cluster-overview.ts';
 import { etcdMemberSections } from '../../../facts/probes/etcd-members.ts';
 import { somePolicySection } from '../../../facts/probes/some-policy.ts';
 import { podSection } from '../../../facts/probes/workloads.ts';
-import {
-  OWN_DIRECTORY,
-  printSections,
-  runSection,
-  startSections,
-  type ScriptSection,
-} from '../../../facts/section-script.ts';
+import { sectionScript, type ScriptSection } from '../../../facts/section-script.ts';
 import { servingRequestsSection } from '../../../facts/serving-requests.ts';
-import { ADMISSION_QUESTIONS, webhooksSection, backendsSection } from './admission.ts';
-import { ASK_SERVERS } from './ask-servers.ts';
-import type { ClusterAccess, EtcdAccess } from './cluster-access.ts';
-import { ASK_FUNCTION, type ApiQuestion } from '../../../facts/api/api-questions.ts';
-import { askWithAnyLogin } from './ask-with-any-login.ts';
+import { CURL_TIMED_OUT, curlAsAdmin } from '../../../shell/api-requests.ts';
+import { fieldLines } from '../../../shell/kubectl.ts';
+import { command } from '../../../shell/quote.ts';
+import { timeFlag } from '../../../shell/time-limit.ts';
+import { ADMISSION_READS } from './admission.ts';
+import { loginFunctions, type Login } from './any-login.ts';
+import { ASK_SERVERS, MOST_SERVERS } from './ask-servers.ts';
+import type { EtcdAccess } from './cluster-access.ts';
 
 /** ConfigMaps that all nodes share. Some network plugins keep addresses of etcd in theirs. */
 const CONFIG_MAPS = [
@@ -32,24 +31,23 @@ const CONFIG_MAPS = [
   'kubewright',
 ];
 
-const get = (...words: readonly string[]): string => `kc ${command('get', ...words)}`;
+const SERVER = /^[- ]*server: *"?(https?:\/\/[!#-~]{1,300})|^controlPlaneEndpoint: *"?([!#-.0-~]{1,300}:\d+)/gm;
 
-/** Tries the servers that shared objects name. The inspection of machines tries only those in their kubeconfigs. */
-const SHARED_SERVERS = [
-  'cat "$d/system" "$d/public"',
-  String.raw`sed 's/\\n/\n/g'`,
-  String.raw`sed -nE 's#^[- ]*server: *[\\"]*(https?://[^ "\\]+).*#\1#p; ` +
-    String.raw`s#^controlPlaneEndpoint: *[\\"]*([^ "\\/]+:[0-9]+).*#https://\1#p'`,
-  ASK_SERVERS,
-].join(' | ');
+/** The servers that shared objects name. The inspection of machines tries only those in their kubeconfigs. */
+export function sharedServersIn(sections: Sections): readonly string[] {
+  const maps = ['system', 'public'].flatMap((name) => configMapsOf(sections.get(name)));
+  const texts = maps.flatMap(([, data]) => Object.values(data).map(String));
+  const named = texts.flatMap((text) => [...text.matchAll(SERVER)].map(([, url, at]) => url ?? `https://${at}`));
+  return [...new Set(named)].sort().slice(0, MOST_SERVERS);
+}
 
 /** For services with a selector, the controller labels the slices that it maintains. */
 const MANUAL_SLICES =
   '/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=' +
   'endpointslice.kubernetes.io%2Fmanaged-by%21%3Dendpointslice-controller.k8s.io';
 
-const QUESTIONS: readonly ApiQuestion[] = [
-  ...OVERVIEW_SECTIONS,
+export const CLUSTER_VIEW_READS: readonly ApiRead[] = [
+  ...OVERVIEW_READS,
   {
     name: 'system',
     form: 'list',
@@ -60,8 +58,7 @@ const QUESTIONS: readonly ApiQuestion[] = [
   { name: 'deployments', form: 'object', paths: ['/apis/apps/v1/namespaces/kube-system/deployments'] },
   { name: 'daemonsets', form: 'object', paths: ['/apis/apps/v1/daemonsets'] },
   podSection,
-  tokenSection(['.data.expiration']),
-  ...ADMISSION_QUESTIONS,
+  ...ADMISSION_READS,
   servingRequestsSection,
   leaseSection,
   somePolicySection,
@@ -87,18 +84,26 @@ function etcdSections({ endpoints, caFile, certFile, keyFile, pid }: EtcdAccess)
   return etcdMemberSections(ask);
 }
 
-/** The script that reads a cluster through the control plane on which it runs. It uses only `get` and `list`. */
-export function clusterViewScript(access: ClusterAccess): string {
-  const ofEtcd = access.etcd === undefined ? [] : etcdSections(access.etcd);
-  const servers = { name: 'servers', shell: SHARED_SERVERS };
-  const ofWebhooks = [webhooksSection(get), backendsSection(get)];
-  return [
-    OWN_DIRECTORY,
-    ASK_FUNCTION,
-    askWithAnyLogin(access, QUESTIONS),
-    startSections([...ofEtcd, servers]),
-    ...ofWebhooks.map(runSection),
-    'wait',
-    printSections([...QUESTIONS, ...ofEtcd, servers, ...ofWebhooks].map(({ name }) => name)),
-  ].join('\n');
+/** The secret of a token stays on the node. kubectl asks if curl is missing, or cannot use the login. */
+function tokensSection(): ScriptSection {
+  const rows = { ...tokenSection(['.data.expiration']), name: 'rows' };
+  const words = ['-n', 'kube-system', 'secrets', `--field-selector=type=${TOKEN_TYPE}`, '-o', fieldLines(...rows.form)];
+  const shell = `${ASK_FUNCTION}
+api() { ${curlAsAdmin('"$d/authority"')}; }
+if take_login; then
+  ${askShell([rows])}
+  read -r code < "$d/rows.exit"
+  case $code in 0 | ${CURL_TIMED_OUT}) cat "$d/rows"; cat "$d/rows.error" >&2; exit "$code" ;; esac
+fi
+kc ${command('get', ...words)}`;
+  return { name: 'tokens', shell };
+}
+
+/** The part of the view that runs on the control plane. It only reads. It tries whether the `servers` answer. */
+export function clusterViewScript(login: Login, etcd: EtcdAccess | undefined, servers: readonly string[]): string {
+  const tried = { name: 'servers', shell: `${command('printf', '%s\\n', '', ...servers)} | ${ASK_SERVERS}` };
+  return sectionScript(
+    [tokensSection(), ...(etcd === undefined ? [] : etcdSections(etcd)), tried],
+    loginFunctions(login),
+  );
 }

@@ -1,14 +1,14 @@
 import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import { parseTies } from '../../../facts/damage/ties.ts';
 import { configMapsOf } from '../../../facts/observe/parse-cluster.ts';
-import { fieldsOf, linesOf, sectionsOf } from '../../../facts/observe/sections.ts';
+import { fieldsOf, linesOf, sectionsOf, type Sections } from '../../../facts/observe/sections.ts';
 import { parseTokens } from '../../../facts/probes/bootstrap-tokens.ts';
 import { parseSomePolicy } from '../../../facts/probes/some-policy.ts';
 import { systemPodsIn, workloadFact, type SystemPod } from '../../../facts/probes/workloads.ts';
 import { parseOverview, type SliceJson } from '../../../facts/probes/cluster-overview.ts';
 import { sectionAnswer, unreadOf, whyUnanswered } from '../../../facts/section-script.ts';
 import { RESTART_DUE_ANNOTATION, type BootstrapTokenFact } from '../../../facts/cluster-facts.ts';
-import { parseUnservedApis, parseWebhooks } from './admission.ts';
+import { BACKEND, parseUnservedApis, parseWebhooks, WEBHOOK_SECTIONS } from './admission.ts';
 import { answersOf } from './ask-servers.ts';
 import type { ClusterView, ManualEndpoints, WorkloadView } from './cluster-view.ts';
 import { isProxyVariable, withoutCredentials } from '../../../facts/machine/proxy-variables.ts';
@@ -24,10 +24,8 @@ const NEEDED = ['version', 'nodes', 'system', 'public', 'slices', 'manual', 'dep
  * Reads one control plane's answer to `clusterViewScript`. Unknown, with the reason, if its API server did not answer.
  * Throws if the text is not such an answer.
  */
-export function parseClusterView(answer: string, via: string): Fact<ClusterView> {
-  const sections = sectionsOf(answer);
-  const refused = sections.get('refused');
-  if (refused !== undefined) return unknown(`${via}: ${linesOf(refused).at(-1) ?? 'its API server did not answer'}`);
+export function parseClusterView(answer: string, via: string, fromApi?: Sections): Fact<ClusterView> {
+  const sections = sectionsOf(answer, fromApi);
   const why = whyUnanswered(sections, NEEDED);
   if (why !== undefined) return unknown(`${via}: ${why}`);
   const overview = parseOverview(sections);
@@ -39,6 +37,7 @@ export function parseClusterView(answer: string, via: string): Fact<ClusterView>
     ...list<WorkloadJson>('deployments').map((item) => ({ ...item, kind: 'Deployment' })),
     ...daemonSets.filter(({ metadata }) => metadata.namespace === 'kube-system'),
   ];
+  const backends = [...sections.keys()].filter((name) => name.startsWith(BACKEND) && sections.has(`${name}.exit`));
   return known({
     via,
     ...overview,
@@ -65,14 +64,20 @@ export function parseClusterView(answer: string, via: string): Fact<ClusterView>
     ...admissionOf(sections),
     ...parseTies(sections),
     ...unreadOf(sections, {
-      webhooks: 'webhooks',
-      backends: 'the services of webhooks',
+      ...firstFailed(sections, WEBHOOK_SECTIONS, 'webhooks'),
+      ...firstFailed(sections, backends, 'the services of webhooks'),
       apis: 'aggregated APIs',
       requests: 'the certificate requests of kubelets',
       leases: 'the leaders of the control plane',
       anypolicy: 'NetworkPolicies',
     }),
   });
+}
+
+/** Several sections with one subject give one line. */
+function firstFailed(sections: Sections, names: readonly string[], what: string): Readonly<Record<string, string>> {
+  const failed = names.find((name) => whyUnanswered(sections, [name]) !== undefined);
+  return failed === undefined ? {} : { [failed]: what };
 }
 
 function workloadView(workload: WorkloadJson, pods: readonly SystemPod[]): WorkloadView {
@@ -99,9 +104,9 @@ function manualEndpoints({ metadata, endpoints }: ManualSliceJson): ManualEndpoi
 }
 
 function admissionOf(sections: ReadonlyMap<string, string>): Pick<ClusterView, 'webhooks' | 'unservedApis'> {
-  const [webhooks, apis] = ['webhooks', 'apis'].map((name) => sectionAnswer(sections, name));
+  const [webhooks, apis] = [parseWebhooks(sections), sectionAnswer(sections, 'apis')];
   return {
-    ...(webhooks?.exitCode === 0 && { webhooks: parseWebhooks(webhooks.output, sections.get('backends') ?? '') }),
+    ...(webhooks !== undefined && { webhooks }),
     ...(apis?.exitCode === 0 && { unservedApis: parseUnservedApis(apis.output) }),
   };
 }

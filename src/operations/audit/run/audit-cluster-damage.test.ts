@@ -22,7 +22,7 @@ async function audit(leaseAgeMs: number, inspection: Readonly<Record<string, str
     const read: Host['read'] = async (script, options) => {
       if (topicIn(options).id === 'inspection') return (asked.push(address), encoded(inspection));
       const answer = await plain.read(script, options);
-      return script.includes('/leases') ? `${answer.slice(0, -1)},${leases.slice(1)}` : answer;
+      return options.topic?.id === 'audit-cluster' ? `${answer.slice(0, -1)},${leases.slice(1)}` : answer;
     };
     return { ...plain, read };
   };

@@ -4,13 +4,13 @@ import { nodeJson, podJson, budgetJson } from '../../../facts/workloads/testing/
 import type { Host } from '../../../hosts/host.ts';
 import { auditUpgrade } from './audit-upgrade.ts';
 import { ALL, world } from '../testing/answering-machines.ts';
-import { encodeWorkloads, WORKLOADS_SCRIPT } from '../../../sim/encode-workloads.ts';
+import { withWorkloads } from '../../../sim/encode-workloads.ts';
 
 const stateful = {
   metadata: { ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', controller: true }] },
   spec: { volumes: [{ name: 'data', emptyDir: {} }] },
 };
-const workloads = encodeWorkloads({
+const workloads = {
   nodes: [nodeJson('cp-1'), nodeJson('w-1')],
   pods: [
     podJson('primary-1', 'w-1'),
@@ -19,7 +19,7 @@ const workloads = encodeWorkloads({
     podJson('bare-1', 'w-1', { metadata: { ownerReferences: [] } }),
   ],
   budgets: [budgetJson('primary', [1, 1])],
-});
+};
 const METRIC = 'apiserver_requested_deprecated_apis';
 const apis = `${METRIC}{group="a.k8s.io",removed_release="1.38",resource="things",version="v1beta1"} 1\nexit 0`;
 
@@ -27,11 +27,10 @@ function audit(version: string) {
   const hostAt = (address: string): Host => {
     const host = world(ALL).host(address);
     const read: Host['read'] = async (script, options) => {
-      if (script === WORKLOADS_SCRIPT) return workloads;
       if (script.includes(METRIC)) return encoded({ apis, 'apis.exit': '0' });
-      return script.includes('.metadata.uid') ? encoded(recorded('cluster')) : host.read(script, options);
+      return options.topic?.id === 'cluster' ? encoded(recorded('cluster')) : host.read(script, options);
     };
-    return { ...host, read };
+    return withWorkloads({ ...host, read }, workloads);
   };
   const reach = { given: [hostAt('10.88.210.11')], more: (addresses: readonly string[]) => addresses.map(hostAt) };
   return auditUpgrade(version, { reach, signal: new AbortController().signal });

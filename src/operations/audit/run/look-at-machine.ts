@@ -1,23 +1,20 @@
 import { askNode } from '../../../app/fleet/ask-node.ts';
-import { LOOK_LIMIT_BYTES } from '../../../facts/api/api-lists.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import type { Question } from '../../../facts/question.ts';
-import { clusterAccess, type ClusterAccess } from '../facts/cluster-access.ts';
+import { clusterAccess } from '../facts/cluster-access.ts';
 import type { ClusterView } from '../facts/cluster-view.ts';
-import { clusterViewScript } from '../facts/cluster-view-script.ts';
 import { discoverScript } from '../facts/discover-script.ts';
 import { inspectRequest, type InspectRequest } from '../facts/inspect-request.ts';
 import { inspectScript } from '../facts/inspect-script.ts';
 import type { AuditFacts } from '../facts/audit-facts.ts';
-import { parseClusterView } from '../facts/parse-cluster-view.ts';
 import { parseDiscovered, type Discovered } from '../facts/parse-discovered.ts';
 import { parseInspected } from '../facts/parse-inspected.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import { unseenFact } from '../../../app/look/unseen-fact.ts';
+import { readClusterView } from './read-cluster-view.ts';
 
 const LOOK_TIMEOUT_MS = 20_000;
-const CLUSTER_TIMEOUT_MS = 20_000;
 
 const discoveryQuestion = (): Question<Discovered> => ({
   id: 'audit-discovery',
@@ -31,14 +28,6 @@ const filesQuestion = (request: InspectRequest): Question<ReturnType<typeof pars
   script: inspectScript(request),
   parse: (answer) => parseInspected(answer, request),
   timeoutMs: LOOK_TIMEOUT_MS,
-});
-
-const clusterQuestion = (access: ClusterAccess, via: string): Question<Fact<ClusterView>> => ({
-  id: 'audit-cluster',
-  script: clusterViewScript(access),
-  parse: (answer) => parseClusterView(answer, via),
-  timeoutMs: CLUSTER_TIMEOUT_MS,
-  limitBytes: LOOK_LIMIT_BYTES,
 });
 
 /** Everything that was seen of one machine. */
@@ -76,7 +65,7 @@ export async function readClusterThrough(
   const access = clusterAccess(found);
   if (access === undefined) return undefined;
   const { name } = host.target;
-  const answer = await factOf(host, signal, () => askNode(host, clusterQuestion(access, name), signal));
+  const answer = await factOf(host, signal, () => readClusterView(host, access, name, signal));
   return answer.state === 'known' ? answer.value : answer;
 }
 

@@ -1,0 +1,51 @@
+import { API_CLIENT_LISTS } from '../facts/api-clients.ts';
+import { listReplies, replyWith } from '../facts/api/testing/list-replies.ts';
+import type { ApiTopic } from '../facts/question.ts';
+import type { ApiCall, ApiReply } from '../shell/api-call.ts';
+import { clusterReplies } from './encode-cluster.ts';
+import { listsOfPods } from './encode-pods.ts';
+import type { SimMachine } from './sim-machine.ts';
+import type { SimWorld } from './sim-world.ts';
+
+/** An API server, as it is at one moment. It answers by the path. */
+export type Replies = (call: ApiCall) => ApiReply;
+type Model<Asked = ApiTopic> = (world: SimWorld, machine: SimMachine, topic: Asked) => Replies;
+
+const KUBE_PROXY = { namespace: 'kube-system', name: 'kube-proxy' };
+/** Only kube-proxy may use the API. */
+const API_CLIENTS = {
+  clusterBindings: [
+    { metadata: { name: 'kubeadm:node-proxier' }, subjects: [{ kind: 'ServiceAccount', ...KUBE_PROXY }] },
+  ],
+  daemonSets: [{ metadata: KUBE_PROXY, spec: { template: { spec: { serviceAccountName: 'kube-proxy' } } } }],
+};
+
+const refusing =
+  (why: string): Replies =>
+  () => ({ status: 0, failure: 'refused', text: why });
+
+const ofCluster: Model = (world, machine) => {
+  const seen = world.clusterVia(machine);
+  return seen.state === 'known' ? clusterReplies(seen.value) : refusing(seen.why);
+};
+
+/** The simulation has several models of a cluster, which share paths. The topic chooses one. */
+const MODELS: { readonly [Id in ApiTopic['id']]: Model<ApiTopic & { readonly id: Id }> } = {
+  'audit-cluster': () => refusing('the simulation has no cluster for an audit'),
+  cluster: ofCluster,
+  lists: (world, _machine, { lists }) => {
+    if (lists === API_CLIENT_LISTS) return listReplies(lists, API_CLIENTS);
+    const pods = world.cluster?.pods;
+    return listReplies(lists, pods === undefined ? world.workloads : listsOfPods(world, pods));
+  },
+  // No releases, and no kinds. Without kinds, a plan makes no dry run.
+  'live-addons': () => () => replyWith({ items: [] }),
+  overview: ofCluster,
+  status: ofCluster,
+};
+
+/** The API server on this machine, for all requests of one question. */
+export function repliesTo(topic: ApiTopic, world: SimWorld, machine: SimMachine): Replies {
+  if (!Object.hasOwn(MODELS, topic.id)) throw new Error(`the simulation has no API for the question ${topic.id}`);
+  return (MODELS[topic.id] as Model)(world, machine, topic);
+}
