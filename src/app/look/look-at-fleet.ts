@@ -75,9 +75,54 @@ export async function lookAtFleet<V extends View>(look: FleetLook<V>): Promise<S
     },
     (error: unknown) => arrivals.fail(error),
   );
-  const first = await askFirst(look, inTime, arrivals);
+  using early = askEarly(look);
+  const first = await (early === undefined
+    ? askFirst(look, inTime, arrivals)
+    : askFirst({ ...look, readCluster: early.readCluster }, inTime, early.before(arrivals)));
   const hosts: Seen<V>['hosts'] = Object.fromEntries(await answers);
   return { hosts, cluster: await fromTrusted(first, hosts, look, inTime) };
+}
+
+interface EarlyAnswer<V> extends Disposable, Pick<FleetLook<V>, 'readCluster'> {
+  /** Puts that control plane first, unless it has not even accepted the connection by the time of the first other. */
+  readonly before: (arrivals: AsyncIterable<HostId>) => AsyncIterable<HostId>;
+}
+
+/**
+ * Asks one control plane about the cluster before it has answered about itself. Only for commands that look: a run must
+ * see the cluster after the scripts that the machine reports as ended.
+ */
+function askEarly<V>({
+  fleet,
+  controlPlanes,
+  readCluster,
+  signal,
+  headStartMs,
+}: FleetLook<V>): EarlyAnswer<V> | undefined {
+  const early = controlPlanes.find((hostId) => fleet.has(hostId));
+  const host = early && fleet.get(early);
+  if (headStartMs === undefined || early === undefined || host?.isConnected === undefined) return undefined;
+  const needless = new AbortController();
+  const answer = readCluster(early, host, AbortSignal.any([signal, needless.signal]));
+  // The error is thrown where the answer is awaited.
+  answer.catch(() => undefined);
+  return {
+    readCluster: (hostId, other, stop) => {
+      if (hostId !== early) return readCluster(hostId, other, stop);
+      stop.addEventListener('abort', () => needless.abort(), { once: true });
+      return answer;
+    },
+    before: async function* (arrivals) {
+      let isAhead: boolean | undefined;
+      for await (const hostId of arrivals) {
+        const isFirst = isAhead === undefined;
+        isAhead ??= host.isConnected?.() === true;
+        if (isFirst && isAhead) yield early;
+        if (hostId !== early || !isAhead) yield hostId;
+      }
+    },
+    [Symbol.dispose]: () => needless.abort(),
+  };
 }
 
 function askFirst<V extends View>(
@@ -109,11 +154,12 @@ async function fromTrusted<V extends View>(
   if (first.state !== 'known') return first;
   const survivors = survivorsOf(first.value.etcdMembers, hosts, trusted);
   if (survivors.length > 0) return askFirst(look, inTime, survivors);
-  if (trusted.includes(first.value.via)) return first;
   const others = trusted.filter((hostId) => {
     const fact = hosts[hostId];
     return fact?.state === 'known' && hasControlPlaneFiles(fact.value);
   });
+  // An early answer may come from a machine that has shown no CA.
+  if (others.includes(first.value.via)) return first;
   return askFirst(look, inTime, others);
 }
 

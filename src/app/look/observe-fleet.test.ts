@@ -121,6 +121,37 @@ describe('the cluster', () => {
       expect(seen).toMatchObject({ asked: ['a', 'b'], cluster: { value: { via: 'b' } } });
     });
 
+    describe('and one that is asked at once', () => {
+      /** `a` answers about itself only after it was asked about the cluster. */
+      async function look(own: string | Error, isConnected = true, headStartMs: number | null = 60_000) {
+        const asked: string[] = [];
+        const wasAsked = Promise.withResolvers<void>();
+        const hostOf = (name: string): Host => ({
+          ...readingHost(name, () => ''),
+          isConnected: () => name !== 'a' || isConnected,
+          read: async (_script, { topic }) => {
+            if (topic?.id === 'cluster') return (asked.push(name), wasAsked.resolve(), answer);
+            if (name !== 'a') return withCA('good');
+            await wasAsked.promise;
+            if (own instanceof Error) throw own;
+            return own;
+          },
+        });
+        const fleet = new Map(['a', 'b', 'c'].map((name) => [toHostId(name), hostOf(name)]));
+        const options = { signal, controlPlanes: [...fleet.keys()], headStartMs: headStartMs ?? undefined };
+        const { cluster } = await observeFleet(fleet, [], options);
+        return [asked.join(), cluster.state === 'known' && cluster.value.via];
+      }
+      const off = new AppError('host-unreachable', 'a is off');
+
+      it('asks no other', async () => expect(await look(withCA('good'))).toEqual(['a', 'a']));
+      it('drops its answer for another CA', async () => expect(await look(withCA('evil'))).toEqual(['a,b', 'b']));
+      it('drops its answer without a vote', async () => expect(await look(off)).toEqual(['a,b', 'b']));
+      it('does not wait for its connection', async () => expect(await look(off, false)).toEqual(['a,b', 'b']));
+      it('does not ask it before a run', async () =>
+        expect(await look(withCA('good'), true, null)).toEqual(['b', 'b']));
+    });
+
     it('asks again for no CA that is being replaced', async () => {
       const seen = await ask({
         a: [withCA('old new'), answer],
