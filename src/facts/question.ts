@@ -4,10 +4,8 @@ import type { MergedProbes } from './probe-request.ts';
 
 /** Ids of the questions whose answer in the simulation does not depend on their arguments. */
 type PlainId =
-  | 'addon-dry-runs'
   | 'address-search'
   | 'admin-conf'
-  | 'api-object'
   | 'api-readiness'
   | 'api-use'
   | 'audit-cluster'
@@ -73,6 +71,7 @@ export type Topic =
 /** What the workstation asks an API server about. `sim/api-answers.ts` must have a model for each id. */
 export type ApiTopic =
   | { readonly id: 'audit-cluster' | 'cluster' | 'live-addons' | 'overview' | 'status' }
+  | { readonly id: 'addon-dry-runs' | 'api-object' }
   | { readonly id: 'lists'; readonly lists: ApiLists };
 
 /** A script that a node runs without a lock, with the parser of its output and its limits. `askNode` sends it. */

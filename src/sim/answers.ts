@@ -39,11 +39,9 @@ const nothing: Answer = () => '';
 const noSections: Answer = () => '{}';
 
 const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id }> } = {
-  'addon-dry-runs': nothing,
   'address-search': (world) => world.addressSearch,
   'admin-conf': nothing,
   'adoption-survey': encodeSurvey,
-  'api-object': nothing,
   'api-readiness': (world, machine) => (world.isServing(machine) ? 'ok' : 'no'),
   'api-requests': ({ admission, cluster }, _machine, topic) =>
     encodeAnswers(topic, admission, (request) => cluster?.pods && replyOfPods(request, cluster.pods)),

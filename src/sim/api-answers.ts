@@ -31,6 +31,8 @@ const ofCluster: Model = (world, machine) => {
 
 /** The simulation has several models of a cluster, which share paths. The topic chooses one. */
 const MODELS: { readonly [Id in ApiTopic['id']]: Model<ApiTopic & { readonly id: Id }> } = {
+  'addon-dry-runs': () => refusing('the simulation has no objects of add-ons'),
+  'api-object': () => refusing('the simulation has no objects of add-ons'),
   'audit-cluster': () => refusing('the simulation has no cluster for an audit'),
   cluster: ofCluster,
   lists: (world, _machine, { lists }) => {

@@ -64,13 +64,11 @@ const LOGIN = { server: SERVER, kubeconfig: PATH };
 
 /** Arguments that turn on every part of a script. A name that two files export has its folder in front. */
 const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
-  apiAnswerScript: ['/api/v1/nodes'],
   apiUseScript: [['1.37'], { server: SERVER, pid: 7 }],
   clusterViewScript: [LOGIN, { endpoints: SERVER, caFile: PATH, certFile: PATH, keyFile: PATH, pid: 7 }, [SERVER]],
   conditionsScript: [[{ resource: 'pods', namespace: 'shop', selector: 'app=web', for: 'condition=Ready' }]],
   confirmServersScript: [{ processes: [] }, [SERVER]],
   dialScript: [1500, [PORT, { ...PORT, protocol: 'udp' }].map((port) => ({ ...port, to: 'cp-1', address: ADDRESS }))],
-  dryRunScript: [[{ path: '/api/v1/namespaces/shop', manager: 'kubewright', object: OBJECT }]],
   evidenceScript: [true],
   hostScript: [mergeProbes(probes), runsShell()],
   inspectionScript: [{ isControlPlane: true, workloads: ['kube-system/DaemonSet/kube-proxy'], leases: true }],

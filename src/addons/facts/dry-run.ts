@@ -1,11 +1,8 @@
-import { gunzipSync, gzipSync } from 'node:zlib';
 import { AppError } from '../../errors/app-error.ts';
 import { below, itemsOf, textOf, type ApiObject } from '../../model/api-object.ts';
-import { API_ACCESS, urlOf } from '../../shell/api-requests.ts';
-import { command } from '../../shell/quote.ts';
-import { limitWord } from '../../shell/time-limit.ts';
-import { sectionsOf, unreadable } from '../../facts/observe/sections.ts';
-import { sectionScript, whyUnanswered } from '../../facts/section-script.ts';
+import { unreadable } from '../../facts/observe/sections.ts';
+import type { ApiCall, ApiReply } from '../../shell/api-call.ts';
+import { jsonOf } from './api-answer.ts';
 
 export interface DryRunRequest {
   readonly path: string;
@@ -32,55 +29,23 @@ export interface DryRun {
   readonly conflicts: readonly { readonly field: string; readonly manager: string }[];
 }
 
-const LARGEST_BYTES = 256 * 1024 * 1024;
-const ANSWER_SECONDS = 40;
 const NOT_FOUND = 404;
 
-const APPLY = { method: undefined, verb: 'PATCH', type: 'apply-patch+yaml' };
-/** The sections of the script. Like Helm's client-side apply, the last two drop unknown fields. */
-const WRITES = [
-  { ...APPLY, name: 'polite', query: 'fieldValidation=Strict&force=false' },
-  { ...APPLY, name: 'forced', query: 'fieldValidation=Strict&force=true' },
-  { method: 'merge', verb: 'PATCH', type: 'merge-patch+json', name: 'merge', query: 'fieldValidation=Ignore' },
-  { method: 'create', verb: 'POST', type: 'json', name: 'create', query: 'fieldValidation=Ignore' },
-];
-
-type Methods = readonly Pick<DryRunRequest, 'method'>[];
-const writesOf = (requests: Methods): typeof WRITES =>
-  WRITES.filter((write) => requests.some(({ method }) => method === write.method));
-
 /**
- * Reads each object, and applies it server-side as a dry run, without and with force.
- * Each section takes one connection for all objects. Helm's own dry run validates no objects.
+ * Reads the object, and applies it server-side as a dry run, without and with force. Helm's own dry run validates no
+ * objects. Like Helm's client-side apply, the other methods drop unknown fields.
  */
-export function dryRunScript(requests: readonly DryRunRequest[]): string {
-  const bodies = gzipSync(requests.map(({ object }) => `${JSON.stringify(object)}\n`).join('')).toString('base64');
-  const all = (name: string, words: readonly string[]): { readonly name: string; readonly shell: string } => ({
-    name,
-    shell:
-      'cd "$d" && ' +
-      command(
-        'api',
-        '--max-time',
-        limitWord(ANSWER_SECONDS),
-        '--fail-early',
-        '-w',
-        String.raw`\n#%{http_code}\n`,
-        ...words,
-      ) +
-      ` > ${name}.raw && gzip -1 < ${name}.raw | base64 -w0`,
+export function callsFor({ path, manager, object: body, method }: DryRunRequest): readonly ApiCall[] {
+  const write = (to: string, query: string, verb: 'POST' | 'PATCH', type: string): ApiCall => ({
+    path: `${to}?${query}&fieldManager=${manager}`,
+    dryRun: { method: verb, type, body },
   });
-  const writes = writesOf(requests).map(({ name, verb, type, query, ...write }) => {
-    const uploads = requests.flatMap(({ path, manager, method }, index) => {
-      const target = method === 'create' ? path.slice(0, path.lastIndexOf('/')) : path;
-      const url = urlOf(`${target}?dryRun=All&${query}&fieldManager=${manager}`);
-      return method === write.method ? ['-T', `body${String(index).padStart(5, '0')}`, url] : [];
-    });
-    return all(name, ['-X', verb, '-H', `Content-Type: application/${type}`, '-H', 'Expect:', ...uploads]);
-  });
-  const reads = requests.map(({ path }) => urlOf(path));
-  const before = `${API_ACCESS}\nprintf %s ${bodies} | base64 -d | gzip -d | split -l 1 -d -a 5 - "$d/body" || exit 1`;
-  return sectionScript([all('live', reads), ...writes], before);
+  if (method === 'merge') return [{ path }, write(path, 'fieldValidation=Ignore', 'PATCH', 'merge-patch+json')];
+  if (method === 'create')
+    return [{ path }, write(path.slice(0, path.lastIndexOf('/')), 'fieldValidation=Ignore', 'POST', 'json')];
+  const apply = (force: boolean): ApiCall =>
+    write(path, `fieldValidation=Strict&force=${force}`, 'PATCH', 'apply-patch+yaml');
+  return [{ path }, apply(false), apply(true)];
 }
 
 interface Answer {
@@ -91,54 +56,26 @@ interface Answer {
 /** Too many requests, unavailable, and a timeout. These say nothing about the object. */
 const BUSY = new Set([429, 503, 504]);
 
-/**
- * In the order of the requests. Throws `remote-failed` if an answer is missing,
- * or if the API server was too busy for one.
- */
-export function parseDryRuns(answer: string, requests: Methods): readonly DryRun[] {
-  const sections = sectionsOf(answer);
-  const names = ['live', ...writesOf(requests).map(({ name }) => name)];
-  const why = whyUnanswered(sections, names);
-  if (why !== undefined) throw unreadable(`the dry run of the add-ons failed: ${why}`);
-  const answers = new Map(names.map((name) => [name, answersIn(sections.get(name)).toReversed()]));
-  const next = (name: string): Answer | undefined => answers.get(name)?.pop();
-  return requests.map(({ method }) => {
-    const [now, made] = [next('live'), next(method ?? 'forced')];
-    const tried = method === undefined ? next('polite') : made;
-    if (now === undefined || tried === undefined || made === undefined)
-      throw unreadable('the dry run of the add-ons is not complete');
-    const busy = [now, tried, made].find(({ code }) => BUSY.has(code));
-    if (busy !== undefined)
-      throw new AppError('remote-failed', `the API server could not check an object of an add-on: ${messageOf(busy)}`, {
-        hint: 'run the command again',
-        retry: 'safe',
-      });
-    if (!isObject(now.body) && now.code !== NOT_FOUND)
-      throw unreadable(`an object of an add-on could not be read: ${messageOf(now)}`);
-    return {
-      live: isObject(now.body) ? now.body : undefined,
-      result: isObject(made.body)
-        ? { object: made.body }
-        : {
-            code: made.code,
-            message: messageOf(made),
-            causes: causesIn(made).map((cause) => textOf(below(cause, 'message'))),
-          },
-      conflicts: conflictsIn(tried),
-    };
-  });
-}
-
-function answersIn(packed = ''): readonly Answer[] {
-  try {
-    const text = gunzipSync(Buffer.from(packed, 'base64'), { maxOutputLength: LARGEST_BYTES }).toString('utf8');
-    return [...text.matchAll(/([^]*?)\n#(\d{3})\n/g)].map(([, body = '', code]) => ({
-      code: Number(code),
-      body: body.startsWith('{') ? (JSON.parse(body) as unknown) : undefined,
-    }));
-  } catch {
-    throw unreadable('the dry run of the add-ons is not gzip with JSON');
-  }
+/** Reads the replies to `callsFor`. Throws `remote-failed` if one is missing, or if the API server was too busy. */
+export function parseDryRun(replies: readonly ApiReply[]): DryRun {
+  const unanswered = replies.find(({ status }) => status === 0);
+  const [now, tried, made = tried] = replies.map(({ status, text }): Answer => ({ code: status, body: jsonOf(text) }));
+  if (unanswered !== undefined || now === undefined || tried === undefined || made === undefined)
+    throw unreadable(`the dry run of the add-ons failed: ${unanswered?.text ?? 'it is not complete'}`);
+  const busy = [now, tried, made].find(({ code }) => BUSY.has(code));
+  if (busy !== undefined)
+    throw new AppError('remote-failed', `the API server could not check an object of an add-on: ${messageOf(busy)}`, {
+      hint: 'run the command again',
+      retry: 'safe',
+    });
+  if (!isObject(now.body) && now.code !== NOT_FOUND)
+    throw unreadable(`an object of an add-on could not be read: ${messageOf(now)}`);
+  const causes = causesIn(made).map((cause) => textOf(below(cause, 'message')));
+  return {
+    live: isObject(now.body) ? now.body : undefined,
+    result: isObject(made.body) ? { object: made.body } : { code: made.code, message: messageOf(made), causes },
+    conflicts: conflictsIn(tried),
+  };
 }
 
 const isObject = (body: unknown): body is ApiObject =>

@@ -1,7 +1,9 @@
+import pLimit from 'p-limit';
+import { ApiReader } from '../../app/fleet/api-reader.ts';
 import { askNode } from '../../app/fleet/ask-node.ts';
 import type { Question } from '../../facts/question.ts';
 import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
-import { dryRunScript, parseDryRuns, type DryRun, type DryRunRequest } from '../facts/dry-run.ts';
+import { callsFor, parseDryRun, type DryRun, type DryRunRequest } from '../facts/dry-run.ts';
 import { releaseKey, type LiveAddons, type ReleaseName, liveAddonsQuestion } from '../facts/live-addons.ts';
 import { parseReleaseManifests, releaseManifestsScript } from '../facts/release-manifests.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -25,12 +27,23 @@ const manifestsQuestion = (releases: readonly ReleaseName[]): Question<readonly 
   timeoutMs: 90_000,
 });
 
-const dryRunQuestion = (requests: readonly DryRunRequest[]): Question<readonly DryRun[]> => ({
-  id: 'addon-dry-runs',
-  script: dryRunScript(requests),
-  parse: (answer) => parseDryRuns(answer, requests),
-  timeoutMs: 300_000,
-});
+/** Each takes up to three requests, and webhooks see them. */
+const OBJECTS_AT_ONCE = 4;
+const ANSWER_MS = 40_000;
+/** For the answers to each of the three. */
+const LARGEST_BYTES = 256 * 1024 ** 2;
+
+async function dryRun(
+  host: Pick<Host, 'api'>,
+  requests: readonly DryRunRequest[],
+  signal: AbortSignal,
+): Promise<readonly DryRun[]> {
+  const limits = { timeoutMs: 300_000, limitBytes: 3 * LARGEST_BYTES };
+  using reader = new ApiReader(host, { topic: { id: 'addon-dry-runs' }, signal, ...limits });
+  return await pLimit(OBJECTS_AT_ONCE).map(requests, async (request) =>
+    parseDryRun(await Promise.all(callsFor(request).map((call) => reader.send(call, ANSWER_MS)))),
+  );
+}
 
 interface Addons {
   readonly entries: readonly AddonSpec[];
@@ -53,7 +66,11 @@ function managedReleases({ entries, records }: Addons): readonly ReleaseName[] {
  * One round trip to a control plane. It takes two more if somebody else has made the last revision of a release, or if
  * its step did not finish. No record lists all its objects, but Helm would delete those that the next revision lacks.
  */
-export async function readLive(host: Pick<Host, 'read' | 'api'>, addons: Addons, signal: AbortSignal): Promise<LiveAddons> {
+export async function readLive(
+  host: Pick<Host, 'read' | 'api'>,
+  addons: Addons,
+  signal: AbortSignal,
+): Promise<LiveAddons> {
   const live = await askNode(host, liveAddonsQuestion(addons.records), signal);
   const unlisted = managedReleases(addons).filter((release) => {
     const last = live.releases.get(releaseKey(release));
@@ -104,10 +121,7 @@ export async function readDryRuns(
     const path = apiPathIn(kinds, refOf(candidate.object));
     return path === undefined ? [] : [{ ...candidate, path }];
   });
-  const previews = await tryObjects(candidates, async (requests) => {
-    if (requests.length === 0) return [];
-    return askNode(host, dryRunQuestion(requests), signal);
-  });
+  const previews = await tryObjects(candidates, (requests) => dryRun(host, requests, signal));
   const identities = candidates.map(({ object }) => identityOf(refOf(object)));
   return new Map(previews.map((preview, index) => [identities[index] ?? '', preview]));
 }

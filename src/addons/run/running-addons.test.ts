@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { FakeRoot } from '../../actions/testing/run-compiled.ts';
+import { replyWith } from '../../facts/api/testing/list-replies.ts';
+import type { ApiCall, ApiReply } from '../../shell/api-call.ts';
 import type { AddonRecords } from '../facts/addon-records.ts';
 import { parseListing } from '../facts/object-listing.ts';
 import { addonActions } from '../plan/addon-actions.ts';
@@ -35,8 +37,7 @@ interface Seen {
   readonly conflict?: string;
 }
 
-function answerOf({ listing = '', status, secrets = '', live = {}, applied = live, conflict }: Seen): string {
-  const packed = (body: object): string => gzipSync(`${JSON.stringify(body)}\n#200\n`).toString('base64');
+function answerOf({ listing = '', status, secrets = '' }: Seen): string {
   const resources = [{ resource: 'configmaps', scope: 'Namespaced', responseKind: { kind: 'ConfigMap' } }];
   const labels = {
     name: 'shop',
@@ -45,25 +46,24 @@ function answerOf({ listing = '', status, secrets = '', live = {}, applied = liv
     'kubewright.dev/revision': '1',
     'kubewright.dev/secret-values': sha256(secrets).slice(0, 32),
   };
-  const causes =
-    conflict === undefined
-      ? []
-      : [{ reason: 'FieldManagerConflict', field: conflict, message: 'conflict with "kubectl"' }];
   const revision = { metadata: { namespace: 'shop', name: 'sh.helm.release.v1.shop.v1', labels } };
   const sections = {
     objects: listing,
     releases: JSON.stringify({ items: status === undefined ? [] : [revision] }),
     core: JSON.stringify({ items: [{ versions: [{ version: 'v1', resources }] }] }),
     groups: '{}',
-    live: packed(settings(live)),
-    polite: packed({ kind: 'Status', details: { causes } }),
-    forced: packed(settings(applied)),
   };
   const fields = Object.entries(sections).map(([name, text]) => ({
     [name]: Buffer.from(text).toString('base64'),
     [`${name}.exit`]: 0,
   }));
   return JSON.stringify(Object.assign({}, ...fields));
+}
+
+function replyOf({ live = {}, applied = live, conflict }: Seen, { path, dryRun }: ApiCall): ApiReply {
+  if (!path.includes('force=false')) return replyWith(settings(dryRun === undefined ? live : applied));
+  const cause = { reason: 'FieldManagerConflict', field: conflict, message: 'conflict with "kubectl"' };
+  return replyWith({ kind: 'Status', details: { causes: conflict === undefined ? [] : [cause] } });
 }
 
 /** The folder of a cluster file. Its Helm prints the file `template`, with the value `key` in place of KEY. */
@@ -89,7 +89,12 @@ class Site {
     );
     if (!result.ok) throw new Error(JSON.stringify(result.problems));
     this.roundTrips = 0;
-    const host = seen && { read: async (): Promise<string> => ((this.roundTrips += 1), answerOf(seen)) };
+    const questions = new Set<unknown>();
+    const count = (topic: unknown): number => (this.roundTrips = questions.add(topic).size);
+    const host: AddonRequest['host'] = seen && {
+      read: async (_script, { topic }) => (count(topic), answerOf(seen)),
+      api: async (call, { topic }) => (count(topic), replyOf(seen, call)),
+    };
     await using localTools = new LocalTools(async () => join(this.folder, 'helm'), new AbortController().signal);
     const usual = {
       records: {},

@@ -1,5 +1,4 @@
-import { askNode } from '../../../app/fleet/ask-node.ts';
-import type { Question } from '../../../facts/question.ts';
+import { ApiReader } from '../../../app/fleet/api-reader.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { apiPathIn, type ApiKind } from '../../../model/api-kinds.ts';
 import {
@@ -12,23 +11,21 @@ import {
   textOf,
   type ApiObject,
 } from '../../../model/api-object.ts';
-import { apiAnswerScript, parseApiAnswer } from '../../facts/api-answer.ts';
+import { parseApiAnswer } from '../../facts/api-answer.ts';
 import { withPlainData } from '../object-fields.ts';
 import type { ClusterReader, RenderTarget } from '../rendering.ts';
 import { mergeTrees } from '../../../util/merge-trees.ts';
 
-const objectQuestion = (path: string): Question<unknown> => ({
-  id: 'api-object',
-  script: apiAnswerScript(path),
-  parse: parseApiAnswer,
-  timeoutMs: 90_000,
-});
+async function lookUp(host: Pick<Host, 'api'>, path: string, signal: AbortSignal): Promise<unknown> {
+  using reader = new ApiReader(host, { topic: { id: 'api-object' }, signal, timeoutMs: 90_000 });
+  return parseApiAnswer(await reader.get({ path }));
+}
 
 /** Each path takes one round trip, once. All renderings of a plan therefore see the same objects. */
-export function clusterReader(host: Pick<Host, 'read' | 'api'>, signal: AbortSignal): ClusterReader {
+export function clusterReader(host: Pick<Host, 'api'>, signal: AbortSignal): ClusterReader {
   const answers = new Map<string, Promise<unknown>>();
   return (path) => {
-    const answer = answers.get(path) ?? askNode(host, objectQuestion(path), signal);
+    const answer = answers.get(path) ?? lookUp(host, path, signal);
     answers.set(path, answer);
     return answer;
   };

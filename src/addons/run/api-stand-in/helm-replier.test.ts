@@ -32,10 +32,9 @@ it.each<[string, (url: string) => Promise<Response>, number]>([
 });
 
 it.each([
-  ['{"kind":"Status","message":"too many requests"}429', 'too many requests'],
-  ['{"data":{"pw":"hunt200', 'the answer is no object'],
-])('a failed read fails the plan, and does not count as absence: %s', async (text, why) => {
-  const answer = JSON.stringify({ 'lookup.exit': 0, lookup: Buffer.from(text).toString('base64') });
-  const read: ClusterReader = async () => parseApiAnswer(answer);
+  ['{"kind":"Status","message":"too many requests"}', 429, 'too many requests'],
+  ['{"data":{"pw":"hunt', 200, 'the answer is no object'],
+])('a failed read fails the plan, and does not count as absence: %s', async (text, status, why) => {
+  const read: ClusterReader = async () => parseApiAnswer({ status, text });
   await expect(statusOf((url) => fetch(url + SETTINGS), read)).rejects.toThrow(why);
 });
