@@ -8,7 +8,7 @@ import { encodeClusterScript, encodeLiveAddons, encodeNoCluster } from './encode
 import { encodeHost } from './encode-host.ts';
 import { replyOfPods, samplesOfPods } from './encode-pods.ts';
 import { encodeHashes, encodeMembersAt, encodeSurvey } from './encode-survey.ts';
-import { encodeLosses, encodeUpgrade } from './encode-upgrade.ts';
+import { encodeUpgrade } from './encode-upgrade.ts';
 import { encodePodSecurity } from './encode-workloads.ts';
 import { useSecrets } from './secrets-in-use.ts';
 import { ledgerAnswer } from './sim-ledger.ts';
@@ -97,7 +97,6 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   'pod-security': (world) => encodePodSecurity(world.podSecurity),
   reach: nothing,
   'release-manifests': nothing,
-  'rollback-losses': (world, machine) => encodeLosses(world.isServing(machine) ? world.losses : undefined),
   'running-pods': nothing,
   'secrets-size': (world) => world.secretsSize,
   'served-cluster': noSections,

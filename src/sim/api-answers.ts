@@ -43,6 +43,11 @@ const MODELS: { readonly [Id in ApiTopic['id']]: Model<ApiTopic & { readonly id:
   // No releases, and no kinds. Without kinds, a plan makes no dry run.
   'live-addons': () => () => replyWith({ items: [] }),
   overview: ofCluster,
+  'rollback-losses': (world, machine) => {
+    const objects = world.isServing(machine) ? world.newerObjects : undefined;
+    if (objects === undefined) return refusing('the connection to the server was refused');
+    return ({ path }) => replyWith({ items: objects[path.replace(/^.*\/|\?.*/g, '')] ?? [] });
+  },
   status: ofCluster,
 };
 

@@ -29,6 +29,3 @@ export function encodeUpgrade(
     ),
   );
 }
-
-export const encodeLosses = (lines: readonly string[] | undefined): string =>
-  JSON.stringify({ losses: text(lines?.join('\n') ?? ''), 'losses.exit': lines === undefined ? 1 : 0 });

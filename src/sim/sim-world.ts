@@ -87,8 +87,8 @@ export class SimWorld {
   conditions: () => string = () => '';
   /** Judges the dry runs that the model of pods does not reject. */
   admission: Admission = () => undefined;
-  /** The lines of the search for what a rollback loses. Undefined if it fails. */
-  losses: readonly string[] | undefined = [];
+  /** What a rollback examines, by resource. Undefined if the API server does not answer that. */
+  newerObjects: Readonly<Record<string, readonly object[]>> | undefined = {};
   /** The output of the dry runs of a Pod Security level. Undefined if they fail. */
   podSecurity: string | undefined = '';
   /** What every node shows before an upgrade. */

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
+import { readLosses } from '../../src/app/look/read-losses.ts';
 import { apiAdditionsAfter } from '../../src/catalogue/api-additions.ts';
 import { presumedRelease } from '../../src/catalogue/catalogue.ts';
-import { lossesScript, parseLosses } from '../../src/facts/upgrade/rollback-losses.ts';
 import { known } from '../../src/plan/fact.ts';
-import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { hostOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { listArtifacts } from '../../src/artifacts/inspect-artifacts.ts';
 
@@ -77,5 +77,7 @@ it.for(cases)('finds what $older lacks, but no default of any feature gate', asy
   const file = local.root.at('objects.json');
   writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   local.kubectl('create', '--validate=false', '-f', file);
-  expect(parseLosses(readOn(local, lossesScript(apiAdditionsAfter[each.older]!)))).toEqual(known(each.losses));
+  expect(await readLosses(hostOn(local), apiAdditionsAfter[each.older]!, new AbortController().signal)).toEqual(
+    known(each.losses),
+  );
 });

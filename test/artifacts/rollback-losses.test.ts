@@ -1,16 +1,16 @@
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { readLosses } from '../../src/app/look/read-losses.ts';
 import { apiAdditionsAfter } from '../../src/catalogue/api-additions.ts';
-import { lossesScript, parseLosses } from '../../src/facts/upgrade/rollback-losses.ts';
 import type { ApiAddition } from '../../src/model/api-addition.ts';
 import { known } from '../../src/plan/fact.ts';
 import { OBJECTS_OF_136, LOSSES_IN_135 } from '../lab-support/newer-objects.ts';
-import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { hostOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 
 const local = new LocalPrograms();
-const search = (additions: readonly ApiAddition[], page = 'limit=1') =>
-  parseLosses(readOn(local, lossesScript(additions).replace('limit=500', page)));
+const search = (additions: readonly ApiAddition[], page: number | string = 1) =>
+  readLosses(hostOn(local, { page }), additions, new AbortController().signal);
 
 beforeAll(async () => {
   await serveAsControlPlane(local, { 'feature-gates': 'VolumeLimitScaling=true' });
@@ -30,19 +30,19 @@ beforeAll(async () => {
 });
 afterAll(() => local.remove());
 
-it('finds an object and a field that 1.35 lacks on any page, but no default', () =>
-  expect(search(apiAdditionsAfter['1.35']!)).toEqual(known(LOSSES_IN_135)));
+it('finds an object and a field that 1.35 lacks on any page, but no default', async () =>
+  expect(await search(apiAdditionsAfter['1.35']!)).toEqual(known(LOSSES_IN_135)));
 
-it('finds a field in a list of a pod template', () => {
+it('finds a field in a list of a pod template', async () => {
   const field = 'spec.containers.*.securityContext.runAsUser';
   const additions = [
     { kind: 'Pod', path: '/api/v1/pods', fields: [field] },
     { kind: 'PodTemplate', path: '/api/v1/podtemplates', fields: ['template.<Pod>'] },
   ];
-  expect(search(additions)).toEqual(known([`PodTemplate default/web: template.${field}`]));
+  expect(await search(additions)).toEqual(known([`PodTemplate default/web: template.${field}`]));
 });
 
-it('does not take an error for an empty list', () =>
-  expect(search(apiAdditionsAfter['1.35']!, 'limit=x')).toMatchObject({
-    why: expect.stringContaining('answered 400'),
+it('does not take an error for an empty list', async () =>
+  expect(await search(apiAdditionsAfter['1.35']!, 'x')).toMatchObject({
+    why: expect.stringContaining('status 400'),
   }));

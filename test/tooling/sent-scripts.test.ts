@@ -5,7 +5,6 @@ import { findingsIn } from '../../src/actions/testing/shellcheck.ts';
 import { issueScript } from '../../src/app/kubeconfigs/issue-login.ts';
 import { joinTokenScript } from '../../src/app/kubeconfigs/join-values.ts';
 import { adminConfScript } from '../../src/app/kubeconfigs/find-api.ts';
-import { apiAdditionsAfter } from '../../src/catalogue/api-additions.ts';
 import { OWN_ADDRESSES } from '../../src/facts/decisions/node-address.ts';
 import { mergeProbes, type ProbeRequest } from '../../src/facts/probe-request.ts';
 import { runsShell } from '../../src/facts/probes/runs.ts';
@@ -84,7 +83,6 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   kubectlGetScript: [LOGIN, '/api/v1/nodes'],
   liveAddonsScript: [{}, [OBJECT]],
   podSecurityScript: ['baseline', ['kube-system']],
-  lossesScript: [apiAdditionsAfter['1.36']],
   nextStartScript: [['containerd.service', 'kubelet.service'], true],
   podViewScript: [
     {

@@ -1,33 +1,20 @@
 import { apiAdditionsAfter } from '../../catalogue/api-additions.ts';
 import { imageVersion, podImageKey } from '../../facts/node-versions.ts';
 import type { Observed } from '../../facts/observed.ts';
-import type { Question } from '../../facts/question.ts';
-import { lossesScript, parseLosses } from '../../facts/upgrade/rollback-losses.ts';
-import type { ApiAddition } from '../../model/api-addition.ts';
 import { minorsBetween } from '../../model/kubernetes-version.ts';
-import type { Fact } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
 import { rollbackIn, type Change } from '../../planners/changes/change.ts';
 import { allowFlags } from '../consents/consent-words.ts';
 import { allowedIn, type Consent } from '../consents/consents.ts';
 import { requireFlags } from '../consents/missing-consents.ts';
-import { askNode } from '../fleet/ask-node.ts';
-import { unseenFact } from '../look/unseen-fact.ts';
+import { readLosses } from '../look/read-losses.ts';
 import type { Look } from './look-for-plan.ts';
 import type { PlanContext } from './plan-context.ts';
 import { repairedIn } from './plan-mode.ts';
 import { OF_RESTORE, type Harm } from '../consents/harms.ts';
 
 const SHOWN = 50;
-
-const lossesQuestion = (additions: readonly ApiAddition[]): Question<Fact<readonly string[]>> => ({
-  id: 'rollback-losses',
-  script: lossesScript(additions),
-  parse: parseLosses,
-  // The script reads all pods.
-  timeoutMs: 600_000,
-});
 
 /** Reports what a rollback would lose. Returns the consent that it needs, and rejects a run without it. */
 export async function checkRollbackConsent(
@@ -80,9 +67,7 @@ async function findLosses({ input, fleet }: Look, { signal, onProgress }: PlanCo
     onProgress(
       `asking ${name} for objects and fields that Kubernetes ${release.minor} lacks. Fields behind feature gates may be missed`,
     );
-    losses = await askNode(host, lossesQuestion(additions), signal).catch((error: unknown) =>
-      unseenFact(error, signal),
-    );
+    losses = await readLosses(host, additions, signal);
     if (losses.state === 'known') break;
   }
   return losses;
