@@ -70,7 +70,7 @@ export type Topic =
 /** What the workstation asks an API server about. `sim/api-answers.ts` must have a model for each id. */
 export type ApiTopic =
   | { readonly id: 'audit-cluster' | 'cluster' | 'live-addons' | 'overview' | 'status' }
-  | { readonly id: 'addon-dry-runs' | 'api-object' | 'rollback-losses' }
+  | { readonly id: 'addon-dry-runs' | 'api-object' | 'rollback-losses' | 'write-trials' }
   | { readonly id: 'lists'; readonly lists: ApiLists };
 
 /** A script that a node runs without a lock, with the parser of its output and its limits. `askNode` sends it. */

@@ -6,7 +6,6 @@ import { updatesAnswer } from '../operations/reboot/testing/reboot-effects.ts';
 import { encodeAnswers } from './encode-answers.ts';
 import { encodeClusterScript, encodeLiveAddons, encodeNoCluster } from './encode-cluster.ts';
 import { encodeHost } from './encode-host.ts';
-import { replyOfPods, samplesOfPods } from './encode-pods.ts';
 import { encodeHashes, encodeMembersAt, encodeSurvey } from './encode-survey.ts';
 import { encodeUpgrade } from './encode-upgrade.ts';
 import { encodePodSecurity } from './encode-workloads.ts';
@@ -43,8 +42,7 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   'admin-conf': nothing,
   'adoption-survey': encodeSurvey,
   'api-readiness': (world, machine) => (world.isServing(machine) ? 'ok' : 'no'),
-  'api-requests': ({ admission, cluster }, _machine, topic) =>
-    encodeAnswers(topic, admission, (request) => cluster?.pods && replyOfPods(request, cluster.pods)),
+  'api-requests': ({ admission }, _machine, topic) => encodeAnswers(topic, admission),
   'api-use': noSections,
   'audit-cluster': nothing,
   'audit-discovery': nothing,
@@ -109,8 +107,7 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   'token-secrets': () => 'secret|default/build|2026-12-01\n',
   trouble: noSections,
   upgrade: beforeUpgrade,
-  'write-samples': ({ cluster }, _machine, _topic, script) =>
-    cluster?.pods === undefined ? '' : samplesOfPods(script, cluster.pods),
+  'write-samples': nothing,
 };
 
 /** What the question's script would print on this machine. */

@@ -2,8 +2,9 @@ import { API_CLIENT_LISTS } from '../facts/api-clients.ts';
 import { listReplies, replyWith } from '../facts/api/testing/list-replies.ts';
 import type { ApiTopic } from '../facts/question.ts';
 import type { ApiCall, ApiReply } from '../shell/api-call.ts';
+import { judgingReplies } from './encode-answers.ts';
 import { clusterReplies } from './encode-cluster.ts';
-import { listsOfPods } from './encode-pods.ts';
+import { listsOfPods, replyOfPods } from './encode-pods.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 
@@ -49,6 +50,8 @@ const MODELS: { readonly [Id in ApiTopic['id']]: Model<ApiTopic & { readonly id:
     return ({ path }) => replyWith({ items: objects[path.replace(/^.*\/|\?.*/g, '')] ?? [] });
   },
   status: ofCluster,
+  'write-trials': ({ admission, cluster }) =>
+    judgingReplies(admission, (request) => cluster?.pods && replyOfPods(request, cluster.pods)),
 };
 
 /** The API server on this machine, for all requests of one question. */

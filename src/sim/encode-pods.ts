@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import type { NodeFact } from '../facts/cluster-facts.ts';
 import { toHostId } from '../plan/plan.ts';
 import type { Reply, Request } from './encode-answers.ts';
@@ -71,7 +70,7 @@ function fits(selector: string | null, values: Readonly<Record<string, string>>)
 }
 
 /** The API server lists pods by namespace and name. The model has no other objects to sample. */
-function rowsAt(path: string, { pods }: PodState): readonly string[] {
+function samplesAt(path: string, { pods }: PodState): readonly object[] {
   const { pathname, searchParams } = new URL(path, 'https://kubernetes');
   const selected = pods.filter(
     ({ app, node = '', hasStarted }) =>
@@ -82,22 +81,13 @@ function rowsAt(path: string, { pods }: PodState): readonly string[] {
         'status.phase': hasStarted ? 'Running' : 'Pending',
       }),
   );
-  return selected.map(({ name, app }) => `${app.namespace}|${name}|apps/v1|ReplicaSet|${app.name}\n`).toSorted();
-}
-
-/**
- * The answer of `samplesScript`. Its awk programs decide which pods get a dry run. So the real awk runs them on the
- * lists of the model, because a copy of that choice would hide its faults.
- */
-export function samplesOfPods(script: string, state: PodState): string {
-  const lists = [...script.matchAll(/ (samples\d+) '\.metadata[^']*' '?([^'\s]+)/g)];
-  const programs = [...script.matchAll(/awk '-F\|' '([^']*)' "\$d\/(samples\d+)"/g)];
-  if (lists.length === 0 || lists.length !== programs.length) throw new Error('the script for samples has a new form');
-  const answers = lists.map(([, name, path = '']) => {
-    const [input, program = ''] = [rowsAt(path, state).join(''), programs.find((each) => each[2] === name)?.[1]];
-    return input === '' ? '' : execFileSync('awk', ['-F|', program], { input, encoding: 'utf8' });
-  });
-  return answers.join('');
+  const keyOf = ({ app, name }: (typeof pods)[number]): string => `${app.namespace}|${name}|`;
+  return selected
+    .toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
+    .map(({ name, app }) => {
+      const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: app.name, controller: true }];
+      return { metadata: { namespace: app.namespace, name, ownerReferences } };
+    });
 }
 
 interface SentPod {
@@ -110,8 +100,13 @@ interface SentPod {
 const failure = (status: number, message: string | undefined): Reply | undefined =>
   message === undefined ? undefined : { status, body: { message } };
 
-/** Reads a ReplicaSet, or rejects a dry run. Undefined for every other request. */
-export function replyOfPods({ method, path, body }: Request, state: PodState): Reply | undefined {
+/** Lists pods, reads a ReplicaSet, or rejects a dry run. Undefined for every other request. */
+export const replyOfPods = (request: Request, state: PodState): Reply | undefined =>
+  request.path.startsWith('/api/v1/pods?')
+    ? { status: 200, body: { items: samplesAt(request.path, state) } }
+    : replyOfOne(request, state);
+
+function replyOfOne({ method, path, body }: Request, state: PodState): Reply | undefined {
   const [, namespace = '', resource, name, part] = /\/namespaces\/([^/]+)\/(\w+)\/?([^/?]*)\/?(\w*)/.exec(path) ?? [];
   if (method === 'GET' && resource === 'replicasets') {
     const app = state.apps.find((each) => each.namespace === namespace && each.name === name);

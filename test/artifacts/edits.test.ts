@@ -5,14 +5,15 @@ import type { Action } from '../../src/actions/action.ts';
 import { editExamples } from '../../src/actions/edits/testing/edit-examples.ts';
 import { kindOf } from '../../src/actions/kinds.ts';
 import { readCluster } from '../../src/app/look/observe-fleet.ts';
+import { tryCalls } from '../../src/app/refusals/try-calls.ts';
 import { attemptAnnotation } from '../../src/facts/attempts.ts';
 import type { ClusterFacts } from '../../src/facts/cluster-facts.ts';
 import { OLD_ANNOTATIONS } from '../../src/facts/node-record.ts';
 import type { View } from '../../src/facts/snapshot.ts';
-import { dryRunRequest, parseAnswers, requestsScript } from '../../src/facts/writes/requests-script.ts';
+import { dryRunCall } from '../../src/facts/writes/write-calls.ts';
 import { unknown } from '../../src/plan/fact.ts';
 import { toHostId } from '../../src/plan/plan.ts';
-import { hostOn, readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { hostOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 
 const local = new LocalPrograms();
@@ -55,13 +56,11 @@ function nodeAfter(...words: readonly string[]): object {
 }
 
 /** Sends the dry runs as a run does. Returns what each Node would be after them. */
-function dryRun(action: Action, before: View): ReadonlyMap<string, object> {
+async function dryRun(action: Action, before: View): Promise<ReadonlyMap<string, object>> {
   const writes = kindOf(action).writes({ texts: {}, nodes: factsIn(before).nodes });
-  const answers = parseAnswers(readOn(local, requestsScript(writes.map(dryRunRequest))));
-  expect(answers.size).toBe(writes.length);
-  expect([...answers.values()].filter(({ status }) => status === 0 || (status >= 300 && status !== NOT_FOUND))).toEqual(
-    [],
-  );
+  const replies = await tryCalls(writes.map(dryRunCall), { host: hostOn(local), signal });
+  const statuses = replies.map((reply) => reply?.status ?? 0);
+  expect(statuses.filter((status) => status === 0 || (status >= 300 && status !== NOT_FOUND))).toEqual([]);
   return new Map(
     writes
       .filter(({ verb, object }) => verb === 'patch' && object.kind === 'Node')
@@ -104,7 +103,7 @@ it('deletes the attempts of many nodes', async () => {
 it.each(editExamples)('$kind does what its dry run and its prediction say (%#)', async (action) => {
   const [kind, before] = [kindOf(action), now ?? (await look())];
   const progressOn = (view: View) => kind.progress({ read: (key) => key.pick(view) });
-  const tried = dryRun(action, before);
+  const tried = await dryRun(action, before);
   const run = await local.run(action);
   now = await look();
   expect(run).toMatchObject({ exitCode: 0 });

@@ -5,13 +5,13 @@ import { liveAddonsQuestion, POD_IMAGES } from '../../src/addons/facts/live-addo
 import { askNode } from '../../src/app/fleet/ask-node.ts';
 import { readCluster } from '../../src/app/look/observe-fleet.ts';
 import { readLists } from '../../src/app/look/read-lists.ts';
+import { findSamples } from '../../src/app/refusals/try-calls.ts';
 import { API_CLIENT_LISTS, apiClientsOf } from '../../src/facts/api-clients.ts';
 import type { ApiLists, Named } from '../../src/facts/api/api-lists.ts';
 import { parseTrouble } from '../../src/facts/diagnosis/parse-trouble.ts';
 import { TROUBLE_SCRIPT } from '../../src/facts/diagnosis/trouble-script.ts';
 import { ADMIN_CONF } from '../../src/facts/kubernetes-paths.ts';
 import { coreRef, MANY, patchOf, type ApiWrite } from '../../src/facts/writes/api-write.ts';
-import { parseSamples, samplesScript } from '../../src/facts/writes/samples-script.ts';
 import type { Host } from '../../src/hosts/host.ts';
 import { readClusterView } from '../../src/operations/audit/run/read-cluster-view.ts';
 import { toHostId } from '../../src/plan/plan.ts';
@@ -23,11 +23,6 @@ const local = new LocalPrograms();
 const NODES = Array.from({ length: 101 }, (_, index) => `w-${index}`).sort();
 const SECRET = 'must-stay-on-the-node';
 
-const read = (script: string): string =>
-  readOn(
-    local,
-    script.replaceAll(/limit=500|(?<=^PAGE=)500/gm, (size) => size.replace('500', '2')),
-  );
 const { signal } = new AbortController();
 const list = <Lists extends ApiLists>(lists: Lists) => readLists(hostOn(local, { page: 2 }), lists, signal);
 const audit = (host: Host) =>
@@ -124,16 +119,21 @@ it("reads Helm's last revision, and the images of all pods", async () => {
   expect((await list({ pods: POD_IMAGES })).pods).toEqual(['a', 'b', 'c', 'd']);
 });
 
-it('samples one object of each namespace, and sends only names', () => {
+it('samples one object of each namespace, and sends only names', async () => {
   const writes: readonly ApiWrite[] = [
     patchOf(coreRef('Secret', MANY)),
     { verb: 'evict', object: coreRef('Pod', MANY), among: { fields: 'spec.nodeName=w-1', labels: 'app notin (x, y)' } },
     { ...patchOf(coreRef('Secret', MANY)), among: { labels: 'none' } },
     { ...patchOf(coreRef('Secret', MANY)), among: { fields: 'unsupported=1' } },
   ];
-  const answer = read(samplesScript(writes));
+  let answer = '';
+  const host: Pick<Host, 'read' | 'api'> = {
+    read: async (script) => (answer += readOn(local, script.replace(/^PAGE=500/m, 'PAGE=2'))),
+    api: (call, options) => (expect(call.path).not.toContain('secrets'), hostOn(local, { page: 2 }).api(call, options)),
+  };
+  const samples = await findSamples(writes, { host, signal });
   expect(
-    parseSamples(answer, writes).map((some) => some?.map(({ object: { namespace, name } }) => `${namespace}/${name}`)),
+    samples.map((some) => some?.map(({ object: { namespace, name } }) => `${namespace}/${name}`)),
   ).toEqual([['default/release-1', 'kube-system/z'], ['default/d', 'default/d', 'default/of-d'], [], undefined]);
   expect(answer).not.toContain(SECRET);
 });

@@ -12,6 +12,7 @@ import type { Consent } from '../../src/app/consents/consents.ts';
 import { readingHost } from '../../src/app/testing/reading-host.ts';
 import type { AppError } from '../../src/errors/app-error.ts';
 import { WORKLOAD_LISTS, workloadsOf } from '../../src/facts/workloads/parse-workloads.ts';
+import type { Host } from '../../src/hosts/host.ts';
 import { toHostId } from '../../src/plan/plan.ts';
 import { goal, type DeployPlan, type DeployStep } from '../../src/planners/board/step-types.ts';
 import { judgeBackends, type Outage } from '../../src/app/workloads/judge-backends.ts';
@@ -132,11 +133,18 @@ async function ask(
 ) {
   const said: string[] = [];
   let answers = '';
-  const host = readingHost('cp-1', (script, { id }) => {
+  const scripted = readingHost('cp-1', (script, { id }) => {
     const answer = readOn(local, script);
     answers += id === 'api-requests' ? gunzipSync(Buffer.from(answer, 'base64')).toString() : answer;
     return answer;
   });
+  const client = hostOn(local);
+  const api: Host['api'] = async (call, options) => {
+    const reply = await client.api(call, options);
+    answers += reply.text;
+    return reply;
+  };
+  const host = { ...scripted, api };
   const error = await refuseRejectedWrites({
     ...{ plan: { steps: actions.map(stepOf), texts }, nodes, workloads, allowed, host },
     ...{ signal: new AbortController().signal, onProgress: asLines((line) => said.push(line)) },
@@ -497,7 +505,10 @@ describe('the last pod of a webhook', () => {
     const judge = async (): Promise<readonly Outage[]> => {
       const plan = { steps: [stepOf(only)], texts: {} } as unknown as DeployPlan;
       const question = { plan, nodes, arrivals: [], leaving: new Set<string>(), shutsPodsDown: () => false };
-      return judgeBackends(question, workloadsOf(await readLists(hostOn(local), WORKLOAD_LISTS, new AbortController().signal)));
+      return judgeBackends(
+        question,
+        workloadsOf(await readLists(hostOn(local), WORKLOAD_LISTS, new AbortController().signal)),
+      );
     };
     // No other node has room for it.
     for (const node of local.kubectl('get', 'nodes', '-o', 'name').trim().split('\n'))

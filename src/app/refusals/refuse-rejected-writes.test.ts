@@ -4,10 +4,10 @@ import type { Action } from '../../actions/action.ts';
 import { predictedNode } from '../../actions/predict.ts';
 import { actionExamples } from '../../actions/testing/action-examples.ts';
 import type { AppError } from '../../errors/app-error.ts';
-import type { Topic } from '../../facts/question.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { goal, type DeployStep } from '../../planners/board/step-types.ts';
-import { encodeAnswers, type Admission } from '../../sim/encode-answers.ts';
+import type { ApiCall, ApiReply } from '../../shell/api-call.ts';
+import { judgingReplies, type Admission } from '../../sim/encode-answers.ts';
 import { asLines } from '../../util/progress.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { refuseRejectedWrites } from './refuse-rejected-writes.ts';
@@ -29,22 +29,22 @@ const nodes = {
 const manifestWith = (flag: string): string => `spec:\n  command:\n    - kube-apiserver\n    - ${flag}\n`;
 const texts = { logs: manifestWith('--v=3'), routing: manifestWith('--enable-aggregator-routing=true') };
 
-async function attempt(actions: readonly Action[], answer: (script: string, topic: Topic) => string) {
-  const [scripts, said]: [string[], string[]] = [[], []];
+async function attempt(actions: readonly Action[], answer: (call: ApiCall) => ApiReply) {
+  const [paths, said]: [string[], string[]] = [[], []];
   const error = await refuseRejectedWrites({
     plan: { steps: actions.map(stepOf), texts },
     nodes,
-    host: readingHost('cp-1', (script, topic) => (scripts.push(script), answer(script, topic))),
+    host: { ...readingHost('cp-1', () => ''), api: async (call) => (paths.push(call.path), answer(call)) },
     signal: new AbortController().signal,
     onProgress: asLines((line) => said.push(line)),
   }).then(
     () => undefined,
     (thrown: unknown) => thrown as AppError,
   );
-  return { error, scripts, said };
+  return { error, paths, said };
 }
 
-const judging = (admission: Admission) => (_script: string, topic: Topic) => encodeAnswers(topic, admission);
+const judging = (admission: Admission) => judgingReplies(admission);
 const record: Action = { kind: 'entry-recorded', entry: 'a', text: 'b' };
 const DOWN = 'Internal error occurred: failed calling webhook "maps.example.com": service "gone" not found';
 const DENIED = 'admission webhook "maps.example.com" denied the request: exceeded quota: own';
@@ -78,8 +78,8 @@ it.each([
 });
 
 it.each([
-  ['an unreadable answer', () => 'sh: curl: not found'],
-  ['a lost connection', () => JSON.parse('') as string],
+  ['a missing answer', () => ({ status: 0, text: 'the answer of the API server broke off' })],
+  ['a lost connection', () => JSON.parse('') as ApiReply],
 ])('only reports %s', async (_what, answer) => {
   const { error, said } = await attempt([record], answer);
   expect([error, said]).toEqual([undefined, [expect.stringContaining('could not check')]]);
@@ -95,7 +95,7 @@ it('quotes a rejection in one short line, without secrets', async () => {
 });
 
 it('asks nothing for a plan that writes nothing', async () =>
-  expect((await attempt([{ kind: 'swap-off' }], forMaps(DOWN))).scripts).toEqual([]));
+  expect((await attempt([{ kind: 'swap-off' }], forMaps(DOWN))).paths).toEqual([]));
 
 it('sends as many requests for 1000 nodes as for 5', async () => {
   const cordons = Array.from({ length: 1000 }, (_, n): Action => ({

@@ -3,7 +3,6 @@ import type { Action } from '../../actions/action.ts';
 import { kindOf, nodeEffectsOf } from '../../actions/kinds.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { plainLine } from '../../facts/diagnosis/plain-line.ts';
-import type { Question } from '../../facts/question.ts';
 import {
   MANY,
   POD_LOSS,
@@ -14,28 +13,20 @@ import {
 } from '../../facts/writes/api-write.ts';
 import { addsBeforeItDeletes, isPartial, nextPodOf, podCounts, withApplied } from '../../facts/writes/next-pod.ts';
 import { orphanIn, rejectionIn, type Rejection } from '../../facts/writes/rejection.ts';
-import {
-  dryRunRequest,
-  parseAnswers,
-  readRequest,
-  requestsScript,
-  type ApiAnswer,
-  type ApiRequest,
-} from '../../facts/writes/requests-script.ts';
-import { parseSamples, samplesScript } from '../../facts/writes/samples-script.ts';
+import { dryRunCall, readCall } from '../../facts/writes/write-calls.ts';
 import type { Host } from '../../hosts/host.ts';
 import { below, identityOf, isWorkload, textOf } from '../../model/api-object.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
+import type { ApiReply } from '../../shell/api-call.ts';
 import { count } from '../../util/count.ts';
 import type { OnProgress } from '../../util/progress.ts';
 import { wordsOfConsent } from '../consents/consent-words.ts';
 import type { Consent } from '../consents/consents.ts';
-import { askNode } from '../fleet/ask-node.ts';
 import { builtInWorkloads, writesIn } from '../workloads/planned-writes.ts';
 import type { NodeEffect, WriteContext } from '../../actions/effects.ts';
 import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
+import { findSamples, tryCalls, type Trying } from './try-calls.ts';
 
-const TIMEOUT_MS = 90_000;
 /** Writes that differ only in the name of their object. So the work does not grow with the number of nodes. */
 const MOST_ALIKE = 5;
 const SHOWN = 10;
@@ -65,23 +56,6 @@ interface Failure extends Trial {
   readonly rejection?: Rejection | undefined;
 }
 
-type Ask = <T>(question: Question<T>) => Promise<T>;
-
-const samplesQuestion = (writes: readonly ApiWrite[]): Question<readonly (readonly ApiWrite[] | undefined)[]> => ({
-  id: 'write-samples',
-  script: samplesScript(writes),
-  parse: (answer) => parseSamples(answer, writes),
-  timeoutMs: TIMEOUT_MS,
-});
-
-const requestsQuestion = (requests: readonly ApiRequest[]): Question<ReadonlyMap<number, ApiAnswer>> => ({
-  id: 'api-requests',
-  script: requestsScript(requests),
-  parse: parseAnswers,
-  timeoutMs: TIMEOUT_MS,
-  requests,
-});
-
 /**
  * Tries the writes of a plan with server-side dry runs, which change nothing. Throws `refused` if admission rejects
  * one of them. If the question fails in another way, it only reports that.
@@ -92,8 +66,8 @@ export async function refuseRejectedWrites(question: WriteQuestion): Promise<voi
   const effects = actions.flatMap((action) => kindOf(action).nodes());
   const hasDeadNode = effects.some((effect) => removesDeadNode(effect, nodes));
   if (hasDeadNode && !effects.some((effect) => effect.does === 'evicts' && effect.isCutOff !== true)) return;
-  const ask: Ask = (asked) => askNode(host, asked, signal);
-  const failures = await tryWrites(actions, { texts: plan.texts, nodes, workloads }, ask).catch((cause: unknown) => {
+  const trying = { host, signal };
+  const failures = await tryWrites(actions, { texts: plan.texts, nodes, workloads }, trying).catch((cause: unknown) => {
     if (signal.aborted || !(cause instanceof Error)) throw cause;
     onProgress(
       `kubewright could not check whether the cluster admits this plan: ${plainLine(cause.message)}`,
@@ -157,21 +131,25 @@ function startsWithBrokenNode(steps: DeployPlan['steps'], nodes: WriteContext['n
   return cure >= 0 && before.every(({ does, node }) => does !== 'evicts' || isBroken(node));
 }
 
-async function tryWrites(actions: readonly Action[], context: WriteContext, ask: Ask): Promise<readonly Failure[]> {
+async function tryWrites(
+  actions: readonly Action[],
+  context: WriteContext,
+  trying: Trying,
+): Promise<readonly Failure[]> {
   const failures: Failure[] = [];
-  const sampled = await withSamples(trialsOf(actions, context), ask, failures);
+  const sampled = await withSamples(trialsOf(actions, context), trying, failures);
   const rewritten = actions.flatMap((action) => kindOf(action).rewritesPodsOf());
   const needed = sampled.filter(({ write }) => !hasOldTemplate(write, rewritten));
   const distinct = [...new Map(needed.toReversed().map(keyed)).values()].toReversed();
   // The time may not be enough for the pods of all workloads, and they must not keep other writes from being tried.
   const trials = await withPods(
     distinct.toSorted((a, b) => Number(isSampledPod(a)) - Number(isSampledPod(b))),
-    ask,
+    trying,
     failures,
   );
-  const requests = trials.map(({ write }) => dryRunRequest(write));
-  const answers = await send(requests, ask);
-  return [...failures, ...trials.flatMap((trial, index) => failureOf(trial, answers.get(index)))];
+  const calls = trials.map(({ write }) => dryRunCall(write));
+  const answers = await tryCalls(calls, trying);
+  return [...failures, ...trials.flatMap((trial, index) => failureOf(trial, answers[index]))];
 }
 
 const isSampledPod = ({ write, exists }: Trial): boolean =>
@@ -224,10 +202,10 @@ function hasOldTemplate({ verb, object, body }: ApiWrite, rewritten: readonly st
 }
 
 /** Replaces each write of many objects with its samples. */
-async function withSamples(trials: readonly Trial[], ask: Ask, failures: Failure[]): Promise<readonly Trial[]> {
+async function withSamples(trials: readonly Trial[], trying: Trying, failures: Failure[]): Promise<readonly Trial[]> {
   const many = trials.flatMap(({ write }) => (write.object.name === MANY ? [write] : []));
   if (many.length === 0) return trials;
-  const samples = await ask(samplesQuestion(many));
+  const samples = await findSamples(many, trying);
   return trials.flatMap((trial) => {
     const writes = many.includes(trial.write) ? samples[many.indexOf(trial.write)] : [trial.write];
     if (writes === undefined) failures.push({ ...trial, message: 'the API server did not list them' });
@@ -236,14 +214,14 @@ async function withSamples(trials: readonly Trial[], ask: Ask, failures: Failure
 }
 
 /** Gives each start of a pod that pod as its body. A run does not wait for a user's workload that is broken already. */
-async function withPods(trials: readonly Trial[], ask: Ask, failures: Failure[]): Promise<readonly Trial[]> {
+async function withPods(trials: readonly Trial[], trying: Trying, failures: Failure[]): Promise<readonly Trial[]> {
   const unread = trials.filter(({ write }) => write.verb === 'start' && isUnread(write));
-  const requests = unread.map(({ write }) => readRequest(write.object));
-  const answers = await send(requests, ask);
+  const calls = unread.map(({ write }) => readCall(write.object));
+  const answers = await tryCalls(calls, trying);
   return trials.flatMap((trial) => {
     const { write } = trial;
     if (write.verb !== 'start') return [trial];
-    const answer = answers.get(unread.indexOf(trial));
+    const answer = answers[unread.indexOf(trial)];
     if (isUnread(write)) failures.push(...failureOf(trial, answer));
     const workload = workloadOf(write, jsonIn(answer?.text ?? ''));
     const [body, { wanted, ready }] = [nextPodOf(workload), podCounts(workload)];
@@ -259,10 +237,6 @@ const workloadOf = ({ body }: ApiWrite, live: unknown): unknown =>
 
 const isOfUser = ({ object }: ApiWrite): boolean => !builtInWorkloads().has(workloadName(object));
 
-async function send(requests: readonly ApiRequest[], ask: Ask): Promise<ReadonlyMap<number, ApiAnswer>> {
-  return requests.length === 0 ? new Map() : ask(requestsQuestion(requests));
-}
-
 /** An earlier step creates the object, its namespace or its account, or deletes it. */
 const IS_TOO_EARLY = /error looking up service account/;
 const [FIRST_FAILURE, NOT_FOUND, CONFLICT, INVALID] = [300, 404, 409, 422];
@@ -275,7 +249,7 @@ function isTooEarly({ verb, object, body }: ApiWrite, status: number, message: s
 const rejectionOf = ({ write, exists }: Trial, message: string): Rejection | undefined =>
   rejectionIn(message, write.object.namespace) ?? (exists && orphanIn(message));
 
-function failureOf(trial: Trial, answer: ApiAnswer | undefined): readonly Failure[] {
+function failureOf(trial: Trial, answer: ApiReply | undefined): readonly Failure[] {
   if (answer === undefined || answer.status === 0) return [{ ...trial, message: 'no answer in time' }];
   if (answer.status < FIRST_FAILURE) return [];
   const { write } = trial;

@@ -1,4 +1,4 @@
-# Sends requests to the API server, several at a time, and prints a line for each: its number, the status, and a text.
+# Sends dry runs of Secrets, several at a time, and prints a line for each: its number, the status, and a text.
 # The lines are compressed and in base64. Needs `api` and `$d`. The body of request N is line N of `$BODIES`.
 
 BODIES=
@@ -20,15 +20,11 @@ who_rejects() {
 send() {
   number=$1; method=$2; url=$3; shift 3
   sed -n "$((number + 1))p" "$d/bodies" > "$d/body.$number"
-  [ "$method" = GET ] || set -- "$@" --data-binary "@$d/body.$number"
   : > "$d/answer.$number"
   status=$(api --max-time $((ANSWER_SECONDS * ${KW_FACTOR:-1})) -X "$method" -o "$d/answer.$number" \
-    -w '%{http_code}' "$@" "$url" 2> /dev/null)
+    --data-binary "@$d/body.$number" -w '%{http_code}' "$@" "$url" 2> /dev/null)
   printf '%s %s ' "$number" "${status:-000}"
-  case $method/$status/$url in
-    */secrets/* | */secrets\?*) case $status in 2*) ;; *) who_rejects ;; esac ;;
-    GET/* | */[45]??/https*) tr -d '\n' ;;
-  esac < "$d/answer.$number"
+  case $status in 2*) ;; *) who_rejects < "$d/answer.$number" ;; esac
   echo; rm -f "$d/answer.$number"
 }
 # request NUMBER METHOD URL [FLAG OF CURL]...

@@ -14,7 +14,7 @@ api() {
   [ -s "$d/admin" ] || { echo 'there is no /etc/kubernetes/admin.conf' >&2; return 1; }
   curl -sS -g -A kubewright --noproxy '*' --max-time $((8 * ${KW_FACTOR:-1})) --cacert /etc/kubernetes/pki/ca.crt --cert "$d/admin" --connect-to "kubernetes:443:$own" "$@"
 }
-BODIES=H4sIAAAAAAAAA6uu5QIABrCh3QMAAAA=
+BODIES=H4sIAAAAAAAAA8srzcnhAgBukZHUBQAAAA==
 AT_ONCE=10
 ANSWER_SECONDS=35
 LAST_START_SECONDS=25
@@ -30,15 +30,11 @@ who_rejects() {
 send() {
   number=$1; method=$2; url=$3; shift 3
   sed -n "$((number + 1))p" "$d/bodies" > "$d/body.$number"
-  [ "$method" = GET ] || set -- "$@" --data-binary "@$d/body.$number"
   : > "$d/answer.$number"
   status=$(api --max-time $((ANSWER_SECONDS * ${KW_FACTOR:-1})) -X "$method" -o "$d/answer.$number" \
-    -w '%{http_code}' "$@" "$url" 2> /dev/null)
+    --data-binary "@$d/body.$number" -w '%{http_code}' "$@" "$url" 2> /dev/null)
   printf '%s %s ' "$number" "${status:-000}"
-  case $method/$status/$url in
-    */secrets/* | */secrets\?*) case $status in 2*) ;; *) who_rejects ;; esac ;;
-    GET/* | */[45]??/https*) tr -d '\n' ;;
-  esac < "$d/answer.$number"
+  case $status in 2*) ;; *) who_rejects < "$d/answer.$number" ;; esac
   echo; rm -f "$d/answer.$number"
 }
 request() {
@@ -46,6 +42,6 @@ request() {
   send "$@" > "$d/line.$1" &
   [ $((($1 + 1) % AT_ONCE)) != 0 ] || wait
 }
-request 0 PATCH 'https://kubernetes/api/v1/nodes/w-1?dryRun=All' -H 'Accept: */*'
+request 0 PATCH 'https://kubernetes/api/v1/secrets/a?dryRun=All' -H 'accept: */*'
 wait
 cat "$d"/line.* | gzip -1 | base64 -w0

@@ -152,7 +152,6 @@ kw_ask() {
   set +f
 }
 kw_accept='application/json;g=meta.k8s.io;v=v1;as=PartialObjectMetadataList'
-for f in samples0 samples1; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done
-kw_ask samples0 '.metadata.namespace|.metadata.name|.metadata.ownerReferences[controller=true].apiVersion|.metadata.ownerReferences[controller=true].kind|.metadata.ownerReferences[controller=true].name' '/api/v1/pods?fieldSelector=status.phase%3DRunning' samples1 '.metadata.namespace|.metadata.name|.metadata.ownerReferences[controller=true].apiVersion|.metadata.ownerReferences[controller=true].kind|.metadata.ownerReferences[controller=true].name' /api/v1/pods
-read -r code < "$d/samples0.exit" && [ "$code" = 0 ] && awk '-F|' '$3 == "apps/v1" && $4 != "DaemonSet" && !seen[$1, $4, $5]++ { print 0, $1, $2, $4, $5 }' "$d/samples0" || echo '0 - failed'
-read -r code < "$d/samples1.exit" && [ "$code" = 0 ] && awk '-F|' '!seen[$1]++ { print 1, $1, $2 }' "$d/samples1" || echo '1 - failed'
+for f in samples0; do true > "$d/$f" > "$d/$f.exit" > "$d/$f.error"; done
+kw_ask samples0 '.metadata.namespace|.metadata.name' /api/v1/secrets
+read -r code < "$d/samples0.exit" && [ "$code" = 0 ] && awk '-F|' '!seen[$1]++ { print 0, $1, $2 }' "$d/samples0" || echo '0 - failed'
