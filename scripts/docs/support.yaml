@@ -399,7 +399,7 @@ Build and change a cluster:
     simulated: [src/sim/surroundings.test.ts, src/rules/damage/broken-conditions.test.ts]
   - what: Checks while an API server hangs
     long: [outages/hung-api-server]
-    simulated: [src/facts/api/api-questions.test.ts, src/app/look/first-whole-answer.test.ts]
+    simulated: [src/app/fleet/api-reader.test.ts, src/app/look/first-whole-answer.test.ts]
   - what: Reset
     long: [lives/keys, lives/machines]
   - what: The web UI and bug reports

@@ -1,7 +1,7 @@
 // Lists that are longer than a page, from a real API server.
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { liveAddonsQuestion, POD_IMAGES } from '../../src/addons/facts/live-addons.ts';
+import { liveAddonsQuestion, liveAddonsScript, POD_IMAGES } from '../../src/addons/facts/live-addons.ts';
 import { askNode } from '../../src/app/fleet/ask-node.ts';
 import { readCluster } from '../../src/app/look/observe-fleet.ts';
 import { readLists } from '../../src/app/look/read-lists.ts';
@@ -26,7 +26,12 @@ const SECRET = 'must-stay-on-the-node';
 const { signal } = new AbortController();
 const list = <Lists extends ApiLists>(lists: Lists) => readLists(hostOn(local, { page: 2 }), lists, signal);
 const audit = (host: Host) =>
-  readClusterView(host, { server: `https://127.0.0.1:${local.ports.api}`, kubeconfigs: [ADMIN_CONF], etcd: undefined }, 'cp-1', signal);
+  readClusterView(
+    host,
+    { server: `https://127.0.0.1:${local.ports.api}`, kubeconfigs: [ADMIN_CONF], etcd: undefined },
+    'cp-1',
+    signal,
+  );
 const object = (kind: string, metadata: object, rest: object = {}) => ({ apiVersion: 'v1', kind, metadata, ...rest });
 
 beforeAll(async () => {
@@ -111,11 +116,14 @@ it('finds workloads that may use the API', async () => {
 });
 
 it("reads Helm's last revision, and the images of all pods", async () => {
-  expect((await askNode(hostOn(local, { page: 2 }), liveAddonsQuestion({}), signal)).releases.get('default/web')).toMatchObject({
+  expect(
+    (await askNode(hostOn(local, { page: 2 }), liveAddonsQuestion({}), signal)).releases.get('default/web'),
+  ).toMatchObject({
     revision: 3,
     status: 'failed',
     wasDeployed: true,
   });
+  expect(liveAddonsScript({})).not.toContain('secrets');
   expect((await list({ pods: POD_IMAGES })).pods).toEqual(['a', 'b', 'c', 'd']);
 });
 
@@ -132,9 +140,12 @@ it('samples one object of each namespace, and sends only names', async () => {
     api: (call, options) => (expect(call.path).not.toContain('secrets'), hostOn(local, { page: 2 }).api(call, options)),
   };
   const samples = await findSamples(writes, { host, signal });
-  expect(
-    samples.map((some) => some?.map(({ object: { namespace, name } }) => `${namespace}/${name}`)),
-  ).toEqual([['default/release-1', 'kube-system/z'], ['default/d', 'default/d', 'default/of-d'], [], undefined]);
+  expect(samples.map((some) => some?.map(({ object: { namespace, name } }) => `${namespace}/${name}`))).toEqual([
+    ['default/release-1', 'kube-system/z'],
+    ['default/d', 'default/d', 'default/of-d'],
+    [],
+    undefined,
+  ]);
   expect(answer).not.toContain(SECRET);
 });
 
