@@ -195,7 +195,7 @@ function daemonSet(
           priorityClassName: 'system-node-critical',
           serviceAccountName: 'flannel',
           // A node with a NoExecute taint needs its network too.
-          tolerations: isClosed ? [{ operator: 'Exists' }] : [{ operator: 'Exists', effect: 'NoSchedule' }],
+          tolerations: [{ operator: 'Exists', ...(!isClosed && ({ effect: 'NoSchedule' } as const)) }],
           ...(!isQuick && { initContainers: initContainers(images) }),
           containers: [
             {
