@@ -11,7 +11,7 @@ import { textOf } from './floor-work.ts';
 import { SOURCE } from './lab-work.ts';
 
 /** The release of k0s with the Kubernetes of a lab's cluster file. */
-export const K0S_VERSION = 'v1.36.3+k0s.2';
+const K0S_VERSION = 'v1.36.3+k0s.2';
 /** A lab keeps this folder outside the overlay of the root, as it does with the data of kubewright's clusters. */
 export const K0S_DATA = '/var/lib/containerd/k0s';
 
