@@ -20,11 +20,13 @@ import { configMapEntryKind } from './kinds/config-map-entry.ts';
 import { controlPlaneRetiredKind } from './kinds/control-plane-retired.ts';
 import { controlPlaneSchedulableKind } from './kinds/control-plane-schedulable.ts';
 import { dnsAddressKind, dnsSettingsKind } from './kinds/dns-settings.ts';
-import { encryptionKeyKind, encryptionKeysKind, encryptionSecretKind } from './kinds/encryption-keys.ts';
+import { encryptionKeysKind, encryptionSecretKind } from './kinds/encryption-keys.ts';
 import { endpointAbsentKind, endpointAnswersKind } from './kinds/endpoint-answers.ts';
 import { etcdFoundedKind } from './kinds/etcd-founded.ts';
 import { etcdRestoredKind, etcdSetAsideKind } from './kinds/etcd-restored.ts';
 import { etcdAlarmAbsentKind, etcdFolderKind, etcdHandedOverKind, etcdSavedKind } from './kinds/etcd-upkeep.ts';
+import { clusterKeysKind } from './kinds/cluster-keys.ts';
+import { founderPreparedKind } from './kinds/founder-prepared.ts';
 import { fileKind } from './kinds/file.ts';
 import { filesRecreatedKind } from './kinds/files-recreated.ts';
 import { firewallRulesKind } from './kinds/firewall-rules.ts';
@@ -163,7 +165,7 @@ export const registry = {
   'dns-address': dnsAddressKind,
   'dns-settings': dnsSettingsKind,
   'endpoint-absent': endpointAbsentKind,
-  'encryption-key': encryptionKeyKind,
+  'cluster-keys': clusterKeysKind,
   'encryption-keys': encryptionKeysKind,
   'encryption-secret': encryptionSecretKind,
   'endpoint-answers': endpointAnswersKind,
@@ -173,6 +175,7 @@ export const registry = {
   'node-set-aside': nodeSetAsideKind,
   'etcd-handed-over': etcdHandedOverKind,
   'etcd-founded': etcdFoundedKind,
+  'founder-prepared': founderPreparedKind,
   'etcd-restored': etcdRestoredKind,
   'webhooks-back': webhooksBackKind,
   file: fileKind,

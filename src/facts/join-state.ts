@@ -29,7 +29,7 @@ export const nodeKey = (name: string) =>
 export const memberKey = (name: string) =>
   clusterKey(`etcd member ${name}`, (cluster) => memberState(cluster, name), String);
 
-const etcdDataKey = platformKey('data of an etcd member', ({ hasEtcdData }) => hasEtcdData);
+export const etcdDataKey = platformKey('data of an etcd member', ({ hasEtcdData }) => hasEtcdData);
 
 /** A member that has not started yet has no name. It therefore counts as `none`. */
 function memberState({ etcdMembers }: ClusterFacts, name: string): 'voting' | 'learner' | 'none' | 'unknown' {
@@ -162,6 +162,7 @@ export function initState(name: string, reading: Reading<View>): JoinState {
 }
 
 export const joinProbes = [
-  ...[...KUBEADM_TRACES, INIT_MARK, JOIN_MARK].map((path) => ({ probe: 'file', path, text: false }) as const),
+  ...[...KUBEADM_TRACES, JOIN_MARK].map((path) => ({ probe: 'file', path, text: false }) as const),
+  { probe: 'file', path: INIT_MARK, text: true },
   ...ownKubeletProbes,
 ] as const;

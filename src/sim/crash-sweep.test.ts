@@ -3,6 +3,7 @@ import { VirtualClock } from '../engine/virtual-clock.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
 import { applyOn, loadedOf, planOn, type AttemptEnd } from './deployment.ts';
+import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
 import { cutWithin, mishaps, withMishap } from './mishaps.ts';
 import { SimWorld } from './sim-world.ts';
@@ -12,24 +13,36 @@ import { pointsOf } from './testing/sweep-points.ts';
 const SAMPLE = 3;
 const cluster = clusterOf(plainEntry);
 const loaded = loadedOf(cluster);
-const newWorld = (): SimWorld => new SimWorld(cluster, new VirtualClock());
 vi.setConfig({ testTimeout: 1_200_000 });
 
-async function sweep(
-  points: readonly number[],
-  apply: (world: SimWorld, at: number) => Promise<AttemptEnd>,
-): Promise<readonly string[]> {
-  const problems: string[] = [];
-  for (const at of points) {
-    const world = newWorld();
-    const { records } = await apply(world, at);
-    const found = await goOn(world, loaded);
-    problems.push(...found.map((problem) => `at ${at}, last record ${JSON.stringify(records.at(-1))}: ${problem}`));
-  }
-  return problems;
+const single = clusterOf({ ...plainEntry, nodes: plainEntry.nodes.slice(0, 1) });
+const begun = new SimWorld(single, new VirtualClock());
+await applyOn(begun, loadedOf(single));
+
+function afterFirst(): SimWorld {
+  const world = copyWorld(begun, cluster);
+  world.deeds.push(...begun.deeds);
+  return world;
 }
 
-describe('three control planes and a worker', async () => {
+describe.each([
+  ['from bare machines', (): SimWorld => new SimWorld(cluster, new VirtualClock())],
+  ['by joins to the first', afterFirst],
+])('three control planes and a worker, %s,', async (_how, newWorld) => {
+  async function sweep(
+    points: readonly number[],
+    apply: (world: SimWorld, at: number) => Promise<AttemptEnd>,
+  ): Promise<readonly string[]> {
+    const problems: string[] = [];
+    for (const at of points) {
+      const world = newWorld();
+      const { records } = await apply(world, at);
+      const found = await goOn(world, loaded);
+      problems.push(...found.map((problem) => `at ${at}, last record ${JSON.stringify(records.at(-1))}: ${problem}`));
+    }
+    return problems;
+  }
+
   const whole = newWorld();
   const moments: number[] = [];
   const halfDone: number[] = [];

@@ -6,6 +6,7 @@ import type { DeployPlan } from '../planners/board/step-types.ts';
 import { anyClusterEntry, clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { JOIN_MARK } from '../shell/remote-paths.ts';
 import { applyOn, loadedOf, planOn, type Hooks } from './deployment.ts';
+import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
 import { cutWithin, mishaps, powerUp, withMishap, type Mishap } from './mishaps.ts';
 import { SimWorld } from './sim-world.ts';
@@ -47,9 +48,23 @@ it('any cluster is deployed whatever befalls its first apply', async () => {
 
 const loaded = loadedOf(clusterOf(plainEntry));
 
+const withoutThird = (async (): Promise<SimWorld> => {
+  const smaller = clusterOf({ ...plainEntry, nodes: plainEntry.nodes.filter(({ name }) => name !== 'cp-3') });
+  const world = new SimWorld(smaller, new VirtualClock());
+  await applyOn(world, loadedOf(smaller));
+  return world;
+})();
+
+async function worldBeforeJoin(): Promise<SimWorld> {
+  const smaller = await withoutThird;
+  const world = copyWorld(smaller, loaded.cluster);
+  world.deeds.push(...smaller.deeds);
+  return world;
+}
+
 /** The join of cp-3 died when its member already had a vote. */
 async function worldWithHalfJoined(): Promise<SimWorld> {
-  const world = new SimWorld(loaded.cluster, new VirtualClock());
+  const world = await worldBeforeJoin();
   await cutWithin(world, loaded, await promotedAt);
   return world;
 }
@@ -58,7 +73,7 @@ const promotedAt = findPromotion();
 
 /** The moment right after the member of cp-3 got its vote. */
 async function findPromotion(): Promise<number> {
-  const world = new SimWorld(loaded.cluster, new VirtualClock());
+  const world = await worldBeforeJoin();
   const votes: number[] = [];
   world.onMoment = (machine, moment) => {
     if (machine.name === 'cp-3' && machine.has(JOIN_MARK) && world.memberOf(machine)?.isLearner === false)

@@ -220,7 +220,16 @@ export async function carryOut(
     if (!operator.isAlive) throw new Killed();
   };
   const end = await runOperation(
-    { command, runsDuringAdoption, plan: planNow, planNext: plansAgain ? planNow : undefined },
+    {
+      command,
+      runsDuringAdoption,
+      plan: planNow,
+      planNext: plansAgain ? planNow : undefined,
+      // Tests of repairs run one plan at a time.
+      get planRest() {
+        return plans.at(-1)?.onlyFounds ? planNow : undefined;
+      },
+    },
     {
       show: (planned) => plans.push(planned),
       agrees: async () => true,

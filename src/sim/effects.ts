@@ -14,10 +14,10 @@ import { asksCluster } from './asks-cluster.ts';
 import { awaitRollout, changedWorkloads, outdate, replaceOldPods } from './daemon-set-effects.ts';
 import { programVersions } from './encode-host.ts';
 import { resetPhases } from './kubeadm-reset.ts';
-import { encryptionTextOf } from './pki-texts.ts';
 import { readKubeadmDocuments, parseYamlOnce, type ClusterDocument } from './kubeadm-documents.ts';
 import { writeEtcdManifest, writeManifests } from './kubeadm-files.ts';
-import { foundEtcd, initPhases, type Phase } from './kubeadm-init.ts';
+import { foundingEffects, startFounder } from './founding-effects.ts';
+import { initPhases, type Phase } from './kubeadm-init.ts';
 import { joinPhases } from './kubeadm-join.ts';
 import { noteAction } from './ledger-entries.ts';
 import { appliedObjects } from './applied-objects.ts';
@@ -64,7 +64,6 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     work.machine.write(path, text, { mode, owner });
   },
   absent: ({ path }, { machine }) => machine.remove(path),
-  'encryption-key': ({ path }, { machine }) => machine.write(path, encryptionTextOf(machine.name)),
   ...systemEffects,
   ...stepCheckEffects,
   ...dnsCacheEffects,
@@ -126,13 +125,13 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     const obstacle = action.staysUp === true ? obstacleToStart(work, action.unit) : undefined;
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
   },
-  'etcd-founded': foundEtcd,
-  'kubeadm-init': (action, work) =>
-    kubeadm(work, INIT_MARK, {
-      what: 'init',
-      node: action.node,
-      phases: initPhases(work.world, work.machine, readKubeadmDocuments(textOf(action.config, work), action.etcdImage)),
-    }),
+  ...foundingEffects,
+  'kubeadm-init': (action, work) => {
+    const documents = readKubeadmDocuments(textOf(action.config, work), action.etcdImage);
+    const phases = initPhases(work.world, work.machine, documents);
+    if (action.founder !== undefined) return startFounder(work, phases, action.founder);
+    return kubeadm(work, INIT_MARK, { what: 'init', node: action.node, phases });
+  },
   'kubeadm-join': (action, work) =>
     kubeadm(work, JOIN_MARK, {
       what: 'join',
@@ -153,6 +152,8 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'kubeadm-reset': async (action, work) => {
     if (!work.machine.has(INIT_MARK) && !work.machine.has(JOIN_MARK))
       throw new ScriptFailed(`${action.node} has joined since the plan was made`, DRIFTED_EXIT);
+    if (action.endsCluster && work.machine.text(INIT_MARK).startsWith('started'))
+      throw new ScriptFailed('the control plane has started since the plan was made', DRIFTED_EXIT);
     await runPhases(work, resetPhases(work.world, work.machine, action));
     work.world.done('reset', action.node);
   },

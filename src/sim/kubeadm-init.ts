@@ -1,6 +1,4 @@
 import { foreign, foreignObjects } from '../model/foreign.ts';
-import type { Action } from '../actions/action.ts';
-import { DRIFTED_EXIT } from '../actions/kind.ts';
 import { TOKEN_DESCRIPTION } from '../actions/kinds/tokens.ts';
 import type { WorkloadFact } from '../facts/cluster-facts.ts';
 import {
@@ -12,7 +10,6 @@ import {
   SUPER_ADMIN_CONF,
 } from '../facts/kubernetes-paths.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
-import { INIT_MARK } from '../shell/remote-paths.ts';
 import { admitKubelet, clientCertificate } from './client-certificate.ts';
 import { parseYamlOnce, type ClusterDocument, type KubeadmDocuments } from './kubeadm-documents.ts';
 import {
@@ -23,11 +20,10 @@ import {
   writeManifests,
 } from './kubeadm-files.ts';
 import { pkiText } from './pki-texts.ts';
-import { SimCluster } from './sim-cluster.ts';
+import type { SimCluster } from './sim-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 import { releaseNamed } from './versions.ts';
-import { ScriptFailed, type Work } from './work.ts';
 import { defaultCorefile } from '../model/corefile.ts';
 
 /** One part of kubeadm's work. It is done completely or not at all. If it throws, the error has kubeadm's words. */
@@ -51,18 +47,6 @@ export function ownApi(world: SimWorld, machine: SimMachine): SimCluster {
   if (world.cluster === undefined || !world.isServing(machine))
     throw new Error('the API server beside it does not answer');
   return world.cluster;
-}
-
-export async function foundEtcd({ node, peerURL }: Action<'etcd-founded'>, work: Work): Promise<void> {
-  const { machine, world } = work;
-  if (machine.etcdMemberId !== undefined) throw new ScriptFailed('/var/lib/etcd is not empty', DRIFTED_EXIT);
-  machine.write(INIT_MARK, '', { mode: '644' });
-  await work.pause();
-  if (world.cluster !== undefined) world.violations.push(`${node} begins a second etcd cluster`);
-  const [id, clientURL] = [world.nextId(), peerURL.replace(':2380', ':2379')];
-  world.cluster = new SimCluster(`uid-${id}`, { id, name: node, peerURL, clientURL, isLearner: false });
-  machine.makeDirectory('/var/lib/etcd');
-  machine.etcdMemberId = id;
 }
 
 /** The phases of `kubeadm init` (kubeadm 1.36, cmd/init.go). A machine can only die between two phases. */
@@ -137,7 +121,8 @@ function storeToken(
 ): void {
   const data = Buffer.from(authority).toString('base64');
   cluster.isClusterInfoPrivate = false;
-  cluster.tokens = [...cluster.tokens, { id: token.split('.')[0] ?? '', token, description: TOKEN_DESCRIPTION }];
+  const others = cluster.tokens.filter((each) => each.token !== token);
+  cluster.tokens = [...others, { id: token.split('.')[0] ?? '', token, description: TOKEN_DESCRIPTION }];
   cluster.configMaps = {
     ...cluster.configMaps,
     'kube-public/cluster-info': {

@@ -9,6 +9,7 @@ import {
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
 import type { Phase } from './kubeadm-init.ts';
+import { hasServed } from './sim-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 
@@ -39,7 +40,8 @@ function wipe(world: SimWorld, machine: SimMachine, endsCluster: boolean): void 
   const member = world.memberOf(machine);
   if (member !== undefined && !endsCluster)
     world.violations.push(`the data of member ${member.name} is wiped while it is listed`);
-  if (endsCluster && (world.cluster?.members.length ?? 0) > 1)
+  const members = world.cluster?.members ?? [];
+  if (endsCluster && members.length > 1 && members.some(hasServed))
     world.violations.push(`${machine.name} ends a cluster that has other members`);
   machine.etcdMemberId = undefined;
   if (endsCluster) world.cluster = undefined;

@@ -4,7 +4,6 @@ import { sysctlPath } from '../model/node-system.ts';
 import { INIT_MARK, JOIN_MARK, KUBELET_DROP_IN, STORE_DIR } from '../shell/remote-paths.ts';
 import { sha256 } from '../util/sha256.ts';
 import { keysTextOf } from './key-effects.ts';
-import { encryptionTextOf } from './pki-texts.ts';
 import { noteChange, noteClaim, noteDirectory, type LedgerChange } from './sim-ledger.ts';
 import { textOf, type Work } from './work.ts';
 
@@ -14,9 +13,6 @@ import { textOf, type Work } from './work.ts';
  */
 const changes: { readonly [K in ActionKind]?: (action: ActionByKind[K], work: Work) => readonly LedgerChange[] } = {
   absent: ({ path, secret }) => [{ path, what: secret ? 'secret' : 'removed' }],
-  'encryption-key': ({ path }, { machine }) => [
-    { path, what: 'secret', sha256: sha256(encryptionTextOf(machine.name)) },
-  ],
   'encryption-keys': (action, work) => [
     { path: action.path, what: 'secret', sha256: sha256(keysTextOf(action, work)) },
   ],
@@ -49,7 +45,6 @@ const changes: { readonly [K in ActionKind]?: (action: ActionByKind[K], work: Wo
 
 /** Kinds whose scripts create the directory of their file. */
 const MAKES_DIRECTORY: ReadonlySet<ActionKind> = new Set<ActionKind>([
-  'encryption-key',
   'encryption-keys',
   'file',
   'place-secret',

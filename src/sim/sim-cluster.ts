@@ -8,7 +8,7 @@ import type { PodState } from './pods/pod-state.ts';
 /** An etcd member in the member list. */
 export interface SimMember {
   readonly id: string;
-  /** Empty until the member has started once. */
+  /** Empty until a member that joins has started once. */
   readonly name: string;
   readonly peerURL: string;
   readonly clientURL: string;
@@ -18,6 +18,9 @@ export interface SimMember {
   readonly database?: EtcdDatabase;
   readonly alarms?: readonly EtcdAlarm[];
 }
+
+/** A member publishes its client URL through a quorum. */
+export const hasServed = ({ clientURL }: SimMember): boolean => clientURL !== '';
 
 export interface SimToken extends BootstrapTokenFact {
   /** `id.secret`. */

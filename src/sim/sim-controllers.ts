@@ -6,7 +6,7 @@ import { useSecrets } from './secrets-in-use.ts';
 import { initializeNode, isInCloud, marksOfCloud } from './sim-cloud.ts';
 import { replicate } from './sim-own-etcd.ts';
 import { runPods } from './sim-pods.ts';
-import { SimCluster } from './sim-cluster.ts';
+import { hasServed, SimCluster } from './sim-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 import { watchTokens } from './pod-tokens.ts';
@@ -27,6 +27,7 @@ export function settleWorld(world: SimWorld): void {
   const isElsewhere = world.cluster?.members.some(({ elsewhere }) => elsewhere !== undefined) === true;
   if (!isElsewhere && [...world.machines.values()].every(({ etcdMemberId }) => etcdMemberId === undefined))
     world.cluster = undefined;
+  publishFounders(world);
   for (const machine of world.machines.values()) {
     bootstrap(world, machine);
     register(world, machine);
@@ -72,6 +73,17 @@ function startEtcd(world: SimWorld, machine: SimMachine): void {
   if (place === undefined) return;
   world.cluster?.change(place, own);
   machine.etcdMemberId = place.id;
+}
+
+/** The cluster exists once its founders have had a quorum. */
+function publishFounders(world: SimWorld): void {
+  const { cluster } = world;
+  const waiting = cluster?.members.filter((member) => member.name !== '' && !hasServed(member)) ?? [];
+  if (cluster === undefined || waiting.length === 0 || !world.hasQuorum()) return;
+  if (waiting.length === cluster.members.length)
+    for (const [index, { name }] of waiting.entries()) world.done(index === 0 ? 'init' : 'member added', name);
+  for (const member of waiting.filter((each) => world.isAlive(each)))
+    cluster.change(member, { clientURL: member.peerURL.replace(':2380', ':2379') });
 }
 
 /** Gives a kubelet its own certificate if the cluster knows its token. */

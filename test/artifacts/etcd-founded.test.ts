@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { basename } from 'node:path';
-import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { DRIFTED_EXIT } from '../../src/actions/kind.ts';
 import { FakeRoot } from '../../src/actions/testing/run-compiled.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
@@ -10,8 +10,10 @@ import { ETCD_DATA } from '../../src/facts/kubernetes-paths.ts';
 import { EXISTING_CLUSTER } from '../../src/model/etcd.ts';
 import { INIT_MARK } from '../../src/shell/remote-paths.ts';
 import { Daemons } from '../lab-support/daemons.ts';
+import { freePort } from './free-port.ts';
 
 const PEER = 'https://127.0.0.1:2380';
+const ALONE = { node: 'cp-1', peerURL: PEER, members: [`cp-1=${PEER}`] };
 const CLIENT = 'unix://client:1';
 /** The flags of the first control plane's manifest, with sockets in the place of ports. */
 const OF_POD = [
@@ -22,27 +24,30 @@ const OF_POD = [
 
 let etcd: string;
 let etcdctl: string;
+let etcdutl: string;
 let root: FakeRoot;
 
 beforeAll(async () => {
   const { signal } = new AbortController();
-  const artifacts = await ensureArtifacts(release(defaultVersion), ['etcd', 'etcdctl'], { signal });
+  const artifacts = await ensureArtifacts(release(defaultVersion), ['etcd', 'etcdctl', 'etcdutl'], { signal });
   [etcd, etcdctl] = [artifacts.get('etcd')!.path, artifacts.get('etcdctl')!.path];
+  etcdutl = artifacts.get('etcdutl')!.path;
 });
 beforeEach(() => void (root = new FakeRoot()));
 afterEach(() => root.remove());
 
 /** Runs the action. Its `ctr` mounts the image by a link, and only with this snapshotter. */
-function found(snapshotter = 'overlayfs') {
-  root.moves(ETCD_DATA, '/run/kubewright');
-  root.standIn('etcdctl', `exec '${etcdctl}' "$@"`);
-  root.standIn('crictl', `echo '"mountpoint": "/var/lib/containerd/io.containerd.snapshotter.v1.${snapshotter}"'`);
-  root.standIn(
+function found(snapshotter = 'overlayfs', on = root, member = ALONE) {
+  on.moves(ETCD_DATA, '/run/kubewright');
+  on.standIn('etcdctl', `exec '${etcdctl}' "$@"`);
+  on.standIn('crictl', `echo '"mountpoint": "/var/lib/containerd/io.containerd.snapshotter.v1.${snapshotter}"'`);
+  on.standIn(
     'ctr',
     `[ "\${CONTAINERD_SNAPSHOTTER:-overlayfs}" = ${snapshotter} ] || exit 1
-case $4 in mount) mkdir -p "$6/usr/local/bin"; ln -s '${etcd}' "$6/usr/local/bin/etcd" ;; unmount) rm -rf "$6" ;; esac`,
+bin=$6/usr/local/bin
+case $4 in mount) mkdir -p "$bin"; ln -s '${etcd}' "$bin/etcd"; ln -s '${etcdutl}' "$bin/etcdutl" ;; unmount) rm -rf "$6" ;; esac`,
   );
-  return root.run([{ role: 'means', action: { kind: 'etcd-founded', node: 'cp-1', peerURL: PEER, image: 'etcd' } }]);
+  return on.run([{ role: 'means', action: { kind: 'etcd-founded', ...member, image: 'etcd' } }]);
 }
 
 const isMarked = (): boolean => existsSync(root.at('state', basename(INIT_MARK)));
@@ -62,6 +67,43 @@ it.each(['overlayfs', 'zfs'])('makes data with which the pod starts, after an in
   try {
     expect(ask('put', 'a', 'b')).toBe('OK\n');
     expect(ask('member', 'list').replace(/^\w+/, '')).toBe(`, started, cp-1, ${PEER}, https://127.0.0.1:2379, false\n`);
+  } finally {
+    await daemons.stopAll();
+  }
+});
+
+it('makes the data of three members apart: two serve together, and the third follows later', async () => {
+  const peers = await Promise.all(
+    [1, 2, 3].map(async (number) => ({ node: `cp-${number}`, peerURL: `http://127.0.0.1:${await freePort()}` })),
+  );
+  const members = peers.map(({ node, peerURL }) => `${node}=${peerURL}`);
+  const roots = peers.map(() => new FakeRoot());
+  onTestFinished(() => roots.forEach((each) => each.remove()));
+  for (const [index, peer] of peers.entries())
+    expect(found('overlayfs', roots[index], { ...peer, members })).toMatchObject({ exitCode: 0, output: [] });
+  const daemons = new Daemons();
+  // As in kubeadm's manifest, each member knows only itself.
+  const start = (index: number): unknown => {
+    const { node, peerURL } = peers[index]!;
+    const own = [`--name=${node}`, `--initial-cluster=${members[index]}`, `--initial-advertise-peer-urls=${peerURL}`];
+    const flags = [...OF_POD, ...own, '--feature-gates=InitialCorruptCheck=true'].map((flag) =>
+      flag.startsWith('--listen-peer-urls') ? `--listen-peer-urls=${peerURL}` : flag,
+    );
+    return daemons.start(etcd, flags, { cwd: roots[index]!.path });
+  };
+  const ask = (index: number, ...words: readonly string[]): string =>
+    execFileSync(etcdctl, [`--endpoints=${CLIENT}`, '--dial-timeout=60s', '--command-timeout=60s', ...words], {
+      cwd: roots[index]!.path,
+      encoding: 'utf8',
+    });
+  try {
+    for (const index of [0, 1]) start(index);
+    expect(ask(0, 'put', 'a', 'b')).toBe('OK\n');
+    start(2);
+    expect(ask(2, 'get', 'a', '--print-value-only')).toBe('b\n');
+    expect(ask(2, 'member', 'list').match(/cp-\d/g)?.toSorted()).toEqual(['cp-1', 'cp-2', 'cp-3']);
+    for (const index of [0, 1, 2])
+      expect(ask(index, 'endpoint', 'status', '-w', 'json')).toMatch(/"storageVersion":"3\./);
   } finally {
     await daemons.stopAll();
   }

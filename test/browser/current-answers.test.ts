@@ -54,7 +54,7 @@ const heading = (page: Page, name: string | RegExp): Locator =>
 const green = (page: Page): Locator => page.locator('h1 .good');
 const reportOf = (...findings: readonly FindingJson[]): ReportJson => withNext(reportJson(findings, []));
 const halfOfRun = (): readonly RunEvent[] =>
-  events.slice(0, events.findLastIndex((event) => event.type === 'step.started' && event.step === 'cp-2/join') + 1);
+  events.slice(0, events.findLastIndex((event) => event.type === 'step.started' && event.step === 'w-1/join') + 1);
 
 /** The simulation has no pods, so the findings are given. Its status is taken once, because these tests ask often. */
 function withFindings(check: () => Promise<ReportJson>, verbs = site.verbs()): FakeVerbs {

@@ -114,12 +114,12 @@ it('follows a cluster from its first plan, through its deployment, to a step tha
   await page.keyboard.press('3');
   await heading(page, 'No runs yet');
   const events = await site.apply();
-  const half = events.findLastIndex((event) => event.type === 'step.started' && event.step === 'cp-2/join') + 1;
+  const half = events.findLastIndex((event) => event.type === 'step.started' && event.step === 'w-1/join') + 1;
   const write = site.journal(3 * MINUTE_MS);
   write(events.slice(0, half));
   await heading(page, 'apply is running');
   await page
-    .getByRole('group', { name: 'cp-2' })
+    .getByRole('group', { name: 'w-1' })
     .getByRole('button', { name: /join.*running/ })
     .waitFor();
   await picture('live-run');

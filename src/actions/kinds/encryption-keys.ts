@@ -81,34 +81,16 @@ export const encryptionKeysKind: Kind<EncryptionKeysAction> = {
     withHost(view, () => ({ encryption: { keys, digest: 'known after the step', loaded: '' } })),
 };
 
-/**
- * The configuration that API servers use to encrypt Secrets, with a key generated on this host.
- * It must exist before the first API server starts.
- */
-export interface EncryptionKeyAction {
-  readonly kind: 'encryption-key';
-  readonly path: string;
-}
-
 const [BEFORE = '', BETWEEN = '', AFTER = ''] = encryptionConfig([{ name: 'MARK', secret: 'MARK' }]).split('MARK');
 const print = (text: string): string => command('printf', '%s', text);
 
-/** Keeps the key out of variables and arguments. */
-const MAKE = `
+/** Shell that prints a configuration with one new key. It keeps the key out of variables and arguments. */
+export const NEW_ENCRYPTION_CONFIG = `
 {
   ${print(`${BEFORE}key-`)}; head -c 4 /dev/urandom | od -An -tx1 | tr -d ' \\n'
   ${print(BETWEEN)}; head -c 32 /dev/urandom | base64 | tr -d '\\n'
   ${print(AFTER)}
 }`.trim();
-
-export const encryptionKeyKind: MeansKind<EncryptionKeyAction> = {
-  words: () => 'make the key that encrypts Secrets',
-  effects: 'none',
-  details: () => ({}),
-  script: ({ path }) => ({
-    shell: `(umask 077; ${MAKE} > "$KW_IN/new")\n${command('kw_put_secret', path, '600', 'root:root')}`,
-  }),
-};
 
 /** A key for Secrets that other control planes get. It is new, or this host already has it. */
 export interface EncryptionSecretAction {

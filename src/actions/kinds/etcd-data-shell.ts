@@ -2,7 +2,7 @@ import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 import { command } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 
-/** The only member of a new etcd cluster. Its data is made before kubeadm writes its manifest. */
+/** A member with which an etcd cluster begins. Its data is made before kubeadm writes its manifest. */
 export interface FirstMember {
   readonly node: string;
   readonly peerURL: string;
@@ -39,11 +39,15 @@ export function openWorkShell({ image }: FirstMember): string {
   ].join('\n');
 }
 
-export const imageProgram = (name: string, ...words: readonly string[]): string =>
+const imageProgram = (name: string, ...words: readonly string[]): string =>
   command(`${IMAGE_DIR}/usr/local/bin/${name}`, ...words);
 
-export function memberFlags({ node, peerURL }: FirstMember): readonly string[] {
-  const cluster = ['--initial-cluster', `${node}=${peerURL}`, '--initial-advertise-peer-urls', peerURL];
+/** `members`: as `NAME=PEER_URL`. Default: only this one. */
+export function memberFlags(
+  { node, peerURL }: FirstMember,
+  members: readonly string[] = [`${node}=${peerURL}`],
+): readonly string[] {
+  const cluster = ['--initial-cluster', members.join(','), '--initial-advertise-peer-urls', peerURL];
   return ['--data-dir', 'data', '--name', node, ...cluster];
 }
 
@@ -56,16 +60,24 @@ export function startEtcdShell(flags: readonly string[]): string {
     'etcd=$!',
     'answers() { kill -0 "$etcd" 2> /dev/null || { tail -n 3 etcd.log; exit 1; }; ' +
       `${command('etcdctl', `--endpoints=${CLIENT}`, 'endpoint', 'health')} > /dev/null 2>&1; }`,
-    `kw_until ${ANSWER_SECONDS} 'etcd answers' answers`,
+    `kw_pause=0.1 kw_until ${ANSWER_SECONDS} 'etcd answers' answers`,
   ].join('\n');
 }
 
 export const askEtcd = (...words: readonly string[]): string =>
   command('etcdctl', `--endpoints=${CLIENT}`, timeFlag('--command-timeout', 600), ...words);
 
-/** Stops that etcd, and moves its data to where the static pod finds it. */
-export const PLACE_DATA_SHELL = `kill "$etcd"; wait "$etcd" 2> /dev/null || :; etcd=
-mv data/member ${ETCD_DATA}/member; sync ${ETCD_DATA}`;
+/** Makes the data of a member from `snapshot.db` in the working directory. */
+export const restoreSnapshotShell = (flags: readonly string[]): string =>
+  `${imageProgram('etcdutl', 'snapshot', 'restore', 'snapshot.db', ...flags)} ` +
+  '> restore.log 2>&1 || { tail -n 3 restore.log; exit 1; }';
+
+export const STOP_ETCD_SHELL = 'kill "$etcd"; wait "$etcd" 2> /dev/null || :; etcd=';
+
+/** Moves the data to where the static pod finds it. */
+export const MOVE_DATA_SHELL = `mv data/member ${ETCD_DATA}/member; sync ${ETCD_DATA}`;
+
+export const PLACE_DATA_SHELL = `${STOP_ETCD_SHELL}\n${MOVE_DATA_SHELL}`;
 
 /**
  * `kw_keep_member FOLDER`: copies the data of the stopped member there, next to the copy of an earlier recovery.

@@ -10,11 +10,11 @@ import { doneIf, DRIFTED_EXIT, inputName, type BlobRef, type Kind } from '../kin
 import { withHost } from '../predict.ts';
 import {
   askEtcd,
-  imageProgram,
   KEEP_MEMBER_SHELL,
   memberFlags,
   openWorkShell,
   PLACE_DATA_SHELL,
+  restoreSnapshotShell,
   startEtcdShell,
   type FirstMember,
 } from './etcd-data-shell.ts';
@@ -84,12 +84,7 @@ function deletePodsShell(waiting: readonly string[]): readonly string[] {
 function restoreShell(action: EtcdRestoredAction): readonly string[] {
   const member = [...memberFlags(action), '--initial-cluster-token', `restored-${action.backup.slice(0, 12)}`];
   const raised = ['--bump-revision', String(action.bumpRevisions), '--mark-compacted'];
-  return [
-    `${imageProgram('etcdutl', 'snapshot', 'restore', 'snapshot.db', ...member, ...raised)} ` +
-      '> restore.log 2>&1 || { tail -n 3 restore.log; exit 1; }',
-    'rm -f snapshot.db',
-    startEtcdShell(member),
-  ];
+  return [restoreSnapshotShell([...member, ...raised]), 'rm -f snapshot.db', startEtcdShell(member)];
 }
 
 export const etcdRestoredKind: Kind<EtcdRestoredAction> = {

@@ -1,6 +1,7 @@
 import { CLUSTER_LINKS, RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
+import { initMarkKey } from '../../facts/founding-record.ts';
 import { hostTraces, initState, joinProbes, joinState, type JoinState } from '../../facts/join-state.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import {
@@ -28,6 +29,7 @@ import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { DRIFTED_EXIT, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { predictedNode, withHost } from '../predict.ts';
 import { AWAIT_SIGNATURE } from './await-signature-shell.ts';
+import { COMMIT_FOUNDER_SHELL, EXPECT_UNSTARTED_SHELL } from './founding-shell.ts';
 import { joinPatchesShell, MEMBER_PATCHES, memberPatchesShell } from './member-patches-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { repeatJoin } from './repeat-join-shell.ts';
@@ -38,7 +40,7 @@ import { recordWith } from '../../util/record-with.ts';
 import { applyOf, NEW_NODE_AGENTS, nodePatch } from '../../facts/writes/api-write.ts';
 import { CA_CHAIN } from '../../model/ca-chain.ts';
 
-/** Shell that unpacks images next to `kubeadm join`, which mostly waits. The action waits for the end. */
+/** Shell that unpacks images next to kubeadm, which mostly waits. The action waits for the end. */
 function unpackMeanwhile(images: readonly string[]): string {
   return `${unpackImagesShell(images)} &
 unpacker=$!
@@ -79,6 +81,13 @@ const detourShell = (node: string): string =>
 export interface KubeadmInitAction {
   readonly kind: 'kubeadm-init';
   readonly node: string;
+  /**
+   * The node is one of the prepared control planes that start a new cluster together. Each `early` one writes the same
+   * shared objects. A `late` one finds them, and leaves them as they are.
+   */
+  readonly founder?: 'early' | 'late';
+  /** Imported images that the first pods need. */
+  readonly firstImages?: readonly string[];
   /** etcd has the data of a backup. kubeadm must not replace its CoreDNS. */
   readonly keepsDns?: true;
   /**
@@ -111,7 +120,7 @@ export interface KubeadmJoinAction {
 export interface KubeadmResetAction {
   readonly kind: 'kubeadm-reset';
   readonly node: string;
-  /** The cluster has only this node, whose `kubeadm init` died. */
+  /** No founder of the cluster has started, or it has only this node, whose `kubeadm init` died. */
   readonly endsCluster: boolean;
 }
 
@@ -141,7 +150,15 @@ export const TIMED_KUBEADM = `${CLEAN_ENVIRONMENT} timeout --foreground -v -k 10
 const RUN = (words: string, kubeadm = `${CLEAN_ENVIRONMENT} kubeadm`): string =>
   `${kubeadm} ${words.replace('CONFIG', '--config "$KW_IN/kubeadm.yaml"')}`;
 
+/** A founder has passed `preflight` in its preparation. Those checks fail once kubeadm has written files. */
+const SKIPPED_BY = {
+  early: '--skip-phases=preflight,show-join-command',
+  late: '--skip-phases=preflight,upload-config,bootstrap-token,addon,show-join-command',
+} as const;
+
 const COMMANDS = {
+  early: RUN(`init CONFIG --skip-token-print ${SKIPPED_BY.early}`),
+  late: RUN(`init CONFIG --skip-token-print ${SKIPPED_BY.late}`),
   init: RUN('init CONFIG --skip-token-print'),
   // With the phase skipped, kubeadm stores that the cluster has no CoreDNS (cmd/init.go).
   // The second command corrects that.
@@ -162,6 +179,10 @@ const setDnsImage = (image: string): string =>
   `[ -z "$(${kubectl('-n', 'kube-system', 'get', 'deployment/coredns', '--ignore-not-found', '-o', 'name')})" ] || ` +
   kubectl('-n', 'kube-system', 'set', 'image', 'deployment/coredns', `coredns=${image}`);
 
+/** The mark is on the disk before kubeadm changes anything. After a power cut, it identifies half-done work. */
+const markShell = (mark: string): string =>
+  `${command('kw_ledger', mark, 'mark')}\n: > ${mark}\nsync ${mark} ${mark.slice(0, mark.lastIndexOf('/'))}`;
+
 function kubeadmScript(
   verb: keyof typeof COMMANDS,
   config: Content,
@@ -171,9 +192,7 @@ function kubeadmScript(
   return {
     shell: [
       kubeadmConfigShell(config),
-      // The mark is on the disk before kubeadm changes anything.
-      // After a power cut, kubewright then recognises its own half-done work.
-      `${command('kw_ledger', mark, 'mark')}\n: > ${mark}\nsync ${mark} ${mark.slice(0, mark.lastIndexOf('/'))}`,
+      verb in SKIPPED_BY ? COMMIT_FOUNDER_SHELL : markShell(mark),
       ...meanwhile,
       COMMANDS[verb],
       ...after,
@@ -291,22 +310,27 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
     members: () => 1,
     untriedWrites: 'the cluster does not run yet',
   },
-  details: ({ config }) => ({
-    command: 'kubeadm init --config kubeadm.yaml --skip-token-print',
+  details: ({ config, founder }) => ({
+    command: `kubeadm init --config kubeadm.yaml --skip-token-print${founder ? ` ${SKIPPED_BY[founder]}` : ''}`,
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
   }),
   probes: () => [...joinProbes, { probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
-  progress: ({ node }, reading) => progressOf[initState(node, reading)],
-  script: ({ config, keepsDns, dnsImage, etcdImage }) =>
-    kubeadmScript(keepsDns === true ? 'init without DNS' : 'init', config, {
-      meanwhile: [memberPatchesShell(etcdImage)],
+  progress: ({ node, founder }, reading) => {
+    // The shared objects may be those of another founder, so only the mark shows whether this one has finished.
+    const mark = founder && reading.read(initMarkKey);
+    return mark?.state === 'known' && mark.value !== '' ? 'partial' : progressOf[initState(node, reading)];
+  },
+  script: ({ config, founder, firstImages = [], keepsDns, dnsImage, etcdImage }) =>
+    kubeadmScript(founder ?? (keepsDns === true ? 'init without DNS' : 'init'), config, {
+      meanwhile: [memberPatchesShell(etcdImage), ...(firstImages.length === 0 ? [] : [unpackMeanwhile(firstImages)])],
       after: [`rm -rf ${MEMBER_PATCHES}`, ...(dnsImage === undefined ? [] : [setDnsImage(dnsImage)])],
     }),
   predict: (action, view) => {
     const { host } = withHost(view, (facts) =>
       joinedHost({ ...facts, files: { ...facts.files, [SUPER_ADMIN_CONF]: LATER } }, 'control-plane'),
     );
-    return { host, cluster: known(initialCluster(action)) };
+    const begun = action.founder !== undefined && view.cluster.state === 'known' ? view.cluster.value : undefined;
+    return { host, cluster: known(begun ? joinedCluster(begun, action.node, 'control-plane') : initialCluster(action)) };
   },
 };
 
@@ -368,12 +392,13 @@ export const kubeadmResetKind: Kind<KubeadmResetAction> = {
   details: () => ({ command: 'kubeadm reset --force --skip-phases=remove-etcd-member' }),
   probes: () => joinProbes,
   progress: (_action, reading) => RESET_PROGRESS[hostTraces(reading)],
-  script: ({ node }) => ({
+  script: ({ node, endsCluster }) => ({
     shell: [
       // The plan may be old, because somebody was asked before the run.
       // The script cleans only half-done work of kubewright.
       `[ -e ${INIT_MARK} ] || [ -e ${JOIN_MARK} ] || ` +
         `{ printf '%s has joined since the plan was made\\n' ${quote(node)}; exit ${DRIFTED_EXIT}; }`,
+      ...(endsCluster ? [EXPECT_UNSTARTED_SHELL] : []),
       // No etcd member depends on this data any more. An earlier step removed the member and checked that it is gone.
       `${CLEAN_ENVIRONMENT} kubeadm reset --force ` +
         `--skip-phases=remove-etcd-member --cri-socket unix://${RUNTIME_SOCKET}`,

@@ -137,7 +137,7 @@ export interface ReadFilesAction {
 
 /** Recognises files by the names that kubeadm and Kubespray give them. */
 function valueOfFile(path: string): ReportedKind {
-  if (path === ENCRYPTION_CONFIG) return 'encryption-config';
+  if (path.endsWith(ENCRYPTION_CONFIG.slice(ENCRYPTION_CONFIG.lastIndexOf('/')))) return 'encryption-config';
   if (path.endsWith('.key') || path.endsWith('-key.pem')) return 'private-key';
   return path.endsWith('.pub') ? 'public-keys' : 'certificates';
 }

@@ -150,7 +150,14 @@ const byKind: AnyFields<ActionKind> = {
   }),
   'endpoint-absent': fc.record({ node, address: fc.constantFrom('10.0.0.1', 'fd00::1') }),
   'etcd-set-aside': fc.record({ node, directory: path }),
-  'encryption-key': fc.record({ path }),
+  'cluster-keys': fc.record(
+    {
+      config: content,
+      files: fc.array(fc.record({ path, slot }), { minLength: 1, maxLength: 3 }),
+      ca: fc.record({ certificate: slot, key: slot }),
+    },
+    { requiredKeys: ['config', 'files'] },
+  ),
   'encryption-keys': fc.record(
     {
       path,
@@ -181,7 +188,18 @@ const byKind: AnyFields<ActionKind> = {
     keepsOnly: fc.constant('before-1.37.2-'),
     canWait: fc.constant(true as const),
   }),
-  'etcd-founded': fc.record({ node, peerURL: node.map((name) => `https://${name}.example:2380`), image: word }),
+  'etcd-founded': fc.record({
+    node,
+    peerURL: node.map((name) => `https://${name}.example:2380`),
+    image: word,
+    members: fc.array(word, { minLength: 1, maxLength: 3 }),
+  }),
+  'founder-prepared': fc.record({
+    node,
+    config: content,
+    members: fc.array(node, { minLength: 1, maxLength: 3 }),
+    fixed: fc.record({ 'metadata.name': word }),
+  }),
   'etcd-restored': fc.record({
     node,
     peerURL: node.map((name) => `https://${name}.example:2380`),
@@ -224,7 +242,10 @@ const byKind: AnyFields<ActionKind> = {
   'kube-proxy-rules': fc.record({ mode: fc.constantFrom(...kubeProxyModes), image: word }),
   'kube-proxy-switched': fc.record({ node }),
   'kubeadm-addon': fc.record({ addon: fc.constantFrom('coredns', 'kube-proxy'), config: content }),
-  'kubeadm-init': fc.record({ node, config: content }),
+  'kubeadm-init': fc.record(
+    { node, config: content, founder: fc.constantFrom('early', 'late') },
+    { requiredKeys: ['node', 'config'] },
+  ),
   'kubeadm-join': fc.record({
     node,
     role: fc.constantFrom('control-plane', 'worker'),

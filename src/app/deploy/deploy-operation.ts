@@ -95,8 +95,8 @@ export function deployOperation(
       await pins?.beforeRun();
       if (planned.loaded.edited !== undefined) await (await verbs.editedFile()).saveEditedFile(planned.loaded);
     },
-    afterRun: async ({ refused, json, afterRun }) => {
-      const isLast = json.stages === undefined && json.isRepair === undefined && until === undefined;
+    afterRun: async ({ refused, json, onlyFounds, afterRun }) => {
+      const isLast = json.stages === undefined && !json.isRepair && !onlyFounds && until === undefined;
       if (refused.length === 0 && isLast) await pins?.afterRun();
       await afterRun?.();
     },
@@ -151,7 +151,7 @@ function isWorthVerifying(planned: PlannedCluster): boolean {
   const changes = json.steps.length > 0 || repaired.length > 0;
   // The faults of a plan with skipped steps are known, and the checks would wait for those that they cannot leave out.
   const staysBroken = refused.length > 0 && hasFaultsBeyondDown(planned);
-  return changes && json.isRepair === undefined && !staysBroken && !awaitsNetworkPlugin(planned);
+  return changes && !json.isRepair && !planned.onlyFounds && !staysBroken && !awaitsNetworkPlugin(planned);
 }
 
 function hasFaultsBeyondDown(planned: PlannedCluster): boolean {

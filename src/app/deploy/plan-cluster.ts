@@ -136,6 +136,8 @@ async function planChanges(start: Start, context: PlanContext): Promise<PlannedC
   );
 }
 
+const ONLY_FOUNDS = 'the creation of the cluster was interrupted. This plan finishes it, and apply then plans the rest';
+
 /** Plans for exactly the version in `loaded`. */
 async function planVersion(
   { loaded, source }: Pick<Stage, 'loaded' | 'source'>,
@@ -162,6 +164,7 @@ async function planVersion(
   const answer = planDeploy(input);
   refuseWhatCannotBe(loaded, snapshot, answer);
   checkWellFormed(answer.plan, new Set(addons.given.keys()));
+  if (answer.onlyFounds) context.onProgress(ONLY_FOUNDS);
 
   // 7. Find the harm that needs `--allow`.
   const intends = intendedHarm(answer.changes, context);
@@ -212,6 +215,7 @@ async function planVersion(
     given: addons.given,
     refused: answer.refused,
     ...(answer.isStopped && { isStopped: true }),
+    ...(answer.onlyFounds && { onlyFounds: true }),
     addonPins: addons.pins,
     artifacts: filesOf(addons.obtained),
   };

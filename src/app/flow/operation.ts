@@ -22,7 +22,10 @@ export interface Operation<P extends RunnablePlan> {
   readonly verify?: (planned: P) => Verify | 'off' | undefined;
   /** Plans again after an upgrade has reached a version on its way. Without it, the operation ends after one plan. */
   readonly planNext?: ((reached: string) => Promise<P>) | undefined;
-  /** Plans again after a plan that only repairs, also if it has failed. Without it, the operation ends after the repair. */
+  /**
+   * Plans again after a plan that only finishes a founding, or only repairs. A repair may have failed.
+   * Without it, the operation ends after that plan.
+   */
   readonly planRest?: ((repair: P, result: RunResult, reached?: string) => Promise<P>) | undefined;
 }
 

@@ -85,11 +85,12 @@ async function runPlans<P extends RunnablePlan>(
   };
   const goOn = async (planned: P, outcome: VerifiedOutcome, reached?: string): Promise<OperationEnd<P>> => {
     const { planNext, planRest } = operation;
-    if (planned.json.isRepair && planRest !== undefined) {
-      requester.onProgress('the repair has ended. Planning the rest');
+    const first = firstPartOf(planned, outcome);
+    if (first !== undefined && planRest !== undefined) {
+      requester.onProgress(`${first.ended}. Planning the rest`);
       const rest = await planRest(planned, outcome, reached)
         .then(checked)
-        .catch(stoppedAfter('a repair has run, and the rest stopped'));
+        .catch(stoppedAfter(`${first.hasRun}, and the rest stopped`));
       return carryOut(rest, reached, outcome);
     }
     const [version = '', next] = planned.json.stages ?? [];
@@ -100,6 +101,16 @@ async function runPlans<P extends RunnablePlan>(
     return carryOut(await planNext(version).then(checked).catch(stopped), version);
   };
   return carryOut(await operation.plan().then(checked));
+}
+
+/** Words for a plan that had to run before the rest could be planned. */
+function firstPartOf(
+  { json, onlyFounds }: RunnablePlan,
+  { stepsRun }: VerifiedOutcome,
+): { readonly ended: string; readonly hasRun: string } | undefined {
+  if (json.isRepair) return { ended: 'the repair has ended', hasRun: 'a repair has run' };
+  const started = 'the control planes have started';
+  return onlyFounds && stepsRun > 0 ? { ended: started, hasRun: started } : undefined;
 }
 
 type Asker = Pick<Runner, 'fleet' | 'signal'>;

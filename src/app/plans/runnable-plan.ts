@@ -44,6 +44,8 @@ export interface RunnablePlan {
   readonly intends?: readonly Harm[];
   /** The command has called `judgeEffects` already, so that its preview can list the harm and the flags. */
   readonly isJudged?: true;
+  /** The plan only finishes the start of a new cluster. If it succeeds, the command plans the rest. */
+  readonly onlyFounds?: true;
   /** Values of slots that no step provides: the user's own secrets. */
   readonly given?: ReadonlyMap<SlotId, Uint8Array>;
 }

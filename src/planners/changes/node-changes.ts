@@ -48,13 +48,17 @@ const withoutNodeKey = clusterKey('etcd members that are down and have no Node',
 
 /**
  * A cloud controller deletes the Node of a machine that has vanished, and people delete that of a reinstalled one.
- * A control plane is then still a member of etcd.
+ * A control plane is then still a member of etcd. So is a founder that was lost before it had a Node, and before the
+ * cluster had its record.
  */
 function vanishedMembers(nodes: readonly ClusterNode[], board: DraftBoard): readonly Member[] {
-  const [isInCloud, cluster] = [appliedSettings(board)?.cloudProvider !== undefined, board.peek()];
+  const [applied, cluster] = [appliedSettings(board), board.peek()];
+  const isInCloud = applied?.cloudProvider !== undefined;
   if (!isInCloud && (cluster.state !== 'known' || downWithoutNode(cluster.value).length === 0)) return [];
   const isGone = (name: string): boolean =>
-    nodes.some((node) => node.name === name) ? hostTraces(board.reading(toHostId(name))) === 'none' : isInCloud;
+    nodes.some((node) => node.name === name)
+      ? hostTraces(board.reading(toHostId(name))) === 'none'
+      : isInCloud || applied === undefined;
   const names = (board.read(undefined, withoutNodeKey) ?? []).filter(isGone);
   return names.map((name) => ({ name, isControlPlane: true, internalIPs: [], wasLeaving: false, hasVanished: true }));
 }

@@ -1,3 +1,4 @@
+import { initMarkKey, parseFounding } from '../../facts/founding-record.ts';
 import { initState } from '../../facts/join-state.ts';
 import { componentOf, valueOf } from '../../facts/machine/components.ts';
 import type { AddressFact, MachineFacts } from '../../facts/machine/machine-facts.ts';
@@ -13,19 +14,15 @@ import type { DraftBoard } from '../board/draft-board.ts';
 import { hostIdOfNode } from '../planning/planning.ts';
 import type { Restoration } from '../planning/restoration.ts';
 import { unfinishedRestore } from '../restore/unfinished-restore.ts';
+import { unfinishedFounding, type UnfinishedFounding, type Unobserved } from './unfinished-founding.ts';
 
-export type Start = { readonly init: NodeContext } | { readonly running: true } | Unobserved;
-
-interface Unobserved {
-  readonly unobserved: string;
-  /** What to do, if the cause is known. */
-  readonly way?: string;
-}
+export type Start =
+  /** A new cluster begins on these control planes: on all, or on one if it comes from a backup. */
+  { readonly creators: readonly NodeContext[] } | UnfinishedFounding | { readonly running: true } | Unobserved;
 
 /**
- * Decides whether there is a cluster. kubewright creates one if all control planes are bare. A single one of them may
- * have an init by kubewright that did not succeed (its mark is there).
- * Everything else may be a cluster that is down, and is left alone.
+ * Decides whether there is a cluster. kubewright creates one if all control planes are bare, or have only the mark and
+ * the remains of an attempt that may start over. Everything else may be a cluster that is down, and is left alone.
  */
 export function decideStart(
   board: DraftBoard,
@@ -33,24 +30,44 @@ export function decideStart(
   { snapshot, restoration }: { readonly snapshot: Snapshot; readonly restoration?: Restoration | undefined },
 ): Start {
   const controlPlanes = contexts.filter(({ node }) => node.role === 'control-plane');
+  const isRestore = restoration !== undefined;
+  const founding = isRestore ? undefined : unfinishedFounding(board, controlPlanes, snapshot.cluster);
+  if (founding !== undefined) return founding;
   const states = controlPlanes.map((context) => ({
     context,
     state: initState(context.node.name, board.reading(hostIdOfNode(context))),
   }));
-  const begun = states.filter(({ state }) => state === 'partial');
+  const traced = states.filter(({ state }) => state !== 'absent');
+  const begun = traced.flatMap(({ context, state }) =>
+    state === 'partial' && mayStartOver(board, context) ? context : [],
+  );
   const [only] = begun;
   if (snapshot.cluster.state === 'known') {
-    const isOthers = Object.keys(snapshot.cluster.value.nodes).some((name) => name !== only?.context.node.name);
-    return only !== undefined && begun.length === 1 && !isOthers ? { init: only.context } : { running: true };
+    const isOthers = Object.keys(snapshot.cluster.value.nodes).some((name) => name !== only?.node.name);
+    const isAlone = begun.length === 1 && !isOthers && (isRestore || traced.length === 1);
+    return isAlone ? creatorsOf(controlPlanes, begun, isRestore) : { running: true };
   }
-  const unfinished = restoration === undefined ? unfinishedRestore(board, controlPlanes) : undefined;
+  const unfinished = isRestore ? undefined : unfinishedRestore(board, controlPlanes);
   if (unfinished !== undefined) return { unobserved: unfinished };
   const unseen = states.find(({ state }) => state === 'unknown');
   if (unseen !== undefined)
     return { unobserved: `${unseen.context.node.name} could not be checked, and may have a cluster` };
-  const traced = states.filter(({ state }) => state !== 'absent');
-  if (traced.length === 0) return initOn(controlPlanes);
-  if (traced.length === 1 && only !== undefined) return { init: only.context };
+  if (traced.length === begun.length && (!isRestore || begun.length <= 1))
+    return creatorsOf(controlPlanes, begun, isRestore);
+  return whySilent(board, { controlPlanes, traced }, snapshot);
+}
+
+function mayStartOver(board: DraftBoard, context: NodeContext): boolean {
+  const text = board.read(hostIdOfNode(context), initMarkKey) ?? '';
+  return text === '' || parseFounding(text)?.stage === 'prepared';
+}
+
+interface Silent {
+  readonly controlPlanes: readonly NodeContext[];
+  readonly traced: readonly { readonly context: NodeContext }[];
+}
+
+function whySilent(board: DraftBoard, { controlPlanes, traced }: Silent, snapshot: Snapshot): Unobserved {
   const moved = movedWords(controlPlanes, snapshot);
   if (moved !== undefined) return { unobserved: moved.why, way: moved.way };
   const causes = traced.flatMap(({ context }) => whyApiDown(context.node.name, board.reading(hostIdOfNode(context))));
@@ -61,10 +78,10 @@ export function decideStart(
   };
 }
 
-/** Any control plane will do. Nodes are sorted by name, so their order in the file does not matter. */
-function initOn(controlPlanes: readonly NodeContext[]): Start {
-  const [first] = controlPlanes;
-  return first === undefined ? { unobserved: 'the file has no control plane' } : { init: first };
+/** Any control plane will do for a backup. Nodes are sorted by name, so their order in the file does not matter. */
+function creatorsOf(controlPlanes: readonly NodeContext[], begun: readonly NodeContext[], isRestore: boolean): Start {
+  if (controlPlanes.length === 0) return { unobserved: 'the file has no control plane' };
+  return { creators: isRestore ? [...begun, ...controlPlanes].slice(0, 1) : controlPlanes };
 }
 
 /** A control plane whose machine has lost the address with which it joined. */

@@ -8,6 +8,7 @@ import type { QuorumNotes } from '../changes/check-quorum.ts';
 import type { Planning } from '../planning/planning.ts';
 import type { UpgradeChoices } from '../upgrade/plan-upgrade.ts';
 import type { ChangedKey } from '../changes/changed-key.ts';
+import type { UnfinishedFounding } from './unfinished-founding.ts';
 
 /** Nodes that leave, grouped by the way they leave. */
 interface Departures {
@@ -35,8 +36,10 @@ export interface Deployment {
   readonly isRunning: boolean;
   /** The run has `--until`. */
   readonly isTrial: boolean;
-  /** The control plane that creates the cluster. */
-  readonly creator: NodeContext | undefined;
+  /** The control planes that create the cluster. A restore has only one. */
+  readonly creators: readonly NodeContext[];
+  /** Set if an earlier run has begun to start the cluster. */
+  readonly founding: UnfinishedFounding | undefined;
   readonly hosts: readonly HostFacts[];
   readonly leaving: Departures;
   /** Set if a part of the cluster has another version than the file. */

@@ -179,7 +179,7 @@ it('joins a control plane to such a cluster as the others have joined', () => {
 it('gives the newest defaults to each control plane of a new cluster, whenever it joins', () => {
   const of = (snapshot: Snapshot, name: string): readonly string[] =>
     actionsOf(snapshot).filter((action) => action.startsWith(`${name}/`) && isHardening(action));
-  const first = of(bareMachines(cluster), 'cp-3');
+  const first = of(bareMachines(cluster), 'cp-3').map((action) => action.replace(/\/(keys-and-data|init):/, '/join:'));
   expect(first).toEqual([
     'cp-3/prepare: file /etc/kubewright/api-server/audit-policy.yaml',
     'cp-3/prepare: file /etc/kubewright/api-server/admission.yaml',

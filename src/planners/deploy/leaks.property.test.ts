@@ -1,8 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { HostFacts, PlatformFacts } from '../../facts/host-facts.ts';
-import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
-import { INIT_MARK } from '../../shell/remote-paths.ts';
 import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
@@ -57,14 +55,6 @@ function marksOf({ name, address, labels, taints, kubelet }: NodeEntry): readonl
   ];
 }
 
-const isFileOfAdmin = { type: 'file', sha256: 'x', sizeBytes: 1, mode: '600', owner: 'root:root' } as const;
-
-/** An init died on this node, so it starts again there. */
-const begunOn = (snapshot: Snapshot, name: string): Snapshot =>
-  withHost(snapshot, name, ({ files }) => ({
-    files: { ...files, [ADMIN_CONF]: isFileOfAdmin, [INIT_MARK]: isFileOfAdmin },
-  }));
-
 /** Facts of a host that affect its settings, without those from which all nodes decide together (facts/decisions). */
 const anyTraits: fc.Arbitrary<Partial<PlatformFacts>> = fc.record({
   cgroup: fc.constantFrom('v1', 'v2'),
@@ -86,15 +76,11 @@ const rules = {
       const shared = sharedBytes(plan(cluster, snapshot));
       return entry.nodes.flatMap(marksOf).every((mark) => !shared.includes(mark));
     }),
-  'shared state is the same bytes whoever begins': (plan: Planner) =>
-    fc.property(anySituation, ({ entry, cluster, snapshot }) => {
-      const beginners = entry.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
-      const shared = beginners.map((name) => {
-        const made = plan(cluster, begunOn(snapshot, name));
-        if (!made.steps.some(({ id }) => id === `${name}/init`)) throw new Error(`${name} does not begin`);
-        return sharedBytes(made);
-      });
-      return new Set(shared).size === 1;
+  'shared state is the same bytes whichever founder writes it': (plan: Planner) =>
+    fc.property(anySituation, ({ cluster, snapshot }) => {
+      const { steps, texts } = plan(cluster, snapshot);
+      const inits = steps.filter(({ id }) => id.endsWith('/init'));
+      return new Set(inits.map((init) => sharedBytes({ steps: [init], texts }))).size === 1;
     }),
   'shared state is the same bytes whatever one host is': (plan: Planner) =>
     fc.property(anySituation, fc.nat(), anyTraits, ({ entry, cluster, snapshot }, index, traits) => {
@@ -162,7 +148,7 @@ describe.each(Object.entries(rules))('%s', (_rule, property) => {
 });
 
 /**
- * A planner with a leak. `change` gets each text of the plan, the node on which init runs, and the facts of its host.
+ * A planner with a leak. `change` gets each text of the plan, the first founder, and the facts of its host.
  */
 function leaking(change: (text: string, init: NodeEntry, host: HostFacts) => string): Planner {
   return (cluster, snapshot) => {
@@ -195,11 +181,23 @@ const mutants: readonly (readonly [leak: string, planner: Planner, rule: keyof t
     'no value of a node in shared state',
   ],
   [
-    'controlPlaneEndpoint is the init node',
-    leaking((text, { address }) =>
-      text.replace(/^controlPlaneEndpoint: .*$/m, `controlPlaneEndpoint: ${address}:6443`),
-    ),
-    'shared state is the same bytes whoever begins',
+    'controlPlaneEndpoint is each founder itself',
+    (cluster, snapshot) => {
+      const plan = planner(cluster, snapshot);
+      const own = (text: string): string => `${/advertiseAddress: (.*)/.exec(text)?.[1]}:6443`;
+      const texts: Record<string, string> = { ...plan.texts };
+      const steps = plan.steps.map((step) => ({
+        ...step,
+        actions: step.actions.map(({ role, action }) => {
+          if (action.kind !== 'kubeadm-init' || 'slot' in action.config) return { role, action };
+          const text = action.config.map((part) => ('text' in part ? plan.texts[part.text] : '')).join('');
+          texts[step.id] = text.replace(/(?<=^controlPlaneEndpoint: ).*$/m, own(text));
+          return { role, action: { ...action, config: [{ text: step.id }] } };
+        }),
+      }));
+      return { ...plan, steps, texts };
+    },
+    'shared state is the same bytes whichever founder writes it',
   ],
   [
     'controlPlaneEndpoint is the init node, by its mark',

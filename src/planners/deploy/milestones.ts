@@ -31,7 +31,7 @@ export interface Milestones {
   /** Steps in which members admit new nodes. */
   readonly firewalls: StepsByNode;
   readonly prepared: ReadonlyMap<string, Preparation>;
-  readonly creation: Creation | undefined;
+  readonly creation: Creation;
   /** Nodes that were members before the run, and stay. */
   readonly members: readonly NodeContext[];
   readonly joining: readonly NodeContext[];

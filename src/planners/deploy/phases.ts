@@ -1,7 +1,7 @@
 import type { Deployment } from './deployment.ts';
 import type { Reached } from './milestones.ts';
 import { clearEtcd, disarmEtcd } from './phases/clear-etcd.ts';
-import { create, prepare } from './phases/create.ts';
+import { create, finishFounding, prepare } from './phases/create.ts';
 import { endDnsCache, startDnsCache } from './phases/dns-cache.ts';
 import { finishNodes } from './phases/finish-nodes.ts';
 import { finishRollouts } from './phases/finish-rollouts.ts';
@@ -47,6 +47,7 @@ class Phases<Before extends object> {
 
 /** Drafts all steps of a deployment. Steps of different phases run at the same time unless one needs the other. */
 export function planPhases(deployment: Deployment): Reached<'unstarted'> {
+  if (deployment.founding !== undefined) return finishFounding(deployment, deployment.founding);
   const machines = new Phases(deployment, {})
     .next(clearEtcd)
     .next(removeDead)
@@ -54,7 +55,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(widenKubeletFilters)
     .next(prepare);
   // A cluster that cannot be observed may still exist, so nothing more is known.
-  if (!deployment.isRunning && deployment.creator === undefined) return machines.reached;
+  if (!deployment.isRunning && deployment.creators.length === 0) return machines.reached;
   return machines
     .next(create)
     .next(serveApi)

@@ -59,9 +59,9 @@ describe('a plan from machines on which nothing is installed', () => {
         const { plan, refused, unsupported, unobserved } = planDeploy(inputFor(cluster, snapshot));
         expect(checkPlan(plan, references)).toEqual([]);
         expect({ refused, unsupported, unobserved }).toEqual({ refused: [], unsupported: [], unobserved: undefined });
-        expect(plan.steps.filter(({ id }) => id.endsWith('/init'))).toHaveLength(1);
-        for (const { name } of cluster.nodes)
-          expect(plan.steps.some(({ id }) => id === `${name}/join` || id === `${name}/init`)).toBe(true);
+        expect(plan.steps.flatMap(({ id }) => (/\/(init|join)$/.test(id) ? id : [])).toSorted()).toEqual(
+          cluster.nodes.map(({ name, role }) => `${name}/${role === 'worker' ? 'join' : 'init'}`).toSorted(),
+        );
       }),
       RUNS,
     );

@@ -18,10 +18,10 @@ import type { ArtifactRefs } from '../planning/artifact-refs.ts';
 import { rollbackIn, type Change, type Unsupported } from '../changes/change.ts';
 import { sortChanges } from '../changes/sort-changes.ts';
 import { type LeftOut, type Removal, addressOf } from '../changes/departures.ts';
-import { wantedDefaults } from '../changes/cluster-record.ts';
+import { appliedSettings, wantedDefaults } from '../changes/cluster-record.ts';
 import { listChanges } from '../changes/list-changes.ts';
 import { checkQuorum, expectedMembers, type QuorumNotes } from '../changes/check-quorum.ts';
-import { departuresOf } from './deployment.ts';
+import { departuresOf, type Deployment } from './deployment.ts';
 import { planPhases } from './phases.ts';
 import type { DraftBoard, RefusedStep } from '../board/draft-board.ts';
 import { patchPaths } from '../documents/patches.ts';
@@ -105,6 +105,8 @@ export interface DeployAnswer {
   readonly unstarted: readonly UnstartedMember[];
   /** Risks that the user should know before the run. */
   readonly risks: readonly string[];
+  /** The plan only finishes the start of a new cluster. All else needs another plan afterwards. */
+  readonly onlyFounds?: true;
   /** Set if the cluster could not be observed but may exist. Nothing may run then. */
   readonly unobserved: string | undefined;
   /** What to do then, if the cause is known. */
@@ -167,7 +169,7 @@ export function deployProbes({ cluster, ...input }: Omit<DeployInput, 'snapshot'
   return [...board.probes(), ...startProbes, ...ofApply];
 }
 
-/** Two nodes of each sort, so that one joins another. A thousand similar workers need the same probes. */
+/** Two nodes of each sort, so that each has a peer. A thousand similar workers need the same probes. */
 function twoOfEachSort(nodes: Cluster['nodes']): Cluster['nodes'] {
   const seen = new Map<string, number>();
   return nodes.filter(({ name, role, labels, taints, args, system }) => {
@@ -196,7 +198,7 @@ function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> =
   const held = heldNodes(cluster.nodes, snapshot);
   // All this comes before the first draft, because drafts change the predicted facts.
   const listing = { isRunning, held, removed: namedForRemoval(input), release: input.release };
-  const changes = 'unobserved' in start ? [] : listChanges(cluster, board, listing);
+  const changes = isRunning || 'creators' in start ? listChanges(cluster, board, listing) : [];
   const trusted = isRunning ? snapshot.cluster : undefined;
   const { removals, unsupported, leftOut } = sortChanges(changes, board, { cluster, trusted, dead, reinstalled });
   const account = takeAccount(board, cluster, input, {
@@ -208,7 +210,7 @@ function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> =
     hopeless,
   });
   board.enforce(account);
-  const planning = planningOf(input, board, start, isRunning ? readAuthority(board, contexts, snapshot) : undefined);
+  const planning = planningOf(input, board, start, authorityAt(start, board, contexts, snapshot));
   const standingOf = ({ node }: NodeContext): Standing['is'] => account.standingOf(node.name).is;
   const notes: QuorumNotes = {
     refused: [
@@ -237,7 +239,7 @@ function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> =
     staying,
     isRunning,
     isTrial: until !== undefined,
-    creator: 'init' in start ? start.init : undefined,
+    ...beginningOf(start),
     hosts: knownHosts(snapshot).map(([, facts]) => facts),
     leaving,
     upgrade: isUpgrade ? { rollout: cluster.rollout, backFrom: rollbackIn(changes)?.from } : undefined,
@@ -254,8 +256,28 @@ function draftDeploy(given: DeployInput, hopeless: ReadonlyMap<string, string> =
     unstarted,
     unsupported: [...unsupported, ...notes.refused],
     risks: [...notes.risks, ...board.rule.retried.map(retryWords)],
-    ...('unobserved' in start ? { unobserved: start.unobserved, wayToObserve: start.way } : { unobserved: undefined }),
+    ...answerOf(start),
   };
+}
+
+const beginningOf = (start: Start): Pick<Deployment, 'creators' | 'founding'> => ({
+  creators: 'creators' in start ? start.creators : [],
+  founding: 'unfinished' in start ? start : undefined,
+});
+
+function answerOf(start: Start): Pick<DeployAnswer, 'unobserved' | 'wayToObserve' | 'onlyFounds'> {
+  if ('unobserved' in start) return { unobserved: start.unobserved, wayToObserve: start.way };
+  return { unobserved: undefined, ...('unfinished' in start && { onlyFounds: true }) };
+}
+
+function authorityAt(
+  start: Start,
+  board: DraftBoard,
+  contexts: readonly NodeContext[],
+  snapshot: Snapshot,
+): Planning['ca'] {
+  if ('unfinished' in start) return readAuthority(board, start.unfinished, snapshot);
+  return 'running' in start ? readAuthority(board, contexts, snapshot) : undefined;
 }
 
 const namedForRemoval = ({ allowed = [], dead = new Set() }: DeployInput): ReadonlySet<string> =>
@@ -264,7 +286,7 @@ const namedForRemoval = ({ allowed = [], dead = new Set() }: DeployInput): Reado
 function planningOf(input: DeployInput, board: DraftBoard, start: Start, ca: Planning['ca']): Planning {
   const { cluster, artifacts, release, isContent = () => false } = input;
   const { wide } = cluster;
-  const restoration = 'init' in start ? input.restoration : undefined;
+  const restoration = 'creators' in start ? input.restoration : undefined;
   const defaults = restoration?.defaults ?? defaultsFrom(board, start, wide);
   return {
     wide,
@@ -295,8 +317,9 @@ export function planningOfRunning(given: DeployInput): Planning | undefined {
 
 /** A cluster that cannot be observed gets no new defaults, because nothing runs there. */
 function defaultsFrom(board: DraftBoard, start: Start, wide: ClusterWide): Features {
-  if ('running' in start) return wantedDefaults(board, wide);
-  return 'init' in start ? ALL_FEATURES : NO_FEATURES;
+  if ('unobserved' in start) return NO_FEATURES;
+  const hasOwn = 'running' in start || ('unfinished' in start && appliedSettings(board) !== undefined);
+  return hasOwn ? wantedDefaults(board, wide) : ALL_FEATURES;
 }
 
 /** The parts of the plan for these machines. It needs only their artifacts. */
@@ -314,7 +337,7 @@ export function plannedDefaults({
   return defaultsFrom(board, decideStart(board, contexts, { snapshot, restoration }), cluster.wide);
 }
 
-/** Whether the plan for these machines runs `kubeadm init`. */
+/** Whether the plan for these machines begins a cluster. */
 export function plansInit({
   cluster,
   restoration,
@@ -322,7 +345,7 @@ export function plansInit({
 }: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): boolean {
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board, snapshot } = beginBoard({ ...input, restoration }, contexts);
-  return 'init' in decideStart(board, contexts, { snapshot, restoration });
+  return 'creators' in decideStart(board, contexts, { snapshot, restoration });
 }
 
 /**

@@ -15,9 +15,8 @@ export function readAuthority(
   contexts: readonly NodeContext[],
   { cluster }: Snapshot,
 ): Reported<'certificates'> | undefined {
-  if (cluster.state !== 'known') return undefined;
   const hostIds = new Set([
-    cluster.value.via,
+    ...(cluster.state === 'known' ? [cluster.value.via] : []),
     ...contexts.filter(({ node }) => node.role === 'control-plane').map(hostIdOfNode),
   ]);
   for (const hostId of hostIds) {

@@ -52,7 +52,7 @@ export interface Preparation {
  * to the other workers in batches.
  * So does a change that can lock kubewright out, and one new machine of each pool gets that before the others.
  * If such a change fails on one node, it does not reach the later ones.
- * `creator` is the node on which `kubeadm init` will run.
+ * `creator` is the node on which a backup will be restored.
  */
 export function planPrepares(
   planning: Planning,

@@ -1,5 +1,5 @@
 import type { Action } from '../../actions/action.ts';
-import { CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import {
@@ -16,7 +16,7 @@ import {
 } from '../../model/ca-chain.ts';
 import type { Cluster, ClusterWide, NodeContext } from '../../model/cluster.ts';
 import { slotId, type Planned, type Slot } from '../../plan/plan.ts';
-import { goal, means } from '../board/step-types.ts';
+import { goal } from '../board/step-types.ts';
 import type { Unsupported } from '../changes/change.ts';
 import { API_PROXY_CA } from '../files/api-proxy.ts';
 import { fileOfNode } from '../machine/file-of-node.ts';
@@ -122,13 +122,4 @@ export function unusedChain(found: readonly string[], wanted: readonly string[])
   const flag = `--root-ca-file=${CA_CHAIN}`;
   if (!found.includes(flag) || wanted.includes(flag)) return [];
   return [goal({ kind: 'absent', path: CA_CHAIN, because: 'the CA is self-signed', secret: false })];
-}
-
-/** `kubeadm init` keeps a CA that it finds, and makes the others. */
-export function companyCaActions({ wide }: Planning): readonly Planned<Action>[] {
-  if (wide.companyCa === undefined) return [];
-  return [
-    means({ kind: 'place-secret', path: `${PKI_DIR}/ca.key`, slot: COMPANY_CA_SLOTS.key }),
-    means({ kind: 'place-secret', path: CLUSTER_CA, slot: COMPANY_CA_SLOTS.certificate }),
-  ];
 }

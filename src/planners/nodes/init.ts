@@ -6,8 +6,7 @@ import { CLUSTER_CA, SUPER_ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Content, Planned } from '../../plan/plan.ts';
-import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
-import { after, type StepHandle, type SomeStep, type DraftNeed } from '../board/step-handle.ts';
+import { after, type StepHandle, type SomeStep, type DraftNeed, type StepsByNode } from '../board/step-handle.ts';
 import { TOKEN_MARK, initConfiguration, nodeRemarks } from '../documents/kubeadm-node.ts';
 import { clusterConfiguration, kubeProxyConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { nodeText, sharedText } from '../documents/shared-text.ts';
@@ -27,40 +26,82 @@ import { sharedSecrets } from './shared-secrets.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import { etcdOf } from '../../catalogue/etcd-patches.ts';
 import { etcdImageOf } from './join.ts';
-import { chainActions, companyCaActions } from './company-ca.ts';
+import { chainActions } from './company-ca.ts';
+import type { KubeadmInitAction } from '../../actions/kinds/kubeadm.ts';
+import type { Restoration } from '../planning/restoration.ts';
 
 const TOKEN_STEP = 'cluster/token';
 /** As long as the token of `kubeadm init`. */
 const TOKEN_MINUTES = 24 * 60;
 
+export const UNCHECKED = 'the machine could not be checked';
+
 /** The steps that create the cluster. */
 export interface Creation {
-  readonly init: StepHandle;
-  readonly token?: StepHandle;
+  /** One for each node that runs `kubeadm init`. */
+  readonly inits: readonly StepHandle[];
+  readonly token?: SomeStep;
+  /** Provides the CA and its pin before any init. The founders then have their proxies too. */
+  readonly authority?: StepHandle;
+  readonly proxies?: StepsByNode;
 }
 
-/** Drafts the creation of the cluster on one control plane. Nothing remembers later which one it was. */
-export function planInit(
+export const initId = ({ node }: NodeContext): string => `${node.name}/init`;
+
+/** Drafts the removal of what an earlier attempt to create the cluster has left on a machine. */
+export function planCleanInit({ board }: Planning, context: NodeContext): SomeStep {
+  const [node, hostId] = [context.node.name, hostIdOfNode(context)];
+  if (initState(node, board.reading(hostId)) !== 'partial') return undefined;
+  return board.add({
+    id: `${node}/clean`,
+    title: 'clean up after an interrupted kubeadm init',
+    on: { hostId },
+    actions: [goal({ kind: 'kubeadm-reset', node, endsCluster: true })],
+  });
+}
+
+/** `kubeadm init`, and what follows it on every node. */
+export function initActions(
+  planning: Planning,
+  { node }: NodeContext,
+  own: Omit<KubeadmInitAction, 'kind' | 'node'>,
+): readonly Planned<Action>[] {
+  return [
+    goal({
+      kind: 'kubeadm-init',
+      node: node.name,
+      ...own,
+      ...etcdImageOf(planning),
+      ...(planning.wide.kubeProxyMode === 'none' && { lacksKubeProxy: true }),
+    }),
+    goal({
+      kind: 'absent',
+      path: SUPER_ADMIN_CONF,
+      because: 'it bypasses RBAC, and only one node has it',
+      secret: true,
+    }),
+    ...modeActions(node.role),
+  ];
+}
+
+interface Restoring {
+  readonly restoration: Restoration;
+  readonly hosts: readonly HostFacts[];
+  readonly images: SomeStep;
+}
+
+/** Drafts the cluster of a backup on one control plane. The others join, and nothing remembers which one it was. */
+export function planRestoringInit(
   planning: Planning,
   context: NodeContext,
-  hosts: readonly HostFacts[],
-  images: SomeStep,
+  { restoration, hosts, images }: Restoring,
 ): Creation {
   const { node } = context;
-  const { board } = planning;
-  const [id, hostId] = [`${node.name}/init`, hostIdOfNode(context)];
+  const { board, release, wide } = planning;
+  const [id, hostId] = [initId(context), hostIdOfNode(context)];
   const traits = traitsOf(planning, context);
-  if (traits === undefined) return { init: board.refuse(id, hostId, 'the machine could not be checked') };
-  const reset = goal({ kind: 'kubeadm-reset', node: node.name, endsCluster: true });
-  const isInterrupted = initState(node.name, board.reading(hostId)) === 'partial';
-  const clean = isInterrupted
-    ? board.add({
-        id: `${node.name}/clean`,
-        title: 'clean up after an interrupted kubeadm init',
-        on: { hostId },
-        actions: [reset],
-      })
-    : undefined;
+  if (traits === undefined) return { inits: [board.refuse(id, hostId, UNCHECKED)] };
+  const clean = planCleanInit(planning, context);
   // It needs the same steps as init, so that no token is made if init cannot run.
   const token = board.addMeans({
     id: TOKEN_STEP,
@@ -69,49 +110,26 @@ export function planInit(
     needs: after(images),
     actions: [means({ kind: 'token-generate', slot: TOKEN_SLOT })],
   });
+  const member = { node: node.name, peerURL: peerURLOf(node.address.openFor(node.name)), image: etcdOf(release).image };
   const init = board.add({
     id,
-    title: planning.restoration === undefined ? 'create the cluster' : 'create the cluster from the backup',
+    title: 'create the cluster from the backup',
     on: { hostId },
     needs: after(images, clean, token),
     actions: [
-      ...beforeInit(planning, context),
+      ...restoreActions(member, restoration),
       ...chainActions(planning, context),
-      goal({
-        kind: 'kubeadm-init',
-        node: node.name,
+      ...initActions(planning, context, {
         config: initContent(planning, context, traits, hosts),
-        ...etcdImageOf(planning),
-        ...(planning.wide.kubeProxyMode === 'none' && { lacksKubeProxy: true }),
-        ...(planning.restoration !== undefined && { keepsDns: true }),
-        ...(planning.restoration !== undefined &&
-          planning.wide.dns?.provider !== 'none' && { dnsImage: planning.release.images.coredns }),
+        keepsDns: true,
+        ...(wide.dns?.provider !== 'none' && { dnsImage: release.images.coredns }),
       }),
-      goal({
-        kind: 'absent',
-        path: SUPER_ADMIN_CONF,
-        because: 'it bypasses RBAC, and only one node has it',
-        secret: true,
-      }),
-      ...modeActions(node.role),
     ],
   });
-  return { init, token };
+  return { inits: [init], token };
 }
 
-/** Files that kubeadm does not make. */
-function beforeInit(planning: Planning, { node }: NodeContext): readonly Planned<Action>[] {
-  const { restoration, release, defaults } = planning;
-  const member = { node: node.name, peerURL: peerURLOf(node.address.openFor(node.name)), image: etcdOf(release).image };
-  if (restoration !== undefined) return restoreActions(member, restoration);
-  return [
-    means({ kind: 'etcd-founded', ...member }),
-    ...companyCaActions(planning),
-    ...(defaults.has('encrypted-secrets') ? [means({ kind: 'encryption-key', path: ENCRYPTION_CONFIG })] : []),
-  ];
-}
-
-function initContent(
+export function initContent(
   planning: Planning,
   context: NodeContext,
   traits: HostTraits,
@@ -133,7 +151,7 @@ function initContent(
  * Drafts the step that reads the cluster's CA and its pin, which proxies and joins need.
  * The files exist as soon as init has ended.
  */
-export function planAuthority({ board }: Planning, init: SomeStep): StepHandle {
+export function planAuthority({ board }: Planning, inits: readonly StepHandle[]): StepHandle {
   const authority = {
     title: 'the certificate authority',
     files: [{ path: CLUSTER_CA, slot: CA_SLOT }],
@@ -144,7 +162,7 @@ export function planAuthority({ board }: Planning, init: SomeStep): StepHandle {
     reach: 'joining',
     title: 'read the CA certificate',
     on: { anyOf: CONTROL_PLANES },
-    needs: after(init),
+    needs: after(...inits),
     actions: [means({ kind: 'read-files', ...authority })],
   });
 }
@@ -164,7 +182,7 @@ export function planToken({ board }: Planning, api: readonly DraftNeed[]): StepH
 
 /**
  * Drafts the step that reads the keys for control planes that join.
- * `creator`: the control plane that runs init in this plan.
+ * `creator`: the control plane on which this plan restores a backup.
  */
 export function planSharedKeys(
   { board, defaults }: Planning,

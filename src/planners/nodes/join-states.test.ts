@@ -258,10 +258,10 @@ describe('no API server answers', () => {
   });
 
   it.each<readonly [what: string, snapshot: Snapshot, node: string, clean: boolean]>([
-    ['bare machines: the least name, whatever the order', bare, 'cp-1', false],
-    ['an init that died early', withFiles(bare, 'cp-2', { ...manifests, [INIT_MARK]: someFile }), 'cp-2', true],
+    ['bare machines', bare, 'cp-1', false],
+    ['an older init that died early', withFiles(bare, 'cp-2', { ...manifests, [INIT_MARK]: someFile }), 'cp-2', true],
     [
-      'an init that died late',
+      'an older init that died late',
       withFiles(bare, 'cp-3', {
         ...manifests,
         [INIT_MARK]: someFile,
@@ -272,12 +272,12 @@ describe('no API server answers', () => {
       'cp-3',
       true,
     ],
-  ])('%s: begun there', (_what, snapshot, node, clean) => {
+  ])('%s: begun on all control planes', (_what, snapshot, node, clean) => {
     const answer = plan(snapshot);
     expect(answer.unobserved).toBeUndefined();
     expect(steps(answer).filter((id) => /\/(init|clean)$/.test(id))).toEqual([
       ...(clean ? [`${node}/clean`] : []),
-      `${node}/init`,
+      ...['cp-1', 'cp-2', 'cp-3'].map((name) => `${name}/init`),
     ]);
     expect(steps(plan(settle(foldPlan(answer.plan, snapshot))))).toEqual([]);
   });

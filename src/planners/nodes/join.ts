@@ -22,7 +22,7 @@ import {
   isControlPlane,
   type Planning,
 } from '../planning/planning.ts';
-import { sharedSecrets } from './shared-secrets.ts';
+import { secretActions } from './shared-secrets.ts';
 import { controlPlanesBut, goal, means, QUORUM_DEADLINE_MS, type Gate, type Draft } from '../board/step-types.ts';
 import { discoveryFile, hasPrivateClusterInfo } from './cluster-info.ts';
 import { firstImages } from '../machine/first-images.ts';
@@ -66,7 +66,7 @@ export function planJoin(
   const joinsEtcd = isControlPlane(context);
   const actions: Planned<Action>[] = [];
   if (joinsEtcd) {
-    actions.push(...secretActions(planning), ...chainActions(planning, context));
+    actions.push(...secretActions(planning.defaults), ...chainActions(planning, context));
     if (areMoving || mayConnectFromOtherAddress(planning, context))
       actions.push(...peerCertificateToJoin(planning, context));
   }
@@ -126,10 +126,6 @@ function joinContent(planning: Planning, context: NodeContext, traits: HostTrait
     [TOKEN_MARK]: TOKEN_SLOT,
     [PIN_MARK]: PIN_SLOT,
   });
-}
-
-function secretActions({ defaults }: Planning): readonly Planned<Action>[] {
-  return sharedSecrets(defaults).map(({ path, slot }) => means({ kind: 'place-secret', path, slot }));
 }
 
 const votesKey = (node: string) =>

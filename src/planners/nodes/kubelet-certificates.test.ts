@@ -43,9 +43,8 @@ it('lists the addresses before nodes join, and waits for each certificate', () =
     actions.flatMap(({ action }) => (action.kind === 'kubelet-addresses' ? [action.addresses] : [])),
   );
   expect(list).toEqual(Object.fromEntries(cluster.nodes.map(({ name, address }) => [name, address.openFor(name)])));
-  // The next control plane follows the first.
-  for (const { needs } of steps.filter(({ id }) => id.endsWith('/join') && id !== 'cp-3/join'))
-    expect(needs).toContainEqual({ step: 'cluster/addresses', when: 'succeeded' });
+  const join = steps.find(({ id }) => id === 'w-1/join');
+  expect(join?.needs).toContainEqual({ step: 'cluster/addresses', when: 'succeeded' });
   expect(steps.filter(({ id }) => id.endsWith('/certificate')).map(({ id }) => id)).toEqual(
     cluster.nodes.map(({ name }) => `${name}/certificate`),
   );

@@ -8,7 +8,7 @@ import { goal } from '../board/step-types.ts';
 
 /**
  * Drafts the removal of files that remain if a run was killed right after kubeadm, or if the kubelet joined without it.
- * These are the kubelet's bootstrap token, marks of finished work, and on the init node `super-admin.conf`.
+ * These are the kubelet's bootstrap token, marks of finished work, and after an init `super-admin.conf`.
  * That key bypasses RBAC, and no node should be special.
  */
 export function planTidy(planning: Planning, context: NodeContext): SomeStep {

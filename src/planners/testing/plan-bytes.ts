@@ -34,7 +34,8 @@ export function sharedBytes({ steps, texts }: Pick<DeployPlan, 'steps' | 'texts'
           .filter((document) => !OF_ONE_NODE.test(document))
       : [];
   });
-  return documents.join('---\n');
+  // Each founder writes the same documents.
+  return [...new Set(documents)].join('---\n');
 }
 
 /** Everything that the plan writes to one node: its files and its own kubeadm configuration. */

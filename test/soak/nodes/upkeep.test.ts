@@ -10,7 +10,6 @@ import { apiEndpoints } from '../../lab-support/kubeadm/story.ts';
 import { failuresOf, nameInPods } from '../../lab-support/kubeadm/story-tests.ts';
 import { mustKubewright } from '../../lab-support/kubewright.ts';
 import { argumentsOf } from '../../lab-support/process-starts.ts';
-import { machineOfInit } from '../../lab-support/node-of-init.ts';
 import { kubectl, type OperatorKubectl } from '../../lab-support/operator-kubectl.ts';
 import { offerName, startProbePods } from '../../lab-support/probe-pods.ts';
 import { eventsOf } from '../../lab-support/run-events.ts';
@@ -38,7 +37,7 @@ describe('a running cluster', () => {
     file = cluster.clusterFile;
     machines = await raiseLab({ ...SHARED_LAB, controlPlanes: SHARED_LAB.controlPlanes + 1 });
     members = cluster.machines.filter(isControlPlane);
-    first = await machineOfInit(members);
+    first = members[0]!;
     observer = members.find(({ name }) => name !== first.name)!;
     operator = { ...(await operatorOf(cluster)), server: `https://${observer.address}:6443` };
   });

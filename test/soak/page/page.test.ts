@@ -100,6 +100,7 @@ describe('the page, the reports and the archive of a real cluster', () => {
     const captured = captureToken(machines, isOver.signal);
     await card('Timeline')
       .getByRole('button', { name: /create the cluster, running/ })
+      .first()
       .waitFor({ timeout: 300_000 });
     await heading('apply is running');
     await keep('live-run');

@@ -41,7 +41,7 @@ type Before = Reached<
  * Workers join in parallel as soon as the API answers.
  */
 export function join(
-  { planning, creator, leaving }: Deployment,
+  { planning, creators: [creator], leaving }: Deployment,
   reached: Before,
 ): Reached<'proxies' | 'secrets' | 'joins' | 'proofs' | 'etcdSettled'> {
   const { prepared, members, joining, unseen, authority, api, settings, moves, upgraded } = reached;
@@ -49,7 +49,7 @@ export function join(
     planProxy(planning, context, prepared.get(context.node.name)?.machine, after(authority)),
   );
   const coming = [...joining, ...leaving.rejoins.map(({ context }) => context)];
-  const token = creator === undefined && coming.length > 0 ? planToken(planning, api) : reached.creation?.token;
+  const token = creator === undefined && coming.length > 0 ? planToken(planning, api) : reached.creation.token;
   // New settings may bring a file that joining control planes need too.
   const keys = coming.some(isControlPlane)
     ? planSharedKeys(planning, creator, [...api, ...after(...settings.restarts)])

@@ -16,7 +16,7 @@ type Before = Reached<'creation' | 'joins' | 'proofs' | 'settings' | 'upgraded' 
 
 /** kube-vip needs the `admin.conf` of its node, so it follows the joins. Control planes leave only afterwards. */
 export function runKubeVip({ planning, concerned }: Deployment, reached: Before): Reached<'addressHeld'> {
-  const settled = unrefused([reached.creation?.init, ...reached.settings.restarts, ...reached.upgraded]);
+  const settled = unrefused([...reached.creation.inits, ...reached.settings.restarts, ...reached.upgraded]);
   const steps = planKubeVip(planning, concerned.filter(isControlPlane), ({ node: { name } }) =>
     after(...settled, reached.joins.get(name), reached.proofs.get(name)),
   );

@@ -14,24 +14,24 @@ import { planClusterInfo } from '../../nodes/cluster-info.ts';
  * Steps that use the API need the endpoint on the control plane where they run.
  */
 export function serveApi(
-  { planning, creator, leaving }: Deployment,
+  { planning, creators, leaving }: Deployment,
   { prepared, creation, members, joining }: Reached<'prepared' | 'creation' | 'members' | 'joining'>,
 ): Reached<'authority' | 'proxies' | 'api' | 'repairs' | 'proofs'> {
   const machineOf = ({ node }: NodeContext): SomeStep => prepared.get(node.name)?.machine;
-  const creators = creator === undefined ? [] : [creator];
-  const authority =
-    creators.length + joining.length + leaving.rejoins.length > 0 ? planAuthority(planning, creation?.init) : undefined;
+  const { inits } = creation;
+  const isCaNeeded = creators.length + joining.length + leaving.rejoins.length > 0;
+  const authority = creation.authority ?? (isCaNeeded ? planAuthority(planning, inits) : undefined);
   const ofMembers = planMemberProxies(planning, members, prepared, { hasDrains: leaving.forGood.length > 0 });
   const repairs = byNode(members, (context) =>
     planMemberRepair(planning, context, { prepared: machineOf(context), proxy: ofMembers.get(context.node.name) }),
   );
-  const ofCreator = byNode(creators, (context) =>
-    planProxy(planning, context, machineOf(context), after(authority, creation?.init)),
-  );
-  const proxies = withSteps(ofMembers, ofCreator);
-  const served = after(creation?.init, ...ofNodes(proxies, [...creators, ...members].filter(isControlPlane)));
+  const ofCreators =
+    creation.proxies ??
+    byNode(creators, (context) => planProxy(planning, context, machineOf(context), after(authority, ...inits)));
+  const proxies = withSteps(ofMembers, ofCreators);
+  const served = after(...inits, ...ofNodes(proxies, [...creators, ...members].filter(isControlPlane)));
   const api = [...served, ...after(planClusterInfo(planning, served))];
-  const proofs = byNode(isPlanned(creation?.init) ? creators : [], (context) =>
+  const proofs = byNode(inits.every(isPlanned) ? creators : [], (context) =>
     planning.board.addMeans({ ...identityProof(context), needs: api }),
   );
   return { authority, proxies, api, repairs, proofs };

@@ -57,8 +57,9 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
   const replaced = planPastDownNodes(deployment, reached, changes);
   const settled = [...changes, ...reached.certificates.values(), ready, joinedReady, replaced];
   const controlPlanes = concerned.filter(isControlPlane);
-  planRestored(planning, controlPlanes, { served: [creation?.init, ...ofNodes(joins, controlPlanes)], settled });
-  const needs = finished(creation?.init ?? reached.secrets.token, ...ofNodes(joins, concerned));
+  planRestored(planning, controlPlanes, { served: [...creation.inits, ...ofNodes(joins, controlPlanes)], settled });
+  const makers = creation.inits.length > 0 ? creation.inits : [reached.secrets.token];
+  const needs = finished(...makers, ...ofNodes(joins, concerned));
   planning.board.add({
     id: 'cluster/tokens',
     reach: 'joining',
@@ -164,10 +165,10 @@ function readySeconds({ parts: { network } }: Planning): number {
  * A run that cannot wait for the whole cluster, for example because a machine is unreachable,
  * still waits for the nodes that it joins.
  */
-function planJoinedReady({ planning, creator }: Deployment, { builtIns, proofs }: Before): SomeStep {
-  const { board, restoration } = planning;
-  const restored = restoration === undefined || creator === undefined ? [] : [creator.node.name];
-  const joined = [...restored, ...joinedSoFar(board)];
+function planJoinedReady({ planning, creators }: Deployment, { builtIns, proofs }: Before): SomeStep {
+  const { board } = planning;
+  const created = creators.map(({ node }) => node.name).filter((name) => proofs.has(name));
+  const joined = [...created, ...joinedSoFar(board)];
   if (joined.length === 0) return undefined;
   // An earlier step may already wait until these nodes are Ready, but not for their agents.
   return board.addMeans({
