@@ -30,6 +30,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'damage/guards': { releases: ['1.36.8'] },
   'install/cluster': { image: true },
   'install/executable': { image: true },
+  'interruptions/killed-founding': { releases: ['1.36.8'] },
   'lives/adoption': { releases: ['1.36.8'] },
   'lives/nodes': { releases: ['1.36.8', '1.37.3'] },
   'network/firewalled-ipvs': { vm: true },

@@ -244,6 +244,9 @@ Build and change a cluster:
     every: [test/e2e/08-preflight.test.ts]
   - what: Continue after a kill or a power cut
     long: [lives/nodes, lives/keys, lives/machines, lives/adoption, interruptions/killed-join]
+  - what: Continue the creation of a cluster after a kill or a power cut, and upgrade it with plain kubeadm
+    long: [interruptions/killed-founding]
+    note: Three control planes. One and five, and a control plane that leaves the file meanwhile, only in the simulation.
   - what: Serve without one control plane
     long: [outages/power-cut]
   - what: Add and remove a control plane, change a flag

@@ -49,8 +49,11 @@ export class SimJob {
   die(): void {
     if (!this.isRunning) return;
     this.#isDead = true;
-    for (const follower of this.#followers)
-      follower.fail(new AppError('host-unreachable', `the connection was lost during ${this.request.stepId}`));
+    for (const follower of this.#followers) follower.fail(this.#loss());
+  }
+
+  #loss(): AppError {
+    return new AppError('host-unreachable', `the connection was lost during ${this.request.stepId}`);
   }
 
   /** All events of the script from the first one until its end. */
@@ -58,6 +61,7 @@ export class SimJob {
     const channel = new ChannelOf<HostRunEvent>();
     for (const event of this.#events) channel.push(event);
     if (this.isRunning) this.#followers.add(channel);
+    else if (this.#isDead) channel.fail(this.#loss());
     else channel.end();
     return channel;
   }
