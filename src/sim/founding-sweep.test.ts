@@ -100,8 +100,12 @@ describe.each([1, 3, 5])('a founding with %i control planes', async (count) => {
       if (!doesLeave) powerUp(world);
       const found = await goOn(world, doesLeave ? await leave(world, nodes, victim!) : loaded);
       const isLost = isWritten && !(doesLeave && count === 1) && !(WRITTEN in (world.cluster?.configMaps ?? {}));
-      const wiped = world.deeds.filter(({ what }) => isWritten && what === 'reset').map(({ node }) => `${node} is wiped`);
-      problems.push(...[...found, ...wiped, ...(isLost ? ['the ConfigMap is lost'] : [])].map((each) => `${at}: ${each}`));
+      const wiped = world.deeds
+        .filter(({ what }) => isWritten && what === 'reset')
+        .map(({ node }) => `${node} is wiped`);
+      problems.push(
+        ...[...found, ...wiped, ...(isLost ? ['the ConfigMap is lost'] : [])].map((each) => `${at}: ${each}`),
+      );
     }
     return problems;
   }

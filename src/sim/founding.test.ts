@@ -98,7 +98,11 @@ describe('an interrupted founding', () => {
   });
 
   it.each<readonly [what: string, wanted: Cluster, message: string]>([
-    ['a value that cannot change', clusterOf({ ...plainEntry, version: '1.36.8' }), 'spec.kubernetes.version from 1.36.3 to 1.36.8'],
+    [
+      'a value that cannot change',
+      clusterOf({ ...plainEntry, version: '1.36.8' }),
+      'spec.kubernetes.version from 1.36.3 to 1.36.8',
+    ],
     ['a majority that has left the file', without('cp-2', 'cp-3'), 'etcd has no majority without cp-2, cp-3'],
   ])('stops at %s, and says how to start again', async (_what, wanted, message) => {
     await expect(stepsOn(copyWorld(begun, cluster), wanted)).rejects.toMatchObject({
@@ -118,7 +122,7 @@ describe('an interrupted founding', () => {
     await only(world, `${PREPARATION}|cp-[12]/init`);
     const changed = foreignObjects({ 'kube-system/kube-proxy': { 'config.conf': 'changed' } });
     world.cluster!.configMaps = { ...world.cluster!.configMaps, ...changed };
-    const { outcome } = await applyOn(world, loaded, { change: withoutSteps(/^(?!cp-3\/|cluster\/keys$)/) });
+    const { outcome } = await applyOn(world, loaded, { change: withoutSteps(/^(?!(cp-3\/init|cluster\/keys)$)/) });
     expect([outcome?.failed, world.machine('cp-3').has(INIT_MARK)]).toEqual([[], false]);
     expect(world.cluster?.configMaps).toMatchObject(changed);
   });

@@ -27,7 +27,10 @@ async function makeKeys(ca?: { readonly certificate: string; readonly key: strin
   const moved = Object.entries(texts).map(([id, text]) => [id, text.replace(NEW_KEYS_DIR, root.at(NEW_KEYS_DIR))]);
   const given = ca && { [COMPANY_CA_SLOTS.certificate.slot]: ca.certificate, [COMPANY_CA_SLOTS.key.slot]: ca.key };
   const action = { ...planned, ...(ca && { ca: COMPANY_CA_SLOTS }) };
-  const { exitCode, output, markers } = root.run([{ role: 'means', action }], { ...Object.fromEntries(moved), ...given });
+  const { exitCode, output, markers } = root.run([{ role: 'means', action }], {
+    ...Object.fromEntries(moved),
+    ...given,
+  });
   expect(exitCode, output.join('\n')).toBe(0);
   expect(existsSync(root.at(NEW_KEYS_DIR))).toBe(false);
   return new Map(markers.flatMap((each) => (each.type === 'slot' ? [[each.slot, atob(each.base64)] as const] : [])));

@@ -329,8 +329,10 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
     const { host } = withHost(view, (facts) =>
       joinedHost({ ...facts, files: { ...facts.files, [SUPER_ADMIN_CONF]: LATER } }, 'control-plane'),
     );
-    const begun = action.founder !== undefined && view.cluster.state === 'known' ? view.cluster.value : undefined;
-    return { host, cluster: known(begun ? joinedCluster(begun, action.node, 'control-plane') : initialCluster(action)) };
+    const { cluster } = view;
+    const isOfOtherFounder = action.founder !== undefined && cluster.state === 'known' && cluster.value.uid === STARTED_LATER;
+    const after = isOfOtherFounder ? joinedCluster(cluster.value, action.node, 'control-plane') : initialCluster(action);
+    return { host, cluster: known(after) };
   },
 };
 

@@ -67,7 +67,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     connections-forgotten | conntrack -D -p tcp --dst-nat --reply-src 10.0.0.12 --reply-port-src 6443
     endpoint-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get -n default endpointslices -l kubernetes.io/service-name=kubernetes -o 'jsonpath={range .items[*].endpoints[*]}{.addresses[0]}{"\\n"}{end}'
     etcd-set-aside | mv /var/lib/etcd/member /var/lib/kubewright/kept/etcd-3-41 | restarts the control plane of cp-2, which stops until it joins again
-    encryption-key
+    cluster-keys | kubeadm init phase certs ca|front-proxy-ca|etcd-ca|sa --config kubeadm.yaml
     encryption-keys
     encryption-secret
     endpoint-answers | openssl s_client -connect api.demo.kubewright.internal:7443 -servername api.demo.kubewright.internal -verify_hostname api.demo.kubewright.internal -verify_return_error -CAfile ca.crt
@@ -104,7 +104,9 @@ it('shows of each action what it runs, restarts and writes', () => {
     images | crictl pull registry.k8s.io/pause@sha256:1
     images | ctr -n k8s.io images import --local ARCHIVE   # pause:3.10 flannel:1
     kubeadm-addon | kubeadm init phase addon coredns --config kubeadm.yaml | kubeadm.yaml 0600 root:root
-    etcd-founded | etcd --initial-cluster cp-1=https://10.0.0.11:2380
+    etcd-founded | etcdutl snapshot restore EMPTY_SNAPSHOT --initial-cluster cp-1=https://10.0.0.11:2380,cp-2=https://10.0.0.12:2380
+    founder-prepared | kubeadm init phase preflight --config kubeadm.yaml
+    kubeadm-init | kubeadm init --config kubeadm.yaml --skip-token-print --skip-phases=preflight,show-join-command | kubeadm.yaml 0600 root:root
     kubeadm-init | kubeadm init --config kubeadm.yaml --skip-token-print | kubeadm.yaml 0600 root:root
     kubeadm-join | kubeadm join --config kubeadm.yaml | kubeadm.yaml 0600 root:root
     kubeadm-join | kubeadm join --config kubeadm.yaml | kubeadm.yaml 0600 root:root

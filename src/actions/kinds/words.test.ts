@@ -62,7 +62,7 @@ it('says each action in words', () => {
     forget connections to the API server of cp-2
     wait until the service kubernetes no longer contains cp-2
     stop the control plane of cp-2, and move the data of its etcd member to /var/lib/kubewright/kept/etcd-3-41
-    make the key that encrypts Secrets
+    make the CAs and the shared keys of the cluster
     encrypt Secrets with key-4e5f6071, and also decrypt those of key-0a1b2c3d
     make key-4e5f6071
     wait until api.demo.kubewright.internal:7443 answers with a certificate of the cluster for this name
@@ -81,6 +81,8 @@ it('says each action in words', () => {
     import 2 images (images-node)
     create CoreDNS again
     create the data of a new etcd cluster on cp-1
+    run kubeadm's checks on cp-1, and record that it can start
+    create the cluster on cp-1 with kubeadm init
     create the cluster on cp-1 with kubeadm init
     join cp-2 as a control plane with kubeadm join
     join w-1 as a worker with kubeadm join

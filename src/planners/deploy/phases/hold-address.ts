@@ -85,7 +85,12 @@ function planHolders(deployment: Deployment, reached: Before, address: string): 
   ];
   const fresh = controlPlanes.filter((context) => !running.includes(context));
   const arrivals = controlPlanes.flatMap(arrivalOf);
-  const settled = unrefused([...reached.creation.inits, ...reached.settings.restarts, ...reached.upgraded, ...arrivals]);
+  const settled = unrefused([
+    ...reached.creation.inits,
+    ...reached.settings.restarts,
+    ...reached.upgraded,
+    ...arrivals,
+  ]);
   const kubeVip = endKubeVip(deployment, address, after(...settled));
   const free = kubeVip === undefined ? offerCheck(deployment, address, reached) : undefined;
   const leavers = running.length === 0 ? [] : leaving.forGood.filter(({ hostId }) => isRunningOn(planning, hostId));
