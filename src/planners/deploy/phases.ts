@@ -16,7 +16,7 @@ import { settleDefaults, tryDefaults } from './phases/record-defaults.ts';
 import { announceMoves, rejoin } from './phases/rejoin.ts';
 import { remove, removeDead } from './phases/remove.ts';
 import { renewKubelets } from './phases/renew-kubelets.ts';
-import { serveApi } from './phases/serve-api.ts';
+import { proveCreators, serveApi } from './phases/serve-api.ts';
 import {
   changeSettings,
   encryptSecrets,
@@ -64,6 +64,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(renewKubelets)
     .next(connectHeld)
     .next(installBuiltIns)
+    .next(proveCreators)
     .next(installNetworkAddons)
     .next(startDnsCache)
     .next(changeSettings)

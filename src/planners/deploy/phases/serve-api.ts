@@ -1,5 +1,5 @@
 import type { NodeContext } from '../../../model/cluster.ts';
-import { byNode, after, ofNodes, isPlanned, type SomeStep } from '../../board/step-handle.ts';
+import { byNode, after, ofNodes, isPlanned, unrefused, type SomeStep } from '../../board/step-handle.ts';
 import { planMemberProxies, planProxy } from '../../nodes/plan-proxy.ts';
 import { planAuthority } from '../../nodes/init.ts';
 import { identityProof } from '../../nodes/join.ts';
@@ -16,7 +16,7 @@ import { planClusterInfo } from '../../nodes/cluster-info.ts';
 export function serveApi(
   { planning, creators, leaving }: Deployment,
   { prepared, creation, members, joining }: Reached<'prepared' | 'creation' | 'members' | 'joining'>,
-): Reached<'authority' | 'proxies' | 'api' | 'repairs' | 'proofs'> {
+): Reached<'authority' | 'proxies' | 'api' | 'repairs'> {
   const machineOf = ({ node }: NodeContext): SomeStep => prepared.get(node.name)?.machine;
   const { inits } = creation;
   const isCaNeeded = creators.length + joining.length + leaving.rejoins.length > 0;
@@ -31,8 +31,15 @@ export function serveApi(
   const proxies = withSteps(ofMembers, ofCreators);
   const served = after(...inits, ...ofNodes(proxies, [...creators, ...members].filter(isControlPlane)));
   const api = [...served, ...after(planClusterInfo(planning, served))];
-  const proofs = byNode(inits.every(isPlanned) ? creators : [], (context) =>
-    planning.board.addMeans({ ...identityProof(context), needs: api }),
-  );
-  return { authority, proxies, api, repairs, proofs };
+  return { authority, proxies, api, repairs };
+}
+
+/** A proof occupies its control plane. So it follows the list of the nodes, for which joins wait. */
+export function proveCreators(
+  { planning, creators }: Deployment,
+  { creation, api, addresses }: Reached<'creation' | 'api' | 'addresses'>,
+): Reached<'proofs'> {
+  const needs = [...api, ...after(...unrefused([addresses]))];
+  const proven = creation.inits.every(isPlanned) ? creators : [];
+  return { proofs: byNode(proven, (context) => planning.board.addMeans({ ...identityProof(context), needs })) };
 }
