@@ -24,7 +24,8 @@ async function makeKeys(ca?: { readonly certificate: string; readonly key: strin
   onTestFinished(() => root.remove());
   root.moves('/run/kubewright');
   root.standIn('kubeadm', `exec '${kubeadm}' "$@"`);
-  const moved = Object.entries(texts).map(([id, text]) => [id, text.replace(NEW_KEYS_DIR, root.at(NEW_KEYS_DIR))]);
+  const there = root.at(NEW_KEYS_DIR);
+  const moved = Object.entries(texts).map(([id, text]) => [id, text.replace(NEW_KEYS_DIR, there)] as const);
   const given = ca && { [COMPANY_CA_SLOTS.certificate.slot]: ca.certificate, [COMPANY_CA_SLOTS.key.slot]: ca.key };
   const action = { ...planned, ...(ca && { ca: COMPANY_CA_SLOTS }) };
   const { exitCode, output, markers } = root.run([{ role: 'means', action }], {
@@ -32,7 +33,7 @@ async function makeKeys(ca?: { readonly certificate: string; readonly key: strin
     ...given,
   });
   expect(exitCode, output.join('\n')).toBe(0);
-  expect(existsSync(root.at(NEW_KEYS_DIR))).toBe(false);
+  expect(existsSync(there)).toBe(false);
   return new Map(markers.flatMap((each) => (each.type === 'slot' ? [[each.slot, atob(each.base64)] as const] : [])));
 }
 

@@ -330,8 +330,11 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
       joinedHost({ ...facts, files: { ...facts.files, [SUPER_ADMIN_CONF]: LATER } }, 'control-plane'),
     );
     const { cluster } = view;
-    const isOfOtherFounder = action.founder !== undefined && cluster.state === 'known' && cluster.value.uid === STARTED_LATER;
-    const after = isOfOtherFounder ? joinedCluster(cluster.value, action.node, 'control-plane') : initialCluster(action);
+    const isOfOtherFounder =
+      action.founder !== undefined && cluster.state === 'known' && cluster.value.uid === STARTED_LATER;
+    const after = isOfOtherFounder
+      ? joinedCluster(cluster.value, action.node, 'control-plane')
+      : initialCluster(action);
     return { host, cluster: known(after) };
   },
 };
