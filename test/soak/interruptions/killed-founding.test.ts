@@ -61,7 +61,7 @@ describe('a new cluster with three control planes', () => {
   });
 
   it('has not started anywhere if the workstation is killed during the preparation', async () => {
-    const isPreparing = (line: string): boolean => line.includes('"step.started"') && line.includes('/keys-and-data');
+    const isPreparing = (line: string): boolean => line.includes('"action.started"') && line.includes('/keys-and-data');
     await killApplyAt(clusterFile, { line: isPreparing }, SOURCE);
     await vi.waitFor(async () => expect(await Promise.all(founders.map(stageOf))).toContain('prepared'), SOON);
     expect(await Promise.all(founders.map(stageOf))).not.toContain('started');
