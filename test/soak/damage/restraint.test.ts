@@ -52,12 +52,6 @@ function label(value: string): () => Promise<boolean> {
   return async () => (await shell(cp1, `kubectl get nodes -l step=${value} -o name`)) !== '';
 }
 
-/** In the order in which they joined. */
-async function byJoin(): Promise<readonly Machine[]> {
-  const lists = await onPlanes(`grep -e --initial-cluster= ${MANIFEST}`);
-  return planes.toSorted((a, b) => lists.get(a.name)!.length - lists.get(b.name)!.length);
-}
-
 it('keeps a Corefile with a typo', async () => {
   const read = () => shell(cp1, `${SYSTEM} get configmap coredns -o 'jsonpath={.data.Corefile}'`);
   const Corefile = `shop.test:53 {\n  hots\n}\n${await read()}`;
@@ -162,8 +156,15 @@ it('restarts etcd whose disk was full, and advises no restore', async () => {
 });
 
 it('the last joiner founds no cluster without its data', async () => {
-  const last = (await byJoin()).at(-1)!;
-  await shell(last, STOP_ETCD, `mv ${MEMBER} ${ASIDE}`, 'systemctl start kubelet', `await '[ -d ${MEMBER} ]'`);
+  // Only a member that has joined lists the others.
+  const members = planes.map(({ name, address }) => `${name}=https://${address}:2380`).join(',');
+  await shell(
+    planes.at(-1)!,
+    STOP_ETCD,
+    `sed -i 's|--initial-cluster=.*|--initial-cluster=${members}|' ${MANIFEST}; mv ${MEMBER} ${ASIDE}`,
+    'systemctl start kubelet',
+    `await '[ -d ${MEMBER} ]'`,
+  );
   // It gets the data of the others by itself, unless their leader remembers its longer log.
   const { isHealthy, output } = await followAdvice(clusterFile);
   expect(output).not.toContain('different clusters');
@@ -171,7 +172,7 @@ it('the last joiner founds no cluster without its data', async () => {
 });
 
 it('rebuilds the founder of an older cluster that has booted first, without its data', async () => {
-  const [founder, ...others] = await byJoin();
+  const [founder, ...others] = planes;
   await shell(founder!, STOP_ETCD, `sed -i /initial-cluster-state/d ${MANIFEST}; mv ${MEMBER} .`);
   await power('cut', planes);
   const serve = (machines: readonly Machine[]) =>
