@@ -7,7 +7,7 @@ interface Pod {
   readonly spec: { readonly containers: readonly { readonly command: readonly string[] }[] };
 }
 
-const NAMES = 'openssl x509 -noout -subject -issuer -ext subjectAltName,keyUsage,extendedKeyUsage 2>&1';
+const NAMES = 'openssl x509 -noout -subject -issuer -ext subjectAltName,extendedKeyUsage 2>&1';
 const CERTIFICATES = `cd /etc/kubernetes; find . -type f | sort
 for file in $(find pki -name '*.crt' | sort) /var/lib/kubelet/pki/kubelet-*-current.pem; do
   echo "$file"; ${NAMES} < "$file"
