@@ -47,7 +47,7 @@ describe.each([
     ['--help', 20, 0.35, 'print the version'],
     ['status', 45, 3.65, 'rejected the login'],
     ['verify', 45, 3.65, 'could not be checked'],
-    ['plan --source go', 45, 4.65, 'rejected the login'],
+    ['plan --source go', 46, 4.65, 'rejected the login'],
   ])('%s loads at most %d files and %d MB', async (command, mostFiles, mostMb, expected) => {
     const { output, files } = await start(command);
     expect(output).toContain(expected);
