@@ -11,7 +11,7 @@ import { countProcesses } from '../lab-support/count-processes.ts';
 
 const MOST_ROUND_TRIPS = 3;
 /** On all four machines together, including subshells and those of the logins. */
-const MOST_PROCESSES = 345;
+const MOST_PROCESSES = 335;
 /** A minimal Debian has more files than this. A shorter listing means that the machine was not read. */
 const A_WHOLE_SYSTEM = 5000;
 
