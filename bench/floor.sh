@@ -1,8 +1,8 @@
 #!/bin/sh
 # Creates the same cluster as apply from the same files, with plain commands of kubeadm. It knows everything beforehand,
 # so it checks nothing, and it cannot continue after an interruption. apply also looks at the machines, plans, proves
-# each join and survives interruptions. Only apply restarts the kubelet of a joining control plane, which shortens the
-# join. usage: floor.sh WORK. scripts/bench/floor-work.ts creates this directory. It contains hosts (NAME ROLE, one a
+# each join and survives interruptions. Only apply starts all control planes together. Here they join in turn.
+# usage: floor.sh WORK. scripts/bench/floor-work.ts creates this directory. It contains hosts (NAME ROLE, one a
 # line), ssh_config, tree/NAME (files with their paths on the machine), images/ROLE (paths of archives),
 # kubeadm/NAME.yaml (with the placeholders @join-token@ and @ca-pin@), and objects/*.yaml.
 set -eu

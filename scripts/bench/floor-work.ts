@@ -66,9 +66,11 @@ export async function writeFloorWork({
   const keys = encryptionConfig([{ name: 'key-1', secret: randomBytes(32).toString('base64') }]);
   for (const { name, role } of nodes)
     if (role === 'control-plane') await write(`tree/${name}${ENCRYPTION_CONFIG}`, keys);
+  const first = nodes.find(({ role }) => role === 'control-plane')?.name;
   const place = async (step: PlanStepJson, kind: string, { path, mode, content }: PlanFileJson): Promise<void> => {
     const node = nodeOf(step);
     const text = textOf(plan, content);
+    if (kind === 'kubeadm-init' && node !== first) return write(`kubeadm/${node}.yaml`, asJoin(text, plan));
     if (kind.startsWith('kubeadm-')) return write(`kubeadm/${node}.yaml`, text);
     if (kind === 'objects') return write(`objects/${`${step.id} ${path}`.replaceAll(/\W/g, '-')}.yaml`, `---\n${text}`);
     // Files that kubeadm init creates are taken from the first control plane. The key for Secrets is already there.
@@ -89,6 +91,22 @@ export async function writeFloorWork({
       if (sha256 !== undefined && path !== undefined) await install(nodeOf(step), sha256, path);
     }
   }
+}
+
+const block = (key: string): RegExp => new RegExp(`^${key}:\\n(?: .*\\n)+`, 'm');
+
+/** With plain kubeadm, only one control plane runs init. The others find the cluster as a worker does. */
+function asJoin(init: string, plan: PlanJson): string {
+  const content = plan.steps.flatMap(({ actions }) => actions).find(({ kind }) => kind === 'kubeadm-join')
+    ?.file?.content;
+  const [discovery] = block('discovery').exec(content === undefined ? '' : textOf(plan, content)) ?? [];
+  if (discovery === undefined) throw new Error('the plan joins no worker');
+  const [own = ''] = init.split(/^---$/m);
+  return own
+    .replace('InitConfiguration', 'JoinConfiguration')
+    .replace(block('localAPIEndpoint'), (lines) => `controlPlane:\n${lines.replaceAll(/^(?=.)/gm, '  ')}`)
+    .replace(block('bootstrapTokens'), discovery)
+    .replace(block('skipPhases'), '');
 }
 
 function nodeOf({ on }: PlanStepJson): string {
