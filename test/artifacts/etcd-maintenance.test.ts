@@ -261,7 +261,8 @@ it('a full etcd is seen as full and healthy, and accepts changes again afterward
 
 it('a full etcd that has lost a member accepts changes again, but only after a defragmentation', async () => {
   const lost = members[2]!;
-  fill(() => 'counter');
+  // The files of the members differ by a write or two, and the lost one may be the largest.
+  fill(() => 'counter', VALUE_BYTES * 0.35);
   run(lost.name, { kind: 'etcd-handed-over', node: lost.name });
   await running.get(lost.name)!.stop();
   writeFileSync(LOST, '');
@@ -270,7 +271,7 @@ it('a full etcd that has lost a member accepts changes again, but only after a d
   expect(run('cp-1', { kind: 'etcd-compacted' })).toMatchObject({ exitCode: 0 });
   // The quota counts the file, so the first write brings the alarm back.
   expect(ctl('alarm', 'disarm').exitCode).toBe(0);
-  expect(ctl('put', 'counter', 'x'.repeat(VALUE_BYTES)).output).toContain('database space exceeded');
+  expect(ctl('put', 'counter', 'x'.repeat(VALUE_BYTES * 1.3)).output).toContain('database space exceeded');
   for (const { name } of left.toSorted((a, b) => Number(a.isLeader) - Number(b.isLeader))) {
     expect(run(name, { kind: 'etcd-handed-over', node: name })).toMatchObject({ exitCode: 0 });
     expect(run(name, { kind: 'etcd-defragmented', node: name })).toMatchObject({ exitCode: 0 });
