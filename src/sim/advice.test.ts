@@ -28,6 +28,7 @@ const ORDERED: readonly (readonly [string, string, readonly string[]])[] = [
   ['hung containerd', 'full etcd', ['apply', 'etcd defrag']],
   ['corrupt member', 'lost containerd unit', ['apply --allow rebuild=cp-2']],
   ['corrupt member', 'full etcd', ['apply --allow rebuild=cp-2', 'etcd defrag']],
+  ['reinstalled control plane without a Node', 'corrupt member', ['apply --allow rebuild=cp-3']],
   ['damaged database', 'moved etcd', ['apply', 'apply --allow repair=demo', 'apply --allow rebuild=cp-2']],
 ];
 

@@ -58,9 +58,9 @@ export function afterDamage(result: RuleResult, all: readonly Damage[], unreache
       const damage = damages[place];
       if (damage?.lowest !== undefined && mayBeSymptom(damage)) return rankBefore(damage.lowest);
       if (place >= 0) return place - causes.length;
-      // etcd rejects these cures, and the renewal of an expired certificate, until its alarm has ended.
+      // etcd rejects these cures, a join, and the renewal of an expired certificate, until its alarm has ended.
       if (finding.code === ALARM_WORDS.code && firstWriter >= 0) return firstWriter - causes.length - 0.5;
-      if (finding.code === ALARM_WORDS.code && roots.size > 0) return -0.5;
+      if (finding.code === ALARM_WORDS.code) return -0.5;
       return roots.has(finding) ? 0 : rankOf(finding);
     },
   };
