@@ -4,7 +4,7 @@ import { isFields } from '../util/fields.ts';
 import type { View } from './snapshot.ts';
 
 /**
- * What a founder keeps in its mark of init, from the end of its preparation until kubeadm has finished.
+ * A founder keeps this in its mark of init, from the end of its preparation until kubeadm has finished.
  * The mark is empty before that, in a restore, and in kubewright 0.6.0 and earlier.
  */
 export interface FoundingRecord {

@@ -35,7 +35,7 @@ const KEEPS_NONE = { keepsSystemPods: false, keeps: undefined };
 const STARTS_KUBELET: readonly string[] = [NODE_SERVICES.kubelet, MACHINE];
 
 /**
- * What a plan does to the pods of the nodes of the cluster, in its order.
+ * Lists the drains, taints and restarts of a plan in their order.
  * It follows from the effects of the actions, so no planner can forget to say it.
  */
 export function maintenanceOf(plan: DeployPlan, background: PlanBackground): readonly NodeMaintenance[] {
