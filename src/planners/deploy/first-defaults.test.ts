@@ -189,3 +189,12 @@ it('gives the newest defaults to each control plane of a new cluster, whenever i
   ]);
   expect(of(neverJoined(runningSnapshot(cluster), cluster, 'cp-3'), 'cp-3')).toEqual(first);
 });
+
+it.each([
+  [11, { operator: 'Exists', effect: 'NoSchedule' }],
+  [12, { operator: 'Exists' }],
+])('gives flannel with the defaults %i the toleration %o', (version, toleration) => {
+  const { release } = inputFor(cluster, bareMachines(cluster));
+  const daemonSet = flannelObjects(cluster.wide, release, featuresOfVersion(version)).at(-1);
+  expect(daemonSet).toHaveProperty('spec.template.spec.tolerations', [toleration]);
+});
