@@ -83,11 +83,6 @@ export function loginArguments(target: HostTarget): readonly string[] {
   return ['-l', target.user, ...access(target), '--', target.address];
 }
 
-/** Ends the shared connection. */
-export function closeArguments(target: HostTarget, socketPath: string): readonly string[] {
-  return ['-O', 'exit', ...options({ ControlPath: sshPath(socketPath), LogLevel: 'QUIET' }), '--', target.address];
-}
-
 /**
  * A command with which a person can reproduce the failure and see ssh's own messages and questions.
  * It uses a terminal if the remote command is not `true`.

@@ -3,13 +3,14 @@ import { Duplex } from 'node:stream';
 import pLimit, { type LimitFunction } from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
 import type { Connection, ConnectionPool } from './connection-pool.ts';
+import { endMaster } from './end-master.ts';
 import { HostKeys } from './host-keys.ts';
 import type { HostTarget } from './host.ts';
 import { IdleSessions } from './idle-sessions.ts';
 import type { Patience } from './patience.ts';
 import { routeArguments, type Route } from './route.ts';
 import type { Routes } from './routes.ts';
-import { closeArguments, connectWithin, forwardArguments, sessionArguments } from './ssh-arguments.ts';
+import { connectWithin, forwardArguments, sessionArguments } from './ssh-arguments.ts';
 import { SshCall } from './ssh-call.ts';
 import { lastLines } from './ssh-failure.ts';
 import { SshLogin } from './ssh-login.ts';
@@ -21,9 +22,6 @@ import { TrafficMeter } from './traffic-meter.ts';
 
 /** The default of sshd's `MaxSessions` is 10. */
 const MAX_SESSIONS = 8;
-
-/** The master connection either answers at once or hangs. */
-const CLOSE_DEADLINE_MS = 5000;
 
 export interface LinkSettings {
   /** Control socket of this host's shared connection. */
@@ -209,12 +207,7 @@ export class SshLink implements Connection {
   async #closeMaster(): Promise<void> {
     this.#login?.end();
     await this.#connecting?.catch(() => undefined);
-    if (!existsSync(this.#settings.socketPath)) return;
-    const child = spawnSsh(closeArguments(this.target, this.#settings.socketPath));
-    child.stdin.end();
-    child.stdout.resume();
-    AbortSignal.timeout(CLOSE_DEADLINE_MS).addEventListener('abort', () => endSsh(child), { once: true });
-    await sshEnd(child);
+    if (existsSync(this.#settings.socketPath)) await endMaster(this.#settings.socketPath);
   }
 
   /** sshd does not count forwarded connections as sessions. */

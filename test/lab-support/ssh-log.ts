@@ -4,14 +4,13 @@ import { programOf } from './program-of.ts';
 
 /**
  * Runs in place of ssh, and notes the machine of each remote command.
- * `-M` marks the shared connection itself, and `-O` only concerns its local end.
+ * `-M` marks the shared connection itself.
  */
 const WRAPPER = `#!/bin/sh
 kind=session target=
 for word; do
   case "$word" in
     -M) kind=connection ;;
-    -O) kind=local ;;
   esac
   [ "$before" != -- ] || { target=$word; break; }
   before=$word
