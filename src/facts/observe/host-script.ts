@@ -167,7 +167,7 @@ const PLATFORM = [
   'echo "resolved|$resolved"',
   `printf 'cpus|'; nproc`,
   printField('memory', 'MemTotal:', '/proc/meminfo'),
-  'kw_now=$(exec date +%s); echo "clock|$kw_now"',
+  'kw_clock=$(exec date +%s.%N); kw_now=${kw_clock%%.*}; echo "clock|$kw_now"',
   'read -r line < /proc/sys/kernel/random/boot_id; echo "boot|$line"',
 ].join('\n');
 

@@ -97,7 +97,8 @@ export const USER_AND_LINKS = [
 ].join('\n');
 
 // Not %3N: the date of uutils 0.8 (Ubuntu 26.04) ignores that width.
-const ALWAYS = `date '+clock|%s.%N'\n${USER_AND_LINKS}`;
+// In a look, the section `platform` has read the clock.
+const ALWAYS = `echo "clock|\${kw_clock:-$(date +%s.%N)}"\n${USER_AND_LINKS}`;
 
 /**
  * Synced writes of the same size as etcd's, as in its documentation with fio.

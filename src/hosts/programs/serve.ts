@@ -21,7 +21,7 @@ export const doneMark = (key: string): string => `##kw-done ${key}\n`;
  */
 export const serveProgram = (): string => `{
 read -r key || exit 1
-own_group=$(command -v setsid)
+own_group=; ! command -v setsid > /dev/null || own_group=setsid
 while [ "$(exec timeout ${IDLE_SECONDS * timeoutFactor()} head -c ${KEY_LENGTH})" = "$key" ]; do
   $own_group ${LOAD_SHELL}
   status=$?

@@ -36,7 +36,7 @@ fi
 echo "resolved|$resolved"
 printf 'cpus|'; nproc
 while read -r key value _; do [ "$key" != MemTotal: ] || { echo "memory|$value"; break; }; done < /proc/meminfo
-kw_now=$(exec date +%s); echo "clock|$kw_now"
+kw_clock=$(exec date +%s.%N); kw_now=${kw_clock%%.*}; echo "clock|$kw_now"
 read -r line < /proc/sys/kernel/random/boot_id; echo "boot|$line"
 printf '\n%s %s\n' "$kw_mark" platform
 # modules
@@ -549,7 +549,7 @@ printf 'show stat\n' | socat -t 2 - UNIX-CONNECT:/run/kubewright/api-proxy.sock 
 )
 printf '\n%s %s\n' "$kw_mark" ownetcd
 # preflight
-date '+clock|%s.%N'
+echo "clock|${kw_clock:-$(date +%s.%N)}"
 while read -r key _ effective _; do [ "$key" != Uid: ] || echo "user|$effective"; done < /proc/self/status
 for i in /sys/class/net/*; do [ "${i##*/}" = lo ] || { mtu=; read -r mtu < "$i/mtu"; printf 'link|%s|%s\n' "${i##*/}" "$mtu"; }; done
 [ -e /etc/kubewright/api-proxy.cfg ] && echo 'prepared|yes'
