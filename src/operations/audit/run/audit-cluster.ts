@@ -1,7 +1,6 @@
 import { inspectionQuestion } from '../../../app/damage/diagnose-damage.ts';
 import { askNode } from '../../../app/fleet/ask-node.ts';
 import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
-import { searchAddresses } from '../../../app/look/search-addresses.ts';
 import { unseenLines, withAdvice } from '../../../app/look/unseen-fact.ts';
 import { ruleJson, verdictOf, type ReportJson, type RuleJson } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
@@ -22,8 +21,9 @@ import { auditView, type AuditView } from '../rules/audit-view.ts';
 import { componentOn, seenMachines, type Machine } from '../rules/evidence/machine.ts';
 import { upgradeRules } from '../rules/upgrade/upgrade-rules.ts';
 import { apiServersOf } from './api-servers-of.ts';
+import { EarlySearch } from './early-search.ts';
 import { factOf } from './look-at-machine.ts';
-import { lookForAudit, type AuditLook } from './observe-for-audit.ts';
+import { lookForAudit, type AuditLook, type OnControlPlanes } from './observe-for-audit.ts';
 
 export interface AuditRequest {
   readonly reach: AuditReach;
@@ -52,17 +52,17 @@ export function onlyOf({ findings, unknown }: RuleResult, only: readonly string[
 
 /** Inspects the whole cluster once. Throws `cluster-unreachable` if no machine answers or none is part of a cluster. */
 export async function lookAtCluster(request: AuditRequest): Promise<AuditLook> {
-  return withSearch(await lookWithoutSearch(request), request.signal);
+  using search = new EarlySearch(request.signal);
+  return await withSearch(await lookWithoutSearch(request, (found) => search.begin(found)), search);
 }
 
 /** The same without the search for addresses, which reads most objects of the cluster. */
-export async function lookWithoutSearch({
-  reach,
-  signal,
-  onProgress = () => undefined,
-}: AuditRequest): Promise<AuditLook> {
+export async function lookWithoutSearch(
+  { reach, signal, onProgress = () => undefined }: AuditRequest,
+  onControlPlanes?: OnControlPlanes,
+): Promise<AuditLook> {
   onProgress('inspecting the machines and the cluster');
-  const look = await lookForAudit(reach, signal, onProgress);
+  const look = await lookForAudit(reach, signal, onProgress, onControlPlanes);
   const { machines, cluster } = look.snapshot;
   for (const line of [...look.doubts, ...trustWords(reach, cluster)]) onProgress(line);
   if (!machines.some(({ facts }) => facts.state === 'known')) {
@@ -79,7 +79,7 @@ export async function lookWithoutSearch({
   return look;
 }
 
-async function withSearch(look: AuditLook, signal: AbortSignal): Promise<AuditLook> {
+async function withSearch(look: AuditLook, early: EarlySearch): Promise<AuditLook> {
   const { cluster } = look.snapshot;
   if (cluster.state !== 'known') return look;
   const asked = apiServersOf(look).find(({ hasAnswered }) => hasAnswered);
@@ -87,7 +87,7 @@ async function withSearch(look: AuditLook, signal: AbortSignal): Promise<AuditLo
   const search =
     asked === undefined
       ? ({ state: 'unknown', why: `${cluster.value.via} was not inspected as a control plane` } as const)
-      : await searchAddresses(asked.host, addresses, { signal, server: asked.server });
+      : await early.answerTo({ ...asked, addresses });
   return { ...look, snapshot: { ...look.snapshot, search } };
 }
 

@@ -29,6 +29,9 @@ export interface AuditLook {
   readonly doubts: readonly string[];
 }
 
+/** Receives the control planes of a cluster file after their first round trip. */
+export type OnControlPlanes = (found: readonly Omit<Looked, 'facts'>[]) => void;
+
 interface Believed {
   readonly cluster: Fact<ClusterView>;
   readonly doubts: readonly string[];
@@ -43,11 +46,13 @@ export async function lookForAudit(
   reach: AuditReach,
   signal: AbortSignal,
   onProgress?: OnProgress,
+  onControlPlanes?: OnControlPlanes,
 ): Promise<AuditLook> {
   using awaited = new AwaitedMachines(onProgress);
   const more = (addresses: readonly string[]): readonly Host[] => reach.more(addresses.filter(isMachineAddress));
   const given = await lookAt(reach.given, awaited, signal);
   const speakers = given.found.filter(({ host }) => reach.controlPlanes?.includes(host.target.name) ?? true);
+  if (reach.controlPlanes !== undefined) onControlPlanes?.(speakers);
   const [first, seen] = await Promise.all([readCluster(speakers, signal), given.machines]);
   const { cluster: answer, doubts } = await believed(
     first,
