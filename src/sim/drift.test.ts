@@ -1,9 +1,13 @@
+import { once } from 'node:events';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { compareWithFile } from '../app/deploy/compare-with-file.ts';
 import { verifyCluster } from '../app/inspect/verify.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { attemptAnnotation } from '../facts/attempts.ts';
 import { KUBELET_CONFIG, manifestPath } from '../facts/kubernetes-paths.ts';
+import { printFileHealth } from '../facts/testing/damage-answers.ts';
+import { encoded } from '../facts/testing/recorded-answers.ts';
+import type { Host } from '../hosts/host.ts';
 import { foreign } from '../model/foreign.ts';
 import { ADMISSION_CONFIG, AUDIT_POLICY, CONFIG_DIR } from '../shell/remote-paths.ts';
 import { controlPlane } from '../spec/testing/cluster-texts.ts';
@@ -225,4 +229,33 @@ describe('no alarm', () => {
     expect(edits).toEqual([]);
     expect(pending.map((each) => each.what)).toContain(what);
   });
+});
+
+it('compares with the file during the diagnosis, and drops that for a damage', { timeout: 20_000 }, async () => {
+  const world = copy();
+  const filehealth = printFileHealth({ flaws: { [KUBELET_CONFIG]: 'empty' }, marks: ['installed'] });
+  const damaged = (host: Host): Host => ({
+    ...host,
+    read: async (script, options) => {
+      const answer = await host.read(script, options);
+      if (options.topic?.id !== 'host') return answer;
+      return JSON.stringify({ ...JSON.parse(answer), ...JSON.parse(encoded({ filehealth })) });
+    },
+  });
+  const hosts = [...new SimOperator(world).fleet];
+  const seen: string[] = [];
+  const { findings } = await verifyCluster({
+    cluster: plain.cluster,
+    fleet: new Map(hosts.map(([hostId, host]) => [hostId, hostId === 'w-1' ? damaged(host) : host])),
+    signal: never(),
+    withPods: false,
+    compare: async ({ signal }) => {
+      seen.push('begun');
+      await once(signal, 'abort');
+      seen.push('ended');
+      throw new Error('interrupted');
+    },
+  });
+  expect(seen).toEqual(['begun', 'ended']);
+  expect(findings).toContainEqual(expect.objectContaining({ node: 'w-1', severity: 'error' }));
 });

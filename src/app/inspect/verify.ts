@@ -96,15 +96,30 @@ export async function verifyCluster(request: VerifyRequest): Promise<ReportJson>
   return finalReport(await checkCluster({ ...request, fleet }), { ...request, fleet });
 }
 
-/** A damage has its own finding, with the repair. */
-async function driftIn(
-  { look: { snapshot }, damages }: Diagnosis & { readonly look: Outside },
-  compare: VerifyRequest['compare'],
-  { fleet, signal }: PodsRequest,
-): Promise<VerifyInput['drift']> {
-  return damages.length === 0 && snapshot.cluster.state === 'known'
-    ? compare?.({ snapshot, fleet, signal })
-    : undefined;
+interface Comparison extends AsyncDisposable {
+  readonly driftIn: (diagnosis: Diagnosis & { readonly look: Outside }) => Promise<VerifyInput['drift']>;
+}
+
+/** Compares the first look with the file while its damages are diagnosed, because most clusters have none. */
+function compareAhead(first: Outside, compare: VerifyRequest['compare'], { fleet, signal }: PodsRequest): Comparison {
+  const driftOf = async ({ snapshot }: Outside, stop: AbortSignal): Promise<VerifyInput['drift']> =>
+    snapshot.cluster.state === 'known' ? compare?.({ snapshot, fleet, signal: stop }) : undefined;
+  const needless = new AbortController();
+  const ahead = driftOf(first, AbortSignal.any([signal, needless.signal]));
+  // The error is thrown where the answer is awaited.
+  const ended = ahead.catch(() => undefined);
+  return {
+    driftIn: async ({ look, damages }) => {
+      if (damages.length === 0 && look === first) return ahead;
+      needless.abort();
+      // A damage has its own finding, with the repair.
+      return damages.length === 0 ? driftOf(look, signal) : undefined;
+    },
+    [Symbol.asyncDispose]: async () => {
+      needless.abort();
+      await ended;
+    },
+  };
 }
 
 const withDefaults = ({
@@ -146,6 +161,7 @@ async function checkCluster({ withPods = true, onEarlyFindings, compare, ...give
   const early = await Promise.race([fromOutside, fromPods.then(() => undefined)]);
   const first = await fromOutside;
   const seen = nodesSeen(expected, first.snapshot.hosts);
+  await using comparison = compareAhead(first, compare, request);
   const diagnosis = await diagnose(first, request, { triesPaths: true, onWaiting: () => needless.abort() });
   const { look: outside, damages } = diagnosis;
   if (damages.length === 0 && seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
@@ -158,12 +174,12 @@ async function checkCluster({ withPods = true, onEarlyFindings, compare, ...give
     onEarlyFindings?.(reportOf({ ...outside, podView: unknown(NO_PODS), now: new Date() }, diagnosis, fleet).findings);
   const { snapshot } = outside;
   // It runs while the probe pods start.
-  const [drift, seenByPods] = await Promise.all([driftIn(diagnosis, compare, request), fromPods]);
+  const [drift, seenByPods] = await Promise.all([comparison.driftIn(diagnosis), fromPods]);
   const pods = seenByPods ?? (withPods ? await observeFromPods(request, expected, controlPlanes) : undefined);
   const podView = pods === undefined ? unknown(NO_PODS) : await fromTrusted(pods, snapshot, { request, expected });
   const addons = await addonFacts(request, snapshot, podView.state === 'known');
   const input = { ...addons, ...outside, podView, drift, now: new Date() };
-  return withSecondLook(reportOf(input, diagnosis, fleet), input, diagnosis, request);
+  return await withSecondLook(reportOf(input, diagnosis, fleet), input, diagnosis, request);
 }
 
 /** The cause may have begun during the wait, such as an API server that failed, or only the pods may show it. */
