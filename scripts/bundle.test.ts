@@ -9,6 +9,9 @@ import { runCounted, type CountedRun } from './testing/run-counted.ts';
 const ROOT = join(import.meta.dirname, '..');
 const BUNDLES_MS = 120_000;
 const REJECTING_SSH = '#!/bin/sh\necho "Permission denied (publickey)." >&2\nexit 255\n';
+const TELL_LOADED = `let made = 0;
+Intl.Segmenter = class extends Intl.Segmenter { number = (made += 1); };
+process.on('exit', () => console.error(\`segmenters: \${made}, undici: \${/undici/.test(process.moduleLoadList)}\`));`;
 
 // Counting every call slows the program down.
 vi.setConfig({ testTimeout: 120_000 });
@@ -30,8 +33,8 @@ describe.each([
   }, BUNDLES_MS);
   afterAll(() => rmSync(home, { recursive: true }));
 
-  const start = (command: string): Promise<CountedRun> =>
-    runCounted(['dist/cli.js', ...command.split(' ')], {
+  const start = (command: string, ...ofNode: readonly string[]): Promise<CountedRun> =>
+    runCounted([...ofNode, 'dist/cli.js', ...command.split(' ')], {
       cwd: home,
       // V8 does not count the calls of code that comes from a cache.
       env: {
@@ -47,12 +50,18 @@ describe.each([
     ['--help', 20, 0.35, 'print the version'],
     ['status', 45, 3.65, 'rejected the login'],
     ['verify', 45, 3.65, 'could not be checked'],
+    ['audit', 45, 3.95, 'rejected the login'],
     ['plan --source go', 46, 4.65, 'rejected the login'],
   ])('%s loads at most %d files and %d MB', async (command, mostFiles, mostMb, expected) => {
     const { output, files } = await start(command);
     expect(output).toContain(expected);
     expect(files.length).toBeLessThanOrEqual(mostFiles);
     expect(files.reduce((sum, { url }) => sum + statSync(new URL(url)).size, 0) / 1e6).toBeLessThan(mostMb);
+  });
+
+  it('loads neither the client for fetch nor the tables of Unicode for an answer in ASCII', async () => {
+    const { output } = await start('status', '--import', `data:text/javascript,${encodeURIComponent(TELL_LOADED)}`);
+    expect(output).toContain('segmenters: 0, undici: false');
   });
 
   it('looks for positions and similar words only in a file with a mistake', async () => {

@@ -1,4 +1,3 @@
-import { Agent, request as requestOverHttp1 } from 'node:http';
 import { connect, constants } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
@@ -62,6 +61,8 @@ export function http2Client(socket: Socket): HttpClient {
 
 /** For an API server with `--disable-http2-serving`. The requests follow one another. */
 export function http1Client(socket: Socket): HttpClient {
+  // An import would read all exports, and so load Node's client for `fetch` at the start of every command.
+  const { Agent, request: requestOverHttp1 } = process.getBuiltinModule('node:http');
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   agent.createConnection = (_options, done) => {
     if (socket.writable) return socket;

@@ -76,7 +76,7 @@ const REFUSALS: readonly Refusal[] = [
   },
   WRONG,
   {
-    pattern: /sudo['’:"]*:? .*(not found|no such file)/i,
+    pattern: /sudo['\u2019:"]*:? .*(not found|no such file)/i,
     words: () => 'has no sudo',
     hint: () => 'install sudo there (Debian: apt-get install sudo, as root), or log in as root (ssh.user)',
   },

@@ -12,7 +12,7 @@ const NUMBER = /^[-+]?((\d[\d_]*(\.[\d_]*)?|\.\d[\d_]*)(e[-+]?\d+)?|0x[\da-f_.]+
 
 /** As for Go's time.ParseDuration. */
 export function isDuration(value: string): boolean {
-  return /^[-+]?(0|((\d+(\.\d*)?|\.\d+)(ns|[uµμ]s|ms|s|m|h))+)$/.test(value);
+  return /^[-+]?(0|((\d+(\.\d*)?|\.\d+)(ns|[u\u00B5\u03BC]s|ms|s|m|h))+)$/.test(value);
 }
 
 /** As for Go's strconv.ParseInt with the base 0. */

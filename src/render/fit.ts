@@ -1,4 +1,4 @@
-import stringWidth from 'string-width';
+import { textWidth } from './text-width.ts';
 
 /** A part of a line. It is coloured after it was cut, so that no colour sequence is broken. */
 export interface Part {
@@ -6,7 +6,6 @@ export interface Part {
   readonly paint?: (text: string) => string;
 }
 
-const segmenter = new Intl.Segmenter();
 const CUT = '…';
 
 /** Parts as one line of at most `columns` columns, cut with an ellipsis. */
@@ -16,7 +15,7 @@ export function fitLine(parts: readonly Part[], columns: number): string {
   for (const { text, paint } of parts) {
     const cut = cutTo(text, left);
     line += paint === undefined ? cut : paint(cut);
-    left -= stringWidth(cut);
+    left -= textWidth(cut);
     if (cut !== text) break;
   }
   return line;
@@ -24,14 +23,14 @@ export function fitLine(parts: readonly Part[], columns: number): string {
 
 /** Pads text to a width in terminal columns. */
 export function padTo(text: string, columns: number): string {
-  return text + ' '.repeat(Math.max(0, columns - stringWidth(text)));
+  return text + ' '.repeat(Math.max(0, columns - textWidth(text)));
 }
 
 function cutTo(text: string, columns: number): string {
-  if (stringWidth(text) <= columns) return text;
+  if (textWidth(text) <= columns) return text;
   let cut = '';
-  for (const { segment } of segmenter.segment(text)) {
-    if (stringWidth(cut + segment) > columns - 1) break;
+  for (const { segment } of new Intl.Segmenter().segment(text)) {
+    if (textWidth(cut + segment) > columns - 1) break;
     cut += segment;
   }
   return columns > 0 ? cut + CUT : '';

@@ -1,6 +1,6 @@
-import stringWidth from 'string-width';
 import { padTo } from './fit.ts';
 import type { Paint } from './paint.ts';
+import { textWidth } from './text-width.ts';
 import { wrapWords } from './wrap.ts';
 
 const GAP = '  ';
@@ -15,9 +15,7 @@ export function renderTable(head: Cells, rows: readonly Cells[], paint: Paint): 
   const titles = head.map((title) => title.toUpperCase());
   const widths = fittedWidths([titles, ...rows], paint.columns);
   const linesOf = (cells: Cells): Cells => {
-    const wrapped = widths.map((width, column) =>
-      wrapWords(cells[column] ?? '', width, { width: (text) => stringWidth(text) }),
-    );
+    const wrapped = widths.map((width, column) => wrapWords(cells[column] ?? '', width, { width: textWidth }));
     const height = Math.max(...wrapped.map(({ length }) => length));
     return Array.from({ length: height }, (_, line) =>
       widths
@@ -33,8 +31,8 @@ export function renderTable(head: Cells, rows: readonly Cells[], paint: Paint): 
 function fittedWidths(rows: readonly Cells[], columns = Number.POSITIVE_INFINITY): readonly number[] {
   const ofColumn = (width: (cell: string) => number): readonly number[] =>
     (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => width(row[column] ?? ''))));
-  const widths = [...ofColumn((cell) => stringWidth(cell))];
-  const least = ofColumn((cell) => Math.max(...cell.split(' ').map((word) => stringWidth(word))));
+  const widths = [...ofColumn(textWidth)];
+  const least = ofColumn((cell) => Math.max(...cell.split(' ').map(textWidth)));
   const total = (): number => widths.reduce((sum, width) => sum + width, GAP.length * (widths.length - 1));
   while (total() > columns) {
     const spare = widths.map((width, column) => (width > (least[column] ?? 0) ? width : 0));

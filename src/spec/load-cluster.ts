@@ -66,7 +66,8 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
   const { located } = read;
   const raw = options.only?.(read.raw) ?? read.raw;
   const ofNames = options.addressesOf === undefined ? [] : replaceNamedAddresses(raw, options.addressesOf);
-  const parsed = clusterFileSchema.safeParse(raw);
+  // zod would generate code for each schema, which pays off only after many values.
+  const parsed = clusterFileSchema.safeParse(raw, { jitless: true });
   const issues = issuesOf(parsed.error, raw);
   const written = parsed.success ? parsed.data : salvage(raw, issues);
   const right = withListenAddresses(withPools(written));

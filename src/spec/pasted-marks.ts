@@ -30,7 +30,7 @@ const MARKS: readonly Mark[] = [
     fix: 'replace it with a normal space',
   },
   {
-    pattern: /^ *(?<mark>[–—•]) +[^\s#:]+:/gm,
+    pattern: /^ *(?<mark>[\u2013\u2014\u2022]) +[^\s#:]+:/gm,
     what: 'a list has a dash or a bullet instead of a hyphen',
     fix: 'write "-" instead',
   },

@@ -43,8 +43,8 @@ const SECONDS: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 1e
 
 /** Parses a duration of Go, such as `1h30m` or `1.5h`. Undefined for other texts. */
 function secondsOf(text: string): number | undefined {
-  if (!/^(\d+(\.\d+)?(h|ms|us|µs|ns|m|s))+$/.test(text)) return undefined;
-  return [...text.matchAll(/(\d+(?:\.\d+)?)(h|ms|us|µs|ns|m|s)/g)].reduce(
+  if (!/^(\d+(\.\d+)?(h|ms|us|\u00B5s|ns|m|s))+$/.test(text)) return undefined;
+  return [...text.matchAll(/(\d+(?:\.\d+)?)(h|ms|us|\u00B5s|ns|m|s)/g)].reduce(
     (sum, [, number, unit = 's']) => sum + Number(number) * (SECONDS[unit] ?? 0),
     0,
   );

@@ -39,6 +39,12 @@ function repairing({ steps = twoSteps, refused = [], left = reportJson([], []) }
     fleet: new Map(),
     snapshot: { cluster: { state: 'unknown' } },
   } as unknown as PlannedRepair;
+  const auditRepair: FakeVerb<'auditRepair'> = async () => ({
+    planClusterRepair: async ({ only, purpose }: RepairRequest) => {
+      log.push(['plan', only, purpose.kind === 'run']);
+      return planned;
+    },
+  });
   const audit: FakeVerb<'audit'> = async () => ({
     auditCluster: async ({ only }) => {
       log.push(['audit', only]);
@@ -46,10 +52,6 @@ function repairing({ steps = twoSteps, refused = [], left = reportJson([], []) }
     },
     explainRule: () => undefined,
     ruleCodes: () => [finding.code],
-    planClusterRepair: async ({ only, purpose }: RepairRequest) => {
-      log.push(['plan', only, purpose.kind === 'run']);
-      return planned;
-    },
     openNamedHosts: () => ({
       reach: { given: [], more: () => [] },
       [Symbol.asyncDispose]: async () => void log.push('closed'),
@@ -64,7 +66,7 @@ function repairing({ steps = twoSteps, refused = [], left = reportJson([], []) }
     if (verb === undefined) throw new Error('nobody applies');
     return verb;
   };
-  return { verbs: { ...world.verbs, audit, apply }, log };
+  return { verbs: { ...world.verbs, audit, auditRepair, apply }, log };
 }
 
 const run = (world: ReturnType<typeof repairing>, ...words: readonly string[]) =>

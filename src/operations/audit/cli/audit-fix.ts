@@ -40,7 +40,8 @@ export async function auditFix(
   { again, ...flags }: FixFlags & { readonly again: string },
 ): Promise<void> {
   const { terminal, interruption, verbs } = context;
-  const { planClusterRepair, auditCluster, ruleCodes } = await verbs.audit();
+  const { auditCluster, ruleCodes } = await verbs.audit();
+  const { planClusterRepair } = await verbs.auditRepair();
   const only = flags.only ?? [];
   const unexpected = only.find((code) => !ruleCodes().includes(code));
   if (unexpected !== undefined)

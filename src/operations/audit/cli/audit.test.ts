@@ -45,9 +45,6 @@ function auditing(report: ReportJson): { readonly verbs: FakeVerbs; readonly ope
       onProgress?.('looking');
       return report;
     },
-    planClusterRepair: async () => {
-      throw new Error('no repair was asked for');
-    },
     explainRule: (code) => (code === rule.code ? rule : undefined),
     ruleCodes: () => [rule.code],
     openNamedHosts: (hosts: readonly NamedHost[], access) => {
