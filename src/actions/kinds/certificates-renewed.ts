@@ -5,14 +5,13 @@ import {
   renewalMarkKey,
   withRenewedCertificates,
 } from '../../facts/expiring-certificates.ts';
-import { quote } from '../../shell/quote.ts';
 import { restartOf } from '../disruption.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
-import { healthShell, type ComponentHealth } from './component-running.ts';
 import type { CertificateTerms } from './issue-shell.ts';
 import { IS_CURRENT, writeCertificates } from './renewal-shell.ts';
-import { awaitPod, RESTART_SECONDS, STATIC_POD_SHELL } from '../../shell/component-shell.ts';
+import { restartComponentsShell, type RestartedComponent } from './restart-components-shell.ts';
+import { RESTART_SECONDS, STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 
 /** The certificates of a control plane are new, and its components use them. */
 export interface CertificatesRenewedAction {
@@ -20,7 +19,7 @@ export interface CertificatesRenewedAction {
   readonly node: string;
   readonly terms: CertificateTerms;
   /** In the order in which they restart, each when the one before it is ready. */
-  readonly components: readonly { readonly name: string; readonly health: ComponentHealth }[];
+  readonly components: readonly RestartedComponent[];
   /** Certificates that expire within this number of days are not renewed yet. */
   readonly days?: number;
   /** An earlier step has written the certificates. Only components that started before them restart. */
@@ -49,10 +48,7 @@ export const certificatesRenewedKind: Kind<CertificatesRenewedAction> = {
       STATIC_POD_SHELL,
       ...(areWritten === true ? [] : [writeCertificates(terms)]),
       IS_CURRENT,
-      ...components.flatMap(({ name, health }) => [
-        `is_current ${quote(name)} || kw_stop_pod ${quote(name)}`,
-        awaitPod(name, 'to be ready with the new certificates', healthShell(health)),
-      ]),
+      ...restartComponentsShell(components, { what: 'to be ready with the new certificates', unless: 'is_current' }),
       `rm -f ${RENEWAL_MARK}`,
     ].join('\n'),
   }),

@@ -1,6 +1,6 @@
 import { restartOf } from '../../../actions/disruption.ts';
 import { inputName, type MeansKind } from '../../../actions/kind.ts';
-import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-running.ts';
+import { restartComponentsShell, type RestartedComponent } from '../../../actions/kinds/restart-components-shell.ts';
 import type { CertificateTerms } from '../../../actions/kinds/issue-shell.ts';
 import { RESTART_KUBE_VIP } from '../../../actions/kinds/kube-vip.ts';
 import { writeCertificates } from '../../../actions/kinds/renewal-shell.ts';
@@ -27,7 +27,7 @@ import type { Slot } from '../../../plan/plan.ts';
 import { keyLike } from '../../../shell/key-shell.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { CA_SHELL, trustEach, writeChain } from './ca-rotation-shell.ts';
-import { awaitPod, RESTART_SECONDS, STATIC_POD_SHELL } from '../../../shell/component-shell.ts';
+import { RESTART_SECONDS, STATIC_POD_SHELL } from '../../../shell/component-shell.ts';
 import { CA_CHAIN } from '../../../model/ca-chain.ts';
 
 /** The components of a control plane run with the CAs of this state. */
@@ -37,7 +37,7 @@ export interface ControlPlaneCasAction {
   readonly terms: CertificateTerms;
   readonly state: Exclude<TrustState, 'old'>;
   /** In the order in which they restart, each when the one before it is ready. */
-  readonly components: readonly { readonly name: string; readonly health: ComponentHealth }[];
+  readonly components: readonly RestartedComponent[];
   /** The new CAs with their keys, by file. The first round brings them. */
   readonly given: readonly { readonly file: string; readonly slot: Slot<'text'> }[];
   /** Set if pods get `CA_CHAIN`: the issuers of the CAs of this state. */
@@ -79,13 +79,6 @@ const issue = (terms: CertificateTerms): readonly string[] => [
   writeCertificates(terms),
 ];
 
-const API_SERVER = 'kube-apiserver';
-/**
- * The API server ends before its etcd. It then leaves the service `kubernetes` in time.
- * With an etcd that restarts, it would keep its clients waiting. The kubelet starts it again at once.
- */
-const STOP_API_SERVER = `kw_stop_pod ${API_SERVER}`;
-
 const SIGNS =
   'signs() { for p in $(kw_pids "$1"); do ' +
   'tr "\\0" "\\n" < "/proc/$p/cmdline" | grep -qxF -e "$signing" || return 1; done; }';
@@ -117,15 +110,10 @@ export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
       ...(state === 'issued' ? issue(terms) : []),
       `kw_embed ${command(...KUBECONFIGS)}`,
       RESTART_KUBE_VIP,
-      STOP_API_SERVER,
-      ...components.flatMap(({ name, health }) => [
-        ...(name === API_SERVER ? [] : [`kw_stop_pod ${quote(name)}`]),
-        awaitPod(
-          name,
-          'to be ready with the CAs',
-          `${healthShell(health)}${name === CONTROLLER_MANAGER ? ` && signs ${name}` : ''}`,
-        ),
-      ]),
+      ...restartComponentsShell(components, {
+        what: 'to be ready with the CAs',
+        checks: { [CONTROLLER_MANAGER]: `signs ${CONTROLLER_MANAGER}` },
+      }),
       `rm -f ${RENEWAL_MARK} ${CA_ROTATION_MARKS.controlPlane}`,
     ].join('\n'),
     inputs: given.map(({ slot }) => slot),
