@@ -11,6 +11,17 @@ export interface WriteContext {
   readonly workloads?: ClusterFacts['workloads'] | undefined;
 }
 
+declare const IS_DERIVED: unique symbol;
+
+/** A command that writes through the API, and its dry runs. Only `writes/script-writes.ts` can make one. */
+export interface ScriptWrite {
+  readonly [IS_DERIVED]: true;
+  /** The script must contain it. Empty if another program sends the requests. */
+  readonly command: string;
+  readonly sender?: 'kubeadm' | 'kubectl drain' | 'kubectl auth reconcile' | 'controllers';
+  readonly dryRuns: (context: WriteContext) => readonly ApiWrite[];
+}
+
 /** In `restarts`, a reboot. */
 export const MACHINE = 'machine';
 
@@ -70,9 +81,9 @@ export interface Effects<A> {
   readonly interrupts?: 'service' | 'node';
   /**
    * Its writes through the API, and the pods that it needs.
-   * A test rejects a kind that writes without this, or without `untriedWrites`.
+   * A test rejects a script with any other command that writes, unless the kind has `untriedWrites`.
    */
-  readonly writes?: (action: A, context: WriteContext) => readonly ApiWrite[];
+  readonly writes?: (action: A) => readonly ScriptWrite[];
   /** Why a run does not try what it writes. */
   readonly untriedWrites?:
     | 'the action goes on without them'

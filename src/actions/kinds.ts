@@ -18,6 +18,7 @@ import type {
 import { registry } from './registry.ts';
 import type { Effects, NodeEffect, Overwrite, WriteContext } from './effects.ts';
 import type { Planned } from '../plan/plan.ts';
+import { dryRunsOf } from './writes/dry-runs.ts';
 
 /** The registry with each kind under the name that its actions have. Another name does not compile. */
 const kinds: { readonly [K in ActionKind]: AnyKind<ActionByKind[K]> } = registry;
@@ -115,7 +116,8 @@ export class BoundKind {
   }
 
   writes(context: WriteContext): readonly ApiWrite[] {
-    return this.#effects.writes?.(this.#action, context) ?? [];
+    const { writes } = this.#effects;
+    return writes === undefined ? [] : dryRunsOf(writes(this.#action), context);
   }
 
   cures(context: WriteContext): readonly RejectionCause[] {

@@ -1,19 +1,23 @@
 import * as fc from 'fast-check';
-import { expect, it } from 'vitest';
-import { resourceOfKind, type ApiWrite } from '../facts/writes/api-write.ts';
+import { describe, expect, it } from 'vitest';
+import { OUT_OF_SERVICE } from '../facts/cluster-facts.ts';
+import { nodePatch } from '../facts/writes/api-write.ts';
 import { below } from '../model/api-object.ts';
+import { kubectl } from '../shell/kubectl.ts';
 import type { Action } from './action.ts';
 import { editExamples } from './edits/testing/edit-examples.ts';
+import { edited } from './writes/script-writes.ts';
 import type { MeansKind } from './kind.ts';
-import { actionKinds } from './kinds.ts';
+import { actionKinds, kindOf } from './kinds.ts';
 import { predictedNode } from './predict.ts';
 import { registry } from './registry.ts';
 import { actionExamples } from './testing/action-examples.ts';
 import { anyAction } from './testing/any-action.ts';
+import { writeExamples } from './writes/testing/write-examples.ts';
 import type { Effects, WriteContext } from './effects.ts';
 
 const VERBS =
-  'create|apply|patch|replace|delete|label|annotate|taint|cordon|uncordon|drain|set|scale|edit|expose|run|certificate|rollout (?:restart|undo)';
+  'create|apply|patch|replace|delete|label|annotate|taint|cordon|uncordon|drain|set|scale|edit|expose|run|certificate|auth reconcile|rollout (?:restart|undo)';
 /** A command ends at the next one, and at a pipe. */
 const REST = String.raw`[^\n|;]*`;
 const WRITING = [
@@ -26,7 +30,6 @@ const WRITING = [
   /\b(?:api|curl) [^\n|;]*?(?:-X|--request|-d|--data\S*|-T) [^|;]*?https:\/\/kubernetes[^\n|;]*/g,
 ];
 const CHANGES_NOTHING = /--dry-run|dryRun=All|--local|config set-context|--print-manifest/;
-const RESOURCE = /(?<= )(node|configmap|secret|pod|deployment|daemonset|service|rolebinding|namespace)s?(?=[ /])/;
 
 /** Replaces the calls of a function that only shortens kubectl. */
 function spelledOut(shell: string): string {
@@ -42,53 +45,84 @@ const writingCommands = (shell: string): readonly string[] =>
 const OBJECT = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', namespace: 'b' } });
 const context: WriteContext = {
   texts: new Proxy({}, { get: () => OBJECT }),
-  nodes: { 'w-1': predictedNode('w-1', { isControlPlane: false }) },
+  nodes: {
+    'w-1': {
+      ...predictedNode('w-1', { isControlPlane: false }),
+      taints: [{ key: OUT_OF_SERVICE, value: '', effect: 'NoExecute' }],
+    },
+  },
 };
 
 const effectsOf = <A>({ effects }: MeansKind<A>): Effects<A> => (effects === 'none' ? {} : effects);
 const declaring = (...fields: readonly (keyof Effects<Action>)[]): typeof actionKinds =>
   actionKinds.filter((name) => fields.some((field) => field in effectsOf(registry[name] as MeansKind<Action>)));
 
-/** The commands of the action's script that write what its kind does not declare. */
-function undeclared<A>(kind: MeansKind<A>, action: A): readonly string[] {
-  if (effectsOf(kind).untriedWrites !== undefined) return [];
+const senderOf = (command: string): string | undefined =>
+  command.startsWith('kubeadm ')
+    ? 'kubeadm'
+    : /^kubectl --kubeconfig \S+ --cache-dir \S+ (drain|auth reconcile) /.exec(command)?.[1]?.replace(/^/, 'kubectl ');
+
+/** The writes that only the script has, and those that only the declaration has. */
+function differences<A>(kind: MeansKind<A>, action: A): readonly string[] {
+  const { writes, untriedWrites } = effectsOf(kind);
+  if (untriedWrites !== undefined && writes === undefined) return [];
   const { shell, undo = '' } = kind.script(action);
-  const declared: readonly ApiWrite[] = effectsOf(kind).writes?.(action, context) ?? [];
-  return writingCommands(`${shell}\n${undo}`).filter((command) => {
-    const resource = command.startsWith('kubectl') ? RESOURCE.exec(command)?.[1] : undefined;
-    return !declared.some(({ object }) => resource === undefined || resourceOfKind(object.kind) === `${resource}s`);
-  });
+  const [script, declared] = [`${shell}\n${undo}`, writes?.(action) ?? []];
+  const commands = declared.map(({ command }) => command).toSorted((a, b) => b.length - a.length);
+  const rest = writingCommands(commands.filter(Boolean).reduce((text, own) => text.replaceAll(own, ':'), script));
+  const senders = declared.flatMap(({ sender }) => sender ?? []);
+  return [
+    ...rest.filter((command) => !senders.some((sender) => sender === senderOf(command))),
+    ...commands.filter((command) => !script.includes(command)).map((command) => `unsent: ${command}`),
+    ...senders.filter((sender) => sender !== 'controllers' && !rest.map(senderOf).includes(sender)),
+  ];
 }
 
-it.each(actionKinds)('%s declares what it writes through the API', async (name) => {
+it.each(actionKinds)('%s declares exactly the writes of its script', async (name) => {
   const kind = registry[name] as MeansKind<Action>;
-  const examples = actionExamples.filter((action) => action.kind === name);
+  const examples = [...actionExamples, ...editExamples, ...writeExamples].filter((action) => action.kind === name);
   const actions = [...examples, ...(await fc.sample(anyAction(name), { numRuns: 20, seed: 1 }))];
-  expect(actions.flatMap((action) => undeclared(kind, action))).toEqual([]);
+  expect(actions.flatMap((action) => differences(kind, action))).toEqual([]);
 });
 
 it.each(declaring('writes', 'untriedWrites'))('%s fails this test without its declaration', async (name) => {
   const kind: MeansKind<Action> = { ...(registry[name] as MeansKind<Action>), effects: 'none' };
   const actions = [...actionExamples, ...(await fc.sample(anyAction(name), { numRuns: 5, seed: 1 }))];
-  expect(actions.flatMap((action) => (action.kind === name ? undeclared(kind, action) : []))).not.toEqual([]);
+  expect(actions.flatMap((action) => (action.kind === name ? differences(kind, action) : []))).not.toEqual([]);
 });
 
 it('fails for a kind that declares only one of its objects', () => {
-  const kind = registry['node-settings'];
-  const action = actionExamples.find((each) => each.kind === 'node-settings')!;
-  const onlyRecord: typeof kind = {
-    ...kind,
-    effects: { writes: (...given) => effectsOf(kind).writes!(...given).slice(1) },
-  };
-  expect(undeclared(onlyRecord, action)).toContainEqual(expect.stringContaining(' label node w-1 '));
+  const kind = registry['config-map-entry'];
+  const action = actionExamples.find((each) => each.kind === 'config-map-entry')!;
+  const onlyCopy: typeof kind = { ...kind, effects: { writes: (given) => effectsOf(kind).writes!(given).slice(0, 1) } };
+  expect(differences(onlyCopy, action)).toContainEqual(expect.stringContaining(' patch configmap '));
+});
+
+describe('a new kind that writes with kubectl by hand', () => {
+  const command = kubectl('label', 'node', 'w-1', '--overwrite', 'rack=a');
+  const byHand = { words: () => '', details: () => ({}), script: () => ({ shell: command }) };
+
+  it('fails, also if it declares a similar write of the same object', () => {
+    const similar = edited([{ edit: 'labels', node: 'w-1', labels: { rack: 'b' } }]);
+    const kind: MeansKind<unknown> = { ...byHand, effects: { writes: () => [similar] } };
+    expect(differences(kind, {})).toEqual([command, `unsent: ${similar.command}`]);
+  });
+
+  it('does not compile with a dry run of its own', () => {
+    const own = { command, dryRuns: () => [nodePatch('w-1')] };
+    // @ts-expect-error -- the check of types fails if this line compiles.
+    const kind: MeansKind<unknown> = { ...byHand, effects: { writes: () => [own] } };
+    // So only the compiler can reject it.
+    expect(differences(kind, {})).toEqual([]);
+  });
 });
 
 it.each(declaring('writes'))('the dry run of %s has its taints', (name) => {
   const kind = registry[name] as MeansKind<Action>;
   for (const action of [...actionExamples, ...editExamples].filter((each) => each.kind === name)) {
-    const isTried = effectsOf(kind).writes!(action, context).some(
-      ({ body }) => below(body, 'spec', 'taints') !== undefined,
-    );
+    const isTried = kindOf(action)
+      .writes(context)
+      .some(({ body }) => below(body, 'spec', 'taints') !== undefined);
     expect(isTried || !kind.script(action).shell.includes(' taint node ')).toBe(true);
   }
 });

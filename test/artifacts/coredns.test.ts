@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
+import { kindOf } from '../../src/actions/kinds.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { ADMIN_CONF } from '../../src/facts/kubernetes-paths.ts';
@@ -58,6 +59,12 @@ it("creates kubeadm's CoreDNS at another address, with the Corefile that plans e
   await run({ kind: 'dns-address', address: '10.96.0.3', config });
   expect(field('service/kube-dns', '.spec.clusterIP')).toBe('10.96.0.3');
   expect(corefile()).toBe(defaultCorefile('corp.local'));
+});
+
+it('tries the Service that it creates', () => {
+  const writes = kindOf({ kind: 'dns-address', address: '10.96.0.3', config }).writes({ texts: {}, nodes: {} });
+  const tried = writes.find(({ verb, object }) => verb === 'create' && object.kind === 'Service');
+  expect(JSON.parse(system('get', 'service/kube-dns', '-o', 'json'))).toMatchObject(tried!.body as object);
 });
 
 it('keeps replicas, resources and volumes when it applies its own changes, repairs CoreDNS or upgrades it', async () => {

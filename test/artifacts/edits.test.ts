@@ -12,7 +12,14 @@ import { OLD_ANNOTATIONS } from '../../src/facts/node-record.ts';
 import type { View } from '../../src/facts/snapshot.ts';
 import { dryRunCall } from '../../src/facts/writes/write-calls.ts';
 import { unknown } from '../../src/plan/fact.ts';
-import { toHostId } from '../../src/plan/plan.ts';
+import { toHostId, type TextRef } from '../../src/plan/plan.ts';
+import { configMapEntry } from '../../src/actions/kinds/config-map-entry.ts';
+import { sharedEntryOf } from '../../src/actions/kinds/shared-entry.ts';
+import { ANONYMOUS_BINDING } from '../../src/facts/probes/cluster-info-access.ts';
+import { copyNameOf } from '../../src/model/config-map-copy.ts';
+import { foreign } from '../../src/model/foreign.ts';
+import { constant } from '../../src/model/scope.ts';
+import { sha256 } from '../../src/util/sha256.ts';
 import { hostOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 
@@ -110,4 +117,47 @@ it.each(editExamples)('$kind does what its dry run and its prediction say (%#)',
   expect([progressOn(before), progressOn(now)]).toEqual(['absent', 'done']);
   expect(editedIn(kind.predict(before))).toEqual(editedIn(now));
   for (const [name, node] of tried) expect(node).toEqual(nodeAfter('get', 'node', name));
+});
+
+it('publishes and hides cluster-info', async () => {
+  const binding = (): string =>
+    local.kubectl(
+      '-n',
+      'kube-public',
+      'get',
+      'rolebinding',
+      ANONYMOUS_BINDING,
+      '--ignore-not-found',
+      '-o',
+      'jsonpath={.roleRef.name} {.subjects[*].name}',
+    );
+  expect(await local.run({ kind: 'cluster-info-access', isPrivate: false })).toMatchObject({ exitCode: 0 });
+  expect(binding().trim()).toBe(`${ANONYMOUS_BINDING} system:anonymous`);
+  expect(await local.run({ kind: 'cluster-info-access', isPrivate: true })).toMatchObject({ exitCode: 0 });
+  expect(binding()).toBe('');
+});
+
+it('changes an entry with each kind, and keeps its old texts', async () => {
+  const system = (...words: readonly string[]): string => local.kubectl('-n', 'kube-system', ...words);
+  const entriesOf = (name: string): unknown => JSON.parse(system('get', 'configmap', name, '-o', 'jsonpath={.data}'));
+  const texts: Record<string, string> = {};
+  const add = (text: string): TextRef => ((texts[sha256(text)] = text), { text: sha256(text) });
+  const entry = { configMap: 'kube-system/kubeadm-config', key: 'ClusterConfiguration' };
+  const [first, second, third] = ['a: "1"\n', 'a: é $HOME\n', 'a: 3\n'] as const;
+  system('delete', 'configmap', 'kubeadm-config', 'kubewright', '--ignore-not-found');
+  system('create', 'configmap', 'kubeadm-config', `--from-literal=${entry.key}=${first}`, '--from-literal=other=stays');
+  const patched = configMapEntry({ ...entry, was: foreign(first), text: constant(second) }, add);
+  const changes: readonly (readonly [Action, string])[] = [
+    [{ kind: 'adoption-state', state: 'begun' }, first],
+    [patched, second],
+    [sharedEntryOf({ ...entry, text: constant(third) }, second, add), third],
+    [{ kind: 'entry-restored', ...entry }, first],
+  ];
+  for (const [action, text] of changes) {
+    const { exitCode, output } = await local.run(action, texts);
+    expect(exitCode, output).toBe(0);
+    expect(entriesOf('kubeadm-config')).toEqual({ [entry.key]: text, other: 'stays' });
+  }
+  for (const old of [first, second])
+    expect(entriesOf(copyNameOf(entry.configMap, sha256(old)))).toEqual({ [entry.key]: old });
 });

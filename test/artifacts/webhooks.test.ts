@@ -159,6 +159,7 @@ const ADMITTED = { error: undefined, said: [] };
 const SECRET = Buffer.from('only-on-the-node').toString('base64');
 const drain: Action = { kind: 'node-drained', node: 'w-1' };
 const upgrade = actionExamples.find((each) => each.kind === 'addons-upgraded' && !each.isRollback)!;
+const dnsAddress: Action = { kind: 'dns-address', address: '10.96.0.3', config: [] };
 const encrypt: Action = { kind: 'secrets-encrypted', key: 'k' };
 const record: Action = { kind: 'entry-recorded', entry: 'a', text: 'b' };
 const join: Action = { kind: 'kubeadm-join', node: 'w-2', role: 'worker', config: [] };
@@ -238,6 +239,7 @@ describe('before the first change', () => {
     ['pods', join, 'create a pod of DaemonSet kube-system/kube-proxy'],
     ['pods', drain, 'delete Pod shop/web-0'],
     ['pods', upgrade, 'create a pod of DaemonSet kube-system/kube-proxy'],
+    ['services', dnsAddress, 'create Service kube-system/kube-dns'],
     ['pods/eviction', drain, 'evict Pod shop/web-0'],
   ])('a webhook for %s refuses only while it is down (%#)', async (resource, action, write) => {
     await intercept([resource], 'allow');

@@ -56,7 +56,7 @@ function ofTaints(edit: Extract<Edit, { edit: 'taints' | 'untaint' }>): Meaning 
     (node) =>
       node !== undefined &&
       wanted.every((taint) => node.taints.map(taintWord).includes(taintWord(taint))) &&
-      !node.taints.some((taint) => dropped.includes(taintId(taint))),
+      !node.taints.some((taint) => dropped.includes(taintId(taint)) || dropped.includes(taint.key)),
     (node) => ({ ...node, taints: taintsAfter(edit, node.taints) }),
   );
 }

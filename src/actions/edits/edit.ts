@@ -27,7 +27,7 @@ export type Edit =
   | { readonly edit: 'annotations'; readonly node: string; readonly annotations: Changes }
   /** Removes annotations from many nodes with one command. */
   | { readonly edit: 'unannotate'; readonly nodes: readonly string[]; readonly keys: readonly string[] }
-  /** `drop`: `key:Effect` of taints that the plan has seen. kubectl fails to remove a missing one. */
+  /** `drop`: `key:Effect` or `key` of taints that the node has. kubectl fails to remove a missing one. */
   | {
       readonly edit: 'taints';
       readonly node: string;
@@ -61,5 +61,5 @@ export function taintsAfter(
 ): readonly NodeTaint[] {
   const [added, dropped] = edit.edit === 'taints' ? [edit.taints, edit.drop ?? []] : [[], [edit.id]];
   const replaced = new Set([...added.map(taintId), ...dropped]);
-  return [...before.filter((taint) => !replaced.has(taintId(taint))), ...added];
+  return [...before.filter((taint) => !replaced.has(taintId(taint)) && !replaced.has(taint.key)), ...added];
 }

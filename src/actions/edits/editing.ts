@@ -3,10 +3,10 @@ import { clusterKey } from '../../facts/keys.ts';
 import { doneIf, type ActionDetails, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { areMade, factsAfter } from './edit-facts.ts';
-import { commandsOf, shellOf } from './edit-shell.ts';
-import { writesOf } from './edit-writes.ts';
+import { commandsOf } from './edit-shell.ts';
 import type { Edit } from './edit.ts';
-import type { Effects } from '../effects.ts';
+import type { Effects, ScriptWrite } from '../effects.ts';
+import { edited } from '../writes/script-writes.ts';
 
 interface Sending<A> {
   /** In the order in which the script makes them. */
@@ -30,10 +30,11 @@ export const detailsOf = (edits: readonly Edit[]): ActionDetails => ({ command: 
 
 /** The parts of a means that only edits objects in the API. */
 export function sending<A>({ edits, awaitsWebhooks, effects }: Sending<A>): Parts<A, 'details' | 'effects' | 'script'> {
+  const writeOf = (action: A): ScriptWrite => edited(edits(action), awaitsWebhooks);
   return {
     details: (action) => detailsOf(edits(action)),
-    effects: { ...effects, writes: (action, context) => writesOf(edits(action), context) },
-    script: (action) => ({ shell: shellOf(edits(action), awaitsWebhooks) }),
+    effects: { ...effects, writes: (action) => [writeOf(action)] },
+    script: (action) => ({ shell: writeOf(action).command }),
   };
 }
 

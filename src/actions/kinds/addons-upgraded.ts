@@ -3,16 +3,20 @@ import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import type { Content } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import { doneIf, inputWords, inputsOf, type Kind } from '../kind.ts';
+import { doneIf, inputsOf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
-import { upgradeCoreDns } from './coredns-shell.ts';
+import { dnsImageWrite, upgradeCoreDns } from './coredns-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { TIMED_KUBEADM } from './kubeadm.ts';
 import { resourceOf } from './wait.ts';
 import { PATIENCE_SECONDS } from '../../addons/actions/addon-rollouts-shell.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
-import { awaitRollout, rolloutShell, rolloutWrites, type FollowsRollouts } from './rollout-shell.ts';
-import { entriesPatch, newPodOf, patchOf, workloadRef } from '../../facts/writes/api-write.ts';
+import { awaitRollout, rolloutShell, OLD_PODS_DELETED, type FollowsRollouts } from './rollout-shell.ts';
+import { workloadRef } from '../../facts/writes/api-write.ts';
+import { named, planned } from '../writes/write-parts.ts';
+import { patch, newImage } from '../writes/script-writes.ts';
+import { newPods, KUBE_PROXY_PHASE, DNS_ROLES_RECONCILED } from '../writes/other-senders.ts';
+import type { ScriptWrite } from '../effects.ts';
 
 /** kubeadm's add-ons, CoreDNS and kube-proxy, have the images of this release. */
 export interface AddonsUpgradedAction extends FollowsRollouts {
@@ -52,14 +56,38 @@ const AWAIT_PROXY = awaitOrWarn(
   'kube-proxy is not ready on all nodes, so services there may lead to pods that have moved',
 );
 
-/** Pods that fail already do not hold up a rollback. */
-const rollBackProxy = (image: string | undefined): readonly string[] =>
-  image === undefined
-    ? []
-    : [
-        `note_pods ${KUBE_PROXY}`,
-        kubectl('-n', 'kube-system', 'set', 'image', 'daemonset/kube-proxy', `kube-proxy=${image}`),
-      ];
+/** The script's own writes for kube-proxy. They follow kubeadm's phase, which a rollback skips. */
+function proxyWrites({ images, kubeProxyPatch, isRollback }: AddonsUpgradedAction): readonly ScriptWrite[] {
+  const image = isRollback && images[KUBE_PROXY];
+  return [
+    ...(image === undefined ? [] : [newImage(KUBE_PROXY, 'kube-proxy', image)]),
+    ...(kubeProxyPatch === undefined
+      ? []
+      : [patch(named(workloadRef(KUBE_PROXY)), 'strategic', planned(kubeProxyPatch))]),
+  ];
+}
+
+function upgradeShell(action: AddonsUpgradedAction): string {
+  const { images, config, dnsConfig, isRollback } = action;
+  const rollsProxyBack = isRollback === true && KUBE_PROXY in images;
+  return [
+    rolloutShell(action),
+    kubeadmConfigShell(config),
+    ...(images[COREDNS] === undefined ? [] : [upgradeCoreDns(dnsConfig, images[COREDNS]), AWAIT_DNS]),
+    ...(isRollback ? [] : [`${TIMED_KUBEADM} ${PHASE} kube-proxy --config "$KW_IN/kubeadm.yaml"`]),
+    // Pods that fail already do not hold up a rollback.
+    ...(rollsProxyBack ? [`note_pods ${KUBE_PROXY}`] : []),
+    ...proxyWrites(action).map(({ command }) => command),
+    // No API server may go below kube-proxy.
+    rollsProxyBack ? awaitRollout(KUBE_PROXY, PATIENCE_SECONDS) : AWAIT_PROXY,
+    // kubeadm succeeds without a change if it takes a control plane for an old one.
+    ...Object.entries(images).map(
+      ([workload, image]) =>
+        `[ "$(${imageOf(workload)})" = ${quote(image)} ] || ` +
+        `{ echo ${quote(`${workload} does not have the image ${image}`)}; exit 1; }`,
+    ),
+  ].join('\n');
+}
 
 export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
   words: ({ images, isRollback }) =>
@@ -68,11 +96,12 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
     newImagesOf: ({ images }) => Object.keys(images),
     // An upgrade changes little besides the image, so the present pod stands for the next one.
     rewritesPodsOf: ({ isRollback }) => (isRollback ? [KUBE_PROXY] : []),
-    writes: ({ images }, context) => [
-      ...Object.keys(images).map((workload) => patchOf(workloadRef(workload))),
-      entriesPatch(KUBEADM_ADDONS['kube-proxy'].configMap),
-      ...[COREDNS, KUBE_PROXY].map(newPodOf),
-      ...rolloutWrites(context),
+    writes: (action) => [
+      ...(action.images[COREDNS] === undefined ? [] : [DNS_ROLES_RECONCILED, dnsImageWrite(action.images[COREDNS])]),
+      ...(action.isRollback ? [] : [KUBE_PROXY_PHASE]),
+      ...proxyWrites(action),
+      newPods([COREDNS, KUBE_PROXY]),
+      OLD_PODS_DELETED,
     ],
   },
   details: ({ config, isRollback }) =>
@@ -97,30 +126,9 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
       (value) => value.length === 0,
     ),
   lasts: () => ({ followsProgress: true }),
-  script: ({ images, config, dnsConfig, kubeProxyPatch, isRollback, ...rollouts }) => ({
-    shell: [
-      rolloutShell(rollouts),
-      kubeadmConfigShell(config),
-      ...(images[COREDNS] === undefined ? [] : [upgradeCoreDns(dnsConfig, images[COREDNS]), AWAIT_DNS]),
-      ...(isRollback
-        ? rollBackProxy(images[KUBE_PROXY])
-        : [`${TIMED_KUBEADM} ${PHASE} kube-proxy --config "$KW_IN/kubeadm.yaml"`]),
-      ...(kubeProxyPatch === undefined
-        ? []
-        : [
-            `cat ${inputWords(kubeProxyPatch)} | ` +
-              kubectl('-n', 'kube-system', 'patch', 'daemonset/kube-proxy', '--patch-file=/dev/stdin'),
-          ]),
-      // No API server may go below kube-proxy.
-      isRollback && KUBE_PROXY in images ? awaitRollout(KUBE_PROXY, PATIENCE_SECONDS) : AWAIT_PROXY,
-      // kubeadm succeeds without a change if it takes a control plane for an old one.
-      ...Object.entries(images).map(
-        ([workload, image]) =>
-          `[ "$(${imageOf(workload)})" = ${quote(image)} ] || ` +
-          `{ echo ${quote(`${workload} does not have the image ${image}`)}; exit 1; }`,
-      ),
-    ].join('\n'),
-    inputs: [...inputsOf(config), ...inputsOf(dnsConfig), ...inputsOf(kubeProxyPatch ?? [])],
+  script: (action) => ({
+    shell: upgradeShell(action),
+    inputs: [action.config, action.dnsConfig, action.kubeProxyPatch ?? []].flatMap(inputsOf),
   }),
   // kubeadm replaces the whole DaemonSet of kube-proxy, so kubewright's annotation on it is lost.
   predict: ({ images, isRollback }, view) =>

@@ -4,8 +4,10 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { doneIf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { deleting } from '../deleting.ts';
-import { applyOf, deletionOf } from '../../facts/writes/api-write.ts';
 import { refOf } from '../../model/api-object.ts';
+import { named, literal } from '../writes/write-parts.ts';
+import { deletion, creation } from '../writes/script-writes.ts';
+import { RBAC } from '../writes/other-senders.ts';
 
 /** Whether the ConfigMap cluster-info can be read without a login. */
 export interface ClusterInfoAccessAction {
@@ -19,26 +21,6 @@ export const privateInfoKey = clusterKey(
   String,
 );
 
-/** `kubeadm init` and `kubeadm upgrade apply` create the binding, in a phase that also writes needed roles. */
-export const HIDE_CLUSTER_INFO = kubectl(
-  '-n',
-  'kube-public',
-  'delete',
-  'rolebinding',
-  ANONYMOUS_BINDING,
-  '--ignore-not-found',
-);
-const PUBLISH = kubectl(
-  '-n',
-  'kube-public',
-  'create',
-  'rolebinding',
-  ANONYMOUS_BINDING,
-  `--role=${ANONYMOUS_BINDING}`,
-  '--user=system:anonymous',
-);
-
-const RBAC = 'rbac.authorization.k8s.io';
 const PUBLIC_BINDING = {
   apiVersion: `${RBAC}/v1`,
   kind: 'RoleBinding',
@@ -47,13 +29,20 @@ const PUBLIC_BINDING = {
   subjects: [{ apiGroup: RBAC, kind: 'User', name: 'system:anonymous' }],
 };
 
-export const HIDING_WRITE = deletionOf(refOf(PUBLIC_BINDING));
+/** `kubeadm init` and `kubeadm upgrade apply` create the binding, in a phase that also writes needed roles. */
+export const HIDE_CLUSTER_INFO = deletion(named(refOf(PUBLIC_BINDING)), '--ignore-not-found');
+const PUBLISH = creation(literal(PUBLIC_BINDING));
+/** Reviewed plans have this spelling. */
+const SHOWN = `${kubectl('-n', 'kube-public', 'create', 'rolebinding', ANONYMOUS_BINDING)} --role=${ANONYMOUS_BINDING} \
+--user=system:anonymous`;
 
 export const clusterInfoAccessKind: Kind<ClusterInfoAccessAction> = {
   words: ({ isPrivate }) => `let ${isPrivate ? 'nobody' : 'everybody'} read cluster-info without a login`,
-  effects: { writes: ({ isPrivate }) => [HIDING_WRITE, ...(isPrivate ? [] : [applyOf(PUBLIC_BINDING)])] },
-  details: ({ isPrivate }) => ({ command: isPrivate ? HIDE_CLUSTER_INFO : PUBLISH }),
+  effects: { writes: ({ isPrivate }) => [HIDE_CLUSTER_INFO, ...(isPrivate ? [] : [PUBLISH])] },
+  details: ({ isPrivate }) => ({ command: isPrivate ? HIDE_CLUSTER_INFO.command : SHOWN }),
   progress: ({ isPrivate }, reading) => doneIf(reading.read(privateInfoKey), (value) => value === isPrivate),
-  script: ({ isPrivate }) => ({ shell: [deleting(HIDE_CLUSTER_INFO), ...(isPrivate ? [] : [PUBLISH])].join('\n') }),
+  script: ({ isPrivate }) => ({
+    shell: `${deleting(HIDE_CLUSTER_INFO.command)}${isPrivate ? '' : `\n${PUBLISH.command}`}`,
+  }),
   predict: ({ isPrivate }, view) => withCluster(view, () => ({ isClusterInfoPrivate: isPrivate })),
 };

@@ -6,13 +6,15 @@ import type { ClusterScoped } from '../../model/scope.ts';
 import type { FactKey } from '../../plan/fact.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import { command, quote } from '../../shell/quote.ts';
+import { quote } from '../../shell/quote.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { doneIf, DRIFTED_EXIT, inputWords, type Kind } from '../kind.ts';
+import { doneIf, DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
-import { resourceOf } from './wait.ts';
 import { copyNameOf } from '../../model/config-map-copy.ts';
-import { applyOf, entriesPatch, objectsIn, patchOf, workloadRef, type ApiWrite } from '../../facts/writes/api-write.ts';
+import { workloadRef, coreRef } from '../../facts/writes/api-write.ts';
+import { named, planned } from '../writes/write-parts.ts';
+import { serverSideApply, patch, annotation } from '../writes/script-writes.ts';
+import type { ScriptWrite } from '../effects.ts';
 
 /** Changes one entry of a ConfigMap. Another ConfigMap keeps the old text. */
 export interface ConfigMapEntryAction {
@@ -48,7 +50,7 @@ export function configMapEntry(
   const [namespace = ''] = configMap.split('/');
   const keptAs = copyNameOf(configMap, sha256(was));
   const path = `/data/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`;
-  const patch = [
+  const steps = [
     { op: 'test', path, value: was },
     { op: 'replace', path, value: text },
   ];
@@ -66,7 +68,7 @@ export function configMapEntry(
     was,
     text,
     content: add(text),
-    patch: add(JSON.stringify(patch)),
+    patch: add(JSON.stringify(steps)),
     kept: add(JSON.stringify(kept)),
     keptAs,
   };
@@ -81,26 +83,39 @@ export function configMapEntryKey(configMap: string, key: string): FactKey<View,
   );
 }
 
-const namesOf = ({ configMap }: ConfigMapEntryAction): readonly string[] => {
+type Entry = Pick<ConfigMapEntryAction, 'configMap' | 'key' | 'restartDue'>;
+
+export const restartDueWrites = ({ restartDue }: Entry): readonly ScriptWrite[] =>
+  restartDue === undefined
+    ? []
+    : [annotation(workloadRef(restartDue.workload), RESTART_DUE_ANNOTATION, restartDue.digest)];
+
+/** Shell that sends the writes if the entry has the digest `was`. `$KW_IN/now` then has its text. */
+export function changeShell(
+  { configMap, key }: Entry,
+  [was, wanted]: readonly [string, string],
+  writes: readonly ScriptWrite[],
+): string {
   const [namespace = '', name = ''] = configMap.split('/');
-  return ['-n', namespace, 'configmap', name];
-};
-const patchWords = (action: ConfigMapEntryAction): string =>
-  kubectl('patch', ...namesOf(action), '--type=json', '--patch-file');
-
-export function restartDueShell({ restartDue }: Pick<ConfigMapEntryAction, 'restartDue'>): readonly string[] {
-  if (restartDue === undefined) return [];
-  const [namespace, resource] = resourceOf(restartDue.workload);
+  const template = `go-template={{index .data ${JSON.stringify(key)}}}`;
   return [
-    kubectl('-n', namespace, 'annotate', '--overwrite', resource, `${RESTART_DUE_ANNOTATION}=${restartDue.digest}`),
-  ];
+    `${kubectl('get', '-n', namespace, 'configmap', name, '-o', template)} > "$KW_IN/now"`,
+    'now=$(kw_sha "$KW_IN/now")',
+    `if [ "$now" != ${wanted} ]; then`,
+    `[ "$now" = ${was} ] || { printf '%s: expected %s, ` +
+      `found %s\\n' ${quote(`ConfigMap ${configMap}, ${key}`)} ${was} "$now"; exit ${DRIFTED_EXIT}; }`,
+    ...writes.map(({ command }) => command),
+    'fi',
+    'rm -f "$KW_IN/now" "$KW_IN/patch"',
+  ].join('\n');
 }
 
-export function restartDueWrites({ restartDue }: Pick<ConfigMapEntryAction, 'restartDue'>): readonly ApiWrite[] {
-  if (restartDue === undefined) return [];
-  const annotations = { [RESTART_DUE_ANNOTATION]: restartDue.digest };
-  return [patchOf(workloadRef(restartDue.workload), { metadata: { annotations } })];
-}
+const writesOf = (action: ConfigMapEntryAction): readonly ScriptWrite[] => [
+  serverSideApply(planned([action.kept])),
+  ...restartDueWrites(action),
+  // The patch tests the old text itself, because the entry may change after the script's check.
+  patch(named(coreRef('ConfigMap', action.configMap)), 'json', planned([action.patch])),
+];
 
 /** The cluster with this text in the entry, and with the workload that reads it marked for a restart. */
 export function withEntry(
@@ -118,35 +133,14 @@ export function withEntry(
 
 export const configMapEntryKind: Kind<ConfigMapEntryAction> = {
   words: ({ configMap, key, keptAs }) => `change ${key} of ConfigMap ${configMap}; the old value is kept as ${keptAs}`,
-  effects: {
-    writes: (action, { texts }) => [
-      ...objectsIn(texts[action.kept.text]).map(applyOf),
-      ...restartDueWrites(action),
-      entriesPatch(action.configMap, { [action.key]: action.text }),
-    ],
-  },
+  effects: { writes: writesOf },
   details: ({ configMap, key, content, was }) => ({
     file: { path: `${configMap}: ${key}`, mode: 'ConfigMap', owner: 'of all nodes', content: [content], before: was },
   }),
   progress: ({ configMap, key, text }, reading) =>
     doneIf(reading.read(configMapEntryKey(configMap, key)), (value) => value === foreign(text)),
   script: (action) => ({
-    shell: [
-      `${kubectl('get', ...namesOf(action), '-o', `go-template={{index .data ${JSON.stringify(action.key)}}}`)} ` +
-        '> "$KW_IN/now"',
-      `now=$(kw_sha "$KW_IN/now")`,
-      `if [ "$now" != ${sha256(action.text)} ]; then`,
-      `[ "$now" = ${sha256(action.was)} ] || { printf '%s: expected %s, ` +
-        `found %s\\n' ${quote(`ConfigMap ${action.configMap}, ${action.key}`)} ${sha256(action.was)} "$now"; ` +
-        `exit ${DRIFTED_EXIT}; }`,
-      `cat ${inputWords([action.kept])} | ` +
-        kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
-      ...restartDueShell(action),
-      // The patch tests the old text itself, because the entry may change after the check above.
-      `${patchWords(action)} ${inputWords([action.patch])}`,
-      'fi',
-      command('rm', '-f') + ' "$KW_IN/now"',
-    ].join('\n'),
+    shell: changeShell(action, [sha256(action.was), sha256(action.text)], writesOf(action)),
     inputs: [action.kept, action.patch],
   }),
   predict: withEntry,

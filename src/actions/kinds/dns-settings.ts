@@ -16,10 +16,13 @@ import { limit, timeFlag } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { doneIf, DRIFTED_EXIT, inputsOf, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
-import { createMissingCoreDns } from './coredns-shell.ts';
+import { coreDnsCreations, createMissingCoreDns } from './coredns-shell.ts';
 import { deleting } from '../deleting.ts';
-import { entriesPatch, newPodOf, patchOf, workloadRef, coreRef, deletionOf } from '../../facts/writes/api-write.ts';
-import { readYaml } from '../../facts/read-yaml.ts';
+import { workloadRef, coreRef } from '../../facts/writes/api-write.ts';
+import { named, planned, entriesFrom, type Body } from '../writes/write-parts.ts';
+import { deletion, patch, untried } from '../writes/script-writes.ts';
+import { newPods } from '../writes/other-senders.ts';
+import type { ScriptWrite } from '../effects.ts';
 
 /**
  * CoreDNS runs with the settings of `spec.dns`. It reads a changed Corefile by itself, but ignores a broken one until
@@ -50,31 +53,33 @@ const { workload: WORKLOAD, configMap: CONFIG_MAP } = KUBEADM_ADDONS.coredns;
 const POD_SECONDS = 120;
 
 const system = (...words: readonly Word[]): string => kubectl('-n', 'kube-system', ...words);
-const patchFrom = (file: string): string => `${system('patch', COREDNS_OBJECT, '--patch-file')} ${file}`;
+const patchWith = (body: Body): ScriptWrite => patch(named(workloadRef(WORKLOAD)), 'strategic', body);
 
-const COREFILE_PATCH = system(
-  'create',
-  'configmap',
-  'coredns',
-  '--dry-run=client',
-  '-o',
-  'go-template={"data":{"Corefile":{{printf "%q" .data.Corefile}}}}',
-);
+/** Gives the entry the text of the file `$1`. Other entries stay. */
+const corefileWrite = (text: string): ScriptWrite =>
+  patch(
+    named(coreRef('ConfigMap', CONFIG_MAP)),
+    'merge',
+    entriesFrom(CONFIG_MAP, { Corefile: '"$1"' }, { Corefile: text }),
+  );
 
-/** The patch that kubectl prints has only the entry `Corefile`, so other entries stay. */
-const PUT_COREFILE = `put_corefile() {
-  ${COREFILE_PATCH} --from-file=Corefile="$1" > "$KW_IN/corefile.yaml"
-  ${system('patch', 'configmap/coredns', '--type=merge', '--patch-file')} "$KW_IN/corefile.yaml"
-}`;
+const restartAt = (time: string): object => ({
+  spec: { template: { metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': time } } } },
+});
 
 /**
  * Not `kubectl rollout restart`: it fails for a paused Deployment and twice in one second, and the new Corefile would
  * then stay without a proof.
  */
-const RESTART = `printf \
-'{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":"%s"}}}}}' \
-"$(date -u +%FT%T.%NZ)" > "$KW_IN/restart.json"
-${patchFrom('"$KW_IN/restart.json"')}`;
+const RESTART = patchWith({
+  printer: `printf ${quote(JSON.stringify(restartAt('%s')))} "$(date -u +%FT%T.%NZ)"`,
+  tried: () => [restartAt('1970-01-01T00:00:00Z')],
+});
+
+const ROLLBACK = untried(
+  'it undoes a failed action',
+  patchWith({ printer: `sed 's/"template":{/&"$patch":"replace",/' "$KW_IN/undo"`, tried: () => [] }),
+);
 
 const UNDO =
   'jsonpath={"{"}"metadata":{"{"}"annotations":' +
@@ -87,7 +92,7 @@ const PODS =
 function corefileShell({ text, content, was }: NonNullable<DnsSettingsAction['corefile']>): readonly string[] {
   const drifted = quote(`the Corefile in ConfigMap ${CONFIG_MAP} has changed since the plan was made`);
   return [
-    PUT_COREFILE,
+    `put_corefile() {\n${corefileWrite(text).command}\n}`,
     `${system('get', 'configmap/coredns', '-o', 'go-template={{.data.Corefile}}')} > "$KW_IN/corefile"`,
     ...(was === undefined
       ? []
@@ -123,8 +128,7 @@ until ${system('rollout', 'status', COREDNS_OBJECT, timeFlag('--timeout', 3))} >
     { ${system('logs', '--tail=2')} "$failed"; ${failureReason} "$failed"; } 2>&1 | cut -c 1-500
   fi
   ${hasCorefile ? 'put_corefile "$KW_IN/corefile"' : ':'} > /dev/null
-  sed 's/"template":{/&"$patch":"replace",/' "$KW_IN/undo" > "$KW_IN/undo.json"
-  ${patchFrom('"$KW_IN/undo.json"')} > /dev/null
+  ${ROLLBACK.command} > /dev/null
   exit 1
 done`;
 };
@@ -132,17 +136,24 @@ done`;
 export const dnsSettingsKind: Kind<DnsSettingsAction> = {
   words: ({ changes }) => `change CoreDNS: ${changes.join(', ')}`,
   effects: {
-    writes: ({ corefile, patch }, { texts }) => [
-      ...(corefile === undefined ? [] : [entriesPatch(CONFIG_MAP, { Corefile: corefile.text })]),
-      patchOf(workloadRef(WORKLOAD), readYaml(texts[patch.text] ?? '{}')),
-      newPodOf(WORKLOAD),
+    writes: ({ corefile, patch: changes, isProven }) => [
+      ...(corefile === undefined ? [] : [corefileWrite(corefile.text)]),
+      patchWith(planned([changes])),
+      ...(corefile === undefined ? [] : [RESTART]),
+      newPods([WORKLOAD]),
+      ...(isProven ? [ROLLBACK] : []),
     ],
     rewritesPodsOf: ({ resources, placement }) => ((resources ?? placement) === undefined ? [] : [WORKLOAD]),
   },
-  details: ({ corefile, patch }) => ({
+  details: ({ corefile, patch: changes }) => ({
     file:
       corefile === undefined
-        ? { path: 'kube-system/Deployment/coredns: patch', mode: 'Deployment', owner: 'of all nodes', content: [patch] }
+        ? {
+            path: 'kube-system/Deployment/coredns: patch',
+            mode: 'Deployment',
+            owner: 'of all nodes',
+            content: [changes],
+          }
         : {
             path: `${CONFIG_MAP}: Corefile`,
             mode: 'ConfigMap',
@@ -171,7 +182,7 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
     return doneIf(reading.read(isMet));
   },
   lasts: ({ isProven }) => (isProven ? { usualSeconds: 15 } : {}),
-  script: ({ corefile, patch, isProven }) => ({
+  script: ({ corefile, patch: changes, isProven }) => ({
     shell: [
       ...(isProven
         ? [
@@ -182,12 +193,12 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
       // A patch that the API server rejects must leave the Corefile as it is.
       ...(corefile === undefined
         ? []
-        : [`${patchFrom(inputWords([patch]))} --dry-run=server > /dev/null`, ...corefileShell(corefile)]),
-      patchFrom(inputWords([patch])),
-      ...(corefile === undefined ? [] : [RESTART]),
+        : [`${patchWith(planned([changes])).command} --dry-run=server > /dev/null`, ...corefileShell(corefile)]),
+      patchWith(planned([changes])).command,
+      ...(corefile === undefined ? [] : [RESTART.command]),
       ...(isProven ? [proofShell(corefile !== undefined)] : []),
     ].join('\n'),
-    inputs: [patch, ...(corefile === undefined ? [] : [corefile.content])],
+    inputs: [changes, ...(corefile === undefined ? [] : [corefile.content])],
   }),
   predict: ({ corefile, replicas, fields }, view) =>
     withCluster(view, ({ workloads, configMaps, objects }) => {
@@ -222,6 +233,7 @@ export interface DnsAddressAction {
 }
 
 const SERVICE = ['-n', 'kube-system', 'service/kube-dns', '--ignore-not-found'] as const;
+const OLD_SERVICE_DELETED = deletion(named(coreRef('Service', DNS_SERVICE)), '--ignore-not-found');
 
 const dnsAddressKey = clusterKey(
   'address of the DNS service',
@@ -231,13 +243,13 @@ const dnsAddressKey = clusterKey(
 
 export const dnsAddressKind: Kind<DnsAddressAction> = {
   words: ({ address }) => `create the service kube-dns again, with the address ${address}`,
-  effects: { writes: () => [deletionOf(coreRef('Service', DNS_SERVICE))] },
+  effects: { writes: ({ address }) => [OLD_SERVICE_DELETED, ...coreDnsCreations(address)] },
   details: () => ({ command: `${kubectl('delete', ...SERVICE)}; ${kubectl('create', '-f', 'kube-dns.yaml')}` }),
   progress: ({ address }, reading) => doneIf(reading.read(dnsAddressKey), (value) => value === address),
   script: ({ address, config }) => ({
     shell: `now=$(${kubectl('get', ...SERVICE, '-o', 'jsonpath={.spec.clusterIP}')})
 if [ "$now" != ${quote(address)} ]; then
-${deleting(kubectl('delete', ...SERVICE, '--ignore-not-found'))}
+${deleting(OLD_SERVICE_DELETED.command)}
 ${createMissingCoreDns(config, address)}
 fi`,
     inputs: inputsOf(config),

@@ -1,12 +1,11 @@
 import { AWAIT_COREDNS, PATIENCE_SECONDS } from '../../addons/actions/addon-rollouts-shell.ts';
 import { DNS_APP, SYSTEM_LABEL } from '../../model/system-pods.ts';
-import { kubectl } from '../../shell/kubectl.ts';
 import { shellFile } from '../../shell/shell-file.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { OWN_WORDS } from '../../util/own-words.ts';
 import type { Action } from '../action.ts';
 import { drainCommand } from './evict-shell.ts';
-import { beginShell, drainShell, markShell, type NodeDrainedAction } from './node-drained.ts';
+import { beginShell, cordonWrite, drainShell, markShell, type NodeDrainedAction } from './node-drained.ts';
 import { listPods } from './node-pods-shell.ts';
 
 /** Whether these actions of a step run at the same time. A control plane runs only one step at a time. */
@@ -32,7 +31,7 @@ function functionsOf(drain: NodeDrainedAction, index: number): string {
   return `cordon_${index}() {
 ${beginShell(node)}
 echo "$end" > "$KW_IN/end"
-${kubectl('cordon', node)}
+${cordonWrite(node, true).command}
 ${keepsSystemPods === true ? ':' : listPods(node, DNS_PODS)} > "$KW_IN/dns"
 }
 move_dns_${index}() {
@@ -46,7 +45,7 @@ ${drainShell(drain)}
 }
 reopen_${index}() {
 [ -e "$KW_IN/end" ] || return 0
-[ "$(cat "$KW_IN/end")" = cordoned-before ] || ${kubectl('uncordon', node)}
+[ "$(cat "$KW_IN/end")" = cordoned-before ] || ${cordonWrite(node, false).command}
 ${markShell(node, '')}
 }`;
 }

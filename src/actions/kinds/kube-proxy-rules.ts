@@ -3,13 +3,15 @@ import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 import { IPVS_LINK, IPVS_SETS_AWAY } from '../../shell/ipvs-shell.ts';
-import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { ALL_NODES } from '../edits/edit.ts';
 import { editing } from '../edits/editing.ts';
 import type { Kind, MeansKind } from '../kind.ts';
-import { coreRef, deletionOf, MANY, newPodOf } from '../../facts/writes/api-write.ts';
+import { selectedPods } from '../writes/write-parts.ts';
+import { deletion } from '../writes/script-writes.ts';
+import { newPods } from '../writes/other-senders.ts';
+import type { ScriptWrite } from '../effects.ts';
 
 /** Deletes the pod of kube-proxy on one node. The next one starts with the current configuration. */
 export interface KubeProxyReplacedAction {
@@ -29,32 +31,15 @@ export interface KubeProxyRulesAction {
 
 const WAIT_SECONDS = 120;
 
-const deletion = ({ node }: KubeProxyReplacedAction): string =>
-  kubectl(
-    '-n',
-    'kube-system',
-    'delete',
-    'pods',
-    '--selector',
-    'k8s-app=kube-proxy',
-    '--field-selector',
-    `spec.nodeName=${node}`,
-  );
+const podDeletion = ({ node }: KubeProxyReplacedAction): ScriptWrite =>
+  deletion(selectedPods('kube-system', { labels: 'k8s-app=kube-proxy', fields: `spec.nodeName=${node}` }));
 
 export const kubeProxyReplacedKind: MeansKind<KubeProxyReplacedAction> = {
   words: ({ node }) => `replace the pod of kube-proxy on ${node}`,
-  effects: {
-    writes: ({ node }) => [
-      {
-        ...deletionOf(coreRef('Pod', MANY)),
-        among: { labels: 'k8s-app=kube-proxy', fields: `spec.nodeName=${node}` },
-      },
-      newPodOf(KUBEADM_ADDONS['kube-proxy'].workload),
-    ],
-  },
-  details: (action) => ({ command: deletion(action), restarts: `kube-proxy on ${action.node}` }),
+  effects: { writes: (action) => [podDeletion(action), newPods([KUBEADM_ADDONS['kube-proxy'].workload])] },
+  details: (action) => ({ command: podDeletion(action).command, restarts: `kube-proxy on ${action.node}` }),
   lasts: () => ({ mostSeconds: WAIT_SECONDS }),
-  script: (action) => ({ shell: `${deletion(action)} --timeout=${limit(WAIT_SECONDS)}s` }),
+  script: (action) => ({ shell: `${podDeletion(action).command} --timeout=${limit(WAIT_SECONDS)}s` }),
 };
 
 const CLEANUP = '/usr/local/bin/kube-proxy --cleanup';

@@ -5,11 +5,11 @@ import type { Content } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
 import { doneIf, doneUnless, inputsOf, type Kind } from '../kind.ts';
 import { withCluster, withFile } from '../predict.ts';
-import { createMissingCoreDns } from './coredns-shell.ts';
+import { coreDnsCreations, createMissingCoreDns } from './coredns-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { MANIFEST_PHASES } from '../../facts/damage/kubeadm-files.ts';
-import { entriesApply, patchOf, workloadRef } from '../../facts/writes/api-write.ts';
+import { KUBE_PROXY_PHASE } from '../writes/other-senders.ts';
 
 type Component = (typeof CONTROL_PLANE_COMPONENTS)[number];
 
@@ -44,11 +44,7 @@ const configFile = (content: Content) => ({ path: 'kubeadm.yaml', mode: '0600', 
 export const kubeadmAddonKind: Kind<KubeadmAddonAction> = {
   words: ({ addon }) => `create ${ADDON_WORDS[addon]} again`,
   effects: {
-    // kubeadm makes the objects on the node.
-    writes: ({ addon }) => [
-      { ...entriesApply(KUBEADM_ADDONS[addon].configMap), isRough: true },
-      patchOf(workloadRef(KUBEADM_ADDONS[addon].workload)),
-    ],
+    writes: ({ addon, dnsAddress }) => (addon === 'coredns' ? coreDnsCreations(dnsAddress) : [KUBE_PROXY_PHASE]),
     cures: () => ['no-answer'],
     // A Deployment of CoreDNS that exists stays as it is.
     rewritesPodsOf: ({ addon }) => (addon === 'coredns' ? [] : [KUBEADM_ADDONS[addon].workload]),

@@ -10,7 +10,7 @@ import { STATE_DIR, UPGRADE_DIR } from '../../shell/remote-paths.ts';
 import { restartOf } from '../disruption.ts';
 import { inputsOf, type Kind } from '../kind.ts';
 import { withCluster, withHost } from '../predict.ts';
-import { HIDE_CLUSTER_INFO, HIDING_WRITE } from './cluster-info-access.ts';
+import { HIDE_CLUSTER_INFO } from './cluster-info-access.ts';
 import { healthShell } from './component-running.ts';
 import type { CertificateTerms } from './issue-shell.ts';
 import { RESTART_KUBE_VIP } from './kube-vip.ts';
@@ -24,9 +24,10 @@ import { proofShell, READY_SECONDS, watchShell, type UpgradedPod } from './upgra
 import { wakePodShell } from './wake-pod-shell.ts';
 import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 import { AWAIT_LEADERS } from './await-leaders.ts';
-import { kubectl } from '../../shell/kubectl.ts';
 import { deleting } from '../deleting.ts';
-import { entriesPatch, nodePatch, coreRef, patchOf } from '../../facts/writes/api-write.ts';
+import { deletion, untried } from '../writes/script-writes.ts';
+import { upgradeWrites } from '../writes/other-senders.ts';
+import type { ScriptWrite } from '../effects.ts';
 
 /** The static pods of this control plane have the version, and work. */
 export interface KubeadmUpgradedAction {
@@ -178,18 +179,18 @@ function podsShell(action: KubeadmUpgradedAction): string {
   ].join('\n');
 }
 
+const deletionsOf = ({ hidesClusterInfo, deletes: words }: KubeadmUpgradedAction): readonly ScriptWrite[] => [
+  ...(hidesClusterInfo ? [HIDE_CLUSTER_INFO] : []),
+  ...(words ? [untried('its objects do not exist yet', deletion({ words, tried: [] }, '--ignore-not-found'))] : []),
+];
+
 export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
   words: ({ node, version, isRollback }) =>
     `${isRollback ? 'roll back' : 'upgrade'} the control plane of ${node} to ${version} with kubeadm`,
   effects: {
     overwrites: (action) => writtenBy(action).map((path) => ({ path, isOfUpgrade: true })),
     disrupts: ({ pods }) => restartOf(...pods.map(({ name }) => name)),
-    writes: ({ node, isFirst, hidesClusterInfo }) => [
-      nodePatch(node),
-      { ...patchOf(coreRef('Pod', `kube-system/kube-apiserver-${node}`)), isRough: true },
-      ...(isFirst ? ['kube-system/kubeadm-config', 'kube-system/kubelet-config'].map((map) => entriesPatch(map)) : []),
-      ...(hidesClusterInfo ? [HIDING_WRITE] : []),
-    ],
+    writes: (action) => [upgradeWrites(action.node, action.isFirst), ...deletionsOf(action)],
   },
   details: (action) => ({
     command: `kubeadm ${verb(action)} --config kubeadm.yaml`,
@@ -230,8 +231,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       'kw_works || kw_restore',
       // What all nodes share changes only now. So the version that does not work reaches no other node.
       kubeadmShell(action, [...OF_PODS, ...(action.isRollback ? ['kubelet-config'] : [])]),
-      ...(action.hidesClusterInfo === true ? [deleting(HIDE_CLUSTER_INFO)] : []),
-      ...(action.deletes === undefined ? [] : [deleting(kubectl('delete', '--ignore-not-found', ...action.deletes))]),
+      ...deletionsOf(action).map(({ command }) => deleting(command)),
       'kw_end_renewal',
       `${REMOVE_COPIES} ${MEMBER_PATCHES} ${UPGRADE_DIR}`,
     ].join('\n'),

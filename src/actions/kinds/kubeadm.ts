@@ -37,8 +37,8 @@ import { limit, timeFlag } from '../../shell/time-limit.ts';
 import { CALICO_ROUTES_AWAY } from './plugin-leftovers.ts';
 import { unpackImagesShell } from './unpack-images-shell.ts';
 import { recordWith } from '../../util/record-with.ts';
-import { applyOf, NEW_NODE_AGENTS, nodePatch } from '../../facts/writes/api-write.ts';
 import { CA_CHAIN } from '../../model/ca-chain.ts';
+import { joinWrites } from '../writes/other-senders.ts';
 
 /** Shell that unpacks images next to kubeadm, which mostly waits. The action waits for the end. */
 function unpackMeanwhile(images: readonly string[]): string {
@@ -345,14 +345,7 @@ export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
     nodes: ({ node }) => [{ does: 'joins', node }],
     members: ({ role }) => (role === 'control-plane' ? 1 : 0),
     disrupts: ({ role }) => (role === 'control-plane' ? ['membership'] : []),
-    writes: ({ node }, { nodes }) => [
-      // The kubelet creates the Node, and controllers update it. Only a Node that exists can show an update.
-      { ...applyOf({ apiVersion: 'v1', kind: 'Node', metadata: { name: node } }), isRough: true },
-      ...Object.keys(nodes)
-        .slice(0, 1)
-        .map((other) => ({ ...nodePatch(other), isRough: true as const })),
-      NEW_NODE_AGENTS,
-    ],
+    writes: ({ node }) => [joinWrites(node)],
     cures: () => ['no-answer'],
   },
   details: ({ config }) => ({

@@ -9,12 +9,14 @@ import { doneUnless, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { AWAIT_COREDNS } from '../../addons/actions/addon-rollouts-shell.ts';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
-import { DELETE_SECONDS, drainCommand, evictShell, type Eviction, evictedPods } from './evict-shell.ts';
+import { DELETE_SECONDS, drainCommand, evictShell, type Eviction } from './evict-shell.ts';
 import { TELL, awaitDetached } from './node-pods-shell.ts';
 import { recordWith } from '../../util/record-with.ts';
-import { nodePatch, coreRef, MANY, replacementOf, type ApiWrite } from '../../facts/writes/api-write.ts';
+import { coreRef } from '../../facts/writes/api-write.ts';
 import { ADMITTED } from './admitted-shell.ts';
-import type { WriteContext } from '../effects.ts';
+import { edited, annotation, untried } from '../writes/script-writes.ts';
+import { drainWrites } from '../writes/other-senders.ts';
+import type { ScriptWrite } from '../effects.ts';
 
 /** Evicts the pods of workloads from a node within their disruption budgets, and waits for their volumes to detach. */
 export interface NodeDrainedAction extends Eviction {
@@ -29,8 +31,11 @@ export interface NodeDrainedAction extends Eviction {
 }
 
 /** Marks a node that leaves. An empty mark removes the annotation. */
-export const markShell = (node: string, mark: string): string =>
-  kubectl('annotate', 'node', node, '--overwrite', `${DRAINED_ANNOTATION}${mark === '' ? '-' : `=${mark}`}`);
+export const markWrite = (node: string, mark: string): ScriptWrite =>
+  annotation(coreRef('Node', node), DRAINED_ANNOTATION, mark === '' ? null : mark);
+export const markShell = (node: string, mark: string): string => markWrite(node, mark).command;
+export const cordonWrite = (node: string, isCordoned: boolean): ScriptWrite =>
+  edited([{ edit: 'cordon', node, isCordoned }]);
 export const readMarkShell = (node: string): string =>
   kubectl('get', 'node', node, '-o', `jsonpath={.metadata.annotations.${DRAINED_ANNOTATION.replaceAll('.', '\\.')}}`);
 
@@ -93,7 +98,7 @@ export function drainShell(action: NodeDrainedAction): string {
     ADMITTED,
     `is_cordoned() { [ "$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.unschedulable}')})" = true ]; }`,
     evictShell(action, policy),
-    `evict || { [ "$end" = cordoned-before ] || { admitted ${kubectl('uncordon', node)}; ` +
+    `evict || { [ "$end" = cordoned-before ] || { admitted ${cordonWrite(node, false).command}; ` +
       `admitted ${markShell(node, '')}; }; echo ${quote(`${node} could not be drained`)}; exit 1; }`,
     // A kubelet that is cut off confirms no unmounts. The volumes are released after its machine has stopped.
     ...(isCutOff === true ? [] : [awaitDetached(node, policy.volumeTimeoutSeconds)]),
@@ -120,18 +125,6 @@ function unlessVanished({ node, stays }: NodeDrainedAction, drain: readonly stri
   ];
 }
 
-function podWrites(action: NodeDrainedAction, { nodes, workloads = {} }: WriteContext): readonly ApiWrite[] {
-  const { node, keepsSystemPods } = action;
-  // After an earlier drain, a webhook may have no pod until the plan uncordons this node.
-  if (nodes[node]?.isCordoned === true && DRAINED_ANNOTATION in nodes[node].annotations) return [];
-  const among = { fields: `spec.nodeName=${node}`, labels: evictedPods(action) };
-  // The run waits for CoreDNS, which the sample of its namespace may miss.
-  const ofSystem = Object.entries(keepsSystemPods ? {} : workloads).flatMap(([name, { podNodes }]) =>
-    name.includes('/Deployment/') && podNodes.includes(node) ? [replacementOf(name)] : [],
-  );
-  return [{ verb: 'evict', object: coreRef('Pod', MANY), among }, ...ofSystem];
-}
-
 export const nodeDrainedKind: Kind<NodeDrainedAction> = {
   words: ({ node, ends, keeps, policy = DEFAULT_DRAIN }) =>
     `move the pods of ${node} to other nodes${TIMED_OUT[policy.podsThatStay]}` +
@@ -139,12 +132,13 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
     (ends === undefined ? '' : `, and end ${ends.join(', ')}`),
   effects: {
     nodes: ({ node, keepsSystemPods, keeps, isCutOff }) => [{ does: 'evicts', node, keepsSystemPods, keeps, isCutOff }],
-    writes: (action, context) => [
-      nodePatch(action.node, {
-        metadata: { annotations: { [DRAINED_ANNOTATION]: 'begun' } },
-        spec: { unschedulable: true },
-      }),
-      ...podWrites(action, context),
+    writes: (action) => [
+      markWrite(action.node, 'begun'),
+      drainWrites(action),
+      ...(action.stays ? [''] : ['', 'true', 'cordoned-before']).map((mark) =>
+        untried('it replaces the value of an earlier write', markWrite(action.node, mark)),
+      ),
+      untried('it undoes a failed action', cordonWrite(action.node, false)),
     ],
   },
   details: (action) => ({

@@ -5,12 +5,13 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
-import { writesOf } from '../edits/edit-writes.ts';
 import { doneIf, doneUnless, type Kind, type MeansKind } from '../kind.ts';
 import { withNode } from '../predict.ts';
-import { markShell, readMarkShell } from './node-drained.ts';
+import { cordonWrite, markShell, markWrite, readMarkShell } from './node-drained.ts';
 import { nodeWorksShell, podsOn } from './node-works-shell.ts';
 import { ADMITTED } from './admitted-shell.ts';
+import { edited, triedIf } from '../writes/script-writes.ts';
+import type { ScriptWrite } from '../effects.ts';
 
 /** The cloud controller has initialised the Node. Until then, it is Ready, but takes no ordinary pods. */
 export interface NodeInitializedAction {
@@ -91,23 +92,27 @@ export interface NodeReturnedAction {
   readonly node: string;
 }
 
+const backInService = (node: string): ScriptWrite =>
+  triedIf(
+    ({ nodes }) => nodes[node]?.taints.some(({ key }) => key === OUT_OF_SERVICE) === true,
+    edited([{ edit: 'taints', node, taints: [], drop: [OUT_OF_SERVICE] }]),
+  );
+
 export const nodeReturnedKind: Kind<NodeReturnedAction> = {
   words: ({ node }) => `let ${node}, which an earlier run drained, accept pods again`,
   effects: {
     nodes: ({ node }) => [{ does: 'returns', node }],
-    // The script decides by the mark that it finds, so it does not follow from these.
-    writes: ({ node }, context) =>
-      writesOf(
-        [
-          { edit: 'cordon', node, isCordoned: false },
-          { edit: 'untaint', node, id: `${OUT_OF_SERVICE}:NoExecute` },
-          { edit: 'unannotate', nodes: [node], keys: [DRAINED_ANNOTATION] },
-        ],
-        context,
+    writes: ({ node }) => [
+      triedIf(
+        ({ nodes }) => nodes[node]?.annotations[DRAINED_ANNOTATION] !== 'cordoned-before',
+        cordonWrite(node, false),
       ),
+      backInService(node),
+      markWrite(node, ''),
+    ],
     cures: ({ node }, { nodes }) => (nodes[node]?.isCordoned === true ? ['no-answer'] : []),
   },
-  details: ({ node }) => ({ command: kubectl('uncordon', node) }),
+  details: ({ node }) => ({ command: cordonWrite(node, false).command }),
   progress: ({ node }, reading) =>
     doneUnless(
       reading.read(
@@ -122,9 +127,9 @@ export const nodeReturnedKind: Kind<NodeReturnedAction> = {
     shell: [
       ADMITTED,
       `mark=$(${readMarkShell(node)})`,
-      `[ "$mark" = cordoned-before ] || admitted ${kubectl('uncordon', node)}`,
+      `[ "$mark" = cordoned-before ] || admitted ${cordonWrite(node, false).command}`,
       `taints=$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.taints[*].key}')})`,
-      `case " $taints " in *" ${OUT_OF_SERVICE} "*) ${kubectl('taint', 'node', node, `${OUT_OF_SERVICE}-`)} ;; esac`,
+      `case " $taints " in *" ${OUT_OF_SERVICE} "*) ${backInService(node).command} ;; esac`,
       `admitted ${markShell(node, '')}`,
     ].join('\n'),
   }),

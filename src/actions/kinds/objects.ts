@@ -1,16 +1,20 @@
 import type { ClusterFacts, WorkloadFact } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { foreign } from '../../model/foreign.ts';
-import { objectName, type ObjectRef } from '../../model/part-lists.ts';
+import type { ObjectRef } from '../../model/part-lists.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { doneUnless, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
-import { resourceOf } from './wait.ts';
 import { deleting } from '../deleting.ts';
-import { applyOf, objectsIn, type ApiWrite, deletionOf, workloadRef } from '../../facts/writes/api-write.ts';
-import { isWorkload } from '../../model/api-object.ts';
+import { workloadRef } from '../../facts/writes/api-write.ts';
+import { below, isMap } from '../../model/api-object.ts';
+import { mergeTrees } from '../../util/merge-trees.ts';
 import { DNS_CACHE_WORKLOAD } from '../../model/dns-cache.ts';
+import { named, planned, type Body } from '../writes/write-parts.ts';
+import { deletion, applyCommand, serverSideApply } from '../writes/script-writes.ts';
+import { podsOfApplied } from '../writes/other-senders.ts';
+import type { ScriptWrite } from '../effects.ts';
 
 /** Annotation with the digest of what was applied. kubewright recognises applied objects by it. */
 export const APPLIED_ANNOTATION = 'kubewright.dev/applied';
@@ -55,35 +59,38 @@ export const appliedKey = (digestHolder: string) =>
 
 const EMPTY: WorkloadFact = { annotations: {}, desired: 0, ready: 0, isRolledOut: false, podNodes: [] };
 
-/**
- * The command that prints the objects. People and autoscalers may scale the Deployment of an add-on, so it keeps its
- * number of replicas unless that is 0.
- */
-function withItsReplicas(digestHolder: string): string {
+/** People and autoscalers may scale the Deployment of an add-on, so it keeps its number of replicas unless that is 0. */
+function bodyOf({ objects, digestHolder }: ObjectsAction): Body {
+  const { printer, tried } = planned([objects]);
   const [namespace, kind, name = ''] = digestHolder.split('/');
-  if (namespace !== 'kube-system' || kind !== 'Deployment') return 'cat';
-  return `replicas=\
+  if (namespace !== 'kube-system' || kind !== 'Deployment') return { printer, tried };
+  const scaled = (object: unknown, replicas = 0): unknown =>
+    isMap(object) && replicas > 0 && below(object, 'spec', 'replicas') !== undefined
+      ? mergeTrees(object, { spec: { replicas } })
+      : object;
+  return {
+    printer: `replicas=\
 $(${kubectl('-n', namespace, 'get', 'deployment', name, '--ignore-not-found', '-o', 'jsonpath={.spec.replicas}')})
 case $replicas in '' | 0 | *[!0-9]*) scaled= ;; *) scaled="s/^  replicas: .*/  replicas: $replicas/" ;; esac
-sed "$scaled"`;
+sed "$scaled" ${inputWords([objects])}`,
+    tried: (context) => tried(context).map((object) => scaled(object, context.workloads?.[digestHolder]?.desired)),
+  };
 }
+
+const applied = (action: ObjectsAction): ScriptWrite => serverSideApply(bodyOf(action));
 
 export const objectsKind: Kind<ObjectsAction> = {
   words: ({ title, changed = [] }) =>
     `apply ${title}${changed.length === 0 ? '' : `, because ${changed.join(', ')} was changed`}`,
   effects: {
-    writes: ({ objects }, { texts }) => {
-      const applied = objectsIn(texts[objects.text]).map(applyOf);
-      const workloads = applied.filter(({ object }) => isWorkload(object));
-      return [...applied, ...workloads.map((write): ApiWrite => ({ ...write, verb: 'start' }))];
-    },
+    writes: (action) => [applied(action), podsOfApplied(applied(action))],
     // Webhooks need the network plugin.
     cures: ({ digestHolder }) => (digestHolder.includes('/DaemonSet/') ? ['no-answer'] : []),
     rewritesPodsOf: ({ digestHolder }) => [digestHolder],
     newImagesOf: ({ digestHolder }) => [digestHolder],
   },
   details: ({ title, objects: content }) => ({
-    command: kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
+    command: applyCommand(),
     file: { path: `${title}.yaml`, mode: '0600', owner: 'root:root', content: [content] },
   }),
   progress: ({ digestHolder, digest, changed = [] }, reading) => {
@@ -102,12 +109,7 @@ export const objectsKind: Kind<ObjectsAction> = {
       ? 'done'
       : 'absent';
   },
-  script: ({ objects: content, digestHolder }) => ({
-    shell:
-      `${withItsReplicas(digestHolder)} ${inputWords([content])} | ` +
-      kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
-    inputs: [content],
-  }),
+  script: (action) => ({ shell: applied(action).command, inputs: [action.objects] }),
   predict: ({ digestHolder, digest, changed = [] }, view) =>
     withCluster(view, ({ workloads, configMaps, objects: seen }) => {
       // Removes the changed objects from the facts. Their new state is known only after the next look.
@@ -146,9 +148,10 @@ export interface ObjectsAbsentAction {
   readonly others: readonly ObjectRef[];
 }
 
-function deletion({ workload, others }: ObjectsAbsentAction): string {
-  const [namespace, resource] = resourceOf(workload);
-  return kubectl('-n', namespace, 'delete', '--ignore-not-found', ...others.map(objectName), resource);
+function removal({ workload, others }: ObjectsAbsentAction): ScriptWrite {
+  const targets = named(...others, workloadRef(workload));
+  // Reviewed plans have the flag before the names.
+  return deletion({ ...targets, words: ['--ignore-not-found', ...targets.words] });
 }
 
 export const objectsAbsentKind: Kind<ObjectsAbsentAction> = {
@@ -157,12 +160,12 @@ export const objectsAbsentKind: Kind<ObjectsAbsentAction> = {
     rewritesPodsOf: ({ workload }) => [workload],
     cutsOff: ({ workload }) =>
       workload === DNS_CACHE_WORKLOAD ? ['their pods may still ask the DNS cache, which this plan removes'] : [],
-    writes: ({ workload, others }) => [...others, workloadRef(workload)].map(deletionOf),
+    writes: (action) => [removal(action)],
   },
-  details: (action) => ({ command: deletion(action) }),
+  details: (action) => ({ command: removal(action).command }),
   progress: ({ workload }, reading) =>
     doneUnless(reading.read(clusterKey(`presence of ${workload}`, ({ workloads }) => workload in workloads, String))),
-  script: (action) => ({ shell: deleting(deletion(action)) }),
+  script: (action) => ({ shell: deleting(removal(action).command) }),
   predict: ({ workload }, view) =>
     withCluster(view, ({ workloads }) => {
       const { [workload]: _gone, ...left } = workloads;

@@ -1,10 +1,10 @@
 import { KUBELET_ADDRESSES, OWN_PREFIX } from '../../facts/kubelet-addresses.ts';
-import { coreRef, deletionOf, MANY, type ApiWrite } from '../../facts/writes/api-write.ts';
+import { coreRef, MANY } from '../../facts/writes/api-write.ts';
 import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { programText, shellFile } from '../../shell/shell-file.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import type { WriteContext } from '../effects.ts';
+import { deletion, triedIf } from '../writes/script-writes.ts';
 
 /** Annotation of a workload and its pods with the digest for which they were last restarted. */
 export const RESTARTED_ANNOTATION = 'kubewright.dev/restarted-for';
@@ -57,8 +57,21 @@ const POD_FIELDS = fieldLines(
 
 const REVISION_FIELDS = fieldLines(ofController('name'), '.revision', '.metadata.labels.controller-revision-hash');
 
-const inNamespace = (...words: readonly string[]): string =>
-  kubectl(timeFlag('--request-timeout', 30), { shell: '--namespace="$space"' }, ...words);
+const IN_NAMESPACE = [timeFlag('--request-timeout', 30), { shell: '--namespace="$space"' }];
+
+/** What `rollout.sh` writes while a node is down. The sample may be the pod of another DaemonSet. */
+export const OLD_PODS_DELETED = triedIf(
+  ({ nodes }) => Object.values(nodes).some(({ isReady }) => !isReady),
+  deletion(
+    {
+      scope: IN_NAMESPACE,
+      words: ['pod'],
+      tried: [{ object: coreRef('Pod', MANY), among: { labels: 'pod-template-generation' }, isRough: true }],
+    },
+    '--ignore-not-found',
+    '--wait=false',
+  ),
+);
 
 const LIST_ENTRIES = kubectl(
   timeFlag('--request-timeout', 30),
@@ -87,18 +100,12 @@ export function rolloutShell({ excused = [], needsEveryNode }: FollowsRollouts, 
       ...texts,
     },
     shell: {
-      ROLLOUT_KUBECTL: inNamespace(),
+      ROLLOUT_KUBECTL: kubectl(...IN_NAMESPACE),
       LIST_ENTRIES,
-      DELETE_PODS: inNamespace('delete', 'pod', '--ignore-not-found', '--wait=false'),
+      DELETE_PODS: OLD_PODS_DELETED.command,
     },
   });
 }
 
 export const awaitRollout = (workload: string, seconds: number): string =>
   command('await_rollout', String(seconds), workload);
-
-/** What `rollout.sh` writes while a node is down. The sample may be the pod of another DaemonSet. */
-export function rolloutWrites({ nodes }: WriteContext): readonly ApiWrite[] {
-  if (Object.values(nodes).every(({ isReady }) => isReady)) return [];
-  return [{ ...deletionOf(coreRef('Pod', MANY)), among: { labels: 'pod-template-generation' }, isRough: true }];
-}

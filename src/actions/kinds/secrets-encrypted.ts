@@ -2,7 +2,9 @@ import { etcdctl, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
-import { coreRef, MANY, patchOf } from '../../facts/writes/api-write.ts';
+import { coreRef, MANY } from '../../facts/writes/api-write.ts';
+import { literal } from '../writes/write-parts.ts';
+import { patch } from '../writes/script-writes.ts';
 
 /**
  * A means: etcd holds no Secret that is encrypted with another key.
@@ -29,7 +31,11 @@ const [BEGIN, END] = ['/registry/secrets/', '/registry/secrets0'];
  * unless somebody has changed it meanwhile. The content does not leave the server, and the fields that `kubectl apply`
  * compares do not change.
  */
-const PATCH = kubectl('patch', '--type=merge', '--patch={}', '--output=name', '--filename=-');
+const PATCH = patch(
+  { words: ['--output=name', '--filename=-'], tried: [{ object: coreRef('Secret', MANY) }] },
+  'merge',
+  literal({}),
+);
 
 /**
  * Prints `key NAMESPACE/NAME` and `value PREFIX` for each entry of a page of etcd that starts at `$1`.
@@ -60,7 +66,7 @@ const FIND_OTHERS = `kw_others() {
 const PASS = `kw_batch() {
   sed -n "$((sent + 1)),$((sent + ${BATCH}))p" "$KW_IN/due" | while IFS=/ read -r namespace name; do
     printf '{"apiVersion":"v1","kind":"Secret","metadata":{"namespace":"%s","name":"%s"}}\\n' "$namespace" "$name"
-  done | ${PATCH} ${timeFlag('--request-timeout', 30).shell} > "$KW_IN/written" 2>> "$KW_IN/complaints" || :
+  done | ${PATCH.command} ${timeFlag('--request-timeout', 30).shell} > "$KW_IN/written" 2>> "$KW_IN/complaints" || :
   sent=$((sent + ${BATCH})) written=$((written + $(wc -l < "$KW_IN/written")))
   kw_progress "$written" "$written of $due are written"
   [ "$sent" -ge "$due" ]
@@ -73,11 +79,9 @@ kw_pass() {
 
 export const secretsEncryptedKind: MeansKind<SecretsEncryptedAction> = {
   words: ({ key }) => `encrypt all other Secrets with ${key}`,
-  effects: {
-    rewritesSecrets: ({ key }) => key,
-    writes: () => [patchOf(coreRef('Secret', MANY))],
-  },
-  details: () => ({ command: PATCH }),
+  effects: { rewritesSecrets: ({ key }) => key, writes: () => [PATCH] },
+  // Reviewed plans have the words in this order.
+  details: () => ({ command: kubectl('patch', '--type=merge', '--patch={}', '--output=name', '--filename=-') }),
   lasts: () => ({ followsProgress: true }),
   script: ({ key }) => ({
     shell: [

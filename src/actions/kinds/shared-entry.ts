@@ -1,18 +1,18 @@
 import type { ClusterScoped } from '../../model/scope.ts';
 import type { TextRef } from '../../plan/plan.ts';
-import { kubectl } from '../../shell/kubectl.ts';
-import { quote } from '../../shell/quote.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { doneIf, DRIFTED_EXIT, inputWords, type Kind } from '../kind.ts';
+import { doneIf, inputWords, type Kind } from '../kind.ts';
 import {
   configMapEntryKey,
-  restartDueShell,
+  changeShell,
   withEntry,
   type ConfigMapEntryAction,
   restartDueWrites,
 } from './config-map-entry.ts';
 import { copyNameOf } from '../../model/config-map-copy.ts';
-import { entriesApply } from '../../facts/writes/api-write.ts';
+import { entriesFrom } from '../writes/write-parts.ts';
+import { serverSideApply } from '../writes/script-writes.ts';
+import type { ScriptWrite } from '../effects.ts';
 
 /**
  * One entry of a ConfigMap with a text that comes only from the cluster file. The control plane that writes it keeps
@@ -30,60 +30,31 @@ export interface SharedEntryAction extends Pick<ConfigMapEntryAction, 'configMap
 
 const keptAs = ({ configMap, was }: SharedEntryAction): string => copyNameOf(configMap, was);
 
-/** Shell that applies one entry of a ConfigMap from a file. Other entries stay. */
-function applyEntry({ configMap, key }: SharedEntryAction, name: string, file: string): string {
-  const [namespace = ''] = configMap.split('/');
-  const made = kubectl('-n', namespace, 'create', 'configmap', name, '--dry-run=client', '-o', 'yaml');
-  return (
-    `${made} --from-file=${quote(key)}="$KW_IN/${file}" | ` +
-    kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-')
-  );
+/** Other entries stay. Only the node has the old text, so the dry run of its copy has the new one. */
+function writesOf(action: SharedEntryAction): readonly ScriptWrite[] {
+  const { configMap, key, text, content } = action;
+  const applied = (name: string, file: string): ScriptWrite =>
+    serverSideApply(entriesFrom(name, { [key]: file }, { [key]: text }));
+  return [
+    applied(configMap.replace(/[^/]*$/, keptAs(action)), '"$KW_IN/now"'),
+    ...restartDueWrites(action),
+    applied(configMap, inputWords([content])),
+  ];
 }
 
 export const sharedEntryKind: Kind<SharedEntryAction> = {
   words: (action) =>
     `change ${action.key} of ConfigMap ${action.configMap}; the old value is kept as ${keptAs(action)}`,
-  effects: {
-    writes: (action) => [
-      entriesApply(`${action.configMap.split('/')[0] ?? ''}/${keptAs(action)}`, { [action.key]: action.text }),
-      ...restartDueWrites(action),
-      entriesApply(action.configMap, { [action.key]: action.text }),
-    ],
-  },
+  effects: { writes: writesOf },
   details: ({ configMap, key, content }) => ({
     file: { path: `${configMap}: ${key}`, mode: 'ConfigMap', owner: 'of all nodes', content: [content] },
   }),
   progress: ({ configMap, key, text }, reading) =>
     doneIf(reading.read(configMapEntryKey(configMap, key)), (value) => (value as string | undefined) === text),
-  script: (action) => {
-    const { configMap, key, content, was } = action;
-    const [namespace = '', name = ''] = configMap.split('/');
-    const readEntry = kubectl(
-      'get',
-      '-n',
-      namespace,
-      'configmap',
-      name,
-      '-o',
-      `go-template={{index .data ${JSON.stringify(key)}}}`,
-    );
-    return {
-      shell: [
-        `${readEntry} > "$KW_IN/now"`,
-        `cat ${inputWords([content])} > "$KW_IN/wanted"`,
-        'now=$(kw_sha "$KW_IN/now")',
-        `if [ "$now" != ${content.text} ]; then`,
-        `[ "$now" = ${was} ] || { printf '%s: expected %s, ` +
-          `found %s\\n' ${quote(`ConfigMap ${configMap}, ${key}`)} ${was} "$now"; exit ${DRIFTED_EXIT}; }`,
-        applyEntry(action, keptAs(action), 'now'),
-        ...restartDueShell(action),
-        applyEntry(action, name, 'wanted'),
-        'fi',
-        'rm -f "$KW_IN/now" "$KW_IN/wanted"',
-      ].join('\n'),
-      inputs: [content],
-    };
-  },
+  script: (action) => ({
+    shell: changeShell(action, [action.was, action.content.text], writesOf(action)),
+    inputs: [action.content],
+  }),
   predict: (action, view) => withEntry(action, view),
 };
 

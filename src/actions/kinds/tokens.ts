@@ -7,8 +7,9 @@ import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
 import { doneIf, inputName, inputWords, type Kind, type MeansKind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
-import { refOf } from '../../model/api-object.ts';
-import { coreRef, deletionOf, MANY } from '../../facts/writes/api-write.ts';
+import { coreRef, MANY } from '../../facts/writes/api-write.ts';
+import { deletion } from '../writes/script-writes.ts';
+import { BOOTSTRAP_TOKEN_TYPE, tokenWrites } from '../writes/other-senders.ts';
 
 /** Description of every bootstrap token that kubewright makes. It identifies tokens of runs that died. */
 export const TOKEN_DESCRIPTION = 'kubewright';
@@ -43,15 +44,6 @@ export const tokenGenerateKind: MeansKind<TokenGenerateAction> = {
   provides: ({ slot }) => [{ slot, value: 'token' }],
 };
 
-/** The Secret of `kubeadm token create`, which draws the name and the token on the node. */
-const TRIED_TOKEN = {
-  apiVersion: 'v1',
-  kind: 'Secret',
-  metadata: { namespace: 'kube-system', name: 'bootstrap-token-000000' },
-  type: 'bootstrap.kubernetes.io/token',
-  stringData: { description: TOKEN_DESCRIPTION, 'token-id': '000000' },
-};
-
 /** The proxy may choose the API server of an interrupted join, which reaches no webhook. */
 const OWN_KUBECONFIG = String.raw`${OWN_URL}
 edit="/^ *tls-server-name:/d; s|^\( *\)server: .*|\1server: $own\n\1tls-server-name: kubernetes|"
@@ -61,7 +53,7 @@ edit="/^ *tls-server-name:/d; s|^\( *\)server: .*|\1server: $own\n\1tls-server-n
 export const tokenCreateKind: MeansKind<TokenCreateAction> = {
   words: ({ minutes }) =>
     `make a bootstrap token for ${minutes % 60 === 0 ? count(minutes / 60, 'hour') : count(minutes, 'minute')}`,
-  effects: { writes: () => [{ verb: 'create', object: refOf(TRIED_TOKEN), body: TRIED_TOKEN }] },
+  effects: { writes: () => [tokenWrites(TOKEN_DESCRIPTION)] },
   details: ({ minutes }) => ({
     command: command('kubeadm', 'token', 'create', '--ttl', `${minutes}m`, '--description', TOKEN_DESCRIPTION),
   }),
@@ -79,33 +71,38 @@ export const tokenCreateKind: MeansKind<TokenCreateAction> = {
     })),
 };
 
+const OF_TOKENS = `type=${BOOTSTRAP_TOKEN_TYPE}`;
 const LIST_TOKENS = kubectl(
   '-n',
   'kube-system',
   'get',
   'secrets',
   '--field-selector',
-  'type=bootstrap.kubernetes.io/token',
+  OF_TOKENS,
   '-o',
   'jsonpath={range .items[*]}{.metadata.name} {.data.description}{"\\n"}{end}',
+);
+
+const TOKEN_DELETED = deletion(
+  {
+    scope: ['-n', 'kube-system'],
+    words: ['secret', { shell: '"$name"' }],
+    tried: [{ object: coreRef('Secret', `kube-system/${MANY}`), among: { fields: OF_TOKENS }, isRough: true }],
+  },
+  '--wait=false',
 );
 
 // Reads the list before the loop. In a pipe, a failure would look like an empty list.
 const REVOKE = [
   `tokens=$(${LIST_TOKENS})`,
   `printf '%s\\n' "$tokens" | while read -r name description; do`,
-  `  if [ "$(printf %s "$description" | base64 -d)" = ${TOKEN_DESCRIPTION} ]; then ` +
-    `${kubectl('-n', 'kube-system', 'delete', 'secret')} "$name" --wait=false; fi`,
+  `  if [ "$(printf %s "$description" | base64 -d)" = ${TOKEN_DESCRIPTION} ]; then ${TOKEN_DELETED.command}; fi`,
   'done',
 ].join('\n');
 
 export const tokensRevokedKind: Kind<TokensRevokedAction> = {
   words: () => 'revoke the bootstrap tokens of kubewright',
-  effects: {
-    writes: () => [
-      { ...deletionOf(coreRef('Secret', MANY)), among: { fields: `type=${TRIED_TOKEN.type}` }, isRough: true },
-    ],
-  },
+  effects: { writes: () => [TOKEN_DELETED] },
   details: () => ({ command: 'kubectl -n kube-system delete secret bootstrap-token-ID' }),
   progress: (_action, reading) =>
     doneIf(

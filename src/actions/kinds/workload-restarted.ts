@@ -1,11 +1,13 @@
 import { RESTART_DUE_ANNOTATION, type WorkloadFact } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
-import { kubectl } from '../../shell/kubectl.ts';
 import { doneIf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { RESTARTED_ANNOTATION } from './rollout-shell.ts';
-import { resourceOf } from './wait.ts';
-import { newPodOf, patchOf, workloadRef, type ApiWrite } from '../../facts/writes/api-write.ts';
+import { workloadRef } from '../../facts/writes/api-write.ts';
+import { named, literal, type Body } from '../writes/write-parts.ts';
+import { patch } from '../writes/script-writes.ts';
+import { newPods } from '../writes/other-senders.ts';
+import type { ScriptWrite } from '../effects.ts';
 
 /** A Deployment or DaemonSet whose pods were restarted, or are restarting, because of this digest. */
 export interface WorkloadRestartedAction {
@@ -23,28 +25,21 @@ function restartedFor(workload: WorkloadFact | undefined): string | undefined {
 }
 
 /** A patch that restarts the pods of a workload, unless they have restarted for this digest. */
-export function restartPatch(digest: string): string {
+export function restartPatch(digest: string): Body {
   const metadata = { annotations: { [RESTARTED_ANNOTATION]: digest } };
   // A null value removes the annotation: the restart is no longer due.
   const noted = { annotations: { ...metadata.annotations, [RESTART_DUE_ANNOTATION]: null } };
-  return JSON.stringify({ metadata: noted, spec: { template: { metadata } } });
+  return literal({ metadata: noted, spec: { template: { metadata } } });
 }
 
-export const restartWrites = (workload: string, digest: string): readonly ApiWrite[] => [
-  patchOf(workloadRef(workload), JSON.parse(restartPatch(digest))),
-  newPodOf(workload),
-];
-
-function patchCommand(action: WorkloadRestartedAction): string {
-  const [namespace, resource] = resourceOf(action.workload);
-  return kubectl('-n', namespace, 'patch', resource, '--type=strategic', '-p', restartPatch(action.digest));
-}
+const restart = ({ workload, digest }: WorkloadRestartedAction): ScriptWrite =>
+  patch(named(workloadRef(workload)), 'strategic', restartPatch(digest));
 
 export const workloadRestartedKind: Kind<WorkloadRestartedAction> = {
   words: ({ workload }) => `restart the pods of ${workload}`,
-  effects: { writes: ({ workload, digest }) => restartWrites(workload, digest) },
+  effects: { writes: (action) => [restart(action), newPods([action.workload])] },
   details: (action) => ({
-    command: patchCommand(action),
+    command: restart(action).command,
     restarts: `the pods of ${action.workload}, one after another`,
   }),
   progress: ({ workload, digest }, reading) =>
@@ -58,7 +53,7 @@ export const workloadRestartedKind: Kind<WorkloadRestartedAction> = {
       ),
       (value) => value === digest,
     ),
-  script: (action) => ({ shell: patchCommand(action) }),
+  script: (action) => ({ shell: restart(action).command }),
   predict: ({ workload, digest }, view) =>
     withCluster(view, ({ workloads }) => {
       const now = workloads[workload];

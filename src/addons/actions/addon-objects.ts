@@ -6,7 +6,9 @@ import { listAppliedShell, managerOf, patientShell } from '../../shell/addon-she
 import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import { EVERY_CAUSE, deletionOf } from '../../facts/writes/api-write.ts';
+import { EVERY_CAUSE, coreRef, MANY } from '../../facts/writes/api-write.ts';
+import { deletion, deletionAt } from '../../actions/writes/script-writes.ts';
+import type { ScriptWrite } from '../../actions/effects.ts';
 
 export const addonAdvice = (addon: string): string =>
   `check the files and values of the add-on ${addon}, and what its pods need`;
@@ -91,6 +93,25 @@ export const addonObjectsKind: MeansKind<AddonObjectsAction> = {
   },
 };
 
+const userDeletion = ({ namespace = 'default' }: ObjectRef): ScriptWrite =>
+  deletion(
+    {
+      scope: ['-n', namespace],
+      words: [{ shell: '"pod/$pod"' }],
+      tried: [{ object: coreRef('Pod', `${namespace}/${MANY}`), isRough: true }],
+    },
+    '--ignore-not-found',
+    '--wait=false',
+  );
+
+const objectDeletion = ({ object, path, uid, keepsPods }: AddonObjectAbsentAction): ScriptWrite =>
+  deletionAt(path, object, {
+    apiVersion: 'v1',
+    kind: 'DeleteOptions',
+    propagationPolicy: keepsPods === true ? 'Orphan' : 'Background',
+    preconditions: { uid },
+  });
+
 /**
  * Shell function `is_freed`. It deletes the pods that mount a claim, whose successors then wait for the new one. Before
  * that, the script fails for a running pod that nothing would make again,
@@ -120,8 +141,7 @@ case " $claims " in *${quote(` ${name} `)}*) "$1" || return ;; esac; done < "$KW
 may_go() { case "$owner|$phase|$pod" in \
 ${["?*'|'*'|'*", "'|Succeeded|'*", "'|Failed|'*", ...ownPods.map((pod) => `*${quote(`|${pod}`)}`)].join(' | ')}) ;; \
 *) ${lost}; return 1 ;; esac; }
-end_pod() { ${kubectl('-n', namespace, 'delete', { shell: '"pod/$pod"' }, '--ignore-not-found', '--wait=false')} \
-> /dev/null; }
+end_pod() { ${userDeletion(claim).command} > /dev/null; }
 is_freed() { is_gone || { each_user end_pod; return 1; }; }
 each_user may_go || exit 1`;
 }
@@ -131,19 +151,14 @@ export const addonObjectAbsentKind: MeansKind<AddonObjectAbsentAction> = {
     `delete ${objectWords(object)}${ownPods === undefined ? '' : ' and the pods that mount it'}` +
     (keepsPods === true ? ' without its pods' : ''),
   effects: {
-    writes: ({ object }) => [deletionOf(object)],
+    writes: (action) => [objectDeletion(action), ...(action.ownPods ? [userDeletion(action.object)] : [])],
     cures: () => EVERY_CAUSE,
   },
   details: ({ path, uid }) => ({ command: `${kubectl('delete', '--raw', path)}   # only with the UID ${uid}` }),
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
-  script: ({ namespace, object, path, uid, unlessApplied, ownPods, keepsPods, deadlineSeconds }) => {
+  script: (action) => {
+    const { namespace, object, path, uid, unlessApplied, ownPods, deadlineSeconds } = action;
     const why = isClaim(object) ? 'It stays while a pod mounts it' : 'Its finalizers need their controller';
-    const options = JSON.stringify({
-      apiVersion: 'v1',
-      kind: 'DeleteOptions',
-      propagationPolicy: keepsPods === true ? 'Orphan' : 'Background',
-      preconditions: { uid },
-    });
     const lines = [
       ...(unlessApplied
         ? [
@@ -153,7 +168,7 @@ export const addonObjectAbsentKind: MeansKind<AddonObjectAbsentAction> = {
           ]
         : []),
       ...(ownPods === undefined ? [] : [freeingShell(object, ownPods)]),
-      `answer=$(${command('printf', '%s', options)} | ${kubectl('delete', '--raw', path, '-f', '-')} 2>&1) ||`,
+      `answer=$(${objectDeletion(action).command} 2>&1) ||`,
       `  case $answer in *'(NotFound)'* | *'(Conflict)'*) ;; *) printf '%s\\n' "$answer"; exit 1 ;; esac`,
       `case $answer in *'"status":"Success"'*) exit 0 ;; esac`,
       `is_gone() { if now=$(${kubectl('get', '--raw', path)} 2>&1); then case $now in ` +

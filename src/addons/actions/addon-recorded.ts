@@ -1,15 +1,17 @@
 import { ADDON_LABEL, recordIn, addonRecordName, type AddonAbout } from '../facts/addon-records.ts';
 import { refLines } from '../facts/object-listing.ts';
 import { clusterKey } from '../../facts/keys.ts';
+import { refOf, type ApiObject } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import { listAppliedShell, WITHOUT_FIELD_NAMES } from '../../shell/addon-shell.ts';
-import { kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import type { Kind, MeansKind } from '../../actions/kind.ts';
 import { withCluster } from '../../actions/predict.ts';
 import { deleting } from '../../actions/deleting.ts';
-import { applyOf, deletionOf, objectsIn, type ApiWrite } from '../../facts/writes/api-write.ts';
+import { named, literal } from '../../actions/writes/write-parts.ts';
+import { deletion, serverSideApply, ensuredNamespace } from '../../actions/writes/script-writes.ts';
+import type { ScriptWrite } from '../../actions/effects.ts';
 
 /**
  * Marks an add-on as unfinished, and lists every object that the step may make.
@@ -38,40 +40,22 @@ export interface AddonRecordedAction {
 
 const RECORD_NAMESPACE = 'kube-system';
 
-function recordText(
-  addon: string,
-  about: AddonAbout,
-  data: { readonly digest: string; readonly pending: string },
-): string {
+function recordOf(addon: string, about: AddonAbout, data: Readonly<Record<'digest' | 'pending', string>>): ApiObject {
   const metadata = { name: addonRecordName(addon), namespace: RECORD_NAMESPACE, labels: { [ADDON_LABEL]: addon } };
-  return canonicalJson({
-    apiVersion: 'v1',
-    kind: 'ConfigMap',
-    metadata,
-    data: { about: canonicalJson(about), ...data },
-  });
+  return { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { about: canonicalJson(about), ...data } };
 }
 
-/** The list of objects has its own manager, so that writes without it leave it in place. */
-const write = (manager: 'kubewright' | 'kubewright.notes'): string =>
-  `${kubectl('apply', '--server-side', '--force-conflicts', `--field-manager=${manager}`, '-f', '-')} > /dev/null`;
+/** The list of objects has another manager, so that these writes leave it in place. */
+const note = (record: ApiObject): ScriptWrite => serverSideApply(literal(record), 'kubewright.notes');
 
-function namespaceShell(name: string, form: AddonBegunAction['namespace']): readonly string[] {
-  if (form === undefined || name === RECORD_NAMESPACE) return [];
-  const exists = `${kubectl('get', 'namespace', name)} > /dev/null 2>&1`;
-  const label = kubectl('label', '--overwrite', 'namespace', name, 'pod-security.kubernetes.io/enforce=privileged');
-  // Another control plane may create it at the same time.
-  return [
-    `${exists} || ${kubectl('create', 'namespace', name)} > /dev/null || ${exists}`,
-    ...(form === 'privileged' ? [`${label} > /dev/null`] : []),
-  ];
-}
+const NAMESPACE_LABELS = { plain: {}, privileged: { 'pod-security.kubernetes.io/enforce': 'privileged' } };
 
-function namespaceWrite(name: string, form: 'plain' | 'privileged'): ApiWrite {
-  const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
-  if (form === 'plain') return { ...applyOf(body), verb: 'create' };
-  return applyOf({ ...body, metadata: { name, labels: { 'pod-security.kubernetes.io/enforce': form } } });
-}
+const begunWrites = ({ addon, about, pending, namespace }: AddonBegunAction): readonly ScriptWrite[] => [
+  note(recordOf(addon, about, { digest: '', pending: refLines(pending) })),
+  ...(namespace === undefined || about.namespace === RECORD_NAMESPACE
+    ? []
+    : [ensuredNamespace(about.namespace, NAMESPACE_LABELS[namespace])]),
+];
 
 export const addonBegunKind: MeansKind<AddonBegunAction> = {
   words: ({ addon, about, namespace }) =>
@@ -79,38 +63,30 @@ export const addonBegunKind: MeansKind<AddonBegunAction> = {
     (namespace === undefined
       ? ''
       : `, and ensure the ${namespace === 'plain' ? '' : 'privileged '}namespace ${about.namespace}`),
-  effects: {
-    writes: ({ addon, about, pending, namespace }) => [
-      ...objectsIn(recordText(addon, about, { digest: '', pending: refLines(pending) })).map(applyOf),
-      ...(namespace === undefined || about.namespace === RECORD_NAMESPACE
-        ? []
-        : [namespaceWrite(about.namespace, namespace)]),
-    ],
-  },
+  effects: { writes: begunWrites },
   details: () => ({}),
-  script: ({ addon, about, pending, namespace }) => ({
-    shell: [
-      `${command('printf', '%s', recordText(addon, about, { digest: '', pending: refLines(pending) }))} | ` +
-        write('kubewright.notes'),
-      ...namespaceShell(about.namespace, namespace),
-    ].join('\n'),
+  script: (action) => ({
+    shell: `{\n${begunWrites(action)
+      .map((write) => write.command)
+      .join('\n')}\n} > /dev/null`,
   }),
 };
 
-function recordedShell({ addon, state, about, digest }: AddonRecordedAction): string {
-  if (state === 'gone')
-    return deleting(
-      kubectl('-n', RECORD_NAMESPACE, 'delete', '--ignore-not-found', 'configmap', addonRecordName(addon)),
-    );
-  const text = recordText(addon, about, { digest, pending: '' });
-  if (state === 'noted') return `${command('printf', '%s', text)} | ${write('kubewright.notes')}`;
+function recordWrite({ addon, state, about, digest }: AddonRecordedAction): ScriptWrite {
+  const record = recordOf(addon, about, { digest, pending: '' });
+  if (state === 'gone') return deletion(named(refOf(record)), '--ignore-not-found');
+  if (state === 'noted') return note(record);
+  const format = command('printf', '%s,"binaryData":{"objects":"%s"}}', JSON.stringify(record).slice(0, -1));
+  return serverSideApply({ printer: `${format} "$(gzip -n < "$KW_IN/recorded" | base64 -w0)"`, tried: () => [record] });
+}
+
+function recordedShell(action: AddonRecordedAction): string {
+  const [{ state, about }, write] = [action, recordWrite(action).command];
+  if (state === 'gone') return deleting(write);
   // A chart can make a key from a secret value, and more people can read a ConfigMap than a Secret.
   const filter = about.hidden.length === 0 ? 'cat' : WITHOUT_FIELD_NAMES;
-  return `${listAppliedShell(about.namespace)}
-list_applied
-${filter} < "$KW_IN/listing" > "$KW_IN/recorded"
-${command('printf', '%s,"binaryData":{"objects":"%s"}}', text.slice(0, -1))} "$(gzip -n < "$KW_IN/recorded" \
-| base64 -w0)" | ${write('kubewright')}`;
+  const list = `${listAppliedShell(about.namespace)}\nlist_applied\n${filter} < "$KW_IN/listing" > "$KW_IN/recorded"\n`;
+  return `${state === 'applied' ? list : ''}${write} > /dev/null`;
 }
 
 /** The digest of an add-on whose objects are as recorded. */
@@ -129,12 +105,7 @@ export const addonRecordedKind: Kind<AddonRecordedAction> = {
     state === 'gone'
       ? `end the add-on ${addon}`
       : `bring the add-on ${addon} to ${about.version === '' ? '' : `${about.version}, `}digest ${digest}`,
-  effects: {
-    writes: ({ addon, state, about, digest }) =>
-      objectsIn(recordText(addon, about, { digest, pending: '' }))
-        .map(applyOf)
-        .map((applied) => (state === 'gone' ? deletionOf(applied.object) : applied)),
-  },
+  effects: { writes: (action) => [recordWrite(action)] },
   details: () => ({}),
   progress: ({ addon, state, digest }, reading) => {
     const fact = reading.read(currentKey(addon));

@@ -16,7 +16,6 @@ import { CLUSTER_CA, KUBELET_CONFIG, manifestPath } from '../../facts/kubernetes
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { keyDigestOf, RETIRED_CAS_ENTRY } from '../../facts/retired-cas.ts';
 import { budgetJson, nodeJson, podJson, requesting } from '../../facts/workloads/testing/api-objects.ts';
-import { nodePatch } from '../../facts/writes/api-write.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -35,6 +34,8 @@ import { parseConsent } from '../consents/consent-words.ts';
 import { OF_RESTORE, type Harm } from '../consents/harms.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import { guardPlan } from './guard-plan.ts';
+import { annotation } from '../../actions/writes/script-writes.ts';
+import { coreRef } from '../../facts/writes/api-write.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -187,7 +188,7 @@ describe('a new kind that only declares its effect', () => {
   });
 
   it('is refused if the cluster rejects its write', async () => {
-    const draft = draftWith({ writes: () => [nodePatch('w-1')] }, 'cp-1');
+    const draft = draftWith({ writes: () => [annotation(coreRef('Node', 'w-1'), 'new', 'yes')] }, 'cp-1');
     const strict = delicate();
     strict.admission = () => 'failed calling webhook "nodes.example.com"';
     expect(await refusalOf(draft, {}, strict)).toContain('refused: the cluster rejects changes');

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Action } from '../../actions/action.ts';
 import { predictedNode } from '../../actions/predict.ts';
 import { actionExamples } from '../../actions/testing/action-examples.ts';
+import { exampleWith } from '../../actions/writes/testing/write-examples.ts';
 import type { AppError } from '../../errors/app-error.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { goal, type DeployStep } from '../../planners/board/step-types.ts';
@@ -177,4 +178,35 @@ describe('while a webhook does not answer', () => {
   ])('%s', async (_what, actions, message, isRefused) =>
     expect((await attempt(actions, forMaps(message))).error !== undefined).toBe(isRefused),
   );
+});
+
+describe('a creation', () => {
+  const denying = (resource: string, message: string, existing = '') =>
+    judgingReplies(
+      (request) => (request.startsWith('POST') && request.includes(`/${resource}?`) ? message : undefined),
+      ({ method, path }) => (method === 'GET' && path === existing ? { status: 200, body: {} } : undefined),
+    );
+  const POLICY = "ValidatingAdmissionPolicy 'p' with binding 'b' denied request";
+  const address: Action = { kind: 'dns-address', address: '10.96.0.3', config: [] };
+  const SERVICE = '/api/v1/namespaces/kube-system/services/kube-dns';
+
+  it('of the DNS service is tried before the old one is deleted', async () =>
+    expect((await attempt([address], denying('services', POLICY, SERVICE))).error?.details).toEqual([
+      `create Service kube-system/kube-dns: ${POLICY}`,
+    ]));
+
+  it('fits into the part of a quota that the deleted object frees', async () => {
+    const full = denying('services', 'services "kube-dns" is forbidden: exceeded quota: few', SERVICE);
+    expect(await attempt([address], full)).toMatchObject({ error: undefined, said: [] });
+  });
+
+  it.each([
+    ['', true],
+    ['/api/v1/namespaces/shop', false],
+  ])("of an add-on's namespace is tried only if it is missing: %j", async (existing, isRefused) => {
+    const example = exampleWith('addon-begun', { namespace: 'plain' });
+    const begun = { ...example, about: { ...example.about, namespace: 'shop' } };
+    const { error, said } = await attempt([begun], denying('namespaces', POLICY, existing));
+    expect([error !== undefined, said]).toEqual([isRefused, []]);
+  });
 });

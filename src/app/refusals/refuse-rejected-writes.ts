@@ -142,7 +142,7 @@ async function tryWrites(
   const needed = sampled.filter(({ write }) => !hasOldTemplate(write, rewritten));
   const distinct = [...new Map(needed.toReversed().map(keyed)).values()].toReversed();
   // The time may not be enough for the pods of all workloads, and they must not keep other writes from being tried.
-  const trials = await withPods(
+  const trials = await withLiveObjects(
     distinct.toSorted((a, b) => Number(isSampledPod(a)) - Number(isSampledPod(b))),
     trying,
     failures,
@@ -213,16 +213,24 @@ async function withSamples(trials: readonly Trial[], trying: Trying, failures: F
   });
 }
 
-/** Gives each start of a pod that pod as its body. A run does not wait for a user's workload that is broken already. */
-async function withPods(trials: readonly Trial[], trying: Trying, failures: Failure[]): Promise<readonly Trial[]> {
-  const unread = trials.filter(({ write }) => write.verb === 'start' && isUnread(write));
+/**
+ * Gives each start of a pod that pod as its body. A run does not wait for a user's workload that is broken already.
+ * Also leaves out the creations that a script skips.
+ */
+async function withLiveObjects(
+  trials: readonly Trial[],
+  trying: Trying,
+  failures: Failure[],
+): Promise<readonly Trial[]> {
+  const unread = trials.filter(({ write }) => (write.verb === 'start' ? isUnread(write) : write.isIfMissing));
   const calls = unread.map(({ write }) => readCall(write.object));
   const answers = await tryCalls(calls, trying);
   return trials.flatMap((trial) => {
     const { write } = trial;
-    if (write.verb !== 'start') return [trial];
     const answer = answers[unread.indexOf(trial)];
-    if (isUnread(write)) failures.push(...failureOf(trial, answer));
+    if (write.verb !== 'start' && (write.isIfMissing === undefined || answer?.status === NOT_FOUND)) return [trial];
+    if (unread.includes(trial)) failures.push(...failureOf(trial, answer));
+    if (write.verb !== 'start') return [];
     const workload = workloadOf(write, jsonIn(answer?.text ?? ''));
     const [body, { wanted, ready }] = [nextPodOf(workload), podCounts(workload)];
     const isNeeded = wanted !== 0 && (ready !== 0 || !isOfUser(write));
@@ -259,7 +267,7 @@ function failureOf(trial: Trial, answer: ApiReply | undefined): readonly Failure
   // Budgets and operators deny evictions until a pod can go. The drain waits for them.
   if (write.verb === 'evict') return [];
   if (rejection === undefined) return isTooEarly(write, answer.status, message) ? [] : [{ ...trial, message }];
-  const isFreedLater = trial.isFreed === true && message.includes('exceeded quota');
+  const isFreedLater = (trial.isFreed ?? write.replaces) === true && message.includes('exceeded quota');
   return write.isRough === true || isFreedLater ? [] : [{ ...trial, message, rejection }];
 }
 

@@ -87,8 +87,9 @@ const has = (words: readonly string[], ...wanted: readonly string[]): boolean =>
   wanted.some((word) => words.includes(word));
 
 function fits({ apiGroups = [], operations = [], resources = [], scope = '*' }: ApiRule, write: ApiWrite): boolean {
-  const { verb, object } = write;
-  const [group, resource] = verb === 'start' ? ['', 'pods'] : [groupOf(object), resourceOfKind(object.kind)];
+  const { verb, object, path } = write;
+  const own = path?.split('/').at(-2) ?? resourceOfKind(object.kind);
+  const [group, resource] = verb === 'start' ? ['', 'pods'] : [groupOf(object), own];
   const paths = verb === 'evict' ? ['pods/eviction', '*/eviction'] : [resource, '*'];
   return (
     has(apiGroups, '*', group) &&

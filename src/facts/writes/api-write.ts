@@ -10,9 +10,20 @@ export interface ApiWrite {
    * `evict`: the pod is evicted, and its controller creates another one.
    */
   readonly verb: 'create' | 'apply' | 'patch' | 'delete' | 'evict' | 'start';
-  /** The name `MANY` stands for all objects that `among` selects. For `start`, it stands for the built-in DaemonSets. */
+  /**
+   * The name `MANY` stands for all objects that `among` and the namespace select.
+   * For `start`, it stands for the built-in DaemonSets.
+   */
   readonly object: ObjectRef;
   readonly among?: Selectors;
+  /** The object's path in the API, for a kind whose plural only the cluster knows. */
+  readonly path?: string;
+  /** For `apply`: the field manager, if it is not `kubewright`. */
+  readonly manager?: string;
+  /** For `create`: it is sent only if the object does not exist. */
+  readonly isIfMissing?: true;
+  /** For `create`: the action deletes the object before, which frees its part of a quota. */
+  readonly replaces?: true;
   /** The object, a strategic patch or a JSON patch. For `start`, the workload, if the plan replaces its template. */
   readonly body?: unknown;
   /** The real request has another content or sender. So only a webhook that does not answer is sure to reject it. */
@@ -49,17 +60,12 @@ export const patchOf = (object: ObjectRef, body: unknown = {}): ApiWrite => ({ v
 export const applyOf = (body: ApiObject): ApiWrite => ({ verb: 'apply', object: refOf(body), body });
 export const deletionOf = (object: ObjectRef): ApiWrite => ({ verb: 'delete', object });
 export const newPodOf = (workload: string): ApiWrite => ({ verb: 'start', object: workloadRef(workload) });
-export const NEW_NODE_AGENTS = newPodOf(`/DaemonSet/${MANY}`);
 
 export const POD_LOSS = 'pod-loss';
 /** The pod that follows an evicted one. */
 export const replacementOf = (workload: string): ApiWrite => ({ ...newPodOf(workload), waiver: POD_LOSS });
 
 export const nodePatch = (node: string, body?: object): ApiWrite => patchOf(coreRef('Node', node), body);
-
-/** Null removes the annotation. */
-export const nodeAnnotation = (node: string, key: string, value: string | null): ApiWrite =>
-  nodePatch(node, { metadata: { annotations: { [key]: value } } });
 
 type Entries = Readonly<Record<string, string | null>>;
 

@@ -20,7 +20,8 @@ const REPLACING = ['ReplicaSet', 'StatefulSet'];
 /** The objects of a write of many objects. */
 export function sampleList({ verb, object, among = {} }: ApiWrite): ApiList<Sample> {
   const root = object.apiVersion === 'v1' ? '/api' : '/apis';
-  const fields = [among.fields, verb === 'evict' ? 'status.phase=Running' : undefined].filter(Boolean).join();
+  const within = object.namespace && `metadata.namespace=${object.namespace}`;
+  const fields = [among.fields, within, verb === 'evict' ? 'status.phase=Running' : undefined].filter(Boolean).join();
   const keep = ({ metadata: { namespace = '', name, ownerReferences } }: Named): readonly Sample[] => {
     if (verb !== 'evict') return [{ namespace, name }];
     const owner = ownerReferences?.find(({ controller }) => controller === true);

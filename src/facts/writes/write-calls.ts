@@ -20,8 +20,8 @@ function controllerOf({ kind }: ObjectRef): string {
 }
 
 /** The write as a server-side dry run. For `start`, its body must be the pod. */
-export function dryRunCall({ verb, object, body }: ApiWrite): ApiCall {
-  const [path, post] = [pathOf(object), { method: 'POST', type: 'json', body } as const];
+export function dryRunCall({ verb, object, body, path = pathOf(object), manager = 'kubewright' }: ApiWrite): ApiCall {
+  const post = { method: 'POST', type: 'json', body } as const;
   switch (verb) {
     case 'create':
       return { path: collectionOf(object), dryRun: post };
@@ -31,7 +31,7 @@ export function dryRunCall({ verb, object, body }: ApiWrite): ApiCall {
     }
     case 'apply': {
       const dryRun = { method: 'PATCH', type: 'apply-patch+yaml', body } as const;
-      return { path: `${path}?fieldManager=kubewright&force=true`, dryRun };
+      return { path: `${path}?fieldManager=${manager}&force=true`, dryRun };
     }
     case 'patch': {
       const type = Array.isArray(body) ? 'json-patch+json' : 'strategic-merge-patch+json';

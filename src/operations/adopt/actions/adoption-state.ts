@@ -1,6 +1,4 @@
 import { factsAfter } from '../../../actions/edits/edit-facts.ts';
-import { shellOf } from '../../../actions/edits/edit-shell.ts';
-import { writesOf } from '../../../actions/edits/edit-writes.ts';
 import { type Edit, type Changes, removing } from '../../../actions/edits/edit.ts';
 import { doneUnless, inputWords, type Kind, doneIf } from '../../../actions/kind.ts';
 import { withCluster, withFile } from '../../../actions/predict.ts';
@@ -22,6 +20,8 @@ import { command, quote } from '../../../shell/quote.ts';
 import { LEDGER } from '../../../shell/remote-paths.ts';
 import { configMapWords, printEntry } from './config-map-shell.ts';
 import { coreRef } from '../../../facts/writes/api-write.ts';
+import { entriesFrom } from '../../../actions/writes/write-parts.ts';
+import { edited, creation } from '../../../actions/writes/script-writes.ts';
 
 /**
  * The state of an adoption, in kubewright's ConfigMap. `begun` creates it, with copies of the shared settings.
@@ -43,12 +43,13 @@ const WORDS: Readonly<Record<AdoptionState, string>> = {
 const NAMES = configMapWords(OWN_CONFIG_MAP);
 
 /** One request creates the state together with the copies. */
+const CREATION = creation(entriesFrom(OWN_CONFIG_MAP, '"$kept"', { [STATE_ENTRY]: 'begun' }));
 const BEGIN = [
   'kept=$KW_IN/kept; mkdir -p "$kept"',
   ...CONVERTED_ENTRIES.map((entry) => `${printEntry(entry)} > "$kept"/${quote(keptKey(entry))}`),
   'find "$kept" -type f -empty -delete',
   `printf begun > "$kept/${STATE_ENTRY}"`,
-  `${kubectl('create', ...NAMES)} --from-file="$kept"`,
+  CREATION.command,
 ].join('\n');
 
 const entriesOf = (state: AdoptionState): Changes => ({
@@ -82,11 +83,11 @@ function commandOf({ state }: AdoptionStateAction): string {
 
 export const adoptionStateKind: Kind<AdoptionStateAction> = {
   words: ({ state }) => WORDS[state],
-  effects: { writes: (action, context) => writesOf(editsOf(action), context) },
+  effects: { writes: (action) => [action.state === 'begun' ? CREATION : edited(editsOf(action))] },
   details: (action) => ({ command: commandOf(action) }),
   progress: ({ state }, reading) =>
     doneIf(reading.read(adoptionStateKey), (found) => (state === 'begun' ? found !== 'none' : found === state)),
-  script: (action) => ({ shell: action.state === 'begun' ? BEGIN : shellOf(editsOf(action)) }),
+  script: (action) => ({ shell: action.state === 'begun' ? BEGIN : edited(editsOf(action)).command }),
   predict: (action, view) =>
     withCluster(view, (cluster) => {
       const isNew = action.state === 'begun' && cluster.configMaps[OWN_CONFIG_MAP]?.[STATE_ENTRY] === undefined;

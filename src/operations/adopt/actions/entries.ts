@@ -1,7 +1,6 @@
 import { doneIf, type Kind } from '../../../actions/kind.ts';
 import {
   configMapEntryKey,
-  restartDueShell,
   withEntry,
   type ConfigMapEntryAction,
   restartDueWrites,
@@ -10,8 +9,11 @@ import { keptKey, OWN_CONFIG_MAP, type EntryName } from '../../../facts/adoption
 import { clusterKey } from '../../../facts/keys.ts';
 import type { ClusterScoped } from '../../../model/scope.ts';
 import { quote } from '../../../shell/quote.ts';
-import { patchEntry, printEntry } from './config-map-shell.ts';
-import { entriesPatch } from '../../../facts/writes/api-write.ts';
+import { printEntry } from './config-map-shell.ts';
+import { named, entriesFrom } from '../../../actions/writes/write-parts.ts';
+import { patch } from '../../../actions/writes/script-writes.ts';
+import type { ScriptWrite } from '../../../actions/effects.ts';
+import { coreRef } from '../../../facts/writes/api-write.ts';
 
 /** The server of a kubeconfig in a ConfigMap. The rest of the text stays, and does not pass through the plan. */
 export interface EntryServerAction extends EntryName, Pick<ConfigMapEntryAction, 'restartDue'> {
@@ -19,12 +21,22 @@ export interface EntryServerAction extends EntryName, Pick<ConfigMapEntryAction,
   readonly to: ClusterScoped<string>;
 }
 
+/**
+ * Gives the entry the text of `$KW_IN/entry`.
+ * Unlike a server-side apply, a merge patch keeps the other entries that kubewright has written.
+ */
+function writesOf(action: EntryServerAction | EntryRestoredAction): readonly ScriptWrite[] {
+  const { configMap, key } = action;
+  const body = entriesFrom(configMap, { [key]: '"$KW_IN/entry"' });
+  return [...restartDueWrites(action), patch(named(coreRef('ConfigMap', configMap)), 'merge', body)];
+}
+
 const withServer = (text: string, to: string): string =>
   text.replaceAll(/^( *server: ).*$/gm, (_line, start: string) => `${start}${to}`);
 
 export const entryServerKind: Kind<EntryServerAction> = {
   words: ({ configMap, key, to }) => `point ${key} of ConfigMap ${configMap} to ${to}`,
-  effects: { writes: (action) => [...restartDueWrites(action), entriesPatch(action.configMap)] },
+  effects: { writes: writesOf },
   details: ({ to }) => ({ command: `server: ${to}` }),
   progress: ({ configMap, key, to }, reading) => {
     const fact = reading.read(configMapEntryKey(configMap, key));
@@ -38,8 +50,7 @@ export const entryServerKind: Kind<EntryServerAction> = {
       `KW_TO=${quote(action.to)} awk '$1 == "server:" { print substr($0, 1, ` +
         `index($0, "server:") + 7) ENVIRON["KW_TO"]; next } { print }' "$KW_IN/now" > "$KW_IN/entry"`,
       '[ -s "$KW_IN/entry" ]',
-      ...restartDueShell(action),
-      patchEntry(action),
+      ...writesOf(action).map(({ command }) => command),
     ].join('\n'),
   }),
   predict: (action, view) => {
@@ -59,7 +70,7 @@ export interface EntryRestoredAction extends EntryName, Pick<ConfigMapEntryActio
 
 export const entryRestoredKind: Kind<EntryRestoredAction> = {
   words: ({ configMap, key }) => `restore ${key} of ConfigMap ${configMap}`,
-  effects: { writes: (action) => [...restartDueWrites(action), entriesPatch(action.configMap)] },
+  effects: { writes: writesOf },
   details: (action) => ({ command: printEntry({ configMap: OWN_CONFIG_MAP, key: keptKey(action) }) }),
   progress: (action, reading) => {
     const { configMap, key } = action;
@@ -75,8 +86,7 @@ export const entryRestoredKind: Kind<EntryRestoredAction> = {
     shell: [
       `${printEntry({ configMap: OWN_CONFIG_MAP, key: keptKey(action) })} > "$KW_IN/entry"`,
       '[ -s "$KW_IN/entry" ]',
-      ...restartDueShell(action),
-      patchEntry(action),
+      ...writesOf(action).map(({ command }) => command),
     ].join('\n'),
   }),
   predict: (action, view) => {

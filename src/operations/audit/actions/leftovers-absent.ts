@@ -1,10 +1,11 @@
 import { editing } from '../../../actions/edits/editing.ts';
 import { doneIf, type Kind } from '../../../actions/kind.ts';
-import { resourceOf } from '../../../actions/kinds/wait.ts';
 import { withCluster } from '../../../actions/predict.ts';
 import { clusterKey } from '../../../facts/keys.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
-import { newPodOf, patchOf, workloadRef } from '../../../facts/writes/api-write.ts';
+import { variableRemoval } from '../../../actions/writes/script-writes.ts';
+import { newPods } from '../../../actions/writes/other-senders.ts';
+import type { ScriptWrite } from '../../../actions/effects.ts';
 
 /** No bootstrap tokens with these IDs, no matter who made them. */
 export interface TokensAbsentAction {
@@ -35,16 +36,14 @@ export interface WorkloadVariablesAbsentAction {
   readonly variables: readonly string[];
 }
 
-function variableRemoval({ workload, variables }: WorkloadVariablesAbsentAction): string {
-  const [namespace, resource] = resourceOf(workload);
-  return kubectl('-n', namespace, 'set', 'env', resource, ...variables.map((name) => `${name}-`));
-}
+const removal = ({ workload, variables }: WorkloadVariablesAbsentAction): ScriptWrite =>
+  variableRemoval(workload, variables);
 
 export const workloadVariablesAbsentKind: Kind<WorkloadVariablesAbsentAction> = {
   words: ({ workload, variables }) => `remove ${variables.join(', ')} from ${workload}`,
-  effects: { writes: ({ workload }) => [patchOf(workloadRef(workload)), newPodOf(workload)] },
+  effects: { writes: (action) => [removal(action), newPods([action.workload])] },
   details: (action) => ({
-    command: variableRemoval(action),
+    command: removal(action).command,
     restarts: `the pods of ${action.workload}, one after another`,
   }),
   progress: ({ workload, variables }, reading) =>
@@ -58,7 +57,7 @@ export const workloadVariablesAbsentKind: Kind<WorkloadVariablesAbsentAction> = 
       ),
       (value) => value.length === 0,
     ),
-  script: (action) => ({ shell: variableRemoval(action) }),
+  script: (action) => ({ shell: removal(action).command }),
   predict: ({ workload, variables }, view) =>
     withCluster(view, ({ workloads }) => {
       const now = workloads[workload];

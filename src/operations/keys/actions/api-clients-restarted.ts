@@ -1,12 +1,15 @@
 import { oldPodsWaiver } from '../../../facts/api-clients.ts';
-import { kubectl } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../../util/own-words.ts';
 import { count } from '../../../util/count.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
-import { rolloutShell, rolloutWrites, type FollowsRollouts } from '../../../actions/kinds/rollout-shell.ts';
-import { restartPatch, restartWrites } from '../../../actions/kinds/workload-restarted.ts';
+import { rolloutShell, OLD_PODS_DELETED, type FollowsRollouts } from '../../../actions/kinds/rollout-shell.ts';
+import { restartPatch } from '../../../actions/kinds/workload-restarted.ts';
+import { patch } from '../../../actions/writes/script-writes.ts';
+import { newPods } from '../../../actions/writes/other-senders.ts';
+import type { ScriptWrite } from '../../../actions/effects.ts';
+import { workloadRef } from '../../../facts/writes/api-write.ts';
 
 /** The pods of these workloads started after the cluster had published a new CA or had signed new tokens. */
 export interface ApiClientsRestartedAction extends FollowsRollouts {
@@ -33,13 +36,22 @@ const TURNS: readonly { readonly has: (workload: string) => boolean; readonly at
 /** A restart may stand still for this long. */
 const STILL_SECONDS = 600;
 
-const PATCH = kubectl(timeFlag('--request-timeout', 60), 'patch', '--type=strategic', '--patch-file');
+const restartWrite = ({ workloads, digest }: ApiClientsRestartedAction): ScriptWrite =>
+  patch(
+    {
+      scope: [timeFlag('--request-timeout', 60)],
+      words: ['-n', { shell: '"$space" "$kind/$name"' }],
+      tried: workloads.map((workload) => ({ object: workloadRef(workload) })),
+    },
+    'strategic',
+    restartPatch(digest),
+  );
 
-const RESTART_ONE = `
+const restartFunctions = (action: ApiClientsRestartedAction): string => `\
 restart() { # WORKLOAD
   kw_until 60 "the pods of $1" note_pods "$1" || return 1
   [ -n "$workload_line" ] || return 0
-  ${PATCH} "$KW_IN/patch" -n "$space" "$kind/$name" > /dev/null || return 1
+  ${restartWrite(action).command} > /dev/null || return 1
   case $unawaited in
     *" $1 "*) echo "${OWN_WARNING}$1 may still have old pods, which lose the API unless they restart" ;;
     *) await_rollout ${STILL_SECONDS} "$1" ;;
@@ -52,7 +64,7 @@ restart_all() { # AT_ONCE WORKLOAD...
     running=$((running + 1)); [ "$((running % at_once))" != 0 ] || wait
   done
   wait
-}`.trim();
+}`;
 
 const REPORT = `if [ -s "$KW_IN/failed" ]; then
   printf 'these workloads did not restart, and their programs may lose the API: %s\\n' "$(xargs < "$KW_IN/failed")"
@@ -70,26 +82,17 @@ function restartInTurns(workloads: readonly string[]): readonly string[] {
 export const apiClientsRestartedKind: MeansKind<ApiClientsRestartedAction> = {
   words: ({ workloads }) =>
     `restart the pods of ${count(workloads.length, 'workload')} that may use the API: ${workloads.join(', ')}`,
-  effects: {
-    writes: ({ workloads, digest }, context) => [
-      ...workloads.flatMap((workload) =>
-        restartWrites(workload, digest).map((write) =>
-          write.verb === 'start' ? { ...write, waiver: oldPodsWaiver(workload) } : write,
-        ),
-      ),
-      ...rolloutWrites(context),
-    ],
-  },
+  effects: { writes: (action) => [restartWrite(action), newPods(action.workloads, oldPodsWaiver), OLD_PODS_DELETED] },
   details: ({ workloads }) => ({ restarts: `the pods of ${workloads.join(', ')}, one after another in each workload` }),
   lasts: () => ({ followsProgress: true }),
   advice: () => 'repair or delete these workloads',
-  script: ({ workloads, digest, unawaited = [], ...rollouts }) => ({
+  script: (action) => ({
     shell: [
-      rolloutShell(rollouts, digest),
-      `unawaited=${quote(` ${unawaited.join(' ')} `)}`,
-      RESTART_ONE,
-      `printf %s ${quote(restartPatch(digest))} > "$KW_IN/patch"; : > "$KW_IN/failed"`,
-      ...restartInTurns(workloads),
+      rolloutShell(action, action.digest),
+      `unawaited=${quote(` ${(action.unawaited ?? []).join(' ')} `)}`,
+      restartFunctions(action),
+      ': > "$KW_IN/failed"',
+      ...restartInTurns(action.workloads),
       REPORT,
     ].join('\n'),
   }),

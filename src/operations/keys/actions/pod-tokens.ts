@@ -8,7 +8,9 @@ import { count } from '../../../util/count.ts';
 import { awaitPodFiles, POD_FILES_SECONDS } from './pod-files-shell.ts';
 import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
 import { shellFile } from '../../../shell/shell-file.ts';
-import { coreRef, MANY, patchOf } from '../../../facts/writes/api-write.ts';
+import { coreRef, MANY } from '../../../facts/writes/api-write.ts';
+import { literal } from '../../../actions/writes/write-parts.ts';
+import { patch } from '../../../actions/writes/script-writes.ts';
 
 /**
  * The pods of a node have new tokens in their files.
@@ -84,31 +86,31 @@ const TOKENS =
 /** The controller manager may stand still for this long. */
 const WRITTEN_SECONDS = 120;
 
+const OF_TOKENS = 'type=kubernetes.io/service-account-token';
 const LIST_TOKENS = kubectl(
   timeFlag('--request-timeout', 60),
   'get',
   'secrets',
   '-A',
-  '--field-selector=type=kubernetes.io/service-account-token',
+  `--field-selector=${OF_TOKENS}`,
   '-o',
   TOKENS,
 );
 
+const DROP_TOKEN = patch(
+  { words: ['secret'], tried: [{ object: coreRef('Secret', MANY), among: { fields: OF_TOKENS } }] },
+  'merge',
+  literal({ data: { token: null } }),
+);
+
 const RENEW_SECRETS = shellFile('operations/keys/actions/secret-tokens.sh', {
   values: { WRITTEN_SECONDS },
-  shell: { LIST_TOKENS, DROP_TOKEN: kubectl('patch', 'secret', '--type=merge', '-p', '{"data":{"token":null}}') },
+  shell: { LIST_TOKENS, DROP_TOKEN: DROP_TOKEN.command },
 });
 
 export const secretTokensKind: MeansKind<SecretTokensAction> = {
   words: () => 'replace the tokens in Secrets',
-  effects: {
-    writes: () => [
-      {
-        ...patchOf(coreRef('Secret', MANY), { data: { token: null } }),
-        among: { fields: 'type=kubernetes.io/service-account-token' },
-      },
-    ],
-  },
+  effects: { writes: () => [DROP_TOKEN] },
   details: () => ({ command: 'kubectl patch secret' }),
   lasts: () => ({ followsProgress: true }),
   script: ({ oldKeys }) => ({ shell: [TOKEN_KEY_SHELL, isOld(oldKeys), RENEW_SECRETS].join('\n') }),

@@ -1,9 +1,13 @@
 import type { MeansKind } from '../../../actions/kind.ts';
 import { CLUSTER_CA, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
-import { entriesPatch, MANY } from '../../../facts/writes/api-write.ts';
 import { quote } from '../../../shell/quote.ts';
 import { awaitPodFiles, POD_FILES_SECONDS } from './pod-files-shell.ts';
+import { named, entriesFrom } from '../../../actions/writes/write-parts.ts';
+import { patch } from '../../../actions/writes/script-writes.ts';
+import { API_SERVER_CAS, CA_PUBLICATION } from '../../../actions/writes/other-senders.ts';
+import type { ScriptWrite } from '../../../actions/effects.ts';
+import { coreRef } from '../../../facts/writes/api-write.ts';
 
 /**
  * The objects of the cluster from which nodes, pods and other API servers read the CAs contain those
@@ -23,14 +27,9 @@ export interface PublishedCasAction {
 /** The controller manager may stand still for this long. */
 const PUBLISHED_SECONDS = 180;
 
-/** Shell that changes entries of a ConfigMap to the contents of files. Other entries stay. */
-function patch(namespace: string, name: string, files: string): string {
-  const where = ['-n', namespace, 'configmap', name];
-  return (
-    `${kubectl('create', ...where, '--dry-run=client', '-o', 'json')} ${files} > "$KW_IN/patch"\n` +
-    `${kubectl('patch', ...where, '--type=merge', '--patch-file')} "$KW_IN/patch" > /dev/null`
-  );
-}
+/** Changes entries of a ConfigMap to the contents of files. Other entries stay. */
+const entriesWrite = (configMap: string, files: Readonly<Record<string, string>>): ScriptWrite =>
+  patch(named(coreRef('ConfigMap', configMap)), 'merge', entriesFrom(configMap, files));
 
 /** Joining nodes read it. The controller manager signs it again for each bootstrap token. */
 const CLUSTER_INFO = ['kube-public', 'cluster-info'] as const;
@@ -46,12 +45,18 @@ const READ_CLUSTER_INFO = kubectl(
   'go-template={{.data.kubeconfig}}',
 );
 
+const NEW_CLUSTER_INFO = entriesWrite(CLUSTER_INFO.join('/'), { kubeconfig: '"$KW_IN/kubeconfig"' });
+const ONLY_NEW_CAS = entriesWrite(API_SERVER_CAS, {
+  'client-ca-file': CLUSTER_CA,
+  'requestheader-client-ca-file': `${PKI_DIR}/front-proxy-ca.crt`,
+});
+
 const PUBLISH = `
 ${READ_CLUSTER_INFO} > "$KW_IN/published"
 if [ -s "$KW_IN/published" ]; then
   sed "s|certificate-authority-data: .*|certificate-authority-data: \
 $(base64 -w0 < ${CLUSTER_CA})|" "$KW_IN/published" > "$KW_IN/kubeconfig"
-  ${patch(...CLUSTER_INFO, '--from-file=kubeconfig="$KW_IN/kubeconfig"')}
+  ${NEW_CLUSTER_INFO.command} > /dev/null
 fi`.trim();
 
 /**
@@ -72,31 +77,11 @@ kw_until ${PUBLISHED_SECONDS} 'the ConfigMaps kube-root-ca.crt to have the CAs' 
 
 export const publishedCasKind: MeansKind<PublishedCasAction> = {
   words: ({ isLast }) => `publish ${isLast ? 'only the new CAs' : 'the old and the new CA'} in the cluster`,
-  effects: {
-    writes: () => [
-      entriesPatch(CLUSTER_INFO.join('/')),
-      entriesPatch('kube-system/extension-apiserver-authentication'),
-      // The controller manager writes these.
-      { ...entriesPatch(MANY), among: { fields: 'metadata.name=kube-root-ca.crt' }, isRough: true },
-    ],
-  },
+  effects: { writes: ({ isLast }) => [NEW_CLUSTER_INFO, CA_PUBLICATION, ...(isLast ? [ONLY_NEW_CAS] : [])] },
   details: () => ({ command: 'kubectl patch -n kube-public configmap cluster-info' }),
   lasts: () => ({ followsProgress: true }),
   script: ({ isLast, chain = CLUSTER_CA }) => ({
-    shell: [
-      PUBLISH,
-      everywhere(chain),
-      ...(isLast
-        ? [
-            patch(
-              'kube-system',
-              'extension-apiserver-authentication',
-              `--from-file=client-ca-file=${CLUSTER_CA} ` +
-                `--from-file=requestheader-client-ca-file=${PKI_DIR}/front-proxy-ca.crt`,
-            ),
-          ]
-        : []),
-    ].join('\n'),
+    shell: [PUBLISH, everywhere(chain), ...(isLast ? [`${ONLY_NEW_CAS.command} > /dev/null`] : [])].join('\n'),
   }),
 };
 

@@ -1,17 +1,17 @@
 import { editing } from '../../../actions/edits/editing.ts';
-import { type Kind, type MeansKind } from '../../../actions/kind.ts';
+import type { Kind, MeansKind } from '../../../actions/kind.ts';
 import { TELL } from '../../../actions/kinds/node-pods-shell.ts';
 import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
 import { withNode } from '../../../actions/predict.ts';
 import type { NodeFact } from '../../../facts/cluster-facts.ts';
 import { REBOOT_ANNOTATION, REBOOT_REASONS, REBOOTING } from '../../../facts/machine/reboot-state.ts';
-import { kubectl } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { nameRanges } from '../../../util/name-ranges.ts';
 import { OWN_WORDS } from '../../../util/own-words.ts';
-import { nodeAnnotation } from '../../../facts/writes/api-write.ts';
 import { ADMITTED } from '../../../actions/kinds/admitted-shell.ts';
-import { MACHINE } from '../../../actions/effects.ts';
+import { MACHINE, type ScriptWrite } from '../../../actions/effects.ts';
+import { annotation } from '../../../actions/writes/script-writes.ts';
+import { coreRef } from '../../../facts/writes/api-write.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
@@ -111,25 +111,21 @@ export interface RebootsNotedAction {
   readonly nodes: readonly { readonly node: string; readonly bootId?: string }[];
 }
 
+/** The node appends the time to each boot ID. */
+const notesOf = ({ nodes }: RebootsNotedAction): readonly ScriptWrite[] =>
+  nodes.map(({ node, bootId }) =>
+    annotation(coreRef('Node', node), REBOOT_ANNOTATION, bootId === undefined ? null : `${bootId} `, '"$now"'),
+  );
+
 export const rebootsNotedKind: MeansKind<RebootsNotedAction> = {
   words: ({ nodes }) =>
     `${nodes.some(({ bootId }) => bootId !== undefined) ? 'record the boot IDs of' : 'remove the boot IDs from'} ` +
     nameRanges(nodes.map(({ node }) => node)),
-  effects: {
-    writes: ({ nodes }) => nodes.map(({ node, bootId }) => nodeAnnotation(node, REBOOT_ANNOTATION, bootId ?? null)),
-  },
+  effects: { writes: notesOf },
   details: () => ({}),
   lasts: ({ nodes }) => ({ mostSeconds: nodes.length }),
-  script: ({ nodes }) => ({
-    shell: [
-      ADMITTED,
-      'now=$(date +%s)',
-      ...nodes.map(({ node, bootId }) => {
-        const change =
-          bootId === undefined ? `${REBOOT_ANNOTATION}-` : `${quote(`${REBOOT_ANNOTATION}=${bootId} `)}"$now"`;
-        return `admitted ${kubectl('annotate', 'node', node, '--overwrite')} ${change}`;
-      }),
-    ].join('\n'),
+  script: (action) => ({
+    shell: [ADMITTED, 'now=$(date +%s)', ...notesOf(action).map((note) => `admitted ${note.command}`)].join('\n'),
   }),
   predict: ({ nodes }, view) =>
     nodes.reduce((before, { node, bootId }) => withNode(before, node, (now) => withBootId(now, bootId)), view),
