@@ -74,7 +74,7 @@ function differences<A>(kind: MeansKind<A>, action: A): readonly string[] {
   return [
     ...rest.filter((command) => !senders.some((sender) => sender === senderOf(command))),
     ...commands.filter((command) => !script.includes(command)).map((command) => `unsent: ${command}`),
-    ...senders.filter((sender) => sender !== 'controllers' && !rest.map(senderOf).includes(sender)),
+    ...senders.filter((sender) => sender !== 'controllers' && !script.includes(` ${sender.replace('kubectl ', '')} `)),
   ];
 }
 

@@ -34,7 +34,7 @@ it('kube-proxy gets its CPU request back before its new pods reach all nodes', a
   const { texts, step } = await planned('1.37.2');
   const { shell, inputs } = kindOf(step.actions[0]!.action).script();
   expect(shell).toMatch(
-    /phase addon kube-proxy .*\n.* patch daemonset\/kube-proxy .*\n[^]*await_rollout \d+ \S+\/kube-proxy/,
+    /phase addon kube-proxy .*\ncat .*\n.* patch daemonset\/kube-proxy .*\n[^]*await_rollout \d+ \S+\/kube-proxy/,
   );
   expect(Object.entries(texts).findLast(([digest]) => JSON.stringify(inputs.at(-1)).includes(digest))?.[1]).toContain(
     'cpu: 100m',

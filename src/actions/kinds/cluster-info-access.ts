@@ -31,7 +31,7 @@ const PUBLIC_BINDING = {
 
 /** `kubeadm init` and `kubeadm upgrade apply` create the binding, in a phase that also writes needed roles. */
 export const HIDE_CLUSTER_INFO = deletion(named(refOf(PUBLIC_BINDING)), '--ignore-not-found');
-const PUBLISH = creation(literal(PUBLIC_BINDING));
+const PUBLISH = creation(literal(PUBLIC_BINDING), '--validate=false');
 /** Reviewed plans have this spelling. */
 const SHOWN = `${kubectl('-n', 'kube-public', 'create', 'rolebinding', ANONYMOUS_BINDING)} --role=${ANONYMOUS_BINDING} \
 --user=system:anonymous`;

@@ -88,7 +88,7 @@ type Entry = Pick<ConfigMapEntryAction, 'configMap' | 'key' | 'restartDue'>;
 export const restartDueWrites = ({ restartDue }: Entry): readonly ScriptWrite[] =>
   restartDue === undefined
     ? []
-    : [annotation(workloadRef(restartDue.workload), RESTART_DUE_ANNOTATION, restartDue.digest)];
+    : [annotation(named(workloadRef(restartDue.workload)), RESTART_DUE_ANNOTATION, restartDue.digest)];
 
 /** Shell that sends the writes if the entry has the digest `was`. `$KW_IN/now` then has its text. */
 export function changeShell(

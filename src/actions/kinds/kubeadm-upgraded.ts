@@ -17,11 +17,11 @@ import { RESTART_KUBE_VIP } from './kube-vip.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { MEMBER_PATCHES, memberPatchesShell } from './member-patches-shell.ts';
-import { mirrorPodsShell } from './mirror-pods-shell.ts';
+import { mirrorPodsShell, mirrorPodWrites } from './mirror-pods-shell.ts';
 import { nodeWorksShell } from './node-works-shell.ts';
 import { issueCertificates, STOP_OLD_CLIENTS } from './renewal-shell.ts';
 import { proofShell, READY_SECONDS, watchShell, type UpgradedPod } from './upgrade-proof-shell.ts';
-import { wakePodShell } from './wake-pod-shell.ts';
+import { canBeWoken, wakePodShell, wakeWrite } from './wake-pod-shell.ts';
 import { STATIC_POD_SHELL } from '../../shell/component-shell.ts';
 import { AWAIT_LEADERS } from './await-leaders.ts';
 import { deleting } from '../deleting.ts';
@@ -84,6 +84,9 @@ export function upgradeShell(config: Content): string {
 }
 
 const changed = (pods: readonly UpgradedPod[]): readonly UpgradedPod[] => pods.filter(({ name }) => name !== 'etcd');
+
+const serversOf = ({ pods }: KubeadmUpgradedAction): readonly UpgradedPod[] =>
+  pods.filter(({ name }) => name === 'kube-apiserver');
 
 const writtenBy = ({ pods, isRollback }: KubeadmUpgradedAction): readonly string[] => [
   ...(isRollback ? [] : [KUBELET_CONFIG]),
@@ -161,7 +164,7 @@ rm -f ${RENEWAL_MARK}
  * start, and would not report why.
  */
 function podsShell(action: KubeadmUpgradedAction): string {
-  const servers = action.pods.filter(({ name }) => name === 'kube-apiserver');
+  const servers = serversOf(action);
   return [
     ...servers.map((pod) => mirrorPodsShell(action.node, action.version, pod)),
     `${kubeadmShell(action, [...OF_NODE, ...(action.isFirst ? OF_CLUSTER : [])])} &`,
@@ -190,7 +193,12 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
   effects: {
     overwrites: (action) => writtenBy(action).map((path) => ({ path, isOfUpgrade: true })),
     disrupts: ({ pods }) => restartOf(...pods.map(({ name }) => name)),
-    writes: (action) => [upgradeWrites(action.node, action.isFirst), ...deletionsOf(action)],
+    writes: (action) => [
+      upgradeWrites(action.node, action.isFirst),
+      ...serversOf(action).flatMap((server) => mirrorPodWrites(action.node, server)),
+      ...action.pods.flatMap(({ name }) => (canBeWoken(name) ? [wakeWrite(`${name}-${action.node}`)] : [])),
+      ...deletionsOf(action),
+    ],
   },
   details: (action) => ({
     command: `kubeadm ${verb(action)} --config kubeadm.yaml`,

@@ -1,10 +1,22 @@
-import { kubectl } from '../../shell/kubectl.ts';
-import { command, type Word } from '../../shell/quote.ts';
+import { command } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { readyShell, type UpgradedPod } from './upgrade-proof-shell.ts';
+import { named } from '../writes/write-parts.ts';
+import { deletion, annotation, triedAs, untried } from '../writes/script-writes.ts';
+import type { ScriptWrite } from '../effects.ts';
+import { coreRef } from '../../facts/writes/api-write.ts';
 
-const inSystem = (...words: readonly Word[]): string =>
-  kubectl(timeFlag('--request-timeout', 5), '-n', 'kube-system', ...words);
+export function mirrorPodWrites(
+  node: string,
+  { name }: UpgradedPod,
+): readonly [report: ScriptWrite, withdrawal: ScriptWrite] {
+  const { scope = [], ...rest } = named(coreRef('Pod', `kube-system/${name}-${node}`));
+  const pod = { ...rest, scope: [timeFlag('--request-timeout', 5), ...scope] };
+  return [
+    triedAs({ isRough: true }, annotation(pod, 'kubernetes.io/config.hash', '', '"$pod_hash"')),
+    untried('it undoes a failed action', deletion(pod, '--wait=false')),
+  ];
+}
 
 /** Shell that prints a field of the pod in which this component runs, or nothing. `filters` are flags of crictl. */
 export function podLabelShell(field: 'uid' | 'name', component: string, ...filters: readonly string[]): string {
@@ -25,14 +37,14 @@ export function podLabelShell(field: 'uid' | 'name', component: string, ...filte
  * upgrade would wait in vain for another one. The kubelet creates a deleted mirror pod again.
  */
 export function mirrorPodsShell(node: string, version: string, server: UpgradedPod): string {
-  const pod = `${server.name}-${node}`;
+  const [report, withdrawal] = mirrorPodWrites(node, server);
   return `is_reported=
 kw_report_server() {
   pod_hash=$(${podLabelShell('uid', server.name, '--image', server.image)})
   [ -n "$pod_hash" ] && ${readyShell(server, version)} || return 0
   is_reported=yes
-  ${inSystem('annotate', '--overwrite', 'pod', pod)} "kubernetes.io/config.hash=$pod_hash"
+  ${report.command}
 }
 kw_report_pods() { [ -n "$is_reported" ] || kw_report_server > /dev/null 2>&1 || :; }
-kw_withdraw_report() { [ -z "$is_reported" ] || ${inSystem('delete', 'pod', pod, '--wait=false')} > /dev/null || :; }`;
+kw_withdraw_report() { [ -z "$is_reported" ] || ${withdrawal.command} > /dev/null || :; }`;
 }

@@ -17,6 +17,7 @@ import { ADMITTED } from './admitted-shell.ts';
 import { edited, annotation, untried } from '../writes/script-writes.ts';
 import { drainWrites } from '../writes/other-senders.ts';
 import type { ScriptWrite } from '../effects.ts';
+import { named } from '../writes/write-parts.ts';
 
 /** Evicts the pods of workloads from a node within their disruption budgets, and waits for their volumes to detach. */
 export interface NodeDrainedAction extends Eviction {
@@ -32,7 +33,7 @@ export interface NodeDrainedAction extends Eviction {
 
 /** Marks a node that leaves. An empty mark removes the annotation. */
 export const markWrite = (node: string, mark: string): ScriptWrite =>
-  annotation(coreRef('Node', node), DRAINED_ANNOTATION, mark === '' ? null : mark);
+  annotation(named(coreRef('Node', node)), DRAINED_ANNOTATION, mark === '' ? null : mark);
 export const markShell = (node: string, mark: string): string => markWrite(node, mark).command;
 export const cordonWrite = (node: string, isCordoned: boolean): ScriptWrite =>
   edited([{ edit: 'cordon', node, isCordoned }]);

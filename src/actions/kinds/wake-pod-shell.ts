@@ -1,11 +1,17 @@
-import { kubectl } from '../../shell/kubectl.ts';
 import { quote, type Word } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
+import { annotation, untried } from '../writes/script-writes.ts';
+import type { ScriptWrite } from '../effects.ts';
 
 /** While etcd or the API server is down, no change in the API reaches their kubelet. */
 const CAN_BE_WOKEN = ['kube-controller-manager', 'kube-scheduler'];
 
 export const canBeWoken = (component: string): boolean => CAN_BE_WOKEN.includes(component);
+
+export function wakeWrite(mirrorPod: Word): ScriptWrite {
+  const pod = { scope: [timeFlag('--request-timeout', 2), '-n', 'kube-system'], words: ['pod', mirrorPod], tried: [] };
+  return untried('the action goes on without it', annotation(pod, 'kubewright.dev/woken', '', '"$(date +%s)"'));
+}
 
 /**
  * Shell for loops that wait while a component gets another manifest. It never fails.
@@ -15,15 +21,5 @@ export const canBeWoken = (component: string): boolean => CAN_BE_WOKEN.includes(
  */
 export function wakePodShell(component: string, mirrorPod: Word): string {
   if (!canBeWoken(component)) return ':';
-  const annotate = kubectl(
-    timeFlag('--request-timeout', 2),
-    '-n',
-    'kube-system',
-    'annotate',
-    '--overwrite',
-    'pod',
-    mirrorPod,
-    { shell: '"kubewright.dev/woken=$(date +%s)"' },
-  );
-  return `[ -n "$(kw_pids ${quote(component)})" ] || ${annotate} > /dev/null 2>&1 || :`;
+  return `[ -n "$(kw_pids ${quote(component)})" ] || ${wakeWrite(mirrorPod).command} > /dev/null 2>&1 || :`;
 }

@@ -69,7 +69,6 @@ export const joinWrites = (node: string): ScriptWrite =>
 export const upgradeWrites = (node: string, isFirst: boolean): ScriptWrite =>
   sentBy('kubeadm', () => [
     nodePatch(node),
-    rough(patchOf(coreRef('Pod', `kube-system/kube-apiserver-${node}`))),
     ...(isFirst ? ['kube-system/kubeadm-config', 'kube-system/kubelet-config'].map((map) => entriesPatch(map)) : []),
   ]);
 

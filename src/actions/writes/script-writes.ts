@@ -30,8 +30,8 @@ export const deletionAt = (path: string, object: ObjectRef, options: object): Sc
     { verb: 'delete', object, path },
   ]);
 
-export const creation = ({ printer, tried }: Body): ScriptWrite =>
-  made(`${printer} | ${kubectl('create', '-f', '-')}`, (context) =>
+export const creation = ({ printer, tried }: Body, ...flags: readonly string[]): ScriptWrite =>
+  made(`${printer} | ${kubectl('create', ...flags, '-f', '-')}`, (context) =>
     (tried(context) as readonly ApiObject[]).map((body) => ({ verb: 'create', object: refOf(body), body })),
   );
 
@@ -62,10 +62,10 @@ export function patch(targets: Targets, type: 'strategic' | 'merge' | 'json', bo
 }
 
 /** Null removes it. The node computes `end`, and appends it to the value. */
-export function annotation(object: ObjectRef, key: string, value: string | null, end = ''): ScriptWrite {
+export function annotation(targets: Targets, key: string, value: string | null, end = ''): ScriptWrite {
   const word = value === null ? `${key}-` : { shell: `${quote(`${key}=${value}`)}${end}` };
-  return made(on(named(object), ['annotate'], '--overwrite', word), () =>
-    patchesOf(named(object), { metadata: { annotations: { [key]: value } } }),
+  return made(on(targets, ['annotate', '--overwrite'], word), () =>
+    patchesOf(targets, { metadata: { annotations: { [key]: value } } }),
   );
 }
 
@@ -116,6 +116,10 @@ export const triedIf = (isSent: (context: WriteContext) => boolean, write: Scrip
 });
 
 export const untried = (
-  _why: 'it undoes a failed action' | 'it replaces the value of an earlier write' | 'its objects do not exist yet',
+  _why:
+    | 'the action goes on without it'
+    | 'it undoes a failed action'
+    | 'it replaces the value of an earlier write'
+    | 'its objects do not exist yet',
   write: ScriptWrite,
 ): ScriptWrite => triedIf(() => false, write);

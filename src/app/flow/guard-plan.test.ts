@@ -36,6 +36,7 @@ import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import { guardPlan } from './guard-plan.ts';
 import { annotation } from '../../actions/writes/script-writes.ts';
 import { coreRef } from '../../facts/writes/api-write.ts';
+import { named } from '../../actions/writes/write-parts.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -188,7 +189,7 @@ describe('a new kind that only declares its effect', () => {
   });
 
   it('is refused if the cluster rejects its write', async () => {
-    const draft = draftWith({ writes: () => [annotation(coreRef('Node', 'w-1'), 'new', 'yes')] }, 'cp-1');
+    const draft = draftWith({ writes: () => [annotation(named(coreRef('Node', 'w-1')), 'new', 'yes')] }, 'cp-1');
     const strict = delicate();
     strict.admission = () => 'failed calling webhook "nodes.example.com"';
     expect(await refusalOf(draft, {}, strict)).toContain('refused: the cluster rejects changes');

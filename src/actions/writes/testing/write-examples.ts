@@ -18,6 +18,9 @@ export const writeExamples: readonly Action[] = [
   { kind: 'addons-upgraded', images, config, dnsConfig: config, kubeProxyPatch: [{ text: 'patch' }] },
   { kind: 'addons-upgraded', images, config, dnsConfig: config, isRollback: true },
   exampleWith('kubeadm-upgraded', { hidesClusterInfo: true, deletes: ['clusterrolebinding/kubeadm:get-nodes'] }),
+  exampleWith('kubeadm-upgraded', {
+    pods: [{ name: 'kube-scheduler', image: 'a', health: { server: 'b', path: 'c' } }],
+  }),
   exampleWith('config-map-entry', { restartDue }),
   exampleWith('shared-entry', { restartDue }),
   { kind: 'entry-restored', configMap: 'kube-system/kube-proxy', key: 'kubeconfig.conf', restartDue },

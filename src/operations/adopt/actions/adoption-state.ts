@@ -43,7 +43,7 @@ const WORDS: Readonly<Record<AdoptionState, string>> = {
 const NAMES = configMapWords(OWN_CONFIG_MAP);
 
 /** One request creates the state together with the copies. */
-const CREATION = creation(entriesFrom(OWN_CONFIG_MAP, '"$kept"', { [STATE_ENTRY]: 'begun' }));
+const CREATION = creation(entriesFrom(OWN_CONFIG_MAP, '"$kept"', { [STATE_ENTRY]: 'begun' }), '--validate=false');
 const BEGIN = [
   'kept=$KW_IN/kept; mkdir -p "$kept"',
   ...CONVERTED_ENTRIES.map((entry) => `${printEntry(entry)} > "$kept"/${quote(keptKey(entry))}`),

@@ -12,6 +12,7 @@ import { ADMITTED } from '../../../actions/kinds/admitted-shell.ts';
 import { MACHINE, type ScriptWrite } from '../../../actions/effects.ts';
 import { annotation } from '../../../actions/writes/script-writes.ts';
 import { coreRef } from '../../../facts/writes/api-write.ts';
+import { named } from '../../../actions/writes/write-parts.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
@@ -114,7 +115,7 @@ export interface RebootsNotedAction {
 /** The node appends the time to each boot ID. */
 const notesOf = ({ nodes }: RebootsNotedAction): readonly ScriptWrite[] =>
   nodes.map(({ node, bootId }) =>
-    annotation(coreRef('Node', node), REBOOT_ANNOTATION, bootId === undefined ? null : `${bootId} `, '"$now"'),
+    annotation(named(coreRef('Node', node)), REBOOT_ANNOTATION, bootId === undefined ? null : `${bootId} `, '"$now"'),
   );
 
 export const rebootsNotedKind: MeansKind<RebootsNotedAction> = {
