@@ -1,13 +1,11 @@
-import type { Action } from '../../action.ts';
+import type { Action, ActionByKind, ActionKind } from '../../action.ts';
 import { actionExamples } from '../../testing/action-examples.ts';
 
-type Of<K> = Extract<Action, { readonly kind: K }>;
-
 /** The example of a kind, with other values. */
-export const exampleWith = <K extends Action['kind']>(kind: K, values: Partial<Of<K>> = {}): Of<K> => ({
-  ...actionExamples.find((each): each is Of<K> => each.kind === kind)!,
-  ...values,
-});
+export function exampleWith<K extends ActionKind>(kind: K, values: Partial<ActionByKind[K]> = {}): ActionByKind[K] {
+  const example: object = { ...actionExamples.find((each) => each.kind === kind), ...(values as object) };
+  return example as ActionByKind[K];
+}
 
 const images = { 'kube-system/Deployment/coredns': 'coredns:2', 'kube-system/DaemonSet/kube-proxy': 'proxy:2' };
 const restartDue = { workload: 'kube-system/DaemonSet/kube-proxy', digest: '0123' };
