@@ -84,8 +84,11 @@ export const BOOTSTRAP_TOKEN_TYPE = 'bootstrap.kubernetes.io/token';
 export const tokenWrites = (description: string): ScriptWrite =>
   sentBy('kubeadm', () => {
     const body = {
-      ...{ apiVersion: 'v1', kind: 'Secret', metadata: { namespace: 'kube-system', name: 'bootstrap-token-000000' } },
-      ...{ type: BOOTSTRAP_TOKEN_TYPE, stringData: { description, 'token-id': '000000' } },
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { namespace: 'kube-system', name: 'bootstrap-token-000000' },
+      type: BOOTSTRAP_TOKEN_TYPE,
+      stringData: { description, 'token-id': '000000' },
     };
     return [{ verb: 'create', object: refOf(body), body }];
   });
@@ -96,9 +99,11 @@ const COREDNS = { namespace: 'kube-system', name: 'coredns' };
 
 /** The Service that `kubeadm init phase addon coredns` prints. `test/artifacts/coredns.test.ts` compares them. */
 export const dnsService = (clusterIP: string | undefined): ApiObject => ({
-  ...{ apiVersion: 'v1', kind: 'Service' },
+  apiVersion: 'v1',
+  kind: 'Service',
   metadata: {
-    ...{ namespace: 'kube-system', name: 'kube-dns' },
+    namespace: 'kube-system',
+    name: 'kube-dns',
     labels: { ...DNS_LABELS, 'kubernetes.io/cluster-service': 'true', 'kubernetes.io/name': 'CoreDNS' },
     annotations: { 'prometheus.io/port': '9153', 'prometheus.io/scrape': 'true' },
   },
@@ -116,7 +121,9 @@ export const dnsService = (clusterIP: string | undefined): ApiObject => ({
 const DNS_ROLES: readonly ApiObject[] = [
   { apiVersion: `${RBAC}/v1`, kind: 'ClusterRole', metadata: DNS_ROLE },
   {
-    ...{ apiVersion: `${RBAC}/v1`, kind: 'ClusterRoleBinding', metadata: DNS_ROLE },
+    apiVersion: `${RBAC}/v1`,
+    kind: 'ClusterRoleBinding',
+    metadata: DNS_ROLE,
     roleRef: { apiGroup: RBAC, kind: 'ClusterRole', ...DNS_ROLE },
   },
 ];
@@ -126,7 +133,9 @@ export const ROUGH_DNS_OBJECTS: readonly ApiObject[] = [
   ...['ConfigMap', 'ServiceAccount'].map((kind) => ({ apiVersion: 'v1', kind, metadata: COREDNS })),
   ...DNS_ROLES,
   {
-    ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { ...COREDNS, labels: DNS_LABELS } },
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { ...COREDNS, labels: DNS_LABELS },
     spec: {
       selector: { matchLabels: DNS_LABELS },
       template: { metadata: { labels: DNS_LABELS }, spec: { containers: [{ name: 'coredns', image: 'coredns' }] } },
