@@ -119,6 +119,14 @@ it.each(editExamples)('$kind does what its dry run and its prediction say (%#)',
   for (const [name, node] of tried) expect(node).toEqual(nodeAfter('get', 'node', name));
 });
 
+it("rejects an object with an unknown field, without kubectl's validation", async () => {
+  const text = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'typo' }, dta: {} });
+  const objects = { text: sha256(text) };
+  const action = { kind: 'objects', title: 'a', objects, digestHolder: 'default/ConfigMap/typo', digest: '' } as const;
+  const { exitCode, output } = await local.run(action, { [objects.text]: text });
+  expect([exitCode, output]).toEqual([1, expect.stringContaining('.dta: field not declared in schema')]);
+});
+
 it('publishes and hides cluster-info', async () => {
   const binding = (): string =>
     local.kubectl(

@@ -38,8 +38,12 @@ export const creation = ({ printer, tried }: Body, ...flags: readonly string[]):
 export const applyCommand = (manager = 'kubewright'): string =>
   kubectl('apply', '--server-side', '--force-conflicts', `--field-manager=${manager}`, '-f', '-');
 
+/**
+ * For its validation, kubectl would fetch the OpenAPI schema of each group, which takes a new API server seconds.
+ * The server rejects unknown fields of a server-side apply anyway.
+ */
 export const serverSideApply = ({ printer, tried }: Body, manager?: string): ScriptWrite =>
-  made(`${printer} | ${applyCommand(manager)}`, (context) =>
+  made(`${printer} | ${applyCommand(manager)} --validate=false`, (context) =>
     (tried(context) as readonly ApiObject[]).map((body) => ({
       ...applyOf(body),
       ...(manager !== undefined && { manager }),
