@@ -34,12 +34,16 @@ export function serveApi(
   return { authority, proxies, api, repairs };
 }
 
-/** A proof occupies its control plane. So it follows the list of the nodes, for which joins wait. */
+/**
+ * A proof occupies its control plane. So it follows the list of the nodes, for which joins wait.
+ * In a founding, it also follows the add-ons. Their pods then start meanwhile, and no control plane waits for it.
+ */
 export function proveCreators(
   { planning, creators }: Deployment,
-  { creation, api, addresses }: Reached<'creation' | 'api' | 'addresses'>,
+  { creation, api, addresses, builtIns }: Reached<'creation' | 'api' | 'addresses' | 'builtIns'>,
 ): Reached<'proofs'> {
-  const needs = [...api, ...after(...unrefused([addresses]))];
+  const earlier = [addresses, ...(planning.restoration === undefined ? builtIns.all : [])];
+  const needs = [...api, ...after(...unrefused(earlier))];
   const proven = creation.inits.every(isPlanned) ? creators : [];
   return { proofs: byNode(proven, (context) => planning.board.addMeans({ ...identityProof(context), needs })) };
 }
