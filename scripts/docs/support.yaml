@@ -402,7 +402,8 @@ Build and change a cluster:
     simulated: [src/sim/surroundings.test.ts, src/rules/damage/broken-conditions.test.ts]
   - what: Checks while an API server hangs
     long: [outages/hung-api-server]
-    simulated: [src/app/fleet/api-reader.test.ts, src/app/look/first-whole-answer.test.ts]
+    simulated:
+      [src/app/fleet/api-reader.test.ts, src/sim/hung-api-server.test.ts, src/app/look/first-whole-answer.test.ts]
   - what: Reset
     long: [lives/keys, lives/machines]
   - what: The web UI and bug reports

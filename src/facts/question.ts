@@ -25,8 +25,6 @@ type PlainId =
   | 'file-history'
   | 'first-boot'
   | 'inspection'
-  | 'installed-names'
-  | 'installed-objects'
   | 'inventory'
   | 'join-token'
   | 'key-files'
@@ -38,7 +36,6 @@ type PlainId =
   | 'os-updates'
   | 'overview'
   | 'own-addresses'
-  | 'pod-security'
   | 'reach'
   | 'release-manifests'
   | 'running-pods'
@@ -69,8 +66,10 @@ export type Topic =
 
 /** What the workstation asks an API server about. `sim/api-answers.ts` must have a model for each id. */
 export type ApiTopic =
-  | { readonly id: 'audit-cluster' | 'cluster' | 'live-addons' | 'overview' | 'status' }
-  | { readonly id: 'addon-dry-runs' | 'api-object' | 'rollback-losses' | 'write-trials' }
+  | { readonly id: 'adoption-survey' | 'audit-cluster' | 'cluster' | 'inspection' }
+  | { readonly id: 'live-addons' | 'overview' | 'status' | 'trouble' }
+  | { readonly id: 'addon-dry-runs' | 'api-object' | 'installed-names' | 'installed-objects' }
+  | { readonly id: 'pod-security' | 'rollback-losses' | 'write-trials' }
   | { readonly id: 'lists'; readonly lists: ApiLists };
 
 /** A script that a node runs without a lock, with the parser of its output and its limits. `askNode` sends it. */
@@ -80,6 +79,8 @@ export type Question<T> = Topic & {
   readonly reads?: readonly ApiRead[];
   /** The reads outlast a slow API server. Otherwise they give up soon, so that the next one can be asked. */
   readonly isPatient?: true;
+  /** For the reads, if they must end sooner than the script. */
+  readonly readsMs?: number;
   readonly parse: (answer: string, fromApi?: ReadonlyMap<string, string>) => T;
   /** The host multiplies it by the user's factor. */
   readonly timeoutMs: number;

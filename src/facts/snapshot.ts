@@ -7,6 +7,8 @@ import type { HostFacts } from './host-facts.ts';
 export interface Snapshot {
   readonly hosts: Readonly<Record<HostId, Fact<HostFacts>>>;
   readonly cluster: Fact<ClusterFacts>;
+  /** The other control planes that may answer for that cluster. */
+  readonly spares?: readonly HostId[];
 }
 
 /**

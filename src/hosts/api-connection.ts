@@ -115,9 +115,10 @@ async function replyTo(
     }
   };
   let gunzip: Gunzip | undefined;
-  const take = ({ status, encoding, body, isWhole }: HttpResponse): void => {
+  const take = ({ status, encoding, warning, body, isWhole }: HttpResponse): void => {
     if (encoding === 'gzip') gunzip = body.pipe(createGunzip({ chunkSize: CHUNK_BYTES })).on('error', cut);
-    const end = (): void => resolve(isWhole() ? { status, text: Buffer.concat(chunks).toString() } : undefined);
+    const head = { status, ...(warning !== undefined && { warnings: warningsIn(warning) }) };
+    const end = (): void => resolve(isWhole() ? { ...head, text: Buffer.concat(chunks).toString() } : undefined);
     (gunzip ?? body).on('data', keep).once('end', end);
   };
   const endRequest = client.send(request, take, cut);
@@ -128,6 +129,10 @@ async function replyTo(
     gunzip?.destroy();
   });
 }
+
+/** Each has the form `299 - "TEXT"`, with a backslash before quotes (RFC 7234, 5.5). */
+const warningsIn = (header: string): readonly string[] =>
+  [...header.matchAll(/\d{3} \S+ "((?:[^"\\]|\\.)*)"/g)].map(([, text = '']) => text.replaceAll(/\\(.)/g, '$1'));
 
 /** The reasons in the messages of OpenSSL 1.1 and 3. The first match counts. */
 const REASONS: readonly (readonly [RegExp, string])[] = [

@@ -7,6 +7,8 @@ import type { HttpRequest } from '../shell/api-call.ts';
 export interface HttpResponse {
   readonly status: number;
   readonly encoding: string | undefined;
+  /** All values of the header, with commas between them. */
+  readonly warning: string | undefined;
   readonly body: Readable;
   /** Ask at the end of the body. One that was reset ends too. */
   readonly isWhole: () => boolean;
@@ -49,7 +51,8 @@ export function http2Client(socket: Socket): HttpClient {
       stream.on('error', onCut).once('close', () => (hasResponse && isWhole()) || onCut());
       stream.once('response', (said) => {
         hasResponse = true;
-        onResponse({ status: said[':status'] ?? 0, encoding: said['content-encoding'], body: stream, isWhole });
+        const { ':status': status = 0, 'content-encoding': encoding, warning } = said;
+        onResponse({ status, encoding, warning, body: stream, isWhole });
       });
       if (body !== undefined) stream.end(JSON.stringify(body));
       return () => {
@@ -76,8 +79,8 @@ export function http1Client(socket: Socket): HttpClient {
       let isComplete = (): boolean => false;
       const request = requestOverHttp1({ agent, host: 'kubernetes', method, path, headers: all }, (response) => {
         isComplete = () => response.complete;
-        const [status, encoding] = [response.statusCode ?? 0, response.headers['content-encoding']];
-        onResponse({ status, encoding, body: response.on('error', onCut), isWhole: isComplete });
+        const [status, { 'content-encoding': encoding, warning }] = [response.statusCode ?? 0, response.headers];
+        onResponse({ status, encoding, warning, body: response.on('error', onCut), isWhole: isComplete });
       });
       request.on('error', onCut).end(text);
       return () => void (isComplete() || request.destroy());

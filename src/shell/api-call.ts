@@ -23,6 +23,8 @@ export interface ApiReply {
   readonly status: number;
   /** The body, or why there is no answer. */
   readonly text: string;
+  /** The texts of the header `Warning`, if there are any. */
+  readonly warnings?: readonly string[];
   /** `refused`: no connection was made. `late`: the server was silent. `cut`: the answer broke off. */
   readonly failure?: 'refused' | 'late' | 'cut';
 }

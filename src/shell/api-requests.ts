@@ -53,11 +53,3 @@ export const urlOf = (path: string): string => `https://${NAME}${path}`;
 export function apiGet(path: string): string {
   return command('api', '-f', urlOf(path));
 }
-
-/** Shell that prints the API's answers for these paths, over one connection, in the form that `listedObjects` reads. */
-export function apiList(...paths: readonly string[]): string {
-  return (
-    `printf '{"items":['; ${command('api', '--fail-early', '-w', ',', ...paths.map(urlOf))}; ` +
-    `e=$?; printf '{"kind":"Status","code":404}]}'; exit $e`
-  );
-}

@@ -8,7 +8,6 @@ import { encodeClusterScript, encodeLiveAddons, encodeNoCluster } from './encode
 import { encodeHost } from './encode-host.ts';
 import { encodeHashes, encodeMembersAt, encodeSurvey } from './encode-survey.ts';
 import { encodeUpgrade } from './encode-upgrade.ts';
-import { encodePodSecurity } from './encode-workloads.ts';
 import { useSecrets } from './secrets-in-use.ts';
 import { ledgerAnswer } from './sim-ledger.ts';
 import type { SimMachine } from './sim-machine.ts';
@@ -76,8 +75,6 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
     return encodeHost(facts, probes, probes.ledger ? ledgerAnswer(machine) : '');
   },
   inspection: noSections,
-  'installed-names': nothing,
-  'installed-objects': nothing,
   inventory: nothing,
   'key-files': nothing,
   listen: nothing,
@@ -92,7 +89,6 @@ const ANSWERS: { readonly [Id in Topic['id']]: Answer<Topic & { readonly id: Id 
   'os-updates': (_world, machine) => updatesAnswer(machine),
   overview: ofCluster,
   'own-addresses': nothing,
-  'pod-security': (world) => encodePodSecurity(world.podSecurity),
   reach: nothing,
   'release-manifests': nothing,
   'running-pods': nothing,

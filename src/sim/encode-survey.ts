@@ -79,8 +79,6 @@ export function encodeSurvey(
     defaults: `${RUNC}SystemdCgroup = false\n`,
     settings: `${/^root = .*\n/m.exec(config)?.[0] ?? ''}${ofRunc}${RUNC}SystemdCgroup = true\n`,
     ...(seen.state === 'known' && {
-      dns: '10.96.0.3\n',
-      plugin: '',
       status: status.replaceAll('"Status":{', `"Status":{"version":"${etcdVersionOn(machine)}",`),
     }),
   };

@@ -6,6 +6,7 @@ import { foreignObjects } from '../model/foreign.ts';
 import { toHostId } from '../plan/plan.ts';
 import { clusterOf, plainEntry, type NodeEntry } from '../planners/testing/any-cluster.ts';
 import { INIT_MARK } from '../shell/remote-paths.ts';
+import { sha256 } from '../util/sha256.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { powerUp } from './mishaps.ts';
@@ -13,12 +14,19 @@ import { SimMachine } from './sim-machine.ts';
 import { SimWorld } from './sim-world.ts';
 import { withoutSteps } from './testing/defects.ts';
 import { goOn } from './testing/go-on.ts';
-import { pointsOf } from './testing/sweep-points.ts';
+import { isWhole } from './testing/sweep-points.ts';
 
 vi.setConfig({ testTimeout: 3_600_000 });
 
 const WRITTEN = 'default/written-before';
-const OF_FOUNDING = /\/(keys|proxy|keys-and-data|init)$/;
+const OF_FOUNDING = /\/(keys|proxy|keys-and-data|init|prove)$/;
+const SEED = process.env['KUBEWRIGHT_TEST_SEED'] ?? '1';
+
+/** All moments, or some that the seed draws for this sweep. */
+function drawn(all: readonly number[], sweep: string, count: number): readonly number[] {
+  const lot = (at: number): string => sha256(`${SEED} ${sweep} ${at}`);
+  return isWhole ? all : all.toSorted((a, b) => (lot(a) < lot(b) ? -1 : 1)).slice(0, count);
+}
 
 const controlPlane = (number: number): NodeEntry => ({
   ...plainEntry.nodes[0]!,
@@ -41,9 +49,10 @@ function stateOf({ machines, cluster }: SimWorld): string {
 
 /** Runs `apply`, and ends the workstation or a machine at a moment. Returns whether a user could write before. */
 async function interrupt(world: SimWorld, loaded: LoadedCluster, at: number, victim?: string): Promise<boolean> {
-  let [kill, isWritten] = [(): void => undefined, false];
+  let [kill, isWritten, hasCome] = [(): void => undefined, false, false];
   world.onMoment = (_machine, moment) => {
     if (moment !== at) return;
+    hasCome = true;
     if (world.cluster !== undefined && world.servers().length > 0) {
       world.cluster.configMaps = { ...world.cluster.configMaps, ...foreignObjects({ [WRITTEN]: { a: 'b' } }) };
       isWritten = true;
@@ -53,6 +62,7 @@ async function interrupt(world: SimWorld, loaded: LoadedCluster, at: number, vic
   };
   await applyOn(world, loaded, { onRecord: ({ operator }) => void (kill = () => operator.kill()) });
   world.onMoment = () => undefined;
+  expect(hasCome, `moment ${at}`).toBe(true);
   return isWritten;
 }
 
@@ -92,14 +102,15 @@ describe.each([1, 3, 5])('a founding with %i control planes', async (count) => {
   whole.onMoment = () => undefined;
   const all = [...moments.values()];
 
-  async function sweep(victim: string | undefined, turn: number, doesLeave = false): Promise<readonly string[]> {
+  async function sweep(victim: string | undefined, doesLeave = false): Promise<readonly string[]> {
     const problems: string[] = [];
-    for (const at of pointsOf(all, all, { sample: count === 5 ? 1 : 2, turn })) {
+    for (const at of drawn(all, `${victim} ${doesLeave}`, count === 5 ? 1 : 2)) {
       const world = newWorld();
       const isWritten = await interrupt(world, loaded, at, victim);
       if (!doesLeave) powerUp(world);
       const found = await goOn(world, doesLeave ? await leave(world, nodes, victim!) : loaded);
-      const isLost = isWritten && !(doesLeave && count === 1) && !(WRITTEN in (world.cluster?.configMaps ?? {}));
+      const hadOnlyCopy = doesLeave && count === 1 && victim === 'cp-1';
+      const isLost = isWritten && !hadOnlyCopy && !(WRITTEN in (world.cluster?.configMaps ?? {}));
       const wiped = world.deeds
         .filter(({ what }) => isWritten && what === 'reset')
         .map(({ node }) => `${node} is wiped`);
@@ -119,16 +130,16 @@ describe.each([1, 3, 5])('a founding with %i control planes', async (count) => {
   });
 
   it('ends in one cluster though the workstation is killed', async () => {
-    expect(await sweep(undefined, 1)).toEqual([]);
+    expect(await sweep(undefined)).toEqual([]);
   });
 
-  it.each(founders.map(({ name }, turn) => [name, turn] as const))(
-    'ends in one cluster though %s loses its power',
-    async (name, turn) => expect(await sweep(name, turn)).toEqual([]),
-  );
+  const names = nodes.map(({ name }) => name);
 
-  it.each(founders.map(({ name }, turn) => [name, turn] as const))(
-    'ends in one cluster though %s loses its power, and leaves the file',
-    async (name, turn) => expect(await sweep(name, turn + 2, true)).toEqual([]),
-  );
+  it.each(names)('ends in one cluster though %s loses its power', async (name) => {
+    expect(await sweep(name)).toEqual([]);
+  });
+
+  it.each(names)('ends in one cluster though %s loses its power, and leaves the file', async (name) => {
+    expect(await sweep(name, true)).toEqual([]);
+  });
 });

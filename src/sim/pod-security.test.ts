@@ -8,6 +8,7 @@ import { restoreOn } from '../operations/backup/testing/simulated-commands.ts';
 import { ADMISSION_CONFIG, APPLIED_COPY } from '../shell/remote-paths.ts';
 import { controlPlane } from '../spec/testing/cluster-texts.ts';
 import { applyOn, madeFor, never, planOn } from './deployment.ts';
+import type { LevelTrials } from './encode-workloads.ts';
 import { copyWorld } from './grow-world.ts';
 import { planWithArtifacts } from './plan-with-artifacts.ts';
 import { SimOperator } from './sim-operator.ts';
@@ -21,16 +22,21 @@ const [plain, open, strict] = [fileOf(), fileOf('podSecurity: privileged'), file
 const deployed = new SimWorld(open.cluster, new VirtualClock());
 await applyOn(deployed, open);
 
-const HARMED = `#/agents
-status 200
-warning existing pods in namespace \\"agents\\" violate the new PodSecurity enforce level \\"baseline:latest\\"
-warning agent-x: host namespaces
-pod agent-x|DaemonSet|agent|
-#/web
-status 200
-`;
+const ownerReferences = [{ kind: 'DaemonSet', name: 'agent', controller: true }];
+const HARMED: LevelTrials = {
+  agents: {
+    status: 200,
+    warnings: [
+      'existing pods in namespace "agents" violate the new PodSecurity enforce level "baseline:latest"',
+      'agent-x: host namespaces',
+    ],
+    pods: [{ metadata: { name: 'agent-x', ownerReferences } }],
+  },
+  web: { status: 200 },
+};
+const CUT_SHORT = 'new PodSecurity enforce level only checked against the first 3000 of 3001 existing pods';
 
-function answering(output: string | undefined): SimWorld {
+function answering(output: LevelTrials | undefined): SimWorld {
   const world = copyWorld(deployed, open.cluster);
   world.podSecurity = output;
   return world;
@@ -102,7 +108,7 @@ it('a new cluster that no longer says privileged needs it too', async () =>
   expect((await planOn(answering(HARMED), plain)).json.allow).toEqual(['pod-security=agents']));
 
 it('a level that is in effect, or that goes, needs nothing', async () => {
-  const world = answering('');
+  const world = answering({});
   expect((await applyOn(world, strict)).outcome).toMatchObject({ result: 'succeeded' });
   world.podSecurity = HARMED;
   const other = fileWith('podSecurity: baseline\nkubelet: { config: { maxPods: 50 } }', [controlPlane(1)]);
@@ -111,12 +117,9 @@ it('a level that is in effect, or that goes, needs nothing', async () => {
 
 it.each([
   [undefined, /^not checked: which pods the level baseline rejects/],
-  ['#/web\nstatus 403\n', /^not checked: which pods in web .*status 403/],
-  ['#/web\nstatus 000\n', /^not checked: which pods in web .*no answer/],
-  [
-    '#/web\nstatus 200\nwarning new PodSecurity enforce level only checked against the first 3000 of 3001 existing pods\n',
-    /^not checked: which pods in web .*first 3000/,
-  ],
+  [{ web: { status: 403 } }, /^not checked: which pods in web .*status 403/],
+  [{ web: { status: 0 } }, /^not checked: which pods in web .*no answer/],
+  [{ web: { status: 200, warnings: [CUT_SHORT] } }, /^not checked: which pods in web .*first 3000/],
 ])('says what it could not check, and goes on: %j', async (output, line) => {
   const world = answering(output);
   expect((await planOn(world, strict)).json.allow).toEqual([]);

@@ -79,6 +79,7 @@ export class SimOperator {
       api: async (call, options) => {
         meter.sent(call.path.length);
         await this.#reach(machine);
+        if (call.path === '/readyz') return { status: this.#world.isServing(machine) ? 200 : 500, text: '' };
         const topic = options.topic as ApiTopic;
         const replies = servers.get(topic) ?? repliesTo(topic, this.#world, machine);
         servers.set(topic, replies);

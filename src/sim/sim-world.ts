@@ -15,7 +15,7 @@ import { ETCD_UNIT } from '../shell/adoption-paths.ts';
 import { keepRecent } from '../util/keep-results.ts';
 import type { BeforeUpgrade } from './encode-upgrade.ts';
 import type { Admission } from './encode-answers.ts';
-import type { ListedWorkloads } from './encode-workloads.ts';
+import type { LevelTrials, ListedWorkloads } from './encode-workloads.ts';
 import type { SimCluster, SimMember } from './sim-cluster.ts';
 import { SimMachine } from './sim-machine.ts';
 import { apiServerVersion } from './versions.ts';
@@ -89,8 +89,8 @@ export class SimWorld {
   admission: Admission = () => undefined;
   /** What a rollback examines, by resource. Undefined if the API server does not answer that. */
   newerObjects: Readonly<Record<string, readonly object[]>> | undefined = {};
-  /** The output of the dry runs of a Pod Security level. Undefined if they fail. */
-  podSecurity: string | undefined = '';
+  /** Undefined if the namespaces cannot be listed. */
+  podSecurity: LevelTrials | undefined = {};
   /** What every node shows before an upgrade. */
   beforeUpgrade: BeforeUpgrade = { freeMebibytes: 20_480, apis: [] };
   /**

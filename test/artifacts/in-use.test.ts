@@ -1,9 +1,9 @@
 // Finalizers and Pod Security against a real API server and kubectl.
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { ENFORCE_LABEL, parsePodSecurity, podSecurityScript } from '../../src/facts/workloads/pod-security.ts';
-import { known } from '../../src/plan/fact.ts';
-import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { tryPodSecurity } from '../../src/app/look/try-pod-security.ts';
+import { ENFORCE_LABEL } from '../../src/facts/workloads/pod-security.ts';
+import { hostOn, serveAsControlPlane } from './local-control-plane.ts';
 import { LocalPrograms } from './local-programs.ts';
 
 const local = new LocalPrograms();
@@ -27,7 +27,7 @@ function pod(path: string, owner: string | undefined, spec: object): object {
 beforeAll(() => serveAsControlPlane(local));
 afterAll(() => local.remove());
 
-it('names the workloads whose next pod baseline rejects, and changes nothing', () => {
+it('names the workloads whose next pod baseline rejects, and changes nothing', async () => {
   const [network, path] = [{ hostNetwork: true }, { volumes: [{ name: 'a', hostPath: { path: '/' } }] }];
   create(
     ...['agents', 'debug', 'web'].map((name) => object('Namespace', { name })),
@@ -41,16 +41,15 @@ it('names the workloads whose next pod baseline rejects, and changes nothing', (
     ...['own-level', 'kube-system'].map((namespace) => pod(`${namespace}/agent`, 'DaemonSet/agent', network)),
   );
   const exempt = ['default', 'kube-node-lease', 'kube-public', 'kube-system'];
-  expect(parsePodSecurity(readOn(local, podSecurityScript('baseline', exempt)))).toEqual(
-    known([
-      {
-        namespace: 'agents',
-        rejected: ['DaemonSet agent: host namespaces', 'Deployment logs and 1 more pod: hostPath volumes'],
-      },
-      { namespace: 'debug', rejected: [] },
-      { namespace: 'web', rejected: [] },
-    ]),
-  );
+  const { signal } = new AbortController();
+  expect(await tryPodSecurity(hostOn(local), { level: 'baseline', exempt }, signal)).toEqual([
+    {
+      namespace: 'agents',
+      rejected: ['DaemonSet agent: host namespaces', 'Deployment logs and 1 more pod: hostPath volumes'],
+    },
+    { namespace: 'debug', rejected: [] },
+    { namespace: 'web', rejected: [] },
+  ]);
   expect(local.kubectl('get', 'namespaces', '-l', ENFORCE_LABEL, '-o', 'name')).toBe('namespace/own-level\n');
 });
 

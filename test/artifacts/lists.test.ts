@@ -2,13 +2,14 @@
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { liveAddonsQuestion, liveAddonsScript, POD_IMAGES } from '../../src/addons/facts/live-addons.ts';
-import { askNode } from '../../src/app/fleet/ask-node.ts';
 import { readCluster } from '../../src/app/look/observe-fleet.ts';
+import { askNode } from '../../src/app/fleet/ask-node.ts';
 import { readLists } from '../../src/app/look/read-lists.ts';
 import { findSamples } from '../../src/app/refusals/try-calls.ts';
 import { API_CLIENT_LISTS, apiClientsOf } from '../../src/facts/api-clients.ts';
 import type { ApiLists, Named } from '../../src/facts/api/api-lists.ts';
 import { parseTrouble } from '../../src/facts/diagnosis/parse-trouble.ts';
+import { TROUBLE_READS } from '../../src/facts/diagnosis/trouble-reads.ts';
 import { TROUBLE_SCRIPT } from '../../src/facts/diagnosis/trouble-script.ts';
 import { ADMIN_CONF } from '../../src/facts/kubernetes-paths.ts';
 import { coreRef, MANY, patchOf, type ApiWrite } from '../../src/facts/writes/api-write.ts';
@@ -149,8 +150,9 @@ it('samples one object of each namespace, and sends only names', async () => {
   expect(answer).not.toContain(SECRET);
 });
 
-it('an explanation has the warnings of all namespaces', () => {
-  const { warnings, unread } = parseTrouble(readOn(local, `export KW_FACTOR=10\n${TROUBLE_SCRIPT}`));
+it('an explanation has the warnings of all namespaces', async () => {
+  const asked = { script: TROUBLE_SCRIPT, reads: TROUBLE_READS, parse: parseTrouble, timeoutMs: 60_000 };
+  const { warnings, unread } = await askNode(hostOn(local), { id: 'trouble', ...asked }, signal);
   expect([warnings.map(({ reason }) => reason).sort(), unread]).toEqual([['default', 'kube-system'], undefined]);
 });
 

@@ -10,14 +10,19 @@ import { text } from 'node:stream/consumers';
 import type { TLSSocket } from 'node:tls';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { ApiReader } from '../../src/app/fleet/api-reader.ts';
+import { anyOf } from '../../src/app/fleet/api-servers.ts';
+import type { Named } from '../../src/facts/api/api-lists.ts';
 import { ADMIN_LOGIN_SCRIPT } from '../../src/facts/api/api-login.ts';
 import type { ApiOptions, Host, HostTarget } from '../../src/hosts/host.ts';
 import { openSshHosts, type OpenSshOptions } from '../../src/hosts/open-ssh-hosts.ts';
 import type { ApiCall } from '../../src/shell/api-call.ts';
+import { hostLayout } from '../../src/shell/remote-paths.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { movedScript } from '../artifacts/moved-script.ts';
 import { EC_KEY, openssl, selfSigned } from '../lab-support/openssl.ts';
-import { containing, program, startHostBench, type HostBench } from './host-bench.ts';
+import { containing, makeKey, program, startHostBench, type HostBench } from './host-bench.ts';
+import { startSshTestServer } from './ssh-test-server.ts';
 
 const { signal } = new AbortController();
 let bench: HostBench;
@@ -124,6 +129,61 @@ test('passes bytes that openssl knows as commands, through sudo with a password 
     const reply = await send(host, { path: '/a', dryRun: { method: 'PATCH', type: 'json', body } });
     expect(reply.text === `PATCH /a?dryRun=All"${body}"`).toBe(true);
   }
+});
+
+test.each([
+  ['without a password', 'shift 2', undefined],
+  ['that wants no password, although one is given', 'shift 4', 'right'],
+  ['with a password', 'printf %s "$3" >&2; read -r word; [ "$word" = right ] || exit 1; shift 4', 'right'],
+])('works behind a bastion, and through sudo %s', async (_how, sudo, sudoPassword) => {
+  program(bench.root, 'sudo', `#!/bin/sh\n${sudo}; exec "$@"\n`);
+  const [hostKey, id] = [`bastion-key-${sudo.length}`, `bastion-id-${sudo.length}`].map(file) as [string, string];
+  const [hostPublicKey, authorizedKey] = [makeKey(hostKey), makeKey(id)];
+  const keys = { authorizedKey, hostKey: readFileSync(hostKey, 'utf8') };
+  const bastion = await startSshTestServer({ ...keys, path: hostLayout.path });
+  onTestFinished(() => bastion.close());
+  writeFileSync(file('bastion-known'), `[127.0.0.1]:${bastion.port} ${hostPublicKey}\n`);
+  const settings = ['HostName 127.0.0.1', `Port ${bastion.port}`, `UserKnownHostsFile ${file('bastion-known')}`];
+  writeFileSync(file('config'), ['Host bastion', ...settings, 'User ops', `IdentityFile ${id}`, ''].join('\n'));
+  const { at } = await serve();
+  const opened = open({ sudoPassword, sshArguments: ['-F', file('config')] }, { user: 'ops', jump: 'bastion' });
+  const body = 'x'.repeat(300_000);
+  const calls = ['/a', { path: '/b', dryRun: { method: 'POST', type: 'json', body } } as const];
+  const replies = await Promise.all(calls.map((call) => send(opened.host, call)));
+  expect(replies.map((reply) => reply.text.replace(body, 'BODY'))).toEqual(['GET /a', 'POST /b?dryRun=All"BODY"']);
+  expect([bastion.forwarded, bastion.commands]).toEqual([[`127.0.0.1:${bench.server.port}`], []]);
+  await opened[Symbol.asyncDispose]();
+  await until('the end of openssl', () => relaysTo(at).length === 0);
+});
+
+test('a list continues on another control plane if its API server hangs', async () => {
+  const pageOf = (name: string, next: string): string =>
+    JSON.stringify({ metadata: { continue: next }, items: [{ metadata: { name } }] });
+  const hung = await serve(({ url }, response) => void (url === '/a?limit=500' && response.end(pageOf('1', 't'))));
+  const spare = await serve(({ url }, response) => response.end(pageOf(url, '')));
+  const { hosts } = open({}, {}, { name: 'cp-2' });
+  // Both nodes have the same files. Only the request that hangs gets a short limit.
+  const nodeWith = (name: string, at: string): Host => ({
+    ...hosts.get(name)!,
+    api: (call, options) => {
+      const login = movedScript(bench.root, options.login).replace('mkfifo', `own=${at}\nmkfifo`);
+      const timeoutMs = at === hung.at && call.path.includes('continue') ? 200 : 60_000;
+      return hosts.get(name)!.api!(call, { ...options, login, timeoutMs });
+    },
+  });
+  const host = anyOf(nodeWith('cp-1', hung.at), [nodeWith('cp-2', spare.at)]);
+  using reader = new ApiReader(host, { topic: { id: 'cluster' }, signal, timeoutMs: 100_000 });
+  const names = await reader.list({ path: '/a', keep: ({ metadata }: Named) => [metadata.name] });
+  expect(names).toEqual(['1', '/a?limit=500&continue=t']);
+});
+
+test.each([2, 1])('returns the warnings of an answer over HTTP/%i', async (version) => {
+  const warn: Handler = (_request, response) =>
+    void response
+      .writeHead(200, { warning: ['299 - "pods in \\"a\\", 299 - \\"b\\""', '299 - "p: c, d"'] as never })
+      .end();
+  await (version === 2 ? serve(warn) : listen(createHttp1Server(tlsOf('server'), warn as never)));
+  expect((await send(open().host, '/')).warnings).toEqual(['pods in "a", 299 - "b"', 'p: c, d']);
 });
 
 test('asks for gzip, and stops an answer that grows too large', async () => {

@@ -78,11 +78,9 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
       balancers: [{ program: 'nginx', pid: 7, path: PATH }],
     },
   ],
-  installedObjectsScript: [['/api/v1/services']],
   listenScript: ['0123abcd', ADDRESS, [PORT, { ...PORT, protocol: 'udp' }]],
   kubectlGetScript: [LOGIN, '/api/v1/nodes'],
   liveAddonsScript: [{}, [OBJECT]],
-  podSecurityScript: ['baseline', ['kube-system']],
   nextStartScript: [['containerd.service', 'kubelet.service'], true],
   podViewScript: [
     {

@@ -19,6 +19,7 @@ import { withKeptPlugin } from './kept-plugin.ts';
 import { LocalTools } from './local-tools.ts';
 import { planAddons, type AddonPlan, type AddonRequest } from './plan-addons.ts';
 import { workstationPrograms } from './workstation-programs.ts';
+import { clusterHost } from '../../app/fleet/api-servers.ts';
 
 export interface AddonPlanContext extends Pick<SourceContext, 'signal' | 'onArtifact'> {
   readonly source: ArtifactSource;
@@ -70,7 +71,7 @@ export async function addonRequest(
   return {
     entries: withKeptPlugin(cluster, held, pins),
     records: held,
-    host: seen && fleet.get(seen.via),
+    host: clusterHost(fleet, snapshot),
     kubernetes,
     upgradesTo:
       seen === undefined

@@ -1,13 +1,15 @@
+import type { ConfigMap, Service } from 'kubernetes-types/core/v1.d.ts';
+import type { Named } from '../../facts/api/api-lists.ts';
+import { rowsRead, type ApiRead } from '../../facts/api/api-reads.ts';
 import type { Fact } from '../../plan/fact.ts';
 import { etcdGatewayShell, type EtcdLogin } from '../../shell/etcd-gateway-shell.ts';
-import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { command } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
 import type { ProcessFact } from '../../facts/machine/machine-facts.ts';
-import { linesOf, sectionsOf } from '../../facts/observe/sections.ts';
+import { linesOf, sectionsOf, type Sections } from '../../facts/observe/sections.ts';
 import { etcdMemberSections, parseEtcdMembers } from '../../facts/probes/etcd-members.ts';
 import { parseTexts, textsShell } from '../../facts/probes/file-texts.ts';
 import { parseProcesses, processesShell } from '../../facts/probes/processes.ts';
@@ -67,7 +69,6 @@ export const SURVEYED_FILES: readonly string[] = [
 
 /** A cluster of kubeadm has etcdctl only in the image of etcd. */
 const BEFORE = `${PIDS_SHELL}
-${OWN_API_SERVER}
 runtime=/proc/$(systemctl show -p MainPID --value containerd.service)/exe
 ctl=$(command -v etcdctl)
 for p in $(kw_pids etcd); do [ -n "$ctl" ] || ctl=/proc/$p/root/usr/local/bin/etcdctl; done`;
@@ -83,29 +84,26 @@ function controlPlaneSections({ login, servers }: NonNullable<SurveyRequest['etc
     '-w',
     'json',
   ];
-  const get = (...words: readonly string[]): string =>
-    kubectl(timeFlag('--request-timeout', 10), '-n', 'kube-system', 'get', ...words);
-  return [
-    ...etcdMemberSections(
-      (...words) => `if [ -n "$ctl" ]; then "$ctl" ${command(...access, ...words)}; else gateway_${words[1] ?? ''}; fi`,
-    ),
-    {
-      name: 'dns',
-      shell: get('services', '-l', 'k8s-app=kube-dns', '-o', 'jsonpath={range .items[*]}{.spec.clusterIP}{"\\n"}{end}'),
-    },
-    {
-      name: 'plugin',
-      shell: get(
-        'configmaps',
-        'calico-config',
-        'cilium-config',
-        '--ignore-not-found',
-        '-o',
-        'jsonpath={..etcd_endpoints}{..etcd-config}',
-      ),
-    },
-  ];
+  return etcdMemberSections(
+    (...words) => `if [ -n "$ctl" ]; then "$ctl" ${command(...access, ...words)}; else gateway_${words[1] ?? ''}; fi`,
+  );
 }
+
+const SYSTEM = '/api/v1/namespaces/kube-system';
+/** The ConfigMaps of network plugins, each with the key that names its etcd. */
+const ETCD_KEYS = { 'calico-config': 'etcd_endpoints', 'cilium-config': 'etcd-config' } as const;
+
+/** For a control plane. */
+export const SURVEY_READS: readonly ApiRead[] = [
+  rowsRead('dns', { path: `${SYSTEM}/services`, labels: 'k8s-app=kube-dns' }, ({ spec }: Named<Service>) => [
+    spec?.clusterIP,
+  ]),
+  ...Object.entries(ETCD_KEYS).map(([name, key]) =>
+    rowsRead(name, { path: `${SYSTEM}/configmaps`, fields: `metadata.name=${name}` }, ({ data }: Named<ConfigMap>) =>
+      data?.[key]?.trim() ? ['etcd'] : [],
+    ),
+  ),
+];
 
 /** Reads a node in one round trip, and changes nothing. */
 export function adoptionSurveyScript({ paths, etcd }: SurveyRequest): string {
@@ -125,11 +123,11 @@ export function adoptionSurveyScript({ paths, etcd }: SurveyRequest): string {
 }
 
 /** Throws `remote-failed` if the answer does not have the script's format. */
-export function parseSurvey(answer: string): Survey {
-  const sections = sectionsOf(answer);
+export function parseSurvey(answer: string, fromApi?: Sections): Survey {
+  const sections = sectionsOf(answer, fromApi);
   const answered = (name: string): string | undefined =>
     sectionAnswer(sections, name)?.exitCode === 0 ? sections.get(name) : undefined;
-  const [dns, plugin] = [answered('dns'), answered('plugin')];
+  const [dns, plugins] = [answered('dns'), Object.keys(ETCD_KEYS).map(answered)];
   return {
     texts: parseTexts(sections.get('texts') ?? ''),
     publicFiles: linesOf(sections.get('public') ?? ''),
@@ -144,6 +142,6 @@ export function parseSurvey(answer: string): Survey {
       settings: answered('settings') ?? '',
     },
     dnsAddresses: dns === undefined ? undefined : linesOf(dns),
-    pluginUsesEtcd: plugin === undefined ? undefined : plugin.trim() !== '',
+    pluginUsesEtcd: plugins.includes(undefined) ? undefined : plugins.some((rows) => rows !== ''),
   };
 }

@@ -4,6 +4,7 @@ import type { Question } from '../../facts/question.ts';
 import { onNode, podIn } from '../facts/found-pod.ts';
 import {
   parseSurvey,
+  SURVEY_READS,
   adoptionSurveyScript,
   type SurveyRequest,
   FOR_LATER_NODES,
@@ -52,6 +53,7 @@ import { admissionPaths } from '../plan/admission-files.ts';
 const surveyQuestion = (request: SurveyRequest): Question<Survey> => ({
   id: 'adoption-survey',
   script: adoptionSurveyScript(request),
+  ...(request.etcd !== undefined && { reads: SURVEY_READS }),
   parse: parseSurvey,
   timeoutMs: 60_000,
   texts: [...SURVEYED_FILES, ...request.paths],

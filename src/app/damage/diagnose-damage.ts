@@ -1,5 +1,10 @@
 import type { Release } from '../../catalogue/release.ts';
-import { INSPECTION_MS, inspectionScript, type InspectionRequest } from '../../facts/damage/inspection-script.ts';
+import {
+  INSPECTION_MS,
+  inspectionReads,
+  inspectionScript,
+  type InspectionRequest,
+} from '../../facts/damage/inspection-script.ts';
 import { parseInspection, type Inspection } from '../../facts/damage/inspection.ts';
 import type { Question } from '../../facts/question.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
@@ -23,6 +28,7 @@ import { askServed } from './ask-served.ts';
 import type { Finding, Unseen } from '../../rules/finding.ts';
 import { hashesOf, type ComparisonRequest } from './compare-members.ts';
 import { surveyMembers, type SurveyRequest } from './survey-members.ts';
+import { TROUBLE_READS_MS } from '../../facts/diagnosis/trouble-reads.ts';
 
 const LOOK_EVERY_MS = 3000;
 
@@ -32,7 +38,9 @@ export const inspectionQuestion = (
 ): Question<Inspection | undefined> => ({
   id: 'inspection',
   script: inspectionScript(wish),
-  parse: (answer) => parseInspection(answer, wish),
+  reads: inspectionReads(wish),
+  readsMs: TROUBLE_READS_MS,
+  parse: (answer, fromApi) => parseInspection(answer, wish, fromApi),
   timeoutMs,
 });
 

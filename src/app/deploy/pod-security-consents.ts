@@ -1,12 +1,5 @@
-import type { Question } from '../../facts/question.ts';
-import {
-  ENFORCE_LABEL,
-  parsePodSecurity,
-  podSecurityScript,
-  type NamespaceVerdict,
-} from '../../facts/workloads/pod-security.ts';
-import type { PodSecurityStandard } from '../../model/cluster.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { ENFORCE_LABEL } from '../../facts/workloads/pod-security.ts';
+import { known } from '../../plan/fact.ts';
 import { podSecurityOf } from '../../model/pod-security.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
 import { defaultsOfCluster, wantedDefaults } from '../../planners/changes/cluster-record.ts';
@@ -15,18 +8,11 @@ import type { ChangedKey } from '../../planners/changes/changed-key.ts';
 import { allowFlags } from '../consents/consent-words.ts';
 import { allowedIn, type Consent } from '../consents/consents.ts';
 import { requireFlags } from '../consents/missing-consents.ts';
-import { askNode } from '../fleet/ask-node.ts';
+import { clusterHost } from '../fleet/api-servers.ts';
+import { tryPodSecurity } from '../look/try-pod-security.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 import type { Look } from './look-for-plan.ts';
 import type { PlanContext } from './plan-context.ts';
-
-const violationsQuestion = (level: PodSecurityStandard): Question<Fact<readonly NamespaceVerdict[]>> => ({
-  id: 'pod-security',
-  script: podSecurityScript(level, CLUSTER_NAMESPACES),
-  parse: parsePodSecurity,
-  // The API server takes up to a second for each namespace.
-  timeoutMs: 600_000,
-});
 
 /**
  * Reports the workloads whose next pod a new Pod Security level would reject. Returns the consents that the plan
@@ -39,13 +25,14 @@ export async function checkPodSecurity(
 ): Promise<readonly Consent[]> {
   const board = new DraftBoard(snapshot);
   const level = podSecurityOf(cluster.wide, wantedDefaults(board, cluster.wide));
-  const host = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
+  const host = clusterHost(fleet, snapshot);
   const comesAsDefault = podSecurityOf(cluster.wide, defaultsOfCluster(board)) === undefined;
   const isNew = comesAsDefault || keys.some(({ key }) => key === 'spec.podSecurity');
   if (level === undefined || !isNew || host === undefined || mode.kind === 'restore') return [];
 
-  const answer = await askNode(host, violationsQuestion(level), signal).catch((error: unknown) =>
-    unseenFact(error, signal),
+  const answer = await tryPodSecurity(host, { level, exempt: CLUSTER_NAMESPACES }, signal).then(
+    known,
+    (error: unknown) => unseenFact(error, signal),
   );
   if (answer.state !== 'known') {
     onProgress(`not checked: which pods the level ${level} rejects (${answer.why})`);

@@ -1,13 +1,15 @@
 import { apiAdditionsAfter } from '../../catalogue/api-additions.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { imageVersion, podImageKey } from '../../facts/node-versions.ts';
 import type { Observed } from '../../facts/observed.ts';
 import { minorsBetween } from '../../model/kubernetes-version.ts';
-import { toHostId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
 import { rollbackIn, type Change } from '../../planners/changes/change.ts';
 import { allowFlags } from '../consents/consent-words.ts';
 import { allowedIn, type Consent } from '../consents/consents.ts';
 import { requireFlags } from '../consents/missing-consents.ts';
+import { anyOf } from '../fleet/api-servers.ts';
 import { readLosses } from '../look/read-losses.ts';
 import type { Look } from './look-for-plan.ts';
 import type { PlanContext } from './plan-context.ts';
@@ -57,20 +59,22 @@ type Losses = Observed<readonly string[]> | undefined;
 async function findLosses({ input, fleet }: Look, { signal, onProgress }: PlanContext): Promise<Losses> {
   const { cluster, snapshot, release } = input;
   const board = new DraftBoard(snapshot);
-  let losses: Losses;
-  for (const { name } of cluster.nodes.filter(({ role }) => role === 'control-plane')) {
-    const host = fleet.get(toHostId(name));
-    const version = imageVersion(board.read(toHostId(name), podImageKey('kube-apiserver')) ?? '');
-    if (host === undefined || minorsBetween(release.kubernetes, version) < 1) continue;
-    const additions = apiAdditionsAfter[release.minor];
-    if (!additions) return { state: 'unknown', why: `kubewright has no list of what ${version} has added to the API` };
-    onProgress(
-      `asking ${name} for objects and fields that Kubernetes ${release.minor} lacks. Fields behind feature gates may be missed`,
-    );
-    losses = await readLosses(host, additions, signal);
-    if (losses.state === 'known') break;
-  }
-  return losses;
+  const versionOf = (hostId: HostId): string => imageVersion(board.read(hostId, podImageKey('kube-apiserver')) ?? '');
+  const newer = controlPlaneIds(cluster.nodes).filter(
+    (hostId) => fleet.has(hostId) && minorsBetween(release.kubernetes, versionOf(hostId)) >= 1,
+  );
+  if (newer[0] === undefined) return undefined;
+  const additions = apiAdditionsAfter[release.minor];
+  if (!additions)
+    return { state: 'unknown', why: `kubewright has no list of what ${versionOf(newer[0])} has added to the API` };
+  if (snapshot.cluster.state !== 'known') return snapshot.cluster;
+  const trusted = [snapshot.cluster.value.via, ...(snapshot.spares ?? [])].filter((hostId) => newer.includes(hostId));
+  const [first, ...spares] = trusted.flatMap((hostId) => fleet.get(hostId) ?? []);
+  if (first === undefined) return { state: 'unknown', why: `${newer.join(', ')} may not answer for the cluster` };
+  onProgress(
+    `asking ${first.target.name} for objects and fields that Kubernetes ${release.minor} lacks. Fields behind feature gates may be missed`,
+  );
+  return await readLosses(anyOf(first, spares), additions, signal);
 }
 
 function lossLines(losses: Losses): readonly string[] {

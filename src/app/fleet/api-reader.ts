@@ -10,6 +10,7 @@ import { StallWatch } from '../../hosts/stall-watch.ts';
 import { moreTimeHint, scaled } from '../../hosts/timeout-factor.ts';
 import type { ApiCall, ApiReply } from '../../shell/api-call.ts';
 import { pause, type PollClock } from '../../util/poll.ts';
+import { ApiServers, type ApiHost } from './api-servers.ts';
 
 const MIB = 1024 ** 2;
 /** Items in a page, as in kubectl. */
@@ -35,12 +36,17 @@ interface Persistence {
 const HASTY: Persistence = { answerMs: 8000, pausesMs: [1000, 1000, 1000], repeats: 0 };
 const PATIENT: Persistence = { answerMs: 30_000, pausesMs: [1000, 2000, 3000, 4000, 5000], repeats: 2 };
 
+const ONCE = { pausesMs: [], repeats: 0 } as const;
+
+/** It also fails without etcd. No webhook sees it. */
+const READINESS: ApiCall = { path: '/readyz', accept: '*/*' };
+
 const [OK, NOT_FOUND, EXPIRED, BUSY, FIRST_ERROR] = [200, 404, 410, 429, 500];
 
 export interface ApiReading {
   readonly topic: ApiTopic;
   readonly signal: AbortSignal;
-  /** For all requests, from the first that is sent. The user's factor applies. */
+  /** For all requests to one API server, from the first that is sent. The user's factor applies. */
   readonly timeoutMs: number;
   /** A look gives up soon, unless the API server has sent the first page of a list. */
   readonly isLook?: boolean;
@@ -49,6 +55,14 @@ export interface ApiReading {
   /** Default: as an administrator, to the API server on the same node. */
   readonly login?: string;
   readonly clock?: PollClock;
+}
+
+type Server = Pick<Host, 'api'>;
+
+/** A call, and how to send it once. */
+interface Request {
+  readonly call: ApiCall;
+  readonly sendTo: (server: Server) => Promise<ApiReply>;
 }
 
 interface Page {
@@ -60,31 +74,40 @@ interface Page {
 /**
  * Sends the requests of one question to the API server of a control plane, within common limits. Beyond them, its
  * methods throw `remote-failed`. They also throw the errors of `Host.api`. Disposing ends the open requests.
+ * If that API server fails and the host has spares, the requests continue on one of them.
  */
 export class ApiReader implements Disposable {
-  readonly #host: Pick<Host, 'api'>;
+  readonly #servers: ApiServers;
   readonly #reading: ApiReading;
   readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
   #deadline: StallWatch | undefined;
+  /** The server for which the time limit runs. */
+  #timed: Server;
+  #sinceMs = performance.now();
   readonly #bytes = { lists: 0, pages: 0, others: 0 };
 
-  constructor(host: Pick<Host, 'api'>, reading: ApiReading) {
-    this.#host = host;
+  constructor(host: ApiHost, reading: ApiReading) {
+    this.#servers = host.servers ?? new ApiServers(host);
+    this.#timed = this.#servers.current;
     this.#reading = reading;
     this.#signal = AbortSignal.any([reading.signal, this.#ended.signal]);
   }
 
-  /** Sends a call once. The reply may have any status. */
+  /** How long it has used the current API server. */
+  get elapsedMs(): number {
+    return performance.now() - this.#sinceMs;
+  }
+
+  /** Sends a call, and repeats it only on another API server. The reply may have any status. */
   send(call: ApiCall, answerMs: number): Promise<ApiReply> {
-    return this.#inTime(this.#send(call, answerMs, this.#countOther));
+    return this.#inTime(this.#persist(this.#requestFor(call, answerMs), ONCE, { failures: 0 }));
   }
 
   /** Repeats a read after a failure that may pass. The reply may have any status. */
   get(call: Omit<ApiCall, 'dryRun'>): Promise<ApiReply> {
     const persistence = this.#reading.isLook === true ? HASTY : PATIENT;
-    const send = (): Promise<ApiReply> => this.#send(call, persistence.answerMs, this.#countOther);
-    return this.#inTime(this.#persist(send, persistence, { failures: 0 }));
+    return this.#inTime(this.#persist(this.#requestFor(call, persistence.answerMs), persistence, { failures: 0 }));
   }
 
   /** Throws `remote-failed` unless the API server has marked a page as the last one. */
@@ -97,6 +120,11 @@ export class ApiReader implements Disposable {
     this.#ended.abort();
   }
 
+  #requestFor(call: ApiCall, answerMs: number): Request {
+    return { call, sendTo: (server) => this.#send(server, call, answerMs, this.#countOther) };
+  }
+
+  /** A continue token names a revision of etcd, so every API server of the cluster takes it. */
   async #list<Kept>(list: ApiList<Kept>, spent: { failures: number }): Promise<readonly Kept[]> {
     const kept: Kept[] = [];
     let token: string | undefined;
@@ -120,7 +148,7 @@ export class ApiReader implements Disposable {
     const path = pathWith(list.path, list, { limit: PAGE, continue: token });
     const call = { path, accept: list.isMetadata && METADATA_LIST };
     const persistence = this.#reading.isLook === true && token === undefined ? HASTY : PATIENT;
-    const send = (): Promise<ApiReply> => {
+    const sendTo = (server: Server): Promise<ApiReply> => {
       let held = 0;
       const count = (bytes: number): void => {
         held += bytes;
@@ -128,28 +156,69 @@ export class ApiReader implements Disposable {
           throw unreadable(`a page of ${list.path} has more than ${PAGES_LIMIT_BYTES} bytes`);
         if ((this.#bytes.lists += bytes) > LISTS_LIMIT_BYTES) throw tooLarge(list.path);
       };
-      return this.#send(call, persistence.answerMs, count).finally(() => (this.#bytes.pages -= held));
+      return this.#send(server, call, persistence.answerMs, count).finally(() => (this.#bytes.pages -= held));
     };
-    return this.#persist(send, persistence, spent);
+    return this.#persist({ call, sendTo }, persistence, spent);
   }
 
-  async #persist(send: () => Promise<ApiReply>, rule: Persistence, spent: { failures: number }): Promise<ApiReply> {
+  async #persist(
+    { call, sendTo }: Request,
+    rule: Omit<Persistence, 'answerMs'>,
+    spent: { failures: number },
+  ): Promise<ApiReply> {
     const pausesMs = [...rule.pausesMs];
-    const { clock } = this.#reading;
     for (;;) {
-      const reply = await send();
+      const server = this.#servers.current;
+      const reply = await sendTo(server).catch(async (error: unknown) => {
+        if (!isLost(error) || !(await this.#leave(server))) throw error;
+      });
+      if (reply === undefined) continue;
       const mayPass = reply.status >= FIRST_ERROR || reply.failure === 'late' || reply.failure === 'cut';
       const isRepeated = mayPass && (spent.failures += 1) <= rule.repeats;
+      if (await this.#leaveAfter(reply, call, server)) continue;
       const pauseMs = reply.status === BUSY ? pausesMs.shift() : undefined;
       if (!isRepeated && pauseMs === undefined) return reply;
-      await pause(pauseMs ?? 1000, { what: 'the API server', signal: this.#signal, ...(clock && { clock }) });
+      await this.#pause(pauseMs);
     }
   }
 
-  async #send(call: ApiCall, timeoutMs: number, onBytes: (bytes: number) => void): Promise<ApiReply> {
+  #pause(pauseMs = 1000): Promise<void> {
+    const { clock } = this.#reading;
+    return pause(pauseMs, { what: 'the API server', signal: this.#signal, ...(clock && { clock }) });
+  }
+
+  /**
+   * Changes to another server if this one is to blame for the reply. An error, or the silence of a dry run, may come
+   * from a webhook, which would fail everywhere. So a server that is ready stays then.
+   */
+  async #leaveAfter({ status }: ApiReply, call: ApiCall, server: Server): Promise<boolean> {
+    if ((status !== 0 && status < FIRST_ERROR) || !this.#servers.hasOtherThan(server)) return false;
+    const isDoubtful = status !== 0 || call.dryRun !== undefined;
+    if (isDoubtful && server === this.#servers.current && (await this.#isReady(server))) return false;
+    return await this.#leave(server);
+  }
+
+  #leave(server: Server): Promise<boolean> {
+    return this.#servers.leave(server, (spare) => this.#isReady(spare));
+  }
+
+  async #isReady(server: Server): Promise<boolean> {
+    try {
+      return (await this.#send(server, READINESS, HASTY.answerMs, this.#countOther)).status === OK;
+    } catch (error) {
+      if (!isLost(error)) throw error;
+      return false;
+    }
+  }
+
+  async #send(server: Server, call: ApiCall, timeoutMs: number, onBytes: (bytes: number) => void): Promise<ApiReply> {
     const { topic, login = ADMIN_LOGIN_SCRIPT } = this.#reading;
-    if (this.#host.api === undefined) throw new TypeError('this host has no client for the API');
-    return await this.#host.api(call, { signal: this.#signal, topic, login, timeoutMs, onBytes, onSent: this.#start });
+    if (server.api === undefined) throw new TypeError('this host has no client for the API');
+    if (this.#timed !== this.#servers.current) {
+      [this.#timed, this.#sinceMs] = [this.#servers.current, performance.now()];
+      this.#deadline?.goesOn();
+    }
+    return await server.api(call, { signal: this.#signal, topic, login, timeoutMs, onBytes, onSent: this.#start });
   }
 
   readonly #countOther = (bytes: number): void => {
@@ -173,6 +242,9 @@ export class ApiReader implements Disposable {
     });
   }
 }
+
+const isLost = (error: unknown): boolean =>
+  error instanceof AppError && (error.code === 'host-unreachable' || error.code === 'sudo-refused');
 
 const failed = (path: string, reply: ApiReply): AppError => new AppError('remote-failed', whyFailed(path, reply));
 

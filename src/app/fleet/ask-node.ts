@@ -1,9 +1,10 @@
 import type { ApiTopic, Question } from '../../facts/question.ts';
 import type { Host } from '../../hosts/host.ts';
 import { ApiReader } from './api-reader.ts';
+import type { ApiHost } from './api-servers.ts';
 import { readSections } from './read-sections.ts';
 
-export type AskedHost = Pick<Host, 'read' | 'api'>;
+export type AskedHost = Pick<Host, 'read'> & ApiHost;
 
 /**
  * Asks in one round trip, and reads the API meanwhile. Throws the errors of the host and of the question's parser.
@@ -15,7 +16,7 @@ export async function askNode<T>(
   signal: AbortSignal,
   onSent?: () => void,
 ): Promise<T> {
-  const { script, parse, timeoutMs, limitBytes, isPatient, ...topic } = question;
+  const { script, parse, timeoutMs, limitBytes, isPatient, readsMs = timeoutMs, ...topic } = question;
   const answer = (): Promise<string> =>
     host.read(script, {
       signal,
@@ -25,9 +26,15 @@ export async function askNode<T>(
       ...(onSent !== undefined && { onSent }),
     });
   if (topic.reads === undefined || host.api === undefined) return parse(await answer());
-  using reader = new ApiReader(host, { topic: topic as ApiTopic, signal, timeoutMs, isLook: isPatient !== true });
+  const limits = { timeoutMs: Math.min(readsMs, timeoutMs), isLook: isPatient !== true };
+  using reader = new ApiReader(host, { topic: topic as ApiTopic, signal, ...limits });
   const sections = readSections(reader, topic.reads);
   // If both fail, the error of the script counts.
   sections.catch(() => undefined);
-  return parse(await answer(), await sections);
+  if (host.servers === undefined) return parse(await answer(), await sections);
+  const [asked, first] = [host.servers.current, answer()];
+  first.catch(() => undefined);
+  const fromApi = await sections;
+  // The script has used the API server that the reader has left.
+  return parse(await (host.servers.current === asked ? first : answer()), fromApi);
 }

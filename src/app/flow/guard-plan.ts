@@ -6,6 +6,7 @@ import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import { judgeEffects } from '../refusals/judge-effects.ts';
 import { refuseFailingStarts } from '../refusals/refuse-failing-starts.ts';
 import { refuseRejectedWrites } from '../refusals/refuse-rejected-writes.ts';
+import { clusterHost } from '../fleet/api-servers.ts';
 
 interface Asking {
   readonly fleet: Fleet;
@@ -20,11 +21,11 @@ interface Asking {
 export async function guardPlan<P extends RunnablePlan>(given: P, asking: Asking): Promise<P> {
   const { snapshot, intends = [], allowed = [] } = given;
   if (snapshot.cluster.state !== 'known') return given;
-  const { via, nodes, workloads } = snapshot.cluster.value;
+  const { nodes, workloads } = snapshot.cluster.value;
   const planned = given.isJudged ? given : await judged(given, asking);
   const { plan } = planned;
   const admitsPods = plan.steps.some(({ actions }) => actions.some(({ action }) => kindOf(action).admitsPods()));
-  const host = admitsPods || intends.includes('rejected-writes') ? undefined : asking.fleet.get(via);
+  const host = admitsPods || intends.includes('rejected-writes') ? undefined : clusterHost(asking.fleet, snapshot);
   const ends = await Promise.allSettled([
     host && refuseRejectedWrites({ ...asking, plan, nodes, workloads, allowed, host }),
     intends.includes('failing-starts') ? undefined : refuseFailingStarts(planned, asking),

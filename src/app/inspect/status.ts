@@ -25,6 +25,7 @@ import { scaled, timeoutFactor, moreTimeHint } from '../../hosts/timeout-factor.
 import { findingOfDamage } from '../../rules/damage/damage-findings.ts';
 import { damageProbes } from '../../rules/damage/suspects.ts';
 import { diagnoseDamage } from '../damage/diagnose-damage.ts';
+import { clusterHost } from '../fleet/api-servers.ts';
 
 export interface StatusRequest {
   readonly cluster: Cluster;
@@ -67,7 +68,7 @@ export async function clusterStatus({
   const patienceMs = scaled(Math.min(MOST_FOR_DEPARTED_MS, leftMs));
   const departed = departedNodes(expected, snapshot);
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
-  const host = seen && fleet.get(seen.via);
+  const host = clusterHost(fleet, snapshot);
   const [returned, addons, { damages }] = await Promise.all([
     reach === undefined
       ? []

@@ -41,6 +41,7 @@ import { surveyMembers } from '../damage/survey-members.ts';
 import { finalReport, NO_PODS, reportOf, type Advise, type Checked } from './verify-report.ts';
 import { DNS_CACHE_ADDRESS } from '../../model/dns-cache.ts';
 import { settingChecks } from '../../planners/machine/settings/node-settings.ts';
+import { clusterHost } from '../fleet/api-servers.ts';
 
 /**
  * Enough for an image that the node already has, and for two scrapes of metrics-server.
@@ -232,11 +233,11 @@ async function observeUnlessNeedless(
 }
 
 /** A look that reaches less must not take back what an earlier one has found. */
-function withEarlierFacts({ hosts, cluster }: Snapshot, earlier: Snapshot): Snapshot {
-  const seen = Object.entries(hosts).filter(([, fact]) => fact.state === 'known');
+function withEarlierFacts(later: Snapshot, earlier: Snapshot): Snapshot {
+  const seen = Object.entries(later.hosts).filter(([, fact]) => fact.state === 'known');
   return {
+    ...(later.cluster.state === 'known' ? later : earlier),
     hosts: { ...earlier.hosts, ...Object.fromEntries(seen) },
-    cluster: cluster.state === 'known' ? cluster : earlier.cluster,
   };
 }
 
@@ -289,7 +290,7 @@ async function addonFacts(
   if (cluster.addonSpecs === undefined) return {};
   if (snapshot.cluster.state !== 'known') return { addons: snapshot.cluster };
   const seen = snapshot.cluster.value;
-  const [host, release] = [fleet.get(seen.via), presumedRelease(plainVersion(seen.version))];
+  const [host, release] = [clusterHost(fleet, snapshot), presumedRelease(plainVersion(seen.version))];
   if (host === undefined || release === undefined)
     return { addons: unknown(`the catalogue has no images for Kubernetes ${seen.version}`) };
   onProgress('checking the add-ons');

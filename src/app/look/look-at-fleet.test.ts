@@ -67,6 +67,10 @@ it.each([
   expect((await look(ALL, formerId)).cluster).toMatchObject({ value: { via } });
 });
 
+it('has no spare that a recovery has left behind', async () => {
+  expect([(await look(ALL)).spares, (await look(ALL, 'a3')).spares]).toEqual([['cp-2', 'cp-3'], []]);
+});
+
 async function refusalOf(names: readonly string[], formerId?: string): Promise<() => void> {
   const { hosts } = await look(names, formerId);
   const snapshot = { hosts, cluster: (await look(['cp-3'])).cluster } as Snapshot;

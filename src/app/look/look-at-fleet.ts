@@ -1,6 +1,6 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { compareAuthorities, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
-import { survivorsOf } from '../../facts/decisions/replaced-etcd.ts';
+import { hasReplacedEtcd, survivorsOf } from '../../facts/decisions/replaced-etcd.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import type { Host } from '../../hosts/host.ts';
 import { StallWatch } from '../../hosts/stall-watch.ts';
@@ -21,6 +21,8 @@ export const HEAD_START_MS = 6000;
 export interface Seen<V> {
   readonly hosts: Readonly<Record<HostId, Fact<HostFacts>>>;
   readonly cluster: Fact<V>;
+  /** See `Snapshot`. */
+  readonly spares?: readonly HostId[];
 }
 
 export interface FleetLook<V> {
@@ -80,7 +82,10 @@ export async function lookAtFleet<V extends View>(look: FleetLook<V>): Promise<S
     ? askFirst(look, inTime, arrivals)
     : askFirst({ ...look, readCluster: early.readCluster }, inTime, early.before(arrivals)));
   const hosts: Seen<V>['hosts'] = Object.fromEntries(await answers);
-  return { hosts, cluster: await fromTrusted(first, hosts, look, inTime) };
+  const { trusted, split } = compareAuthorities(hosts, controlPlanes);
+  if (split.length > 0) return { hosts, cluster: unknown(splitWords(split)) };
+  const cluster = await fromTrusted(first, { hosts, trusted }, look, inTime);
+  return { hosts, cluster, ...(cluster.state === 'known' && { spares: sparesOf(cluster.value, { hosts, trusted }) }) };
 }
 
 interface EarlyAnswer<V> extends Disposable, Pick<FleetLook<V>, 'readCluster'> {
@@ -139,25 +144,40 @@ function askFirst<V extends View>(
   return firstWholeAnswer(hostIds, ask, headStartMs);
 }
 
+/** The machines of a look, and the control planes that have passed the vote on the CA. */
+interface Vote extends Pick<Seen<unknown>, 'hosts'> {
+  readonly trusted: readonly HostId[];
+}
+
+/** Those of the trusted control planes for which this is known to hold. */
+const trustedWith = ({ hosts, trusted }: Vote, holds: (host: HostFacts) => boolean): readonly HostId[] =>
+  trusted.filter((hostId) => {
+    const fact = hosts[hostId];
+    return fact?.state === 'known' && holds(fact.value);
+  });
+
+/** After a recovery, a control plane with the right CA may still serve the former etcd cluster. */
+function sparesOf({ via, etcdMembers }: View, vote: Vote): readonly HostId[] {
+  const others = trustedWith(vote, hasControlPlaneFiles).filter((hostId) => hostId !== via);
+  if (trustedWith(vote, hasReplacedEtcd).length === 0) return others;
+  const members = etcdMembers.state === 'known' ? etcdMembers.value : [];
+  return others.filter((hostId) => members.some(({ name }) => name === hostId));
+}
+
 /**
  * Returns the first answer, unless the CA of its control plane is not the trusted one, or a recovery has
  * replaced its etcd cluster. That is known only after all machines have answered.
  */
 async function fromTrusted<V extends View>(
   first: Fact<V>,
-  hosts: Seen<V>['hosts'],
+  { hosts, trusted }: Vote,
   look: FleetLook<V>,
   inTime: InTime,
 ): Promise<Fact<V>> {
-  const { trusted, split } = compareAuthorities(hosts, look.controlPlanes);
-  if (split.length > 0) return unknown(splitWords(split));
   if (first.state !== 'known') return first;
   const survivors = survivorsOf(first.value.etcdMembers, hosts, trusted);
   if (survivors.length > 0) return askFirst(look, inTime, survivors);
-  const others = trusted.filter((hostId) => {
-    const fact = hosts[hostId];
-    return fact?.state === 'known' && hasControlPlaneFiles(fact.value);
-  });
+  const others = trustedWith({ hosts, trusted }, hasControlPlaneFiles);
   // An early answer may come from a machine that has shown no CA.
   if (others.includes(first.value.via)) return first;
   return askFirst(look, inTime, others);

@@ -1,13 +1,13 @@
 import type { ApiLists, Listed } from '../../facts/api/api-lists.ts';
-import type { Host } from '../../hosts/host.ts';
 import { ApiReader } from '../fleet/api-reader.ts';
+import type { ApiHost } from '../fleet/api-servers.ts';
 
 /** For the largest cluster over a slow line. An API server that hangs fails sooner, at the limit of a page. */
 const TIMEOUT_MS = 900_000;
 
 /** Reads whole lists through a control plane, all at once. Throws `remote-failed` if one is incomplete. */
 export async function readLists<Lists extends ApiLists>(
-  host: Pick<Host, 'api'>,
+  host: ApiHost,
   lists: Lists,
   signal: AbortSignal,
 ): Promise<Listed<Lists>> {

@@ -1,8 +1,8 @@
 import { lossLists } from '../../facts/upgrade/rollback-losses.ts';
-import type { Host } from '../../hosts/host.ts';
 import type { ApiAddition } from '../../model/api-addition.ts';
 import { known, type Fact } from '../../plan/fact.ts';
 import { ApiReader } from '../fleet/api-reader.ts';
+import type { ApiHost } from '../fleet/api-servers.ts';
 import { unseenFact } from './unseen-fact.ts';
 
 /** For all pods. */
@@ -10,7 +10,7 @@ const TIMEOUT_MS = 600_000;
 
 /** One line for each object or field that uses these additions to the API. */
 export async function readLosses(
-  host: Pick<Host, 'api'>,
+  host: ApiHost,
   additions: readonly ApiAddition[],
   signal: AbortSignal,
 ): Promise<Fact<readonly string[]>> {

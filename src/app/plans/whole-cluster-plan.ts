@@ -30,6 +30,7 @@ import { refuseHeld } from '../refusals/refuse-held.ts';
 import { authorityProbes, expiredAuthorityOn } from '../../facts/expiring-certificates.ts';
 import { EXPIRED_CA_ADVICE } from '../../model/certificates.ts';
 import { judgeEffects } from '../refusals/judge-effects.ts';
+import { clusterHost } from '../fleet/api-servers.ts';
 
 const UNREACHABLE = 'unreachable';
 
@@ -105,7 +106,7 @@ export async function lookAtWholeCluster(
         : { retry: 'safe' },
     );
   const { via } = snapshot.cluster.value;
-  const asked = fleet.get(via);
+  const asked = clusterHost(fleet, snapshot);
   if (asked === undefined) throw new AppError('internal', `${via} is not in the fleet`);
   const ask: WholeCluster['ask'] = (question) => askNode(asked, question, signal);
   const clients = apiClientsOf(await readLists(asked, API_CLIENT_LISTS, signal));

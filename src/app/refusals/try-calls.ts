@@ -44,16 +44,15 @@ const namesQuestion = (writes: readonly ApiWrite[]): Question<readonly (readonly
 export async function tryCalls(calls: readonly ApiCall[], trying: Trying): Promise<readonly (ApiReply | undefined)[]> {
   const { host, signal } = trying;
   const ofNode = calls.filter(({ path }) => isForNode(trying, path));
-  const fromNode = ofNode.length === 0 ? undefined : askNode(host, trialsQuestion(ofNode.map(httpRequestOf)), signal);
   const limits = { timeoutMs: TIMEOUT_MS, limitBytes: MOST_BYTES };
   using reader = new ApiReader(host, { topic: { id: 'write-trials' }, signal, ...limits });
-  const [inTurn, lastStartMs] = [pLimit(AT_ONCE), performance.now() + scaled(LAST_START_MS)];
-  const replies = calls.map(async (call) =>
-    isForNode(trying, call.path)
-      ? (await fromNode)?.get(ofNode.indexOf(call))
-      : inTurn(() => (performance.now() < lastStartMs ? reader.send(call, ANSWER_MS) : undefined)),
+  const replies = await pLimit(AT_ONCE).map(calls, (call) =>
+    !ofNode.includes(call) && reader.elapsedMs < scaled(LAST_START_MS) ? reader.send(call, ANSWER_MS) : undefined,
   );
-  return await Promise.all(replies);
+  if (ofNode.length === 0) return replies;
+  // The node comes last, because the reader may change to another one.
+  const fromNode = await askNode(host, trialsQuestion(ofNode.map(httpRequestOf)), signal);
+  return calls.map((call, index) => replies[index] ?? fromNode.get(ofNode.indexOf(call)));
 }
 
 /** For each write of many objects, the writes of single ones that stand for it. Undefined if it cannot list them. */
@@ -63,16 +62,16 @@ export async function findSamples(
 ): Promise<readonly (readonly ApiWrite[] | undefined)[]> {
   const { host, signal } = trying;
   const ofNode = writes.filter((write) => isForNode(trying, sampleList(write).path));
-  const fromNode = ofNode.length === 0 ? undefined : askNode(host, namesQuestion(ofNode), signal);
   using reader = new ApiReader(host, { topic: { id: 'write-trials' }, signal, timeoutMs: TIMEOUT_MS, isLook: true });
   const unlisted = (error: unknown): undefined => {
     if (!(error instanceof AppError) || error.code !== 'remote-failed') throw error;
   };
-  const samples = writes.map(async (write) => {
-    const listed = ofNode.includes(write)
-      ? (await fromNode)?.[ofNode.indexOf(write)]
-      : await reader.list(sampleList(write)).catch(unlisted);
+  const fromApi = await Promise.all(
+    writes.map(async (write) => (ofNode.includes(write) ? undefined : reader.list(sampleList(write)).catch(unlisted))),
+  );
+  const fromNode = ofNode.length === 0 ? [] : await askNode(host, namesQuestion(ofNode), signal);
+  return writes.map((write, index) => {
+    const listed = fromApi[index] ?? fromNode[ofNode.indexOf(write)];
     return listed && samplesOf(write, listed);
   });
-  return await Promise.all(samples);
 }

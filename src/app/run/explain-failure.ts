@@ -3,6 +3,7 @@ import type { Explainer } from '../../engine/ports.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { parseTrouble } from '../../facts/diagnosis/parse-trouble.ts';
 import type { TroubleFacts } from '../../facts/diagnosis/trouble-facts.ts';
+import { TROUBLE_READS, TROUBLE_READS_MS } from '../../facts/diagnosis/trouble-reads.ts';
 import { TROUBLE_SCRIPT } from '../../facts/diagnosis/trouble-script.ts';
 import type { Question } from '../../facts/question.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -36,6 +37,8 @@ const NOTHING_SEEN = { warnings: [], conditions: [] } as const;
 const TROUBLE: Question<TroubleFacts> = {
   id: 'trouble',
   script: TROUBLE_SCRIPT,
+  reads: TROUBLE_READS,
+  readsMs: TROUBLE_READS_MS,
   parse: parseTrouble,
   // Timeout of the script on the machine. Each of its commands has a shorter one.
   timeoutMs: 10_000,

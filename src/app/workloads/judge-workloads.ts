@@ -27,6 +27,7 @@ import { mergePatch } from '../../planners/settings/merge-patch.ts';
 import type { Fields } from '../../util/fields.ts';
 import { nodeEffectsOf } from '../../actions/kinds.ts';
 import type { NodeEffect } from '../../actions/effects.ts';
+import { clusterHost } from '../fleet/api-servers.ts';
 
 interface Planned {
   readonly cluster: Cluster | undefined;
@@ -60,7 +61,7 @@ export async function judgeWorkloads(
   const { fleet, purpose } = context;
   const unjudged = { plan, workloads: undefined, consents: [] };
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
-  const host = seen && fleet.get(seen.via);
+  const host = clusterHost(fleet, snapshot);
   if (seen === undefined || host === undefined) return unjudged;
   const hasCrashed = showsCrash(snapshot.hosts[seen.via]);
   const background = { cluster, snapshot, nodes: seen.nodes, removals, hasCrashed };

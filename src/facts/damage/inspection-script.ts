@@ -1,3 +1,4 @@
+import type { ValidatingWebhookConfiguration } from 'kubernetes-types/admissionregistration/v1.d.ts';
 import { API_ACCESS, urlOf } from '../../shell/api-requests.ts';
 import { criAnswers, LAST_ERROR_SHELL, REFUSAL_SHELL, WORKS_SHELL } from '../../shell/component-shell.ts';
 import {
@@ -15,7 +16,10 @@ import { command, quote } from '../../shell/quote.ts';
 import { APPLIED_COPY, LEDGER, KUBELET_DATA_SHELL } from '../../shell/remote-paths.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { LIST_SNAPSHOTS } from '../../shell/snapshot-shell.ts';
+import type { Named } from '../api/api-lists.ts';
 import type { ApiQuestion } from '../api/api-questions.ts';
+import { rowsRead, type ApiRead } from '../api/api-reads.ts';
+import { TROUBLE_READS } from '../diagnosis/trouble-reads.ts';
 import { CA_FILES, CA_ROTATION_DIR } from '../ca-rotation.ts';
 import { bounded, troubleSections } from '../diagnosis/trouble-script.ts';
 import { NODE_SERVICES } from '../node-services.ts';
@@ -195,11 +199,22 @@ echo "stale|$(kw_pod_error "$(ls -t /var/log/pods/kube-system_${name}-*/${name}/
 
 export const WEBHOOK_KINDS = ['validatingwebhookconfiguration', 'mutatingwebhookconfiguration'] as const;
 
-const WEBHOOKS = WEBHOOK_KINDS.map((kind): ApiQuestion => ({
-  name: kind,
-  paths: [`/apis/admissionregistration.k8s.io/v1/${kind}s`],
-  form: ['.metadata.name', '.webhooks[].name'],
-}));
+const WEBHOOKS = WEBHOOK_KINDS.map((kind) =>
+  rowsRead(
+    kind,
+    { path: `/apis/admissionregistration.k8s.io/v1/${kind}s` },
+    ({ metadata, webhooks = [] }: Named<ValidatingWebhookConfiguration>) => [
+      metadata.name,
+      webhooks.map(({ name }) => name).join(' '),
+    ],
+  ),
+);
+
+/** What the workstation reads from the node's API server during `inspectionScript`. */
+export const inspectionReads = ({ workloads, leases }: InspectionRequest): readonly ApiRead[] => [
+  ...(workloads.length > 0 ? TROUBLE_READS : []),
+  ...(leases ? WEBHOOKS : []),
+];
 
 const POD_COLUMNS = [
   '.status.conditions[type=Ready].status',
@@ -249,7 +264,7 @@ export function inspectionScript(wish: InspectionRequest): string {
     nodeSection(wish),
     ...troubleSections({ asksApi: workloads.length > 0 }),
     ...(isControlPlane ? OF_CONTROL_PLANES : []),
-    ...(leases ? [...RENEWALS, ...WEBHOOKS] : []),
+    ...(leases ? RENEWALS : []),
     ...lists,
   ];
   return [OWN_DIRECTORY, API_ACCESS, sectionsShell(first, logs)].join('\n');

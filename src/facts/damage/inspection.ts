@@ -2,7 +2,7 @@ import { parseReported } from '../../model/reported.ts';
 import { parseTrouble } from '../diagnosis/parse-trouble.ts';
 import { plainLine } from '../diagnosis/plain-line.ts';
 import type { TroubleFacts } from '../diagnosis/trouble-facts.ts';
-import { fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
+import { fieldsOf, linesOf, sectionsOf, type Sections } from '../observe/sections.ts';
 import { WEBHOOK_KINDS, type InspectionRequest } from './inspection-script.ts';
 import type { Flaws } from './flaws.ts';
 import { isOfKubeadm, parseFlaws, parseOwnFlaws } from './file-health.ts';
@@ -94,17 +94,18 @@ export interface Inspection {
 export function parseInspection(
   answer: string,
   wish: Pick<InspectionRequest, 'workloads'> & Partial<InspectionRequest>,
+  fromApi?: Sections,
 ): Inspection | undefined {
   const { workloads, isControlPlane = true } = wish;
   // A worker speaks only about its own units and files.
-  const sections = new Map([...sectionsOf(answer)].filter(([name]) => isControlPlane || name === 'node'));
+  const sections = new Map([...sectionsOf(answer, fromApi)].filter(([name]) => isControlPlane || name === 'node'));
   const lines = (name: string): readonly string[] => linesOf(sections.get(name) ?? '');
   const of = (word: string): readonly string[] =>
     lines('node').flatMap((line) => (line.startsWith(`${word}|`) ? [line.slice(word.length + 1)] : []));
   const [now] = of('now');
   if (now === undefined) return undefined;
   return {
-    trouble: { ...parseTrouble(answer), ...(workloads.length === 0 && { warnings: [] }) },
+    trouble: { ...parseTrouble(answer, fromApi), ...(workloads.length === 0 && { warnings: [] }) },
     components: componentsOf(of, Number(now)),
     sandboxErrors: of('sandbox')
       .slice(-2)

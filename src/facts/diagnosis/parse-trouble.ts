@@ -1,4 +1,5 @@
-import { fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
+import { NO_ADMIN } from '../api/api-login.ts';
+import { fieldsOf, linesOf, sectionsOf, type Sections } from '../observe/sections.ts';
 import { parseListeners } from '../preflight/parse-preflight.ts';
 import { plainLine } from './plain-line.ts';
 import type {
@@ -27,17 +28,18 @@ const OF_NODE = {
 const OF_CLUSTER = { warnings: 'Warning events', conditions: 'node conditions' };
 
 /**
- * Reads the answer to `TROUBLE_SCRIPT`. If a question has no answer, its fact is empty.
+ * Reads the answer to `TROUBLE_SCRIPT` and `TROUBLE_READS`. If a question has no answer, its fact is empty.
  * Throws `remote-failed` if the text is not such an answer.
  */
-export function parseTrouble(answer: string): TroubleFacts {
-  const sections = sectionsOf(answer);
+export function parseTrouble(answer: string, fromApi?: Sections): TroubleFacts {
+  const sections = sectionsOf(answer, fromApi);
   const lines = (name: string): readonly string[] => linesOf(sections.get(name) ?? '');
   const sockets = lines('sockets');
-  const isUnanswered = (name: string): boolean => lines(`${name}.error`).includes(UNANSWERED);
-  const [late = [], unread = []] = [OF_NODE, OF_CLUSTER].map((questions) =>
-    Object.entries(questions).flatMap(([name, words]) => (isUnanswered(name) ? [words] : [])),
-  );
+  const isLate = (name: string): boolean => lines(`${name}.error`).includes(UNANSWERED);
+  const isUnread = (name: string): boolean => lines(`${name}.error`).some((why) => why !== NO_ADMIN);
+  const late = Object.entries(OF_NODE).flatMap(([name, words]) => (isLate(name) ? [words] : []));
+  const unread = Object.entries(OF_CLUSTER).flatMap(([name, words]) => (isUnread(name) ? [words] : []));
+  const [since = ''] = lines('since');
   return {
     services: Object.fromEntries((sections.get('services') ?? '').split('\n\n').flatMap(parseService)),
     kubeletLog: lines('kubeletlog').map(plainLine),
@@ -53,7 +55,9 @@ export function parseTrouble(answer: string): TroubleFacts {
       sockets.filter((line) => line.startsWith(`${kind}|`)).map((line) => line.slice(kind.length + 1)),
     ),
     kubeletFlags: lines('kubeletflags').flatMap(parseFlag),
-    warnings: lines(isUnanswered('warnings') ? 'systemwarnings' : 'warnings').map(parseWarning),
+    warnings: lines(isUnread('warnings') ? 'systemwarnings' : 'warnings')
+      .filter((line) => line >= since)
+      .map(parseWarning),
     conditions: lines('conditions').map(parseCondition).filter(isReported),
     ...(late.length > 0 && { late }),
     ...(unread.length > 0 && { unread }),
@@ -128,7 +132,7 @@ function parseCondition(line: string): BadCondition {
   return { node, type, reason: plainLine(reason), message: unquoted(message) };
 }
 
-/** Removes Go's quoting from a text. */
+/** Removes the quoting from a text. */
 function unquoted(text: string): string {
   return plainLine(
     text

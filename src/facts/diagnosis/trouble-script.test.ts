@@ -25,15 +25,16 @@ it('answers on a machine that has none of the programs it asks, and leaves nothi
 it('names the questions without an answer, and keeps the warnings of kube-system', () => {
   const bin = mkdtempSync(join(directory, 'bin-'));
   const programs = {
-    kubectl: `case $* in *'events -A'*) exit 1 ;; *events*) echo '9999|Pod/dns|Failed|"no image"' ;; esac`,
     crictl: 'sleep 60',
   };
   for (const [name, shell] of Object.entries(programs))
     writeFileSync(join(bin, name), `#!/bin/sh\n${shell}\n`, { mode: 0o755 });
-  const script = TROUBLE_SCRIPT.replaceAll('/run/kubewright', bin)
-    .replaceAll('/etc/kubernetes/admin.conf', join(bin, 'kubectl'))
-    .replace(/PATH=\S+/, `PATH=${bin}:/usr/bin:/bin`);
-  const facts = parseTrouble(spawnSync('sh', ['-s'], { input: script, encoding: 'utf8' }).stdout);
+  const script = TROUBLE_SCRIPT.replaceAll('/run/kubewright', bin).replace(/PATH=\S+/, `PATH=${bin}:/usr/bin:/bin`);
+  const fromApi = new Map([
+    ['warnings.error', 'the API server did not answer within 8 s'],
+    ['systemwarnings', '2020|Pod/old|Failed|"long ago"\n9999|Pod/dns|Failed|"no image"'],
+  ]);
+  const facts = parseTrouble(spawnSync('sh', ['-s'], { input: script, encoding: 'utf8' }).stdout, fromApi);
   rmSync(bin, { recursive: true });
   expect(facts).toMatchObject({ unread: ['Warning events'], warnings: [{ object: 'Pod/dns' }] });
   expect(facts.late).toContain('containers');

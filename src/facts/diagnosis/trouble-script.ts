@@ -1,6 +1,5 @@
-import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
-import { limitWord, timeFlag } from '../../shell/time-limit.ts';
+import { limitWord } from '../../shell/time-limit.ts';
 import { KUBELET_FLAGS } from '../kubernetes-paths.ts';
 import { LISTENERS } from '../preflight/preflight-script.ts';
 import { sectionScript, type ScriptSection } from '../section-script.ts';
@@ -47,30 +46,8 @@ for id in $(crictl ps -a -q --state exited --last ${ENDED_CONTAINERS}); do
     awk '!seen[$0]++ { print "log|" $0 }'
 done`;
 
-/** When an event was last seen, for both forms of events. */
-const SEEN =
-  '{{if .series}}{{.series.lastObservedTime}}{{else}}' +
-  '{{or .lastTimestamp .eventTime .metadata.creationTimestamp}}{{end}}';
-const WARNING =
-  `{{range .items}}${SEEN}|{{.involvedObject.kind}}/{{.involvedObject.name}}|{{.reason}}|{{printf ` +
-  '"%.900q" .message}}{{"\\n"}}{{end}}';
-/** Ready must be True, and all other conditions must be False. */
-const CONDITION =
-  '{{range .items}}{{$node := .metadata.name}}{{range .status.conditions}}{{if ne .status ' +
-  '(or (and (eq .type "Ready") "True") "False")}}' +
-  '{{$node}}|{{.type}}|{{.reason}}|{{printf "%.500q" .message}}{{"\\n"}}{{end}}{{end}}{{end}}';
-
-/** In the error output of a question that was cut off, or that the API server did not answer. */
+/** In the error output of a question that was cut off. */
 export const UNANSWERED = 'kubewright: no answer';
-
-/** Asks the API server on this node, if there is one. */
-const ask = (...words: readonly string[]): string =>
-  `[ -f /etc/kubernetes/admin.conf ] || exit 0\n${OWN_API_SERVER}\n` +
-  `{ ${kubectl(timeFlag('--request-timeout', 4), ...words)} || echo '${UNANSWERED}' >&2; }`;
-
-const warnings = (scope: string): string =>
-  `${ask('get', 'events', scope, '--field-selector', 'type=Warning', '-o', `go-template=${WARNING}`)} | awk ` +
-  `-F'|' -v since="$(date -u -d '-${WARNING_MINUTES} min' +%Y-%m-%dT%H:%M:%SZ)" '$1 >= since' | sort | tail -n 40`;
 
 const QUESTIONS: readonly ScriptSection[] = [
   {
@@ -101,12 +78,8 @@ const QUESTIONS: readonly ScriptSection[] = [
   },
 ];
 
-const API_QUESTIONS: readonly ScriptSection[] = [
-  { name: 'warnings', shell: warnings('-A') },
-  // Events have no index, so the API server reads all of them. Those of one namespace still come in time.
-  { name: 'systemwarnings', shell: warnings('--namespace=kube-system') },
-  { name: 'conditions', shell: `${ask('get', 'nodes', '-o', `go-template=${CONDITION}`)} | head -n 100` },
-];
+/** The node's clock decides which events are recent, because that of the workstation may differ. */
+const RECENT: ScriptSection = { name: 'since', shell: `date -u -d '-${WARNING_MINUTES} min' +%Y-%m-%dT%H:%M:%SZ` };
 
 export const bounded = ({ name, shell }: ScriptSection, seconds = SECTION_SECONDS): ScriptSection => ({
   name,
@@ -115,9 +88,11 @@ export const bounded = ({ name, shell }: ScriptSection, seconds = SECTION_SECOND
     `case $? in 124 | 137) echo '${UNANSWERED}' >&2 ;; esac; } | tail -c ${SECTION_BYTES}`,
 });
 
-/** Questions to the API cost a start of kubectl each, and one control plane can answer them for all. */
-export const troubleSections = ({ asksApi }: { readonly asksApi: boolean }): readonly ScriptSection[] =>
-  [...QUESTIONS, ...(asksApi ? API_QUESTIONS : [])].map((each) => bounded(each));
+/** `asksApi`: the question also has `TROUBLE_READS`. */
+export const troubleSections = ({ asksApi }: { readonly asksApi: boolean }): readonly ScriptSection[] => [
+  ...QUESTIONS.map((each) => bounded(each)),
+  ...(asksApi ? [RECENT] : []),
+];
 
 /** A script that asks a node why something failed there. It changes nothing. */
 export const TROUBLE_SCRIPT = sectionScript(troubleSections({ asksApi: true }));

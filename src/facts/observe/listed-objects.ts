@@ -6,7 +6,7 @@ interface Entry {
 }
 
 /**
- * The objects in an answer to `apiList` or `kubectl get`. Missing objects are left out. Throws if the API server
+ * The objects in a section of the form `list`, or an answer to `kubectl get`. Missing objects are left out. Throws if the API server
  * rejected a request. The items of a list do not contain their kind, so they get that of the list.
  * If kubectl is asked for one name, it prints the object without a list, or nothing.
  */

@@ -1,12 +1,7 @@
 import type { PodSecurityStandard } from '../../model/cluster.ts';
-import { known, unknown, type Fact } from '../../plan/fact.ts';
-import { API_ACCESS, urlOf } from '../../shell/api-requests.ts';
-import { fieldLines, kubectl, OWN_API_SERVER } from '../../shell/kubectl.ts';
-import { quote } from '../../shell/quote.ts';
-import { timeFlag } from '../../shell/time-limit.ts';
+import type { ApiCall, ApiReply } from '../../shell/api-call.ts';
+import type { ApiList, Named } from '../api/api-lists.ts';
 import { plainLine } from '../diagnosis/plain-line.ts';
-import { blocksOf, fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
-import { sectionScript, whyUnanswered } from '../section-script.ts';
 
 export const ENFORCE_LABEL = 'pod-security.kubernetes.io/enforce';
 
@@ -15,28 +10,36 @@ const VIOLATED = 'violate the new PodSecurity enforce level';
 const CUT_SHORT = /only checked against the first|^failed to list pods/;
 const OF_PODS = /^([a-z\d.-]+)(?: \(and (\d+) other pods?\))?: (.+)$/;
 
-const IN_TIME = timeFlag('--request-timeout', 60);
-const CONTROLLER = '.metadata.ownerReferences[?(@.controller==true)]';
-const POD_FIELDS = ['.metadata.name', `${CONTROLLER}.kind`, `${CONTROLLER}.name`, '.metadata.labels.pod-template-hash'];
+const [OK, NOT_FOUND] = [200, 404];
 
-/**
- * The script that lets the API server judge the pods of each namespace that has no level of its own. A dry run of the
- * label answers with warnings. It is silent if the level is already in effect.
- */
-export function podSecurityScript(level: PodSecurityStandard, exempt: readonly string[]): string {
-  const patch = quote(JSON.stringify({ metadata: { labels: { [ENFORCE_LABEL]: level } } }));
-  const shell = `names=$(${kubectl(IN_TIME, 'get', 'namespaces', '-l', `!${ENFORCE_LABEL}`, '-o', fieldLines('.metadata.name'))}) || exit 1
-exempt=${quote(` ${exempt.join(' ')} `)}
-for name in $names; do
-  case $exempt in *" $name "*) continue ;; esac
-  echo "#/$name"
-  api -X PATCH -H 'Content-Type: application/merge-patch+json' -d ${patch} -D "$d/head" -o /dev/null \\
-    -w 'status %{http_code}\\n' "${urlOf('/api/v1/namespaces')}/$name?dryRun=All" || continue
-  tr -d '\\r' < "$d/head" | sed -n 's/^[Ww]arning: 299 - "\\(.*\\)"$/warning \\1/p'
-  ! grep -q '${VIOLATED}' "$d/head" ||
-    ${kubectl(IN_TIME, 'get', 'pods', '-o', fieldLines(...POD_FIELDS), '-n')} "$name" | sed 's/^/pod /'
-done`;
-  return sectionScript([{ name: 'namespaces', shell }], `${API_ACCESS}\n${OWN_API_SERVER}`);
+export const NAMESPACES_WITHOUT_LEVEL: ApiList<string> = {
+  path: '/api/v1/namespaces',
+  labels: `!${ENFORCE_LABEL}`,
+  isMetadata: true,
+  keep: ({ metadata: { name } }: Named) => (/^[a-z\d-]{1,63}$/.test(name) ? [name] : []),
+};
+
+/** A dry run of the label answers with warnings about the pods. It is silent if the level is already in effect. */
+export const levelTrial = (namespace: string, level: PodSecurityStandard): ApiCall => ({
+  path: `/api/v1/namespaces/${namespace}`,
+  dryRun: { method: 'PATCH', type: 'merge-patch+json', body: { metadata: { labels: { [ENFORCE_LABEL]: level } } } },
+});
+
+export const hasViolations = ({ warnings = [] }: ApiReply): boolean => warnings.some((text) => text.includes(VIOLATED));
+
+/** The workload of each pod. Empty for a pod without a controller. */
+export const podOwnersIn = (namespace: string): ApiList<readonly [pod: string, owner: string]> => ({
+  path: `/api/v1/namespaces/${namespace}/pods`,
+  isMetadata: true,
+  keep: (pod: Named) => [[pod.metadata.name, ownerOf(pod)]],
+});
+
+function ownerOf({ metadata: { ownerReferences, labels } }: Named): string {
+  const owner = ownerReferences?.find(({ controller }) => controller === true);
+  if (owner === undefined) return '';
+  const end = `-${labels?.['pod-template-hash'] ?? ''}`;
+  const isOfDeployment = owner.kind === 'ReplicaSet' && owner.name.endsWith(end);
+  return isOfDeployment ? `Deployment ${owner.name.slice(0, -end.length)}` : `${owner.kind} ${owner.name}`;
 }
 
 export interface NamespaceVerdict {
@@ -47,40 +50,23 @@ export interface NamespaceVerdict {
   readonly unchecked?: string;
 }
 
-export function parsePodSecurity(answer: string): Fact<readonly NamespaceVerdict[]> {
-  const sections = sectionsOf(answer);
-  const why = whyUnanswered(sections, ['namespaces']);
-  if (why !== undefined) return unknown(why);
-  const blocks = blocksOf(sections.get('namespaces') ?? '').filter(([name]) => /^\/[a-z\d-]{1,63}$/.test(name));
-  return known(blocks.map(([name, block]) => verdictOf(name.slice(1), linesOf(block))));
-}
-
-function verdictOf(namespace: string, lines: readonly string[]): NamespaceVerdict {
-  const all = (word: string): readonly string[] =>
-    lines.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1));
-  const [status] = all('status');
-  if (status === '404') return { namespace, rejected: [] };
-  if (status !== '200') {
-    const unchecked = /^[1-5]\d\d$/.test(status ?? '') ? `the dry run failed with status ${status}` : 'no answer';
-    return { namespace, rejected: [], unchecked };
-  }
-  const warnings = all('warning');
+/** From the reply to `levelTrial`, and the items of `podOwnersIn`. */
+export function verdictOf(
+  namespace: string,
+  { status, warnings = [] }: ApiReply,
+  owners: ReadonlyMap<string, string>,
+): NamespaceVerdict {
+  if (status === NOT_FOUND) return { namespace, rejected: [] };
+  if (status !== OK)
+    return {
+      namespace,
+      rejected: [],
+      unchecked: status === 0 ? 'no answer' : `the dry run failed with status ${status}`,
+    };
   const first = warnings.findIndex((warning) => warning.includes(VIOLATED));
-  const owners = ownersIn(all('pod'));
   const rejected = first < 0 ? [] : warnings.slice(first + 1).flatMap((warning) => rejectionOf(warning, owners));
   const unchecked = warnings.find((warning) => CUT_SHORT.test(warning));
   return { namespace, rejected, ...(unchecked !== undefined && { unchecked: plainLine(unchecked) }) };
-}
-
-/** The workload of each pod. Empty for a pod without a controller. */
-function ownersIn(lines: readonly string[]): ReadonlyMap<string, string> {
-  const entries = lines.map((line): readonly [string, string] => {
-    const [pod = '', kind = '', name = '', hash = ''] = fieldsOf(line, POD_FIELDS.length);
-    if (kind === 'ReplicaSet' && name.endsWith(`-${hash}`))
-      return [pod, `Deployment ${name.slice(0, -hash.length - 1)}`];
-    return [pod, kind === '' ? '' : `${kind} ${name}`];
-  });
-  return new Map(entries);
 }
 
 function rejectionOf(warning: string, owners: ReadonlyMap<string, string>): readonly string[] {

@@ -26,10 +26,6 @@ kw_pids() {
   done
   return 0
 }
-kubectl() {
-  own=$(sed -n 's/^ *server: *//p' /etc/kubernetes/controller-manager.conf 2>/dev/null | head -n 1)
-  if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; else command kubectl "$@"; fi
-}
 runtime=/proc/$(systemctl show -p MainPID --value containerd.service)/exe
 ctl=$(command -v etcdctl)
 for p in $(kw_pids etcd); do [ -n "$ctl" ] || ctl=/proc/$p/root/usr/local/bin/etcdctl; done
@@ -117,15 +113,11 @@ kw_describe "$@" || kw_describe "$@" || exit 1
 ) > "$d/health" 2> "$d/health.error" </dev/null; echo $? > "$d/health.exit" ) &
 ( ( if [ -n "$ctl" ]; then "$ctl" --endpoints=https://10.0.0.11:6443 --cacert=/etc/kubernetes/file --cert=/etc/kubernetes/file --key=/etc/kubernetes/file --command-timeout=$((5 * ${KW_FACTOR:-1}))s -w json endpoint status --cluster; else gateway_status; fi
 ) > "$d/status" 2> "$d/status.error" </dev/null; echo $? > "$d/status.exit" ) &
-( ( kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((10 * ${KW_FACTOR:-1}))s -n kube-system get services -l k8s-app=kube-dns -o 'jsonpath={range .items[*]}{.spec.clusterIP}{"\n"}{end}'
-) > "$d/dns" 2> "$d/dns.error" </dev/null; echo $? > "$d/dns.exit" ) &
-( ( kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((10 * ${KW_FACTOR:-1}))s -n kube-system get configmaps calico-config cilium-config --ignore-not-found -o 'jsonpath={..etcd_endpoints}{..etcd-config}'
-) > "$d/plugin" 2> "$d/plugin.error" </dev/null; echo $? > "$d/plugin.exit" ) &
 wait
 
 wait
 printf '{'
-for f in texts public processes runtime defaults settings members health status dns plugin; do
+for f in texts public processes runtime defaults settings members health status; do
   { read -r x < "$d/$f.exit"; } 2>/dev/null && printf '"%s.exit":%s,' "$f" "$x"
   [ ! -s "$d/$f.error" ] || { printf '"%s.error":"' "$f"; tail -c 2000 "$d/$f.error" | base64 -w0; printf '",'; }
 done
@@ -134,7 +126,7 @@ printf '"packed":"'
 read -r kw_mark < /proc/sys/kernel/random/uuid || exit 1
 echo "$kw_mark"
 set --
-for f in texts public processes runtime defaults settings members health status dns plugin; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
+for f in texts public processes runtime defaults settings members health status; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
 exec cat "$@"
 } 2>/dev/null </dev/null | base64 -w0
 printf '"'

@@ -37,32 +37,13 @@ done'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail 
 ) > "$d/sockets" 2> "$d/sockets.error" </dev/null; echo $? > "$d/sockets.exit" ) &
 ( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c 'grep -HsoE -e '\''--[a-z][a-z0-9-]+'\'' /etc/default/kubelet /etc/sysconfig/kubelet /var/lib/kubelet/kubeadm-flags.env /etc/systemd/system/kubelet.service.d/*.conf'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
 ) > "$d/kubeletflags" 2> "$d/kubeletflags.error" </dev/null; echo $? > "$d/kubeletflags.exit" ) &
-( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '[ -f /etc/kubernetes/admin.conf ] || exit 0
-kubectl() {
-  own=$(sed -n '\''s/^ *server: *//p'\'' /etc/kubernetes/controller-manager.conf 2>/dev/null | head -n 1)
-  if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; else command kubectl "$@"; fi
-}
-{ kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((4 * ${KW_FACTOR:-1}))s get events -A --field-selector type=Warning -o '\''go-template={{range .items}}{{if .series}}{{.series.lastObservedTime}}{{else}}{{or .lastTimestamp .eventTime .metadata.creationTimestamp}}{{end}}|{{.involvedObject.kind}}/{{.involvedObject.name}}|{{.reason}}|{{printf "%.900q" .message}}{{"\n"}}{{end}}'\'' || echo '\''kubewright: no answer'\'' >&2; } | awk -F'\''|'\'' -v since="$(date -u -d '\''-5 min'\'' +%Y-%m-%dT%H:%M:%SZ)" '\''$1 >= since'\'' | sort | tail -n 40'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
-) > "$d/warnings" 2> "$d/warnings.error" </dev/null; echo $? > "$d/warnings.exit" ) &
-( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '[ -f /etc/kubernetes/admin.conf ] || exit 0
-kubectl() {
-  own=$(sed -n '\''s/^ *server: *//p'\'' /etc/kubernetes/controller-manager.conf 2>/dev/null | head -n 1)
-  if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; else command kubectl "$@"; fi
-}
-{ kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((4 * ${KW_FACTOR:-1}))s get events --namespace=kube-system --field-selector type=Warning -o '\''go-template={{range .items}}{{if .series}}{{.series.lastObservedTime}}{{else}}{{or .lastTimestamp .eventTime .metadata.creationTimestamp}}{{end}}|{{.involvedObject.kind}}/{{.involvedObject.name}}|{{.reason}}|{{printf "%.900q" .message}}{{"\n"}}{{end}}'\'' || echo '\''kubewright: no answer'\'' >&2; } | awk -F'\''|'\'' -v since="$(date -u -d '\''-5 min'\'' +%Y-%m-%dT%H:%M:%SZ)" '\''$1 >= since'\'' | sort | tail -n 40'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
-) > "$d/systemwarnings" 2> "$d/systemwarnings.error" </dev/null; echo $? > "$d/systemwarnings.exit" ) &
-( ( { timeout -k 1 $((6 * ${KW_FACTOR:-1})) sh -c '[ -f /etc/kubernetes/admin.conf ] || exit 0
-kubectl() {
-  own=$(sed -n '\''s/^ *server: *//p'\'' /etc/kubernetes/controller-manager.conf 2>/dev/null | head -n 1)
-  if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; else command kubectl "$@"; fi
-}
-{ kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --request-timeout=$((4 * ${KW_FACTOR:-1}))s get nodes -o '\''go-template={{range .items}}{{$node := .metadata.name}}{{range .status.conditions}}{{if ne .status (or (and (eq .type "Ready") "True") "False")}}{{$node}}|{{.type}}|{{.reason}}|{{printf "%.500q" .message}}{{"\n"}}{{end}}{{end}}{{end}}'\'' || echo '\''kubewright: no answer'\'' >&2; } | head -n 100'; case $? in 124 | 137) echo 'kubewright: no answer' >&2 ;; esac; } | tail -c 24000
-) > "$d/conditions" 2> "$d/conditions.error" </dev/null; echo $? > "$d/conditions.exit" ) &
+( ( date -u -d '-5 min' +%Y-%m-%dT%H:%M:%SZ
+) > "$d/since" 2> "$d/since.error" </dev/null; echo $? > "$d/since.exit" ) &
 wait
 
 wait
 printf '{'
-for f in services kubeletlog runtimelog containers disks inodes sockets kubeletflags warnings systemwarnings conditions; do
+for f in services kubeletlog runtimelog containers disks inodes sockets kubeletflags since; do
   { read -r x < "$d/$f.exit"; } 2>/dev/null && printf '"%s.exit":%s,' "$f" "$x"
   [ ! -s "$d/$f.error" ] || { printf '"%s.error":"' "$f"; tail -c 2000 "$d/$f.error" | base64 -w0; printf '",'; }
 done
@@ -71,7 +52,7 @@ printf '"packed":"'
 read -r kw_mark < /proc/sys/kernel/random/uuid || exit 1
 echo "$kw_mark"
 set --
-for f in services kubeletlog runtimelog containers disks inodes sockets kubeletflags warnings systemwarnings conditions; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
+for f in services kubeletlog runtimelog containers disks inodes sockets kubeletflags since; do printf '\n%s %s\n' "$kw_mark" "$f" > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
 exec cat "$@"
 } 2>/dev/null </dev/null | base64 -w0
 printf '"'

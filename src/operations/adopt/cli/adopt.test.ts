@@ -19,7 +19,6 @@ import { encryptLikeKubespray } from '../testing/foreign-world.ts';
 import { verbs } from '../../../app/verbs.ts';
 import { planCluster } from '../../../app/deploy/plan-cluster.ts';
 import { imported } from '../../import/testing/import-bench.ts';
-import { installedNamesScript } from '../facts/installed-objects.ts';
 
 vi.setConfig({ testTimeout: 300_000 });
 
@@ -136,11 +135,6 @@ it('checks a cluster with etcd on other machines, moves it only with consent, fi
   expect(said).toMatch(/when your workloads are healthy\n[^]*stop etcd on the machine of etcd1[^]*exit 0$/);
   expect(ended(await adopt(world, '-f', file, '--hand-over'))).toMatch(/adopt --finish first[^]*exit 5$/);
   expect(ended(await adopt(world, '-f', file, '--finish', '--yes'))).toMatch(/--hand-over[^]*exit 0$/);
-  const noObjects = JSON.stringify({ 'installed-names': '', 'installed-names.exit': 0 });
-  world.disguise = (host) => ({
-    ...host,
-    read: async (script, options) => (script === installedNamesScript() ? noObjects : host.read(script, options)),
-  });
   for (const flag of ['--yes', '--write-only'])
     expect(ended(await adopt(world, '-f', file, '--hand-over', '--no-verify', flag))).toMatch(
       /stays yours: the network[^]*exit 0$/,

@@ -1,10 +1,9 @@
-import { linesOf, sectionsOf, unreadable } from '../../../facts/observe/sections.ts';
-import { sectionScript, whyUnanswered } from '../../../facts/section-script.ts';
-import { below, CRD, itemsOf, type ApiObject } from '../../../model/api-object.ts';
+import type { ApiList, Named } from '../../../facts/api/api-lists.ts';
+import { whyFailed } from '../../../facts/api/api-reads.ts';
+import { unreadable } from '../../../facts/observe/sections.ts';
+import { below, CRD, type ApiObject } from '../../../model/api-object.ts';
 import type { ObjectRef } from '../../../model/part-lists.ts';
-import { API_ACCESS, apiList } from '../../../shell/api-requests.ts';
-import { kubectl, OWN_API_SERVER } from '../../../shell/kubectl.ts';
-import { timeFlag } from '../../../shell/time-limit.ts';
+import type { ApiReply } from '../../../shell/api-call.ts';
 
 const RBAC = 'rbac.authorization.k8s.io/v1';
 
@@ -24,57 +23,33 @@ const KINDS: readonly (readonly [apiVersion: string, kind: string])[] = [
   [RBAC, 'RoleBinding'],
 ];
 
-const NAMES = 'installed-names';
-const OBJECTS = 'installed-objects';
+const USUAL_NAME = /^[a-z0-9][a-z0-9.:-]*$/;
+const pluralOf = (kind: string): string => `${kind.toLowerCase().replace(/y$/, 'ie')}s`;
 
-/** Lists the names of all objects of these kinds. With tables, their contents stay on the API server. */
-export function installedNamesScript(): string {
-  const kinds = KINDS.map(([apiVersion, kind]) => [kind, ...apiVersion.split('/').toReversed()])
-    .map((parts) => (parts.length === 2 ? parts[0] : parts.join('.')))
-    .join(',');
-  const list = kubectl(timeFlag('--request-timeout', 60), 'get', kinds, '-A', '--no-headers');
-  const shell = `${list} > "$d/table" && awk '{ print $1, $2 }' "$d/table"`;
-  return `${OWN_API_SERVER}\n${sectionScript([{ name: NAMES, shell }])}`;
+/** The names of all objects of these kinds, without unusual ones. */
+export const INSTALLED_LISTS: readonly ApiList<ObjectRef>[] = KINDS.map(([apiVersion, kind]) => ({
+  path: `/${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}/${pluralOf(kind)}`,
+  isMetadata: true,
+  keep: ({ metadata: { name, namespace } }: Named) =>
+    [name, namespace ?? name].every((word) => USUAL_NAME.test(word))
+      ? [{ apiVersion, kind, name, ...(namespace !== undefined && { namespace }) }]
+      : [],
+}));
+
+/** Throws `remote-failed` unless the reply has exactly the object that was asked for. */
+export function installedObjectIn(reply: ApiReply, { apiVersion, kind, name, namespace }: ObjectRef): ApiObject {
+  if (reply.status !== 200)
+    throw unreadable(`the installed add-ons could not be read: ${whyFailed(`the ${kind} ${name}`, reply)}`);
+  const item = jsonIn(reply.text);
+  const isOfKind = below(item, 'apiVersion') === apiVersion && below(item, 'kind') === kind;
+  const isNamed = below(item, 'metadata', 'name') === name && below(item, 'metadata', 'namespace') === namespace;
+  if (!isOfKind || !isNamed) throw unreadable(`the API server did not return the ${kind} ${name}`);
+  return item as ApiObject;
 }
 
-function outputOf(answer: string, section: string): string {
-  const sections = sectionsOf(answer);
-  const why = whyUnanswered(sections, [section]);
-  if (why !== undefined) throw unreadable(`the installed add-ons could not be read: ${why}`);
-  return sections.get(section) ?? '';
-}
-
-/** `kube-system daemonset.apps/calico-node`, or a name without a namespace and then another column. */
-const ROW = /^(?:([a-z0-9-]+) )?([a-z]+)[a-z0-9.]*\/([a-z0-9][a-z0-9.:-]*)(?: |$)/;
-
-/** Leaves out unusual names. Throws `remote-failed`. */
-export function parseInstalledNames(answer: string): readonly ObjectRef[] {
-  return linesOf(outputOf(answer, NAMES)).flatMap((line) => {
-    const [, namespace, word, name = ''] = ROW.exec(line) ?? [];
-    const matching = KINDS.filter(([, kind]) => kind.toLowerCase() === word);
-    return matching.map(([apiVersion, kind]) => ({ apiVersion, kind, name, ...(namespace && { namespace }) }));
-  });
-}
-
-export function installedObjectsScript(paths: readonly string[]): string {
-  return sectionScript([{ name: OBJECTS, shell: apiList(...paths) }], API_ACCESS);
-}
-
-/** Throws `remote-failed` unless the answer has exactly the objects that were asked for. */
-export function parseInstalledObjects(answer: string, refs: readonly ObjectRef[]): readonly ApiObject[] {
-  const items = itemsIn(outputOf(answer, OBJECTS));
-  return refs.map(({ apiVersion, kind, name, namespace }, index) => {
-    const item = items[index];
-    const isOfKind = below(item, 'apiVersion') === apiVersion && below(item, 'kind') === kind;
-    const isNamed = below(item, 'metadata', 'name') === name && below(item, 'metadata', 'namespace') === namespace;
-    if (!isOfKind || !isNamed) throw unreadable(`the API server did not return the ${kind} ${name}`);
-    return item as ApiObject;
-  });
-}
-
-function itemsIn(text: string): readonly unknown[] {
+function jsonIn(text: string): unknown {
   try {
-    return itemsOf(below(JSON.parse(text), 'items'));
+    return JSON.parse(text);
   } catch {
     throw unreadable('the installed objects are not JSON');
   }

@@ -1,11 +1,13 @@
+import pLimit from 'p-limit';
 import { recordedRefs, type AddonRecords } from '../../../../addons/facts/addon-records.ts';
 import { releaseKey, type LiveAddons, type ReleaseName } from '../../../../addons/facts/live-addons.ts';
 import { parseRevisions, releaseManifestsScript } from '../../../../addons/facts/release-manifests.ts';
 import { managersOf } from '../../../../addons/run/field-sets.ts';
 import { readLive } from '../../../../addons/run/read-addons.ts';
-import { askNode } from '../../../../app/fleet/ask-node.ts';
+import { ApiReader } from '../../../../app/fleet/api-reader.ts';
+import { askNode, type AskedHost } from '../../../../app/fleet/ask-node.ts';
+import { unreadable } from '../../../../facts/observe/sections.ts';
 import type { Question } from '../../../../facts/question.ts';
-import type { Host } from '../../../../hosts/host.ts';
 import { apiPathIn } from '../../../../model/api-kinds.ts';
 import {
   below,
@@ -19,12 +21,7 @@ import {
 } from '../../../../model/api-object.ts';
 import type { ObjectRef } from '../../../../model/part-lists.ts';
 import { isClusterName } from '../../../../spec/value-forms.ts';
-import {
-  installedNamesScript,
-  installedObjectsScript,
-  parseInstalledNames,
-  parseInstalledObjects,
-} from '../../facts/installed-objects.ts';
+import { INSTALLED_LISTS, installedObjectIn } from '../../facts/installed-objects.ts';
 import { isMainWorkload, isManifestOf, KNOWN_ADDONS, type KnownAddon } from './known-addons.ts';
 
 /** An add-on in the cluster that can become an entry. */
@@ -43,27 +40,17 @@ export interface Inventory {
   readonly staying: readonly string[];
 }
 
-type Read = <T>(question: Question<T>) => Promise<T>;
+interface Asking {
+  readonly host: AskedHost;
+  readonly signal: AbortSignal;
+}
 
 const TIMEOUT_MS = 120_000;
+const OBJECTS_AT_ONCE = 10;
 const OF_GITOPS = /^(argocd|kustomize-controller$|helm-controller$)/;
 /** Where Kubespray puts its optional applications. */
 const SYSTEM_NAMESPACES =
   /^(kube-system|metallb-system|cert-manager|ingress-nginx|local-path-storage|node-feature-discovery|argocd)$/;
-
-const namesQuestion = (): Question<readonly ObjectRef[]> => ({
-  id: 'installed-names',
-  script: installedNamesScript(),
-  parse: parseInstalledNames,
-  timeoutMs: TIMEOUT_MS,
-});
-
-const objectsQuestion = (refs: readonly ObjectRef[], paths: readonly string[]): Question<readonly ApiObject[]> => ({
-  id: 'installed-objects',
-  script: installedObjectsScript(paths),
-  parse: (answer) => parseInstalledObjects(answer, refs),
-  timeoutMs: TIMEOUT_MS,
-});
 
 const revisionsQuestion = (releases: readonly ReleaseName[]): Question<readonly (readonly unknown[])[]> => ({
   id: 'release-manifests',
@@ -73,22 +60,18 @@ const revisionsQuestion = (releases: readonly ReleaseName[]): Question<readonly 
 });
 
 /** Finds the add-ons of the old tool, also those that are handed over already. Changes nothing. */
-export async function findInstalled(
-  host: Pick<Host, 'read'>,
-  records: AddonRecords,
-  signal: AbortSignal,
-): Promise<Inventory> {
-  const read: Read = (question) => askNode(host, question, signal);
+export async function findInstalled(host: AskedHost, records: AddonRecords, signal: AbortSignal): Promise<Inventory> {
+  const asking = { host, signal };
   const live = await readLive(host, { entries: [], records: {} }, signal);
-  const refs = await read(namesQuestion());
-  const objects = (await readCandidates(refs, live, read)).filter((object) => !hasController(object));
+  const refs = await readNames(asking);
+  const objects = (await readCandidates(refs, live, asking)).filter((object) => !hasController(object));
   const owners = new Map(
     Object.entries(records).flatMap(([name, record]) => recordedRefs(record).map((ref) => [identityOf(ref), name])),
   );
   const installed: Installed[] = [];
   for (const known of KNOWN_ADDONS) {
     const free = objects.filter((object) => (owners.get(identityOf(refOf(object))) ?? known.name) === known.name);
-    const found = asManifests(known, free) ?? (await asRelease(known, objects, live, read));
+    const found = asManifests(known, free) ?? (await asRelease(known, objects, live, asking));
     if (found !== undefined) installed.push(found);
   }
   const taken = new Set([
@@ -99,7 +82,7 @@ export async function findInstalled(
   const workloads = refs.filter(
     (ref) => isWorkload(ref) && SYSTEM_NAMESPACES.test(ref.namespace ?? '') && !taken.has(identityOf(ref)),
   );
-  const others = await readObjects(workloads, live, read);
+  const others = await readObjects(workloads, live, asking);
   const releases = [...live.releases].filter(([key, { isOwn }]) => !isOwn && !installed.map(releaseKey).includes(key));
   const staying = [
     ...releases.map(([key]) => `the release ${key}`),
@@ -113,20 +96,28 @@ export async function findInstalled(
 
 const identitiesOf = ({ objects }: Installed): readonly string[] => objects.map(refOf).map(identityOf);
 
-function readCandidates(refs: readonly ObjectRef[], live: LiveAddons, read: Read): Promise<readonly ApiObject[]> {
+function readCandidates(refs: readonly ObjectRef[], live: LiveAddons, asking: Asking): Promise<readonly ApiObject[]> {
   const present = KNOWN_ADDONS.filter((known) => refs.some((ref) => isMainWorkload(known, ref)));
   const wanted = refs.filter((ref) => present.some((known) => isMainWorkload(known, ref) || isManifestOf(known, ref)));
-  return readObjects(wanted, live, read);
+  return readObjects(wanted, live, asking);
+}
+
+async function readNames({ host, signal }: Asking): Promise<readonly ObjectRef[]> {
+  using reader = new ApiReader(host, { topic: { id: 'installed-names' }, signal, timeoutMs: TIMEOUT_MS });
+  return (await Promise.all(INSTALLED_LISTS.map((list) => reader.list(list)))).flat();
 }
 
 async function readObjects(
   refs: readonly ObjectRef[],
   { kinds }: LiveAddons,
-  read: Read,
+  { host, signal }: Asking,
 ): Promise<readonly ApiObject[]> {
-  if (refs.length === 0) return [];
-  const paths = refs.flatMap((ref) => apiPathIn(kinds, ref) ?? []);
-  return read(objectsQuestion(refs, paths));
+  using reader = new ApiReader(host, { topic: { id: 'installed-objects' }, signal, timeoutMs: TIMEOUT_MS });
+  return await pLimit(OBJECTS_AT_ONCE).map(refs, async (ref) => {
+    const path = apiPathIn(kinds, ref);
+    if (path === undefined) throw unreadable(`the API server does not serve the kind ${ref.kind}`);
+    return installedObjectIn(await reader.get({ path }), ref);
+  });
 }
 
 /** An operator, Argo CD or Flux would undo the changes of kubewright. */
@@ -154,13 +145,13 @@ async function asRelease(
   known: KnownAddon,
   all: readonly ApiObject[],
   { releases }: LiveAddons,
-  read: Read,
+  asking: Asking,
 ): Promise<Installed | undefined> {
   const workload = all.find((object) => isMainWorkload(known, refOf(object)) && releaseOf(object) !== undefined);
   const release = workload && releaseOf(workload);
   if (known.chart === undefined || workload === undefined || release === undefined) return undefined;
   if (!releases.has(releaseKey(release)) || ![release.name, release.namespace].every(isClusterName)) return undefined;
-  const [revisions = []] = await read(revisionsQuestion([release]));
+  const [revisions = []] = await askNode(asking.host, revisionsQuestion([release]), asking.signal);
   const revision = revisions.find((each) => below(each, 'info', 'status') === 'deployed') ?? revisions.at(-1);
   if (below(revision, 'chart', 'metadata', 'name') !== known.chart.chart) return undefined;
   return { known, ...release, workload, objects: [], revision };

@@ -18,6 +18,7 @@ import { DraftBoard } from '../../../../planners/board/draft-board.ts';
 import { draftHandOver, type HandOverDraft } from './draft-hand-over.ts';
 import { findInstalled } from './find-installed.ts';
 import { HandOverFiles, secretsFolderOf } from './hand-over-files.ts';
+import { clusterHost } from '../../../../app/fleet/api-servers.ts';
 
 export interface HandOverRequest extends DeployRequest {
   /** The plan has no steps. */
@@ -81,7 +82,7 @@ async function lookAndDraft(
           ? 'run kubewright adopt --finish first'
           : 'if another tool made this cluster, run kubewright adopt, then kubewright adopt --finish',
     });
-  const host = context.fleet.get(facts.via);
+  const host = clusterHost(context.fleet, snapshot);
   if (host === undefined) throw new AppError('internal', `${facts.via} has answered, but is not in the fleet`);
   context.onProgress('reading the installed add-ons');
   const records = facts.addonRecords ?? {};
