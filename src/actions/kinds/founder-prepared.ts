@@ -7,7 +7,7 @@ import { ENCRYPTION_CONFIG, INIT_MARK } from '../../shell/remote-paths.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { doneIf, inputsOf, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
-import { writeMarkShell } from './founding-shell.ts';
+import { syncShell, writeMarkShell } from './founding-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 
@@ -25,9 +25,6 @@ const textOf = ({ members, fixed }: FounderPreparedAction): string =>
   foundingText({ stage: 'prepared', members, fixed });
 
 const ENCRYPTION_DIR = ENCRYPTION_CONFIG.slice(0, ENCRYPTION_CONFIG.lastIndexOf('/'));
-const SYNC_KEYS = `for folder in ${KUBERNETES_DIR} ${ENCRYPTION_DIR}; do
-  [ ! -d "$folder" ] || find "$folder/" \\( -type f -o -type d \\) -exec sync {} +
-done`;
 
 export const founderPreparedKind: Kind<FounderPreparedAction> = {
   words: ({ node }) => `run kubeadm's checks on ${node}, and record that it can start`,
@@ -42,7 +39,7 @@ export const founderPreparedKind: Kind<FounderPreparedAction> = {
     shell: [
       kubeadmConfigShell(action.config),
       `${CLEAN_ENVIRONMENT} kubeadm init phase preflight --config "$KW_IN/kubeadm.yaml"`,
-      SYNC_KEYS,
+      syncShell(KUBERNETES_DIR, ENCRYPTION_DIR),
       writeMarkShell(command('printf', '%s', textOf(action))),
     ].join('\n'),
     inputs: inputsOf(action.config),

@@ -7,6 +7,11 @@ export const writeMarkShell = (print: string): string =>
   `${print} > "$KW_IN/new"; cp "$KW_IN/new" ${INIT_MARK}.new; sync ${INIT_MARK}.new
 mv -f ${INIT_MARK}.new ${INIT_MARK}; sync ${STATE_DIR}`;
 
+/** Writes files, and folders with all their content, through to the disk. It skips paths that do not exist. */
+export const syncShell = (...paths: readonly string[]): string =>
+  `set --; for path in ${paths.join(' ')}; do [ ! -e "$path" ] || set -- "$@" "$path"; done
+[ "$#" = 0 ] || find -H "$@" \\( -type f -o -type d \\) -exec sync {} +`;
+
 /** Certificates that kubeadm issues for one node. The peer certificate of etcd may be kubewright's. */
 const ISSUED = [
   'apiserver',

@@ -13,6 +13,7 @@ import {
   KUBELET_CONF,
   KUBELET_CONFIG,
   KUBELET_FLAGS,
+  KUBERNETES_DIR,
   MANIFESTS_DIR,
   SUPER_ADMIN_CONF,
   manifestPath,
@@ -29,7 +30,7 @@ import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { DRIFTED_EXIT, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { predictedNode, withHost } from '../predict.ts';
 import { AWAIT_SIGNATURE } from './await-signature-shell.ts';
-import { COMMIT_FOUNDER_SHELL, EXPECT_UNSTARTED_SHELL } from './founding-shell.ts';
+import { COMMIT_FOUNDER_SHELL, EXPECT_UNSTARTED_SHELL, syncShell } from './founding-shell.ts';
 import { joinPatchesShell, MEMBER_PATCHES, memberPatchesShell } from './member-patches-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
 import { repeatJoin } from './repeat-join-shell.ts';
@@ -183,6 +184,9 @@ const setDnsImage = (image: string): string =>
 const markShell = (mark: string): string =>
   `${command('kw_ledger', mark, 'mark')}\n: > ${mark}\nsync ${mark} ${mark.slice(0, mark.lastIndexOf('/'))}`;
 
+/** kubeadm syncs nothing. After a power cut, a node without the mark could have empty manifests and certificates. */
+const SYNC_RESULTS = syncShell(KUBERNETES_DIR, KUBELET_FLAGS, '/var/lib/kubelet/*.yaml', '/var/lib/kubelet/pki');
+
 function kubeadmScript(
   verb: keyof typeof COMMANDS,
   config: Content,
@@ -196,6 +200,7 @@ function kubeadmScript(
       ...meanwhile,
       COMMANDS[verb],
       ...after,
+      SYNC_RESULTS,
       // From now on, the ledger identifies the cluster by its CA.
       'kw_claim',
       `rm -f ${mark}\nsync ${mark.slice(0, mark.lastIndexOf('/'))}`,
