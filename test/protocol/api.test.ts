@@ -1,7 +1,7 @@
 // The API client through the real ssh and openssl, against a server in this process.
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createSecureServer, type Http2ServerRequest, type Http2ServerResponse, type Http2Session } from 'node:http2';
 import { createServer as createHttp1Server } from 'node:https';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
@@ -137,7 +137,8 @@ test.each([
   ['with a password', 'printf %s "$3" >&2; read -r word; [ "$word" = right ] || exit 1; shift 4', 'right'],
 ])('works behind a bastion, and through sudo %s', async (_how, sudo, sudoPassword) => {
   program(bench.root, 'sudo', `#!/bin/sh\n${sudo}; exec "$@"\n`);
-  const [hostKey, id] = [`bastion-key-${sudo.length}`, `bastion-id-${sudo.length}`].map(file) as [string, string];
+  const folder = mkdtempSync(file('bastion-'));
+  const [hostKey, id] = [join(folder, 'host-key'), join(folder, 'id')];
   const [hostPublicKey, authorizedKey] = [makeKey(hostKey), makeKey(id)];
   const keys = { authorizedKey, hostKey: readFileSync(hostKey, 'utf8') };
   const bastion = await startSshTestServer({ ...keys, path: hostLayout.path });

@@ -50,10 +50,10 @@ import { refuseDisputed } from '../../app/refusals/refuse-disputed.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { admissionPaths } from '../plan/admission-files.ts';
 
-const surveyQuestion = (request: SurveyRequest): Question<Survey> => ({
+const surveyQuestion = (request: SurveyRequest, role: FoundNode['role']): Question<Survey> => ({
   id: 'adoption-survey',
   script: adoptionSurveyScript(request),
-  ...(request.etcd !== undefined && { reads: SURVEY_READS }),
+  ...(role === 'control-plane' && { reads: SURVEY_READS }),
   parse: parseSurvey,
   timeoutMs: 60_000,
   texts: [...SURVEYED_FILES, ...request.paths],
@@ -165,7 +165,7 @@ export async function surveyNodes(
       const [host, machine] = [hosts.get(toHostId(name)), fleet.get(toHostId(name))];
       if (host === undefined || machine === undefined) throw new AppError('internal', `${name} was not inspected`);
       const ask = async (request: SurveyRequest): Promise<FoundNode> => {
-        const survey = await askNode(machine, surveyQuestion(request), signal);
+        const survey = await askNode(machine, surveyQuestion(request, role), signal);
         return { name, role, pool, address: address.openFor(name), host, survey };
       };
       const request = requestFor(host);

@@ -1,9 +1,11 @@
 // src/sim/hung-api-server.test.ts has whole commands, and test/protocol/api.test.ts real connections.
+import { once } from 'node:events';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { AppError } from '../../errors/app-error.ts';
 import type { ApiList, Named } from '../../facts/api/api-lists.ts';
 import type { Question } from '../../facts/question.ts';
 import type { Host } from '../../hosts/host.ts';
+import { StallWatch } from '../../hosts/stall-watch.ts';
 import type { ApiCall, ApiReply } from '../../shell/api-call.ts';
 import { readLists } from '../look/read-lists.ts';
 import { tryCalls } from '../refusals/try-calls.ts';
@@ -97,8 +99,13 @@ it.each([LATE, { status: 500, text: 'failed calling webhook' }, { status: 403, t
 it('the next server gets the whole time for dry runs', async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const silent: Server = (_path, timeoutMs) => new Promise((resolve) => setTimeout(resolve, timeoutMs, LATE));
-  const slow: Server = () => new Promise((resolve) => setTimeout(resolve, 4000, FINE));
+  const after = async (ms: number, reply: ApiReply): Promise<ApiReply> => {
+    using watch = new StallWatch(ms);
+    await once(watch.signal, 'abort');
+    return reply;
+  };
+  const silent: Server = (_path, timeoutMs) => after(timeoutMs, LATE);
+  const slow: Server = () => after(4000, FINE);
   const onlyTen = (): Server => {
     let left = 10;
     return (path, timeoutMs) => ((left -= 1) >= 0 ? FINE : silent(path, timeoutMs));
