@@ -130,12 +130,15 @@ function initContainers(images: Release['images']) {
 const INSTALL_HOLD = text`plugin=/opt/cni/bin/${HOLD_PLUGIN}; cp -f /etc/kube-flannel/hold $plugin.new; \
 chmod 755 $plugin.new; mv -f $plugin.new $plugin; `;
 
+/** The configuration makes the node Ready. A pod that starts before flanneld is done tries again only after 10 s. */
+const AWAIT_SUBNET = constant("trap 'exit 0' TERM; until [ -e /run/flannel/subnet.env ]; do sleep 0.2; done; ");
+
 /**
- * Does the work of the init containers, right after flanneld has started. The kubelet needs over a second to continue
- * after each init container. The configuration also makes the node Ready, and pods that start before flanneld fail
- * their first try. A container of a DaemonSet may not end, so it then sleeps.
+ * Does the work of the init containers, next to flanneld. The kubelet needs over a second to continue after each init
+ * container. A container of a DaemonSet may not end, so it then sleeps.
  */
-function installer(images: Release['images'], holdsPods: boolean) {
+function installer(images: Release['images'], { holdsPods, isClosed }: Record<'holdsPods' | 'isClosed', boolean>) {
+  const [hold, wait] = [holdsPods ? INSTALL_HOLD : constant(''), isClosed ? AWAIT_SUBNET : constant('')];
   return {
     name: 'install-cni',
     image: images['flannel-cni-plugin'],
@@ -143,7 +146,7 @@ function installer(images: Release['images'], holdsPods: boolean) {
     command: [
       'sh',
       '-ec',
-      text`${holdsPods ? INSTALL_HOLD : constant('')}cp -f /flannel /opt/cni/bin/flannel; cp -f /etc/kube-flannel/cni-conf.json /etc/cni/net.d/10-flannel.conflist; \
+      text`${hold}cp -f /flannel /opt/cni/bin/flannel; ${wait}cp -f /etc/kube-flannel/cni-conf.json /etc/cni/net.d/10-flannel.conflist; \
 trap 'exit 0' TERM; sleep 2147483647 & wait`,
     ],
     resources: { requests: { cpu: '50m' } },
@@ -151,6 +154,7 @@ trap 'exit 0' TERM; sleep 2147483647 & wait`,
       { name: 'cni-plugin', mountPath: '/opt/cni/bin' },
       { name: 'cni', mountPath: '/etc/cni/net.d' },
       { name: 'flannel-cfg', mountPath: '/etc/kube-flannel/' },
+      ...(isClosed ? ([{ name: 'run', mountPath: '/run/flannel', readOnly: true }] as const) : []),
     ],
   } as const;
 }
@@ -220,7 +224,7 @@ function daemonSet(
                 { name: 'xtables-lock', mountPath: '/run/xtables.lock' },
               ],
             },
-            ...(isQuick ? [installer(images, holdsPods)] : []),
+            ...(isQuick ? [installer(images, { holdsPods, isClosed })] : []),
           ],
           volumes: [
             hostPath('run', '/run/flannel'),
