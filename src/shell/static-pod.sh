@@ -1,6 +1,5 @@
 # Restarts a component of the control plane, and waits for it. NAME is its program, such as `kube-apiserver`.
-# - `kw_stop_pod NAME`: ends its containers, if it can. The kubelet starts them again. It would take an ended container
-#   for a crash, and double its pause each time, up to five minutes (`doBackOff`). So they are removed, but not their logs.
+# - `kw_stop_pod NAME`: ends its containers, if it can. The kubelet starts them again.
 # - `kw_note_pod NAME`: its present processes no longer count. Call it before anything else ends them.
 # - `kw_count_ends NAME`: the next wait fails as soon as new containers keep ending. Only for a component that has no
 #   other reason to end meanwhile.
@@ -16,10 +15,8 @@ MOST_ENDS=2
 kw_note_pod() { kw_old_pids="${kw_old_pids:-} $(kw_pids "$1")"; }
 kw_stop_pod() {
   kw_note_pod "$1"
-  containers=$(crictl ps -a -q --name "^$1$") || containers=
-  [ -n "$containers" ] || return 0
-  crictl stop --timeout "$GRACE_SECONDS" $containers > /dev/null || :
-  crictl rm --keep-logs $containers > /dev/null 2>&1 || :
+  containers=$(crictl ps -q --name "^$1$") || containers=
+  [ -z "$containers" ] || crictl stop --timeout "$GRACE_SECONDS" $containers > /dev/null || :
 }
 kw_count_ends() { kw_seen=$(crictl ps -a -q --name "^$1$") || :; kw_ends=0 kw_last_end=; }
 kw_keeps_ending() {

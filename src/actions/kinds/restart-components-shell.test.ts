@@ -28,7 +28,7 @@ function callsOf(unless?: string): readonly string[] {
 }
 
 const stopping = (name: string): readonly string[] => [
-  `stop --timeout 30 ${name}-ended ${name}`,
+  `stop --timeout 30 ${name}`,
   `rm --keep-logs ${name}-ended ${name}`,
 ];
 

@@ -20,6 +20,16 @@ interface Restart {
 const API_SERVER = 'kube-apiserver';
 
 /**
+ * The kubelet takes an ended container for a crash, and doubles its pause each time, up to five minutes (`doBackOff`).
+ * It counts only containers that still exist. Their logs stay.
+ */
+const RESTART_POD = `kw_restart_pod() {
+  earlier=$(crictl ps -a -q --name "^$1$") || earlier=
+  kw_stop_pod "$1"
+  [ -z "$earlier" ] || crictl rm --keep-logs $earlier > /dev/null 2>&1 || :
+}`;
+
+/**
  * Restarts components in their order, each when the one before it is ready. Needs `STATIC_POD_SHELL`.
  *
  * The API server ends first, so that it leaves the service `kubernetes` while its etcd still answers. etcd then has no
@@ -30,8 +40,9 @@ export function restartComponentsShell(
   { what, unless, checks = {} }: Restart,
 ): readonly string[] {
   const stop = (name: string): string =>
-    [...(unless === undefined ? [] : [command(unless, name)]), command('kw_stop_pod', name)].join(' || ');
+    [...(unless === undefined ? [] : [command(unless, name)]), command('kw_restart_pod', name)].join(' || ');
   return [
+    RESTART_POD,
     ...components.filter(({ name }) => name === API_SERVER).map(({ name }) => stop(name)),
     ...components.flatMap(({ name, health }) => [
       ...(name === API_SERVER ? [] : [stop(name)]),

@@ -90,7 +90,7 @@ beforeEach(() => {
   write(ADMIN_CONF, login(DUE));
   const note = `[ "$1" = version ] || { cp ${at(RUN_LOCK)} locks; cp certificates/renewal.yaml .; }`;
   standIn('kubeadm', `${note}\n${kubeadmCerts(machine, RENEWED)}`);
-  standIn('crictl', 'case $1 in ps) echo "$5" | tr -d ^$ ;; stop) echo "$4" >> stopped ;; esac');
+  standIn('crictl', 'if [ "$1" = ps ]; then echo "$4" | tr -d ^$; else echo "$4" >> stopped; fi');
   standIn('openssl', '[ "$1" != s_client ] || exec cat shown; PATH=${PATH#*:} exec openssl "$@"');
   for (const program of ['kubectl', 'sync']) standIn(program, ':');
 });

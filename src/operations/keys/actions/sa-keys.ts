@@ -1,5 +1,6 @@
 import { inputName, inputsOf, inputWords, type MeansKind } from '../../../actions/kind.ts';
-import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-running.ts';
+import type { ComponentHealth } from '../../../actions/kinds/component-running.ts';
+import { restartComponentsShell } from '../../../actions/kinds/restart-components-shell.ts';
 import { CLUSTER_CA, SA_ROTATION_DIR } from '../../../facts/kubernetes-paths.ts';
 import type { Content, Slot } from '../../../plan/plan.ts';
 import { keyLike } from '../../../shell/key-shell.ts';
@@ -15,7 +16,7 @@ import {
   type SaKeyState,
 } from '../facts/sa-keys.ts';
 import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
-import { awaitPod, RESTART_SECONDS, STATIC_POD_SHELL } from '../../../shell/component-shell.ts';
+import { RESTART_SECONDS, STATIC_POD_SHELL } from '../../../shell/component-shell.ts';
 
 /**
  * This control plane has a new key for service account tokens, which nobody uses yet.
@@ -70,8 +71,7 @@ const WORDS: Readonly<Record<SaKeysAction['state'], (node: string) => string>> =
 };
 
 const restartAs = (program: string, health: ComponentHealth, mark: string): readonly string[] => [
-  `kw_stop_pod ${program}`,
-  awaitPod(program, 'to be ready with the new key', healthShell(health)),
+  ...restartComponentsShell([{ name: program, health }], { what: 'to be ready with the new key' }),
   `rm -f ${mark}`,
 ];
 
