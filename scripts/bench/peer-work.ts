@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parse, stringify } from 'yaml';
+import { parse, parseDocument, stringify } from 'yaml';
 import * as z from 'zod';
 import { cacheRoot } from '../../src/artifacts/cache-root.ts';
 import { imagesFolder } from '../../src/artifacts/packed-artifacts.ts';
@@ -45,7 +45,7 @@ interface Race {
 export async function writePeerWork({ directory, machines, peer }: Race): Promise<string> {
   const clusterFile = join(directory, 'cluster.yaml');
   const { network, ssh } = labFile.parse(parse(await readFile(clusterFile, 'utf8'))).spec;
-  const { pathOf, archive, image } = await ownArtifacts(clusterFile);
+  const { pathOf, archive, image } = await ownArtifacts(directory);
   const [flannel, runtime] = [join(directory, 'flannel.yaml'), join(directory, 'lab.toml')];
   await writeFile(flannel, await flannelFor(clusterFile, machines[0]?.address ?? ''));
   // Lab machines may lack CAP_SYS_RESOURCE. kubewright sets the same there.
@@ -117,8 +117,8 @@ interface OwnArtifacts {
   readonly image: (name: string) => object;
 }
 
-async function ownArtifacts(clusterFile: string): Promise<OwnArtifacts> {
-  const { stdout } = await mustKubewright(['artifacts', 'list', '-f', clusterFile, ...SOURCE, '-o', 'json']);
+async function ownArtifacts(cwd: string): Promise<OwnArtifacts> {
+  const { stdout } = await mustKubewright(['artifacts', 'list', ...SOURCE, '-o', 'json'], { cwd });
   const { artifacts } = listed.parse(JSON.parse(stdout));
   const named = (name: string): { path: string; sha256: string } =>
     z.object({ path: z.string(), sha256: z.string() }).parse(artifacts.find((each) => each.name === name));
@@ -135,8 +135,14 @@ async function ownArtifacts(clusterFile: string): Promise<OwnArtifacts> {
   };
 }
 
-/** Under kubewright, flannel asks the API proxy of its node. Here it asks one control plane. */
+/**
+ * Under kubewright, flannel asks the API proxy of its node. Here it asks one control plane.
+ * The peer has no policy controller, which would release the pods that flannel holds for NetworkPolicies.
+ */
 async function flannelFor(clusterFile: string, address: string): Promise<string> {
+  const file = parseDocument(await readFile(clusterFile, 'utf8'));
+  file.setIn(['spec', 'network', 'policy'], 'disabled');
+  await writeFile(clusterFile, file.toString());
   const { stdout } = await mustKubewright(['plan', '-f', clusterFile, ...SOURCE, '-o', 'json']);
   const plan = planSchema.parse(JSON.parse(stdout));
   const manifest = plan.steps.flatMap(({ actions }) => actions).find(({ file }) => file?.path === 'flannel.yaml');
