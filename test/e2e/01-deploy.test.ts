@@ -171,6 +171,16 @@ describe('apply on bare machines', () => {
     expect(await read(machine!, 'cat "/proc/$(pgrep -xo etcd)/timerslack_ns"')).toBe('4000000\n');
   });
 
+  it('creates kube-proxy with its defaults, so that no pod of it was replaced', async () => {
+    const [machine] = sharedCluster().machines.filter(isControlPlane);
+    const get = 'kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system get';
+    const requests =
+      'jsonpath={.items[*].data.spec.template.spec.containers[0].resources.requests.cpu}:{.items[*].revision}';
+    expect(await read(machine!, `${get} controllerrevisions -l k8s-app=kube-proxy -o '${requests}'`)).toBe('100m:1');
+    const stored = await read(machine!, `${get} configmap kubeadm-config -o jsonpath={.data.ClusterConfiguration}`);
+    expect(stored).toContain('proxy: {}');
+  });
+
   it('leaves no bootstrap token', async () => {
     const [machine] = sharedCluster().machines.filter(isControlPlane);
     expect(await read(machine!, 'kubeadm --kubeconfig /etc/kubernetes/admin.conf token list')).toBe('');

@@ -30,6 +30,7 @@ import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { DRIFTED_EXIT, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { predictedNode, withHost } from '../predict.ts';
 import { AWAIT_SIGNATURE } from './await-signature-shell.ts';
+import { firstKubeProxyShell } from './first-kube-proxy-shell.ts';
 import { COMMIT_FOUNDER_SHELL, EXPECT_UNSTARTED_SHELL, syncShell } from './founding-shell.ts';
 import { joinPatchesShell, MEMBER_PATCHES, memberPatchesShell } from './member-patches-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
@@ -100,6 +101,8 @@ export interface KubeadmInitAction {
   readonly config: Content;
   /** The configuration disables kube-proxy. */
   readonly lacksKubeProxy?: true;
+  /** An `early` founder creates the DaemonSet of kube-proxy with this patch. */
+  readonly kubeProxyPatch?: Content;
 }
 
 /** `kubeadm join` with this configuration: the node is a member of the cluster. */
@@ -154,11 +157,16 @@ const RUN = (words: string, kubeadm = `${CLEAN_ENVIRONMENT} kubeadm`): string =>
 /** A founder has passed `preflight` in its preparation. Those checks fail once kubeadm has written files. */
 const SKIPPED_BY = {
   early: '--skip-phases=preflight,show-join-command',
+  // kubeadm would store that the cluster has no kube-proxy, so the settings follow in a command of their own.
+  'early with patch': '--skip-phases=preflight,upload-config,addon/kube-proxy,show-join-command',
   late: '--skip-phases=preflight,upload-config,bootstrap-token,addon,show-join-command',
 } as const;
 
 const COMMANDS = {
   early: RUN(`init CONFIG --skip-token-print ${SKIPPED_BY.early}`),
+  'early with patch':
+    `${RUN(`init CONFIG --skip-token-print ${SKIPPED_BY['early with patch']}`)}\n` +
+    RUN('init phase upload-config all CONFIG'),
   late: RUN(`init CONFIG --skip-token-print ${SKIPPED_BY.late}`),
   init: RUN('init CONFIG --skip-token-print'),
   // With the phase skipped, kubeadm stores that the cluster has no CoreDNS (cmd/init.go).
@@ -168,6 +176,11 @@ const COMMANDS = {
     RUN('init phase upload-config kubeadm CONFIG'),
   join: repeatJoin(RUN('join CONFIG', TIMED_KUBEADM)),
 } as const;
+
+const PRINT_KUBE_PROXY = RUN('init phase addon kube-proxy --print-manifest CONFIG');
+
+const founderForm = ({ founder, kubeProxyPatch }: KubeadmInitAction): keyof typeof SKIPPED_BY | undefined =>
+  kubeProxyPatch === undefined ? founder : 'early with patch';
 
 /** Shell that starts before kubeadm, and shell that follows it. */
 interface Around {
@@ -315,21 +328,31 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
     members: () => 1,
     untriedWrites: 'the cluster does not run yet',
   },
-  details: ({ config, founder }) => ({
-    command: `kubeadm init --config kubeadm.yaml --skip-token-print${founder ? ` ${SKIPPED_BY[founder]}` : ''}`,
-    file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
-  }),
+  details: (action) => {
+    const form = founderForm(action);
+    return {
+      command: `kubeadm init --config kubeadm.yaml --skip-token-print${form ? ` ${SKIPPED_BY[form]}` : ''}`,
+      file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: action.config },
+    };
+  },
   probes: () => [...joinProbes, { probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   progress: ({ node, founder }, reading) => {
     // The shared objects may be those of another founder, so only the mark shows whether this one has finished.
     const mark = founder && reading.read(initMarkKey);
     return mark?.state === 'known' && mark.value !== '' ? 'partial' : progressOf[initState(node, reading)];
   },
-  script: ({ config, founder, firstImages = [], keepsDns, dnsImage, etcdImage }) =>
-    kubeadmScript(founder ?? (keepsDns === true ? 'init without DNS' : 'init'), config, {
+  script: (action) => {
+    const { config, firstImages = [], keepsDns, dnsImage, etcdImage, kubeProxyPatch } = action;
+    const { shell, inputs } = kubeadmScript(founderForm(action) ?? (keepsDns ? 'init without DNS' : 'init'), config, {
       meanwhile: [memberPatchesShell(etcdImage), ...(firstImages.length === 0 ? [] : [unpackMeanwhile(firstImages)])],
-      after: [`rm -rf ${MEMBER_PATCHES}`, ...(dnsImage === undefined ? [] : [setDnsImage(dnsImage)])],
-    }),
+      after: [
+        ...(kubeProxyPatch === undefined ? [] : [firstKubeProxyShell(PRINT_KUBE_PROXY, kubeProxyPatch)]),
+        `rm -rf ${MEMBER_PATCHES}`,
+        ...(dnsImage === undefined ? [] : [setDnsImage(dnsImage)]),
+      ],
+    });
+    return { shell, inputs: [...inputs, ...inputsOf(kubeProxyPatch ?? [])] };
+  },
   predict: (action, view) => {
     const { host } = withHost(view, (facts) =>
       joinedHost({ ...facts, files: { ...facts.files, [SUPER_ADMIN_CONF]: LATER } }, 'control-plane'),

@@ -243,7 +243,7 @@ const byKind: AnyFields<ActionKind> = {
   'kube-proxy-switched': fc.record({ node }),
   'kubeadm-addon': fc.record({ addon: fc.constantFrom('coredns', 'kube-proxy'), config: content }),
   'kubeadm-init': fc.record(
-    { node, config: content, founder: fc.constantFrom('early', 'late') },
+    { node, config: content, founder: fc.constantFrom('early', 'late'), kubeProxyPatch: content },
     { requiredKeys: ['node', 'config'] },
   ),
   'kubeadm-join': fc.record({

@@ -11,6 +11,7 @@ import type { Planned } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { after, byNode, ofNodes, type DraftNeed, type StepHandle, type StepsByNode } from '../board/step-handle.ts';
 import { goal, means } from '../board/step-types.ts';
+import { partContext } from '../built-ins/part-actions.ts';
 import { phaseConfiguration } from '../documents/kubeadm-node.ts';
 import { clusterConfiguration } from '../documents/kubeadm-shared.ts';
 import { nodeText, sharedText } from '../documents/shared-text.ts';
@@ -183,6 +184,7 @@ function planStart(
   const traits = traitsOf(planning, context);
   if (traits === undefined) return planning.board.refuse(id, hostId, UNCHECKED);
   const config = initContent(planning, context, traits, hosts);
+  const ofProxy = isLate ? [] : planning.parts.kubeProxy.documents(partContext(planning, [context]));
   return planning.board.add({
     id,
     title: 'create the cluster',
@@ -192,6 +194,7 @@ function planStart(
       config,
       founder: isLate ? 'late' : 'early',
       firstImages: firstImages(planning),
+      ...(ofProxy.length > 0 && { kubeProxyPatch: planning.board.texts.contentOf(sharedText(...ofProxy)) }),
     }),
   });
 }
