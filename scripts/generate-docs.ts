@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { isForNewFiles, knownVersions } from '../src/catalogue/catalogue.ts';
 import { allowPage } from './docs/allow-page.ts';
+import { withKubeBench } from './docs/cis-exceptions.ts';
 import { clusterFilePage } from './docs/cluster-file-page.ts';
 import { commandsPage } from './docs/commands-page.ts';
 import { countsPage } from './docs/counts-page.ts';
@@ -25,6 +26,7 @@ const documents: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/errors.md': errorsPage,
   'docs/kubespray-variables.md': variablesPage,
   'docs/performance.md': performancePage,
+  'docs/security.md': () => withKubeBench(readFileSync(join(root, 'docs/security.md'), 'utf8')),
   'docs/support.md': supportPage,
   'docs/verify-codes.md': verifyCodesPage,
   ...rulePages(),

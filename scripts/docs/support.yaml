@@ -452,6 +452,9 @@ Data and keys:
     note: With a shortened schedule. Adoption with a timer is only simulated.
   - what: Replacement of CAs and keys
     long: [lives/keys]
+  - what: The CIS benchmark, with kube-bench
+    long: [audit/kube-bench]
+    note: A new cluster with flannel. [Security](security.md#result-of-kube-bench) has the result.
 
 Programs and images:
   - what: Sources `go` and `upstream`

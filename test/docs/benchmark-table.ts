@@ -5,7 +5,7 @@ export interface BenchmarkRow {
   readonly check: string;
   /** A component, or a file. */
   readonly of: string;
-  /** `--flag=value`, or `mode 600`; empty for an exception. */
+  /** `--flag=value`, or `mode 600`. */
   readonly setting: string;
   readonly reason: string;
 }

@@ -1,5 +1,6 @@
 import { parseAllDocuments } from 'yaml';
 import { expect, it, test } from 'vitest';
+import { EXCEPTIONS } from '../../scripts/docs/cis-exceptions.ts';
 import { planDeploy } from '../../src/planners/deploy/plan-deploy.ts';
 import { clusterOf, plainEntry } from '../../src/planners/testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../../src/planners/testing/deploy-input.ts';
@@ -57,11 +58,9 @@ function settingsOf(of: string): readonly string[] {
 
 const rows = benchmarkRows();
 
-it('the page has every check that kubeadm alone fails, and the reason of each exception', () => {
-  expect(rows.map(({ check }) => check)).toEqual(expect.arrayContaining(CHECKS));
-  for (const { check, setting, reason } of rows) expect(setting !== '' || reason.length > 20, check).toBe(true);
+it('the page has a setting or the reason of an exception for every check that kubeadm alone fails', () => {
+  expect([...rows.map(({ check }) => check), ...Object.keys(EXCEPTIONS)]).toEqual(expect.arrayContaining(CHECKS));
+  for (const { check, setting } of rows) expect(setting, check).not.toBe('');
 });
 
-test.each(rows.filter(({ setting }) => setting !== ''))('$check: new clusters have $setting', ({ of, setting }) =>
-  expect(settingsOf(of)).toContain(setting),
-);
+test.each(rows)('$check: new clusters have $setting', ({ of, setting }) => expect(settingsOf(of)).toContain(setting));
