@@ -101,6 +101,38 @@ ${nft('kube-proxy')} --json list set ip kube-proxy cluster-ips && ${nft('kube-pr
   expect(isolated(script)).toMatchObject({ status: 0, stdout: expect.stringContaining('"10.96.0.1"') });
 });
 
+describe.each(['debian-12', 'debian-13'] as const)('the packet filter of a node with many services, for %s', (own) => {
+  const services = Array.from({ length: 1000 }, (_, index) => `chain KUBE-SEP-${String(index).padStart(16, 'A')} {\n}`);
+  const rules = (chains: readonly string[], name = 'own') => `table ip nat {
+${chains.join('\n')}
+chain KUBE-SERVICES {\n}
+chain ${name} {\ntcp dport 1 return\n}
+chain OUTPUT {\ntype nat hook output priority -100\njump KUBE-SERVICES\njump ${name}\n}
+${own === 'debian-13' ? 'set banned { type ipv4_addr; }' : ''}
+}
+${table(`${own === 'debian-13' ? 'map s { type ifname : verdict; }' : ''}\n${input('tcp dport 22 accept', 'drop')}`)}`;
+  const printed = (text: string, before = ''): readonly string[] => {
+    const { stdout } = isolated(
+      `${load(own, text)}\nPATH=${join(scratch, own, 'bin')}:$PATH\n${before}\n${PACKET_FILTER}`,
+    );
+    return stdout
+      .replaceAll(/handle \d+/g, '')
+      .split('\n')
+      .toSorted();
+  };
+  const slowAsWhole = 'timeout() { shift; case $* in *ruleset | *"table ip nat") return 124 ;; esac; "$@"; }';
+
+  it('reads like that of a small one, without a list of all rules', () => {
+    expect(printed(rules([]))).toEqual(expect.arrayContaining(['proxy|rules', 'chain|inet own in|input|accept']));
+    expect(printed(rules(services), slowAsWhole)).toEqual(printed(rules([])));
+  });
+
+  it('is listed whole if a name is no plain word', () => {
+    expect(printed(rules(services, 'a/b'), slowAsWhole)).toContain('unread|124');
+    expect(printed(rules(services, 'a/b'))).toEqual(printed(rules([], 'a/b')));
+  });
+});
+
 describe('the packet filter of a new machine', () => {
   const closed = table(`set s { type ipv4_addr; }\n${input('drop')}`);
 

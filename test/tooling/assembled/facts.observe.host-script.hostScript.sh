@@ -367,8 +367,22 @@ for f in /var/log/pods/kube-system_coredns-*; do
 done
 OTHER_CHAINS='^(((KUBE|FLANNEL|CNI)-[A-Za-z0-9-]+|(OLD_)?CILIUM_[A-Za-z0-9_]+|cali-[A-Za-z0-9_.-]+)|DOCKER.*|cali-.*|CILIUM_.*|WEAVE.*)$'
 MOST_LINES=400
+kw_nft_seconds=$((4 * ${KW_FACTOR:-1}))
+kw_ruleset() {
+  parts=ruleset
+  all=$(exec timeout "$kw_nft_seconds" nft list chains) || return
+  [ "${#all}" -lt 30000 ] || parts=$(printf '%s\n' "$all" | awk -v others="$OTHER_CHAINS" '
+    function add(part) { parts = parts " " part; if (part !~ /^[a-z]+,[a-z0-9]+(,[A-Za-z][A-Za-z0-9_.-]*)+$/) is_odd = 1 }
+    /^table / { table = $2 "," $3; if ($3 != "nat" && $3 != "kube-proxy") add("table," table) }
+    /^\tchain / && table ~ /^(ip|inet),nat$/ && $2 !~ others { add("chain," table "," $2) }
+    END { print is_odd ? "ruleset" : "sets maps" parts }')
+  for part in $parts; do
+    IFS=,; set -- $part; unset IFS
+    timeout "$kw_nft_seconds" nft -a -t list "$@" || return
+  done
+}
 if { read -r k < /proc/sys/kernel/osrelease; k=/lib/modules/$k; [ -d /sys/module/nf_tables ] || [ ! -d "$k" ] || grep -qsF /nf_tables.ko "$k/modules.builtin"; } && command -v nft >/dev/null; then
-  { timeout $((4 * ${KW_FACTOR:-1})) nft -a -t list ruleset || printf '\nunread|%s\n' $?; } 2>/dev/null |
+  { kw_ruleset || printf '\nunread|%s\n' $?; } 2>/dev/null |
   awk -v others="$OTHER_CHAINS" -v most="$MOST_LINES" '
   /^unread\|/ { print; is_cut = 1; next }
   /^table / { table = $2 " " $3; is_ip = $2 == "ip" || $2 == "inet"; chains = set = "" }
@@ -376,7 +390,7 @@ if { read -r k < /proc/sys/kernel/osrelease; k=/lib/modules/$k; [ -d /sys/module
   $0 == "}" { printf "%s", chains; next }
   table == "ip kube-proxy" || table == "ip nat" && /jump KUBE-SERVICES/ { has_rules = 1 }
   /^\t[a-z]/ { set = ($1 == "set" || $1 == "map") && table !~ / kube-proxy$/ ? table " " $2 : "" }
-  set != "" && $1 == "type" && ($3 != "." || $(NF - 1) == ":") && ++sets <= 5 { print "plainset|" set }
+  set != "" && $1 == "type" && ($3 != "." || $(NF - 1) == ":") && !seen[set]++ && ++sets <= 5 { print "plainset|" set }
   /^\tchain / { name = table " " $2; is_inside = is_ip && $2 !~ others && table != "ip kube-proxy"
     hook = policy = rules = ""; n = 1; next }
   !is_inside || /^\t\t[\t}]/ { next }
@@ -641,8 +655,22 @@ sed -n 's/^hosts:[[:space:]]*/sources|/p' /etc/nsswitch.conf
 grep -HEs '^[[:space:]]*manage_etc_hosts:' /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg /var/lib/cloud/instance/vendor*cloud-config.txt /var/lib/cloud/instance/cloud-config.txt | sed 's/^/cloudinit|/'
 OTHER_CHAINS='^(((KUBE|FLANNEL|CNI)-[A-Za-z0-9-]+|(OLD_)?CILIUM_[A-Za-z0-9_]+|cali-[A-Za-z0-9_.-]+)|DOCKER.*|cali-.*|CILIUM_.*|WEAVE.*)$'
 MOST_LINES=400
+kw_nft_seconds=$((4 * ${KW_FACTOR:-1}))
+kw_ruleset() {
+  parts=ruleset
+  all=$(exec timeout "$kw_nft_seconds" nft list chains) || return
+  [ "${#all}" -lt 30000 ] || parts=$(printf '%s\n' "$all" | awk -v others="$OTHER_CHAINS" '
+    function add(part) { parts = parts " " part; if (part !~ /^[a-z]+,[a-z0-9]+(,[A-Za-z][A-Za-z0-9_.-]*)+$/) is_odd = 1 }
+    /^table / { table = $2 "," $3; if ($3 != "nat" && $3 != "kube-proxy") add("table," table) }
+    /^\tchain / && table ~ /^(ip|inet),nat$/ && $2 !~ others { add("chain," table "," $2) }
+    END { print is_odd ? "ruleset" : "sets maps" parts }')
+  for part in $parts; do
+    IFS=,; set -- $part; unset IFS
+    timeout "$kw_nft_seconds" nft -a -t list "$@" || return
+  done
+}
 if { read -r k < /proc/sys/kernel/osrelease; k=/lib/modules/$k; [ -d /sys/module/nf_tables ] || [ ! -d "$k" ] || grep -qsF /nf_tables.ko "$k/modules.builtin"; } && command -v nft >/dev/null; then
-  { timeout $((4 * ${KW_FACTOR:-1})) nft -a -t list ruleset || printf '\nunread|%s\n' $?; } 2>/dev/null |
+  { kw_ruleset || printf '\nunread|%s\n' $?; } 2>/dev/null |
   awk -v others="$OTHER_CHAINS" -v most="$MOST_LINES" '
   /^unread\|/ { print; is_cut = 1; next }
   /^table / { table = $2 " " $3; is_ip = $2 == "ip" || $2 == "inet"; chains = set = "" }
@@ -650,7 +678,7 @@ if { read -r k < /proc/sys/kernel/osrelease; k=/lib/modules/$k; [ -d /sys/module
   $0 == "}" { printf "%s", chains; next }
   table == "ip kube-proxy" || table == "ip nat" && /jump KUBE-SERVICES/ { has_rules = 1 }
   /^\t[a-z]/ { set = ($1 == "set" || $1 == "map") && table !~ / kube-proxy$/ ? table " " $2 : "" }
-  set != "" && $1 == "type" && ($3 != "." || $(NF - 1) == ":") && ++sets <= 5 { print "plainset|" set }
+  set != "" && $1 == "type" && ($3 != "." || $(NF - 1) == ":") && !seen[set]++ && ++sets <= 5 { print "plainset|" set }
   /^\tchain / { name = table " " $2; is_inside = is_ip && $2 !~ others && table != "ip kube-proxy"
     hook = policy = rules = ""; n = 1; next }
   !is_inside || /^\t\t[\t}]/ { next }
