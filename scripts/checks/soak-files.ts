@@ -24,7 +24,6 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'access/api-access': { releases: ['1.36.8'] },
   'adopt/ipvs': { vm: true },
   'audit/corruptions': { sharedCluster: true },
-  'audit/kube-bench': { sharedCluster: true },
   'charts/presets': { vm: true },
   'conformance/all': { releases: ['1.36.8'] },
   'damage/advice': { sharedCluster: true },

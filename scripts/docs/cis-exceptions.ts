@@ -68,7 +68,7 @@ export function withKubeBench(page: string): string {
   });
   const section = [
     HEADING,
-    `kube-bench ${version} with \`${benchmark}\` ran on all nodes of a new lab cluster on ${measuredAt.slice(0, 10)}. ` +
+    `kube-bench ${version} with \`${benchmark}\` ran on the control plane and the worker of a new lab cluster with default settings, on ${measuredAt.slice(0, 10)}. ` +
       `${passed.length} checks passed, and these ${rows.length} did not. ` +
       '`make soak TOPIC=audit/kube-bench` repeats the run, and `make generate` writes this section.',
     `<!-- prettier-ignore -->\n${markdownTable(['check', 'result', 'subject', 'reason for the exception'], rows)}`,

@@ -129,7 +129,7 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'kubeadm-init': (action, work) => {
     const documents = readKubeadmDocuments(textOf(action.config, work), action.etcdImage);
     const phases = initPhases(work.world, work.machine, documents);
-    if (action.founder !== undefined) return startFounder(work, phases, action.founder);
+    if (action.founder !== undefined) return startFounder(work, phases, action);
     return kubeadm(work, INIT_MARK, { what: 'init', node: action.node, phases });
   },
   'kubeadm-join': (action, work) =>

@@ -61,7 +61,12 @@ export const foundingEffects = {
   readonly [K in 'cluster-keys' | 'etcd-founded' | 'founder-prepared']: Effect<ActionByKind[K]>;
 };
 
-const SKIPPED_BY = { early: ['preflight'], late: ['preflight', 'upload-config', 'bootstrap-token', 'addon'] } as const;
+/** An early founder with a patch for kube-proxy runs these after the others. */
+const LAST_WITH_PATCH = ['upload-config', 'addon/kube-proxy'];
+const SKIPPED_BY = {
+  early: ['preflight'],
+  late: ['preflight', 'upload-config', 'bootstrap-token', 'addon/coredns', 'addon/kube-proxy'],
+} as const;
 const SHARED_KEYS = [...SHARED_PKI_FILES.map((file) => `${PKI_DIR}/${file}`), ENCRYPTION_CONFIG];
 /** kubeadm's limit for the first answer of the API server. */
 const API_SECONDS = 60;
@@ -74,7 +79,11 @@ function expectSameKeys({ world, machine }: Work): void {
 }
 
 /** `kubeadm init` on a prepared founder, which waits for a quorum of the others. */
-export async function startFounder(work: Work, all: readonly Phase[], when: keyof typeof SKIPPED_BY): Promise<void> {
+export async function startFounder(
+  work: Work,
+  all: readonly Phase[],
+  { founder = 'early', kubeProxyPatch }: ActionByKind['kubeadm-init'],
+): Promise<void> {
   const { world, machine } = work;
   const record = parseFounding(machine.text(INIT_MARK));
   if (record === undefined || machine.etcdMemberId === undefined)
@@ -83,7 +92,10 @@ export async function startFounder(work: Work, all: readonly Phase[], when: keyo
   expectSameKeys(work);
   machine.stop(KUBELET_UNIT);
   machine.remove(...REISSUED_FILES.filter((path) => machine.has(path)), KUBELET_CLIENT_CERTIFICATE);
-  const phases = all.filter(({ name }) => SKIPPED_BY[when].every((skipped) => skipped !== name));
+  const isLast = ({ name }: Phase): number => Number(kubeProxyPatch !== undefined && LAST_WITH_PATCH.includes(name));
+  const phases = all
+    .filter(({ name }) => SKIPPED_BY[founder].every((skipped) => skipped !== name))
+    .toSorted((one, other) => isLast(one) - isLast(other));
   const wait = phases.findIndex(({ name }) => name === 'wait-control-plane');
   await runPhases(work, phases.slice(0, wait));
   await awaitOn(work, API_SECONDS, () => world.isServing(machine));

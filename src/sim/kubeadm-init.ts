@@ -68,7 +68,8 @@ export function initPhases(world: SimWorld, machine: SimMachine, { own, shared }
       run: () => storeToken(api(), own.token, { document, authority: machine.text(CLUSTER_CA) }),
     },
     { name: 'kubelet-finalize', run: () => machine.start(KUBELET_UNIT) },
-    { name: 'addon', run: () => installBuiltIns(api(), shared) },
+    { name: 'addon/coredns', run: () => installAddon(api(), shared, 'coredns') },
+    { name: 'addon/kube-proxy', run: () => installAddon(api(), shared, 'kube-proxy') },
   ];
 }
 
@@ -133,7 +134,7 @@ function storeToken(
   };
 }
 
-function installBuiltIns(cluster: SimCluster, shared: KubeadmDocuments['shared']): void {
+function installAddon(cluster: SimCluster, shared: KubeadmDocuments['shared'], addon: 'coredns' | 'kube-proxy'): void {
   const {
     kubernetesVersion = '',
     networking,
@@ -142,14 +143,14 @@ function installBuiltIns(cluster: SimCluster, shared: KubeadmDocuments['shared']
   } = parseYamlOnce<ClusterDocument>(shared['ClusterConfiguration'] ?? '');
   const { images } = releaseNamed(kubernetesVersion);
   const workload = (image: string): WorkloadFact => ({ ...WORKLOAD, images: [image] });
-  if (dns?.disabled !== true) {
+  if (addon === 'coredns' && dns?.disabled !== true) {
     cluster.workloads = { 'kube-system/Deployment/coredns': workload(images.coredns), ...cluster.workloads };
     cluster.configMaps = {
       ...foreignObjects({ 'kube-system/coredns': { Corefile: defaultCorefile(networking?.dnsDomain ?? '') } }),
       ...cluster.configMaps,
     };
   }
-  if (proxy?.disabled === true) return;
+  if (addon !== 'kube-proxy' || proxy?.disabled === true) return;
   cluster.workloads = { ...cluster.workloads, 'kube-system/DaemonSet/kube-proxy': workload(images['kube-proxy']) };
   cluster.configMaps = {
     ...cluster.configMaps,

@@ -1,5 +1,6 @@
 import type { Content } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { inputWords } from '../kind.ts';
 import { applyCommand } from '../writes/script-writes.ts';
 
@@ -19,6 +20,6 @@ last=$(grep -n '^---$' "$KW_IN/printed.yaml" | tail -n 1 | cut -d: -f1)
 head -n "$last" "$KW_IN/printed.yaml" > "$KW_IN/proxy.yaml"
 tail -n "+$last" "$KW_IN/printed.yaml" |
   ${kubectl('patch', '--local', '-o', 'yaml', '-f', '-', '--patch-file')} "$KW_IN/patch.yaml" >> "$KW_IN/proxy.yaml"
-create_proxy() { ${applyCommand('kubeadm')} --validate=false < "$KW_IN/proxy.yaml"; }
+create_proxy() { ${applyCommand('kubeadm')} --validate=false ${timeFlag('--request-timeout', 20).shell} < "$KW_IN/proxy.yaml"; }
 kw_pause=1 kw_until ${API_SECONDS} 'the API to accept kube-proxy' create_proxy`;
 }

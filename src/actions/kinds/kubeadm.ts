@@ -179,6 +179,11 @@ const COMMANDS = {
 
 const PRINT_KUBE_PROXY = RUN('init phase addon kube-proxy --print-manifest CONFIG');
 
+const SKIPPED_PHASES_SHOWN = [
+  'kubeadm init phase upload-config all --config kubeadm.yaml',
+  "kubeadm init phase addon kube-proxy --print-manifest --config kubeadm.yaml   # applied with kubewright's defaults",
+];
+
 const founderForm = ({ founder, kubeProxyPatch }: KubeadmInitAction): keyof typeof SKIPPED_BY | undefined =>
   kubeProxyPatch === undefined ? founder : 'early with patch';
 
@@ -331,7 +336,10 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
   details: (action) => {
     const form = founderForm(action);
     return {
-      command: `kubeadm init --config kubeadm.yaml --skip-token-print${form ? ` ${SKIPPED_BY[form]}` : ''}`,
+      command: [
+        `kubeadm init --config kubeadm.yaml --skip-token-print${form ? ` ${SKIPPED_BY[form]}` : ''}`,
+        ...(action.kubeProxyPatch === undefined ? [] : SKIPPED_PHASES_SHOWN),
+      ].join('\n'),
       file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: action.config },
     };
   },

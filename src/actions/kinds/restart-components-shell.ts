@@ -24,7 +24,7 @@ const API_SERVER = 'kube-apiserver';
  * It counts only containers that still exist. Their logs stay.
  */
 const RESTART_POD = `kw_restart_pod() {
-  earlier=$(crictl ps -a -q --name "^$1$") || earlier=
+  earlier=$(crictl ps -a -q --label io.kubernetes.pod.namespace=kube-system --name "^$1$") || earlier=
   kw_stop_pod "$1"
   [ -z "$earlier" ] || crictl rm --keep-logs $earlier > /dev/null 2>&1 || :
 }`;

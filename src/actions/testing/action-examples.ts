@@ -142,6 +142,7 @@ export const actionExamples: readonly Action[] = [
   },
   { kind: 'founder-prepared', node: 'cp-1', config, members: ['cp-1', 'cp-2'], fixed: { 'metadata.name': 'demo' } },
   { kind: 'kubeadm-init', node: 'cp-1', config, founder: 'early' },
+  { kind: 'kubeadm-init', node: 'cp-1', config, founder: 'early', kubeProxyPatch: config },
   { kind: 'kubeadm-init', node: 'cp-1', config },
   { kind: 'kubeadm-join', node: 'cp-2', role: 'control-plane', config },
   { kind: 'kubeadm-join', node: 'w-1', role: 'worker', config },

@@ -1,15 +1,20 @@
-// Runs kube-bench on a new cluster. The table of exceptions in docs/security.md is generated from its result.
+// Runs kube-bench on a new cluster with default settings. docs/security.md has a table of its result.
 import { dirname, join } from 'node:path';
-import { beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { EXCEPTIONS } from '../../../scripts/docs/cis-exceptions.ts';
 import { runProgram } from '../../../src/process/run-program.ts';
 import { command } from '../../../src/shell/quote.ts';
 import { keepFigures } from '../../lab-support/figures.ts';
 import { ensureGoTool } from '../../lab-support/go-tool.ts';
 import { copyTo } from '../../lab-support/kubeadm/install-machine.ts';
+import { mustKubewright } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
-import { isControlPlane, operatorOf, sharedCluster } from '../../lab-support/shared-cluster.ts';
+import { cachedKubectl } from '../../lab-support/operator-kubectl.ts';
+import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
+import { clearLab, raiseLab, writeClusterFile, type TestLab } from '../../lab-support/test-lab.ts';
 
+/** With two nodes, both have pods of CoreDNS, and so the files of a CNI plugin. */
+const LAB: TestLab = { name: 'kwcis', subnet: '10.88.147.0/24', controlPlanes: 1, workers: 1 };
 const TOOL = { module: 'github.com/aquasecurity/kube-bench', version: 'v0.17.0', keeps: ['cfg'] };
 const BENCHMARK = 'cis-2.0';
 const ON_NODES = 'var/tmp/kube-bench';
@@ -33,21 +38,27 @@ function resultsIn(json: string): readonly Result[] {
   return Controls.flatMap(({ tests }) => tests.flatMap(({ results }) => results));
 }
 
+const directory = scratchDirectory();
 let results: readonly Result[];
 beforeAll(async () => {
-  const cluster = sharedCluster();
+  const [clusterFile, kubeconfig] = [join(directory, 'cluster.yaml'), join(directory, 'kubeconfig')];
+  await clearLab(LAB);
+  const machines = await raiseLab(LAB);
+  await writeClusterFile(LAB.name, clusterFile);
+  await mustKubewright(['apply', '--yes', '--no-verify', '--source', 'go', '-f', clusterFile]);
+  await mustKubewright(['kubeconfig', '--out', kubeconfig, '-f', clusterFile]);
   const folder = await ensureGoTool(TOOL, new AbortController().signal);
-  const ofNodes = cluster.machines.map(async (machine) => {
+  const ofNodes = machines.map(async (machine) => {
     await copyTo(machine, ON_NODES, [join(folder, 'kube-bench'), join(folder, 'cfg')]);
-    const targets = isControlPlane(machine) ? 'master,etcd,controlplane,node' : 'node';
+    const targets = machine.role === 'control-plane' ? 'master,etcd,controlplane,node' : 'node';
     return read(machine, kubeBench(`/${ON_NODES}`, targets));
   });
   // These checks need jq, and only the API.
-  const { program, kubeconfig } = await operatorOf(cluster);
-  const env = { KUBECONFIG: kubeconfig, PATH: `${dirname(program)}:${process.env['PATH']}` };
+  const env = { KUBECONFIG: kubeconfig, PATH: `${dirname(await cachedKubectl())}:${process.env['PATH']}` };
   const ofCluster = runProgram('sh', ['-c', kubeBench(folder, 'policies')], { env, deadlineMs: 600_000 });
   results = (await Promise.all([...ofNodes, ofCluster.then(({ stdout }) => stdout)])).flatMap(resultsIn);
 }, 1_800_000);
+afterAll(() => clearLab(LAB));
 
 it('passes each check on every node, or has a reason for the exception', () => {
   const idsOf = (isWanted: (result: Result) => boolean): readonly string[] => [

@@ -1,5 +1,5 @@
 import type { NodeContext } from '../../../model/cluster.ts';
-import { byNode, after, ofNodes, isPlanned, unrefused, type SomeStep } from '../../board/step-handle.ts';
+import { byNode, after, finished, ofNodes, isPlanned, unrefused, type SomeStep } from '../../board/step-handle.ts';
 import { planMemberProxies, planProxy } from '../../nodes/plan-proxy.ts';
 import { planAuthority } from '../../nodes/init.ts';
 import { identityProof } from '../../nodes/join.ts';
@@ -36,14 +36,14 @@ export function serveApi(
 
 /**
  * A proof occupies its control plane. So it follows the list of the nodes, for which joins wait.
- * In a founding, it also follows the add-ons. Their pods then start meanwhile, and no control plane waits for it.
+ * In a founding, it also follows the built-ins. Their pods then start meanwhile, and no control plane waits for it.
  */
 export function proveCreators(
   { planning, creators }: Deployment,
   { creation, api, addresses, builtIns }: Reached<'creation' | 'api' | 'addresses' | 'builtIns'>,
 ): Reached<'proofs'> {
-  const earlier = [addresses, ...(planning.restoration === undefined ? builtIns.all : [])];
-  const needs = [...api, ...after(...unrefused(earlier))];
+  const ofAddons = planning.restoration === undefined ? finished(...unrefused(builtIns.all)) : [];
+  const needs = [...api, ...after(...unrefused([addresses])), ...ofAddons];
   const proven = creation.inits.every(isPlanned) ? creators : [];
   return { proofs: byNode(proven, (context) => planning.board.addMeans({ ...identityProof(context), needs })) };
 }
