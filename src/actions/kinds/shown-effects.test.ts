@@ -107,6 +107,9 @@ it('shows of each action what it runs, restarts and writes', () => {
     etcd-founded | etcdutl snapshot restore EMPTY_SNAPSHOT --initial-cluster cp-1=https://10.0.0.11:2380,cp-2=https://10.0.0.12:2380
     founder-prepared | kubeadm init phase preflight --config kubeadm.yaml
     kubeadm-init | kubeadm init --config kubeadm.yaml --skip-token-print --skip-phases=preflight,show-join-command | kubeadm.yaml 0600 root:root
+    kubeadm-init | kubeadm init --config kubeadm.yaml --skip-token-print --skip-phases=preflight,upload-config,addon/kube-proxy,show-join-command
+    kubeadm init phase upload-config all --config kubeadm.yaml
+    kubeadm init phase addon kube-proxy --print-manifest --config kubeadm.yaml   # applied with kubewright's defaults | kubeadm.yaml 0600 root:root
     kubeadm-init | kubeadm init --config kubeadm.yaml --skip-token-print | kubeadm.yaml 0600 root:root
     kubeadm-join | kubeadm join --config kubeadm.yaml | kubeadm.yaml 0600 root:root
     kubeadm-join | kubeadm join --config kubeadm.yaml | kubeadm.yaml 0600 root:root

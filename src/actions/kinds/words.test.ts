@@ -84,6 +84,7 @@ it('says each action in words', () => {
     run kubeadm's checks on cp-1, and record that it can start
     create the cluster on cp-1 with kubeadm init
     create the cluster on cp-1 with kubeadm init
+    create the cluster on cp-1 with kubeadm init
     join cp-2 as a control plane with kubeadm join
     join w-1 as a worker with kubeadm join
     write /etc/kubernetes/manifests/kube-scheduler.yaml again; the kubelet starts kube-scheduler with it
