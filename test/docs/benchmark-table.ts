@@ -14,7 +14,8 @@ const ROW = /^\| (?<check>\d\.\d\.\d+)\s*\| (?<of>[^|]*)\| (?<setting>[^|]*)\| (
 const code = (cell: string | undefined): string => /`([^`]*)`/.exec(cell ?? '')?.[1] ?? '';
 
 export function benchmarkRows(): readonly BenchmarkRow[] {
-  return [...readRepository('docs/security.md').matchAll(ROW)].map(({ groups }) => ({
+  const [settings = ''] = readRepository('docs/security.md').split('### Result of kube-bench');
+  return [...settings.matchAll(ROW)].map(({ groups }) => ({
     check: groups?.['check'] ?? '',
     of: code(groups?.['of']),
     setting: code(groups?.['setting']),
