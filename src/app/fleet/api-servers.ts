@@ -5,8 +5,8 @@ import type { Fact } from '../../plan/fact.ts';
 import type { Fleet } from './fleet.ts';
 
 /** A control plane. With `servers`, its requests go to the current one of those. Without, it has no replacement. */
-export interface ApiHost extends Pick<Host, 'api'> {
-  readonly servers?: ApiServers;
+export interface ApiHost<Server extends Pick<Host, 'api'> = Pick<Host, 'api'>> extends Pick<Host, 'api'> {
+  readonly servers?: ApiServers<Server>;
 }
 
 /**
@@ -52,22 +52,21 @@ export class ApiServers<Server extends Pick<Host, 'api'> = Pick<Host, 'api'>> {
 }
 
 /** Stands for these control planes in questions about the whole cluster. Scripts follow a change of the reader. */
-export function anyOf(first: Host, spares: readonly Host[]): Host & ApiHost {
-  const servers = new ApiServers(first, spares);
-  return { ...first, servers, read: (script, options) => servers.current.read(script, options) };
+export function anyOf(first: Host, spares: readonly Host[]): Host & ApiHost<Host> {
+  return { ...first, servers: new ApiServers(first, spares) };
 }
 
 type Answer = Pick<ClusterFacts, 'via'>;
 type Look = Pick<Snapshot, 'spares'> & { readonly cluster: Fact<Answer> };
 
 /** All questions after one look share their changes, so an API server that hangs delays only the first. */
-const ofLooks = new WeakMap<Answer, { readonly first: Host; readonly host: Host & ApiHost }>();
+const ofLooks = new WeakMap<Answer, { readonly first: Host; readonly host: Host & ApiHost<Host> }>();
 
 /**
  * The control plane that has answered a look, with the spares of that look. Undefined if none has answered.
  * For a question about one node's own API server, take its host from the fleet.
  */
-export function clusterHost(fleet: Fleet, { cluster, spares = [] }: Look): (Host & ApiHost) | undefined {
+export function clusterHost(fleet: Fleet, { cluster, spares = [] }: Look): (Host & ApiHost<Host>) | undefined {
   if (cluster.state !== 'known') return undefined;
   const first = fleet.get(cluster.value.via);
   if (first === undefined) return undefined;

@@ -4,7 +4,7 @@ import { ApiReader } from './api-reader.ts';
 import type { ApiHost } from './api-servers.ts';
 import { readSections } from './read-sections.ts';
 
-export type AskedHost = Pick<Host, 'read'> & ApiHost;
+export type AskedHost = Pick<Host, 'read'> & ApiHost<Pick<Host, 'read' | 'api'>>;
 
 /**
  * Asks in one round trip, and reads the API meanwhile. Throws the errors of the host and of the question's parser.
@@ -18,7 +18,7 @@ export async function askNode<T>(
 ): Promise<T> {
   const { script, parse, timeoutMs, limitBytes, isPatient, readsMs = timeoutMs, ...topic } = question;
   const answer = (): Promise<string> =>
-    host.read(script, {
+    (host.servers?.current ?? host).read(script, {
       signal,
       timeoutMs,
       topic,
