@@ -37,7 +37,7 @@ export async function measureOperations(store: Store): Promise<object> {
   };
   const run = async (...words: readonly string[]): Promise<readonly string[]> => {
     const lines: string[] = [];
-    const ran = runTimed(tool, [...words, '-f', file, '-o', 'json'], (line) => lines.push(line));
+    const ran = runTimed(tool, [...words, '-f', file, '--output', 'json'], (line) => lines.push(line));
     await ran.seconds.finally(() => reportRun(words.join(' '), lines));
     return lines;
   };
