@@ -44,7 +44,9 @@ import {
 import { kubeVipAbsentKind, kubeVipRunningKind } from './kinds/kube-vip.ts';
 import { kubeadmAddonKind, kubeadmManifestKind } from './kinds/kubeadm-phase.ts';
 import { kubeadmUpgradedKind } from './kinds/kubeadm-upgraded.ts';
-import { kubeadmInitKind, kubeadmJoinKind, kubeadmResetKind } from './kinds/kubeadm.ts';
+import { kubeadmInitKind } from './kinds/kubeadm-init.ts';
+import { kubeadmJoinKind } from './kinds/kubeadm-join.ts';
+import { kubeadmResetKind } from './kinds/kubeadm-reset.ts';
 import { kubeconfigServerKind } from './kinds/kubeconfig-server.ts';
 import { kubeletCertificateKind } from './kinds/kubelet-certificate.ts';
 import {

@@ -1,4 +1,4 @@
-import type { KubeadmResetAction } from '../actions/kinds/kubeadm.ts';
+import type { KubeadmResetAction } from '../actions/kinds/kubeadm-reset.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../facts/kubelet-addresses.ts';
 import {
   KUBELET_CLIENT_CERTIFICATE,

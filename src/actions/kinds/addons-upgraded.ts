@@ -7,7 +7,7 @@ import { doneIf, inputsOf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { dnsImageWrite, upgradeCoreDns } from './coredns-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
-import { TIMED_KUBEADM } from './kubeadm.ts';
+import { TIMED_KUBEADM } from './kubeadm-shell.ts';
 import { resourceOf } from './wait.ts';
 import { PATIENCE_SECONDS } from '../../addons/actions/addon-rollouts-shell.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';

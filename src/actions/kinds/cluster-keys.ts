@@ -2,7 +2,7 @@ import type { Content, Slot } from '../../plan/plan.ts';
 import { inputsOf, inputWords, type MeansKind } from '../kind.ts';
 import { NEW_ENCRYPTION_CONFIG } from './encryption-keys.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
-import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
+import { CLEAN_ENVIRONMENT } from './kubeadm-shell.ts';
 import { readFilesKind, type ReadFilesAction } from './tokens.ts';
 
 /** In memory. The configuration must name it as `certificatesDir`. */

@@ -3,7 +3,7 @@ import type { Content } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { inputWords } from '../kind.ts';
-import { TIMED_KUBEADM } from './kubeadm.ts';
+import { TIMED_KUBEADM } from './kubeadm-shell.ts';
 import { creation, newImage, triedAs } from '../writes/script-writes.ts';
 import { dnsService, ROUGH_DNS_OBJECTS } from '../writes/other-senders.ts';
 import type { ScriptWrite } from '../effects.ts';

@@ -11,7 +11,7 @@ import type { Content, Slot } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { KEPT_DIR } from '../../shell/remote-paths.ts';
 import { inputName, inputWords, inputsOf, type MeansKind } from '../kind.ts';
-import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
+import { CLEAN_ENVIRONMENT } from './kubeadm-shell.ts';
 
 /** Makes files of kubeadm again. It keeps what is there now in a folder on the node. */
 export interface FilesRecreatedAction {

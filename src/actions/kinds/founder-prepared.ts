@@ -9,7 +9,7 @@ import { doneIf, inputsOf, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { syncShell, writeMarkShell } from './founding-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
-import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
+import { CLEAN_ENVIRONMENT } from './kubeadm-shell.ts';
 
 /**
  * This control plane of a new cluster has passed kubeadm's checks, and has its data of etcd and the shared keys on its

@@ -5,7 +5,7 @@ import { USUAL_KEY_TYPE, USUAL_PERIOD, type KeyType } from '../../model/certific
 import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
+import { CLEAN_ENVIRONMENT } from './kubeadm-shell.ts';
 
 /** All that kubeadm needs to issue certificates without the API. */
 export interface CertificateTerms {

@@ -7,7 +7,7 @@ import { doneIf, doneUnless, inputsOf, type Kind } from '../kind.ts';
 import { withCluster, withFile } from '../predict.ts';
 import { coreDnsCreations, createMissingCoreDns } from './coredns-shell.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
-import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
+import { CLEAN_ENVIRONMENT } from './kubeadm-shell.ts';
 import { MANIFEST_PHASES } from '../../facts/damage/kubeadm-files.ts';
 import { KUBE_PROXY_PHASE } from '../writes/other-senders.ts';
 

@@ -15,7 +15,7 @@ import { healthShell } from './component-running.ts';
 import type { CertificateTerms } from './issue-shell.ts';
 import { RESTART_KUBE_VIP } from './kube-vip.ts';
 import { kubeadmConfigShell } from './kubeadm-config-shell.ts';
-import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
+import { CLEAN_ENVIRONMENT } from './kubeadm-shell.ts';
 import { MEMBER_PATCHES, memberPatchesShell } from './member-patches-shell.ts';
 import { mirrorPodsShell, mirrorPodWrites } from './mirror-pods-shell.ts';
 import { nodeWorksShell } from './node-works-shell.ts';

@@ -27,7 +27,7 @@ import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import { etcdOf } from '../../catalogue/etcd-patches.ts';
 import { etcdImageOf } from './join.ts';
 import { chainActions } from './company-ca.ts';
-import type { KubeadmInitAction } from '../../actions/kinds/kubeadm.ts';
+import type { KubeadmInitAction } from '../../actions/kinds/kubeadm-init.ts';
 import type { Restoration } from '../planning/restoration.ts';
 
 const TOKEN_STEP = 'cluster/token';

@@ -4,7 +4,7 @@ import type { Slot, TextRef } from '../../../plan/plan.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { inputWords, type Kind } from '../../../actions/kind.ts';
 import { withFile } from '../../../actions/predict.ts';
-import { CLEAN_ENVIRONMENT } from '../../../actions/kinds/kubeadm.ts';
+import { CLEAN_ENVIRONMENT } from '../../../actions/kinds/kubeadm-shell.ts';
 import {
   ETCD_CLIENT_PAIR,
   ETCD_PAIRS,

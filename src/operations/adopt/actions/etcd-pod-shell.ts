@@ -3,7 +3,7 @@ import type { Content } from '../../../plan/plan.ts';
 import { etcdctl } from '../../../shell/kubectl.ts';
 import { quote } from '../../../shell/quote.ts';
 import { inputWords } from '../../../actions/kind.ts';
-import { CLEAN_ENVIRONMENT } from '../../../actions/kinds/kubeadm.ts';
+import { CLEAN_ENVIRONMENT } from '../../../actions/kinds/kubeadm-shell.ts';
 
 export const ETCD_MANIFEST = manifestPath('etcd');
 /** The kubelet ignores names that start with a dot. */
