@@ -18,6 +18,8 @@ const KUBECONFIGS = `for file in /etc/kubernetes/*.conf; do
   [ -z "$data" ] || echo "$data" | base64 -d | ${NAMES}
 done`;
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
+/** A node that has just become Ready keeps this taint for a few seconds. */
+const TAINTS = '{.spec.taints[?(@.key!="node.kubernetes.io/not-ready")]}';
 
 /** A patch adds its flag at the end, so the order of etcd's flags is left out. */
 async function manifestOf(machine: Machine, component: (typeof STATIC_PODS)[number]): Promise<Pod> {
@@ -38,7 +40,7 @@ export async function controlPlaneTraits(machine: Machine): Promise<Readonly<Rec
     certificates: await read(machine, CERTIFICATES),
     kubeconfigs: await read(machine, KUBECONFIGS),
     kubelet: await read(machine, 'cd /var/lib/kubelet; cat config.yaml instance-config.yaml kubeadm-flags.env'),
-    node: await read(machine, `${KUBECTL} get node ${machine.name} -o 'jsonpath={.metadata.labels}{.spec.taints}'`),
+    node: await read(machine, `${KUBECTL} get node ${machine.name} -o 'jsonpath={.metadata.labels}${TAINTS}'`),
     settings: await read(machine, `${KUBECTL} -n kube-system get configmaps ${shared} -o 'jsonpath={.items[*].data}'`),
     access: await read(machine, `${KUBECTL} get clusterrolebindings,rolebindings -A -o name | grep kubeadm | sort`),
   };
