@@ -4,7 +4,7 @@ import { withHeadlineFigures } from './performance-page.ts';
 it("replaces only the README's paragraph of figures", () => {
   const made = withHeadlineFigures('before\n\nOn a host with 2 cores, it is stale.\n\nafter\n');
   expect(made).toMatch(/^before\n\nOn a host .* builds .* \d+ s.* patch upgrade .* \d+ s.*\n\nafter\n$/);
-  expect(made.match(/\d+ s\b/g)).toHaveLength(2);
+  expect(made.match(/\d+ s\b/g)).toHaveLength(3);
   expect(made).not.toContain('stale');
   expect(withHeadlineFigures(made)).toBe(made);
 });

@@ -133,15 +133,16 @@ export function withHeadlineFigures(readme: string): string {
   const old = readme.split('\n').find((line) => line.startsWith(HEADLINE_START));
   if (old === undefined) throw new Error(`README.md has no paragraph that starts with "${HEADLINE_START}"`);
   const stored = (name: string): unknown => JSON.parse(readFileSync(join(RESULTS, `${name}.json`), 'utf8'));
-  const built = floorFigures.parse(stored('floor')).rounds;
+  const raced = peerFigures.parse(stored('peer')).rounds;
   const upgraded = upgradeFigures.parse(stored('upgrade')).rounds;
   const seconds = (values: readonly number[]): string => `${middle(values).toFixed(0)} s`;
   const basis = ({ length }: readonly unknown[]): string => (length === 1 ? 'one run' : `median of ${length} runs`);
   const sentences = [
     `${HEADLINE_START} \`apply --no-verify\` builds a cluster of four lab machines in`,
-    `${seconds(column(built, 'applySeconds'))}, including a check from outside (${basis(built)}).`,
+    `${seconds(raced.map(({ own }) => own.checkSeconds))}, including a check from outside.`,
+    `k0sctl needs ${seconds(raced.map((round) => round.peer.checkSeconds))} there (${basis(raced)} each).`,
     `A patch upgrade of five machines takes ${seconds(column(upgraded, 'applySeconds'))} (${basis(upgraded)}).`,
-    '[Performance](docs/performance.md) has the method, and compares both with plain kubeadm.',
+    '[Performance](docs/performance.md) has the methods, and the differences between the two clusters.',
   ];
   return readme.replace(old, sentences.join(' '));
 }
@@ -197,6 +198,7 @@ function peer({ version, rounds }: z.infer<typeof peerFigures>): Measurement {
   const compared = (what: string, key: keyof z.infer<typeof raceCost>): readonly Row[] => {
     const pairs = rounds.map((round) => ({ applySeconds: round.own[key], peerSeconds: round.peer[key] }));
     return [
+      row(`${what} of a new cluster with kubewright`, column(pairs, 'applySeconds')),
       row(`${what} of a new cluster with k0sctl ${version}`, column(pairs, 'peerSeconds')),
       ratioRow(`kubewright's ${what} against that`, pairs, 'peerSeconds'),
     ];
@@ -234,7 +236,8 @@ function operations(figures: z.infer<typeof operationFigures>): Measurement {
     }),
     method:
       'Three control planes and a worker, with the executable. Waiting is the time in which the host is no busier ' +
-      'than with an idle cluster.',
+      'than with an idle cluster. API servers read a new encryption key once a minute, and a rotation has three ' +
+      'rounds. Programs get five minutes to read their new tokens.',
   };
 }
 
