@@ -13,7 +13,7 @@ import { withHost } from '../predict.ts';
 import { firstKubeProxyShell } from './first-kube-proxy-shell.ts';
 import { COMMIT_FOUNDER_SHELL } from './founding-shell.ts';
 import { MEMBER_PATCHES, memberPatchesShell } from './member-patches-shell.ts';
-import { kubeadmLine, unpackMeanwhile, kubeadmScript } from './kubeadm-shell.ts';
+import { kubeadmLine, unpackMeanwhile, kubeadmRun } from './kubeadm-shell.ts';
 import { progressOf, LATER, joinedHost, joinedCluster } from './joined-facts.ts';
 
 /** `kubeadm init` with this configuration: the cluster exists and this node is its control plane. */
@@ -138,7 +138,7 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
   script: (action) => {
     const { config, firstImages = [], keepsDns, dnsImage, etcdImage, kubeProxyPatch } = action;
     const form = founderForm(action);
-    const { shell, inputs } = kubeadmScript(config, {
+    const { shell, inputs } = kubeadmRun(config, {
       mark: INIT_MARK,
       begin: form && COMMIT_FOUNDER_SHELL,
       kubeadm: COMMANDS[form ?? (keepsDns ? 'init without DNS' : 'init')],

@@ -14,7 +14,7 @@ import { joinPatchesShell } from './member-patches-shell.ts';
 import { repeatJoin } from './repeat-join-shell.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { joinWrites } from '../writes/other-senders.ts';
-import { TIMED_KUBEADM, kubeadmLine, unpackMeanwhile, kubeadmScript } from './kubeadm-shell.ts';
+import { TIMED_KUBEADM, kubeadmLine, unpackMeanwhile, kubeadmRun } from './kubeadm-shell.ts';
 import { progressOf, joinedHost, joinedCluster } from './joined-facts.ts';
 
 /** `kubeadm join` with this configuration: the node is a member of the cluster. */
@@ -86,7 +86,7 @@ export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
   progress: ({ node, role }, reading) => progressOf[joinState(node, role, reading)],
   lasts: ({ role }) => (role === 'control-plane' ? { followsProgress: true } : {}),
   script: (action) =>
-    kubeadmScript(action.config, {
+    kubeadmRun(action.config, {
       mark: JOIN_MARK,
       kubeadm: repeatJoin(kubeadmLine('join CONFIG', TIMED_KUBEADM)),
       meanwhile: [...nextToJoin(action), AWAIT_SIGNATURE],

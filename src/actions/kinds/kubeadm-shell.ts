@@ -46,7 +46,7 @@ const markShell = (mark: string): string =>
 /** kubeadm syncs nothing. After a power cut, a node without the mark could have empty manifests and certificates. */
 const SYNC_RESULTS = syncShell(KUBERNETES_DIR, KUBELET_FLAGS, '/var/lib/kubelet/*.yaml', '/var/lib/kubelet/pki');
 
-export function kubeadmScript(
+export function kubeadmRun(
   config: Content,
   { mark, begin = markShell(mark), meanwhile, kubeadm, after }: KubeadmRun,
 ): { readonly shell: string; readonly inputs: ReturnType<typeof inputsOf> } {
