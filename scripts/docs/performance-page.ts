@@ -141,7 +141,7 @@ export function withHeadlineFigures(readme: string): string {
     `${HEADLINE_START} \`apply --no-verify\` builds a cluster of four lab machines in`,
     `${seconds(raced.map(({ own }) => own.checkSeconds))}, including a check from outside.`,
     `k0sctl needs ${seconds(raced.map((round) => round.peer.checkSeconds))} there (${basis(raced)} each).`,
-    `A patch upgrade of five machines takes ${seconds(column(upgraded, 'applySeconds'))} (${basis(upgraded)}).`,
+    `In a separate measurement, a patch upgrade of five machines takes ${seconds(column(upgraded, 'applySeconds'))} (${basis(upgraded)}).`,
     '[Performance](docs/performance.md) has the methods, and the differences between the two clusters.',
   ];
   return readme.replace(old, sentences.join(' '));

@@ -127,6 +127,12 @@ ${table(`${own === 'debian-13' ? 'map s { type ifname : verdict; }' : ''}\n${inp
     expect(printed(rules(services), slowAsWhole)).toEqual(printed(rules([])));
   });
 
+  it('is listed whole, within one time limit, if other software has many chains', () => {
+    const foreign = Array.from({ length: 40 }, (_, index) => `chain other${index} {\n}`);
+    expect(printed(rules([...services, ...foreign]), slowAsWhole)).toContain('unread|124');
+    expect(printed(rules([...services, ...foreign]))).toEqual(printed(rules(foreign)));
+  });
+
   it('is listed whole if a name is no plain word', () => {
     expect(printed(rules(services, 'a/b'), slowAsWhole)).toContain('unread|124');
     expect(printed(rules(services, 'a/b'))).toEqual(printed(rules([], 'a/b')));

@@ -202,10 +202,11 @@ kw_ruleset() {
   parts=ruleset
   all=$(exec timeout "$kw_nft_seconds" nft list chains) || return
   [ "${#all}" -lt 30000 ] || parts=$(printf '\''%s\n'\'' "$all" | awk -v others="$OTHER_CHAINS" '\''
-    function add(part) { parts = parts " " part; if (part !~ /^[a-z]+,[a-z0-9]+(,[A-Za-z][A-Za-z0-9_.-]*)+$/) is_odd = 1 }
+    function add(part) { parts = parts " " part
+      if (++count > 30 || part !~ /^[a-z]+,[a-z0-9]+(,[A-Za-z][A-Za-z0-9_.-]*)+$/) is_whole = 1 }
     /^table / { table = $2 "," $3; if ($3 != "nat" && $3 != "kube-proxy") add("table," table) }
     /^\tchain / && table ~ /^(ip|inet),nat$/ && $2 !~ others { add("chain," table "," $2) }
-    END { print is_odd ? "ruleset" : "sets maps" parts }'\'')
+    END { print is_whole ? "ruleset" : "sets maps" parts }'\'')
   for part in $parts; do
     IFS=,; set -- $part; unset IFS
     timeout "$kw_nft_seconds" nft -a -t list "$@" || return
