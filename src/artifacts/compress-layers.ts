@@ -11,6 +11,7 @@ type Part = Pick<ImageRecord, 'digest'>;
 
 /** The fields that are read here. The copy keeps the others. */
 interface Manifest {
+  readonly mediaType?: string;
   readonly config: Part;
   readonly layers: readonly (Part & { readonly mediaType: string })[];
 }
@@ -30,7 +31,7 @@ export async function compressLayers(
   images: readonly ImageRecord[],
   compression: () => Promise<LayerCompression>,
 ): Promise<readonly Image[] | undefined> {
-  const manifestOf = await readParts(archive, images, async (bytes) => JSON.parse(bytes.toString()) as Manifest);
+  const manifestOf = await readManifests(archive, images);
   const manifests = images.map(manifestOf);
   const layers = manifests.flatMap((manifest) => manifest.layers);
   if (layers.some(({ mediaType }) => mediaType !== mediaTypes.layer)) return undefined;
@@ -51,6 +52,30 @@ export async function compressLayers(
     }),
   );
 }
+
+/** These images of an archive, as they are. */
+export async function readImages(archive: SizedContent, images: readonly ImageRecord[]): Promise<readonly Image[]> {
+  const manifestOf = await readManifests(archive, images);
+  const partsOf = (image: ImageRecord): readonly Part[] => [
+    image,
+    manifestOf(image).config,
+    ...manifestOf(image).layers,
+  ];
+  const toBlob = async (bytes: Buffer, digest: string): Promise<ImageBlob> => ({
+    digest,
+    content: bytesContent(bytes),
+  });
+  const blobOf = await readParts(archive, images.flatMap(partsOf), toBlob);
+  return images.map((image) => ({
+    name: image.name,
+    manifest: blobOf(image),
+    mediaType: manifestOf(image).mediaType ?? mediaTypes.manifest,
+    blobs: partsOf(image).map(blobOf),
+  }));
+}
+
+const readManifests = (archive: SizedContent, images: readonly Part[]): Promise<(image: Part) => Manifest> =>
+  readParts(archive, images, async (bytes) => JSON.parse(bytes.toString()) as Manifest);
 
 /**
  * Reads these parts of an archive one by one. The returned function throws for a part that is missing

@@ -5,10 +5,11 @@ import pLimit from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
 import { findRecord, packedForms, recordHeader, type PackedFile } from '../hosts/packed-file.ts';
 import { allowMissing } from '../util/allow-missing.ts';
+import { sha256 as digestOf } from '../util/sha256.ts';
 import type { Artifact } from './artifact.ts';
 import { ZSTD_LEVEL, chooseCompressor, type Compressor } from './compress.ts';
 import { unusedEntry, type UnusedEntry } from './prune-cache.ts';
-import { ensurePackedImages, packedImagesBytes, type PackedImages } from './packed-images.ts';
+import { ensurePackedImages, ensureSomeImages, packedImagesBytes, type PackedImages } from './packed-images.ts';
 
 /** An interrupted upload repeats at most one piece. */
 const PIECE_BYTES = 16 * 1024 * 1024;
@@ -29,10 +30,10 @@ export interface PackedArtifacts {
    */
   readonly packed: (original: Original) => Promise<PackedFile | undefined>;
   /**
-   * The copy of an archive of images with compressed layers.
-   * Undefined for other files, and if the layers are compressed already or cannot be compressed here.
+   * The copy of an archive of images with compressed layers. With `needed`, it may lack the images of other names.
+   * Undefined for other files, and if nodes get the original: it needs no copy, or none can be made here.
    */
-  readonly images: (original: Original) => Promise<PackedImages | undefined>;
+  readonly images: (original: Original, needed?: ReadonlySet<string>) => Promise<PackedImages | undefined>;
   /** Removes a copy that did not give its original. */
   readonly discard: (packed: PackedFile) => Promise<void>;
 }
@@ -89,20 +90,23 @@ export function packedArtifacts(options: PackingOptions): PackedArtifacts {
     if (found === undefined) await pack(original, await chosen(), options);
     return worthwhile(found ?? (await findPacked(root, original.sha256)));
   };
+  const copyImages: PackedArtifacts['images'] = async ({ path, sha256, images }, needed) => {
+    if (images === undefined) return undefined;
+    const folder = imagesFolder(root, sha256);
+    const whole = await ensurePackedImages({ path, images }, { folder, compressor: forImages, signal });
+    const some = (whole?.images ?? images).filter(({ name }) => needed?.has(name) ?? true);
+    if (some.length === images.length) return whole;
+    // A prune removes this folder, because only one run needs it.
+    const place = { folder: `${folder}-${digestOf(JSON.stringify(some)).slice(0, 16)}`, signal };
+    return ensureSomeImages({ path: whole?.path ?? path, images: some }, place);
+  };
   return {
     packed: (original) => {
       const packing = started.get(original.sha256) ?? limit(() => make(original).catch(warn));
       started.set(original.sha256, packing);
       return packing;
     },
-    images: async ({ path, sha256, images }) =>
-      images &&
-      limit(() =>
-        ensurePackedImages(
-          { path, images },
-          { folder: imagesFolder(root, sha256), compressor: forImages, signal },
-        ).catch(warn),
-      ),
+    images: (original, needed) => limit(() => copyImages(original, needed).catch(warn)),
     discard: async ({ path }) => rm(path, { force: true }),
   };
 }

@@ -100,6 +100,28 @@ it('images whose layers are compressed get no copy', async () => {
   expect(said).toEqual([]);
 });
 
+it.each(['uncompressed', 'compressed'])('a copy of %s layers has only the needed images, whole', async (layers) => {
+  const compressed = (await packing().images(await original()))!;
+  const archive = layers === 'compressed' ? compressed : await original();
+  const two = compressed.images[1]!;
+  const copy = (await packing().images(archive, new Set([two.name])))!;
+  expect(copy.images).toEqual([two]);
+  expect(copy.sha256).toBe(sha256(await readFile(copy.path)));
+  const parts = await partsOf(copy.path);
+  const { config, layers: own } = manifestIn(parts, two.digest);
+  const digests = [two, config as typeof two, ...own].map(({ digest }) => digest);
+  expect([...parts.keys()].sort()).toEqual(['index.json', 'oci-layout', ...digests].sort());
+  for (const digest of digests) expect(`sha256:${sha256(parts.get(digest)!)}`).toBe(digest);
+  expect(JSON.parse(String(parts.get('index.json'))).manifests).toMatchObject([
+    { digest: two.digest, annotations: { 'io.containerd.image.name': two.name } },
+  ]);
+  const other = (await packing().images(archive, new Set([compressed.images[0]!.name])))!;
+  expect(other.images).toEqual([compressed.images[0]]);
+  expect((await unusedPacked(root, new Set([archive.sha256]))).map(({ path }) => join(path, 'images.tar'))).toEqual(
+    expect.arrayContaining([copy.path, other.path]),
+  );
+});
+
 it('an archive with a damaged layer gets no copy', async () => {
   const archive = await original();
   await writeFile(

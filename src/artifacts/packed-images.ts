@@ -1,10 +1,10 @@
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Artifact } from './artifact.ts';
-import { compressLayers, type LayerCompression } from './compress-layers.ts';
+import { compressLayers, readImages } from './compress-layers.ts';
 import type { Compressor } from './compress.ts';
 import { contentSha256, fileSha256 } from './content-digest.ts';
-import { imageArchive } from './oci-image.ts';
+import { imageArchive, type Image } from './oci-image.ts';
 import { fileContent } from './tar.ts';
 
 /** A copy of an archive of images with compressed layers. Nodes import it as it is. */
@@ -18,24 +18,47 @@ interface CopyRecord {
   copy?: Omit<PackedImages, 'path'>;
 }
 
-interface Packing {
+interface Place {
   /** Folder of this copy in the cache. */
   readonly folder: string;
-  readonly compressor: () => Promise<Compressor>;
   readonly signal: AbortSignal;
 }
 
+interface Packing extends Place {
+  readonly compressor: () => Promise<Compressor>;
+}
+
+type Archive = Pick<PackedImages, 'path' | 'images'>;
+
+/** Gives the images of a copy, or undefined if no copy is needed. It may use the folder `draft`. */
+type Making = (draft: string) => Promise<readonly Image[] | undefined>;
+
 /** Returns the copy, and makes it if it is missing or damaged. Undefined if the layers are compressed already. */
-export async function ensurePackedImages(
-  original: Pick<PackedImages, 'path' | 'images'>,
-  packing: Packing,
-): Promise<PackedImages | undefined> {
-  const path = join(packing.folder, ARCHIVE);
-  const found = await readRecord(packing.folder);
+export function ensurePackedImages(original: Archive, packing: Packing): Promise<PackedImages | undefined> {
+  return ensureCopy(packing, async (draft) =>
+    compressLayers(await fileContent(original.path), original.images, async () => {
+      const { form, compress } = await packing.compressor();
+      const compressLayer = (layer: Buffer): Promise<Buffer> => {
+        packing.signal.throwIfAborted();
+        return compress(layer, join(draft, 'layer'), packing.signal);
+      };
+      return { form, compress: compressLayer };
+    }),
+  );
+}
+
+/** The same for a copy that has only `images` of the archive. */
+export function ensureSomeImages({ path, images }: Archive, place: Place): Promise<PackedImages | undefined> {
+  return ensureCopy(place, async () => readImages(await fileContent(path), images));
+}
+
+async function ensureCopy(place: Place, make: Making): Promise<PackedImages | undefined> {
+  const path = join(place.folder, ARCHIVE);
+  const found = await readRecord(place.folder);
   const isWhole =
     found !== undefined &&
     (found.copy === undefined || found.copy.sha256 === (await fileSha256(path).catch(() => undefined)));
-  const { copy } = isWhole ? found : await pack(original, packing);
+  const { copy } = isWhole ? found : await pack(place, make);
   return copy && { ...copy, path };
 }
 
@@ -52,10 +75,7 @@ function readRecord(folder: string): Promise<CopyRecord | undefined> {
 }
 
 /** Each file appears by rename, so another process can send the copy while this one makes it too. */
-async function pack(
-  original: Pick<PackedImages, 'path' | 'images'>,
-  { folder, compressor, signal }: Packing,
-): Promise<CopyRecord> {
+async function pack({ folder, signal }: Place, make: Making): Promise<CopyRecord> {
   await mkdir(dirname(folder), { recursive: true });
   const draft = await mkdtemp(`${folder}.`);
   const put = async (name: string, content: string | AsyncIterable<Uint8Array>): Promise<void> => {
@@ -63,16 +83,8 @@ async function pack(
     await mkdir(folder, { recursive: true });
     await rename(join(draft, name), join(folder, name));
   };
-  const compression = async (): Promise<LayerCompression> => {
-    const { form, compress } = await compressor();
-    const compressLayer = (layer: Buffer): Promise<Buffer> => {
-      signal.throwIfAborted();
-      return compress(layer, join(draft, 'layer'), signal);
-    };
-    return { form, compress: compressLayer };
-  };
   try {
-    const images = await compressLayers(await fileContent(original.path), original.images, compression);
+    const images = await make(draft);
     const record: CopyRecord = {};
     if (images !== undefined) {
       const archive = imageArchive(images);

@@ -1,3 +1,4 @@
+import { lackingImages } from '../actions/kinds/images.ts';
 import type { Action, ActionByKind, ActionKind } from '../actions/action.ts';
 import { DRIFTED_EXIT } from '../actions/kind.ts';
 import { kindOf } from '../actions/kinds.ts';
@@ -112,7 +113,10 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     if (!work.machine.blobs.has(action.blob.sha256)) throw new ScriptFailed(`${action.archive} is not uploaded`);
     if (damageIn.get(work.world)?.faults.get(work.machine.name)?.of === NODE_SERVICES.containerd)
       throw new ScriptFailed('ctr: unknown service containerd.services.leases.v1.Leases');
-    for (const image of action.images) {
+    const { images } = work.machine.facts;
+    const lost = action.present?.find((name) => images.state !== 'known' || images.value[name] === undefined);
+    if (lost !== undefined) throw new ScriptFailed(`ctr: image "${lost}": not found`);
+    for (const image of lackingImages(action)) {
       await work.pause();
       asPredicted({ ...action, images: [image] }, work);
     }

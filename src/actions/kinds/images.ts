@@ -1,6 +1,6 @@
 import { originalLabel } from '../../facts/image-copies.ts';
 import { imageKey } from '../../facts/keys.ts';
-import { known } from '../../plan/fact.ts';
+import { known, type Fact } from '../../plan/fact.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { BLOB_DIR } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
@@ -20,7 +20,9 @@ export interface ImagesAction {
   readonly archive: string;
   readonly blob: BlobRef;
   readonly images: readonly ImageRef[];
-  /** The images in `blob`, if it is a copy with compressed layers. */
+  /** Names of those that the node has already. They are only pinned, so `blob` may lack them. */
+  readonly present?: readonly string[];
+  /** The images in `blob`, if it is a copy of the archive. */
   readonly copies?: readonly ImageRef[];
   /**
    * The machine's runtime pulls each image by its digest, with its own mirrors, logins and proxy.
@@ -47,15 +49,30 @@ const byDigest = ({ name, digest }: ImageRef): string => `${name.slice(0, name.l
  */
 const PINNED = 'io.cri-containerd.pinned=pinned';
 
+export const lackingImages = ({ images, present = [] }: ImagesAction): readonly ImageRef[] =>
+  images.filter(({ name }) => !present.includes(name));
+
+type ImageFacts = (name: string) => Fact<string | undefined>;
+
+function isOnNode({ pulledByPods }: ImagesAction, { name, digest }: ImageRef, factOf: ImageFacts): boolean {
+  const found = factOf(name);
+  if (found.state !== 'known') return false;
+  return found.value === digest || (pulledByPods !== undefined && found.value?.startsWith('sha256:') === true);
+}
+
+/** Spares the node the images that it has. An upgrade changes only some images of an archive. */
+export function sparingPresent(action: ImagesAction, factOf: ImageFacts): ImagesAction {
+  const present = action.images.filter((image) => isOnNode(action, image, factOf)).map(({ name }) => name);
+  return present.length === 0 || present.length === action.images.length ? action : { ...action, present };
+}
+
+const pinShell = (name: string): string => `${command(...CTR, 'label', name, PINNED)} > /dev/null`;
+
 /** The runtime compares the image with the requested digest. Then the image gets its usual name. */
 function pullShell(image: ImageRef): readonly string[] {
   const given = byDigest(image);
-  const words = [
-    command('crictl', 'pull', given),
-    command(...CTR, 'tag', '--local', '--force', given, image.name),
-    command(...CTR, 'label', image.name, PINNED),
-  ];
-  return words.map((word) => `${word} > /dev/null`);
+  const words = [command('crictl', 'pull', given), command(...CTR, 'tag', '--local', '--force', given, image.name)];
+  return [...words.map((word) => `${word} > /dev/null`), pinShell(image.name)];
 }
 
 /**
@@ -70,14 +87,16 @@ const SLOW_IMPORT_SECONDS = 20;
  * because control planes join one after another.
  * The archive is as large as all images together, and the host no longer needs it.
  */
-function importShell({ archive: name, blob, images, copies = [] }: ImagesAction): string {
+function importShell(action: ImagesAction): string {
+  const { archive: name, blob, images, copies = [] } = action;
   const archive = `${BLOB_DIR}/${blob.sha256}`;
   const isNeededAtOnce = name === 'images-control-plane' || name === 'images-etcd-patch';
   const originals = images.flatMap((image) =>
     copies.filter((copy) => copy.name === image.name).map((copy) => originalLabel(copy.digest, image.digest)),
   );
   const labels = [PINNED, ...originals].flatMap((label) => ['--label', label]);
-  const digests = new Set(images.map((image) => (copies.find((copy) => copy.name === image.name) ?? image).digest));
+  const imported = lackingImages(action).map((image) => copies.find((copy) => copy.name === image.name) ?? image);
+  const digests = new Set(imported.map(({ digest }) => digest));
   return `unpack=${isNeededAtOnce ? '' : '; systemctl is-active -q kubelet.service || unpack=--no-unpack'}
 began=$(date +%s)
 ${command(...CTR, 'import', '--local', ...labels)} $unpack ${quote(archive)} > /dev/null
@@ -93,27 +112,29 @@ function proofOfPull(name: string): string {
 }
 
 export const imagesKind: Kind<ImagesAction> = {
-  words: ({ archive, images: list, isPulled }) =>
-    `${isPulled === true ? 'pull' : 'import'} ${count(list.length, 'image')} (${archive})`,
+  words: (action) =>
+    `${action.isPulled === true ? 'pull' : 'import'} ${count(lackingImages(action).length, 'image')} (${action.archive})`,
   effects: 'none',
-  details: ({ images: list, isPulled }) => ({
-    command:
-      isPulled === true
-        ? list.map((image) => command('crictl', 'pull', byDigest(image))).join('; ')
-        : `ctr -n k8s.io images import --local ARCHIVE   # ${list.map(({ name }) => name).join(' ')}`,
-  }),
+  details: (action) => {
+    const list = lackingImages(action);
+    return {
+      command:
+        action.isPulled === true
+          ? list.map((image) => command('crictl', 'pull', byDigest(image))).join('; ')
+          : `ctr -n k8s.io images import --local ARCHIVE   # ${list.map(({ name }) => name).join(' ')}`,
+    };
+  },
   probes: () => [{ probe: 'images' }],
-  progress: ({ images: wanted, pulledByPods }, reading) => {
-    const facts = wanted.map(({ name, digest }) => ({ fact: reading.read(imageKey(name)), digest }));
-    if (facts.some(({ fact }) => fact.state !== 'known')) return 'unknown';
-    const fits = (found: string | undefined, digest: string): boolean =>
-      found === digest || (pulledByPods !== undefined && found?.startsWith('sha256:') === true);
-    return facts.every(({ fact, digest }) => fact.state === 'known' && fits(fact.value, digest)) ? 'done' : 'absent';
+  progress: (action, reading) => {
+    const factOf: ImageFacts = (name) => reading.read(imageKey(name));
+    if (action.images.map(({ name }) => factOf(name)).some(({ state }) => state !== 'known')) return 'unknown';
+    return action.images.every((image) => isOnNode(action, image, factOf)) ? 'done' : 'absent';
   },
   script: (action) => ({
     shell: [
       ...(action.pulledByPods ?? []).map(proofOfPull),
-      ...(action.isPulled === true ? action.images.flatMap(pullShell) : [importShell(action)]),
+      ...(action.present ?? []).map(pinShell),
+      ...(action.isPulled === true ? lackingImages(action).flatMap(pullShell) : [importShell(action)]),
       ...(action.firstImages === undefined ? [] : [unpackImagesShell(action.firstImages)]),
     ].join('\n'),
   }),

@@ -1,6 +1,6 @@
 import type { BlobRef } from '../../actions/kind.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
-import { wantedFiles } from '../sharing/wanted-files.ts';
+import { wantedFiles, wantedImages } from '../sharing/wanted-files.ts';
 
 export interface TransferSize {
   /** What the workstation sends: each file once. */
@@ -15,10 +15,12 @@ export async function transferSize(
   sizeOf: (blob: BlobRef) => Promise<number>,
 ): Promise<TransferSize> {
   const files = await Promise.all(
-    [...wantedFiles(plan).values()].map(async ({ blob, hostIds }) => ({
-      copies: hostIds.size,
-      size: await sizeOf(blob),
-    })),
+    [...wantedFiles(plan).values()].map(async ({ blob, hostIds }) => {
+      // Plans do not know the size of each image.
+      const { all, lacking } = wantedImages(plan, blob);
+      const share = all.size === 0 ? 1 : lacking.size / all.size;
+      return { copies: hostIds.size, size: Math.round(share * (await sizeOf(blob))) };
+    }),
   );
   return {
     sendsBytes: files.reduce((sum, { size }) => sum + size, 0),

@@ -4,7 +4,7 @@ import type { PackedArtifacts } from '../../artifacts/packed-artifacts.ts';
 import { VirtualClock } from '../../engine/virtual-clock.ts';
 import { originalLabel } from '../../facts/image-copies.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
-import { loadedOf, planOn } from '../../sim/deployment.ts';
+import { applyOn, loadedOf, planOn } from '../../sim/deployment.ts';
 import { SimWorld } from '../../sim/sim-world.ts';
 import { wantedFiles } from '../sharing/wanted-files.ts';
 import { withPackedImages } from './with-packed-images.ts';
@@ -32,4 +32,27 @@ it('nodes get the copy of an archive instead of its original, and label images w
   original.images!.forEach(({ digest }, index) =>
     expect(shell).toContain(originalLabel(`sha256:copy${index}`, digest)),
   );
+});
+
+it.each([
+  ['only the new images', [], 'import 1 image (images-node)', 1],
+  ['all images, if a machine joins too', ['w-2'], 'import 1 image (images-node)', 7],
+])('an upgrade sends %s', async (_, joining, words, count) => {
+  const more = joining.map((name) => ({ ...plainEntry.nodes.at(-1)!, name, address: '10.0.0.99' }));
+  const wanted = clusterOf({ ...plainEntry, version: '1.36.3', nodes: [...plainEntry.nodes, ...more] });
+  const world = new SimWorld(wanted, new VirtualClock());
+  await applyOn(world, loadedOf(clusterOf({ ...plainEntry, version: '1.36.2' })));
+  const shown = await planOn(world, loadedOf(wanted));
+  const needed = new Map<string, ReadonlySet<string> | undefined>();
+  await withPackedImages(shown, { images: async ({ sha256 }, names) => void needed.set(sha256, names) });
+
+  const archive = [...shown.artifacts.values()].find(({ name }) => name === 'images-node')!;
+  expect(needed.get(archive.sha256)).toContain('registry.k8s.io/kube-proxy:v1.36.3');
+  expect(needed.get(archive.sha256)!.size).toBe(count);
+  const { action } = shown.plan.steps.find(({ id }) => id === 'w-1/images')!.actions[0]!;
+  expect(kindOf(action).words()).toBe(words);
+  const pins = kindOf(action)
+    .script()
+    .shell.match(/images label .*pinned=pinned/g);
+  expect(pins).toHaveLength(archive.images!.length - 1);
 });

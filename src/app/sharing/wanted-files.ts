@@ -1,4 +1,5 @@
 import type { BlobRef } from '../../actions/kind.ts';
+import { lackingImages } from '../../actions/kinds/images.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import type { HostId } from '../../plan/plan.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
@@ -7,6 +8,20 @@ import type { DeployPlan } from '../../planners/board/step-types.ts';
 export interface WantedFile {
   readonly blob: BlobRef;
   readonly hostIds: ReadonlySet<HostId>;
+}
+
+/** The names of the images in an archive, and of those that any node lacks. Both are empty for other files. */
+export function wantedImages(
+  { steps }: Pick<DeployPlan, 'steps'>,
+  { sha256 }: Pick<BlobRef, 'sha256'>,
+): Readonly<Record<'all' | 'lacking', ReadonlySet<string>>> {
+  const imports = steps.flatMap(({ actions }) =>
+    actions.flatMap(({ action }) => (action.kind === 'images' && action.blob.sha256 === sha256 ? action : [])),
+  );
+  return {
+    all: new Set(imports.flatMap(({ images }) => images).map(({ name }) => name)),
+    lacking: new Set(imports.flatMap(lackingImages).map(({ name }) => name)),
+  };
 }
 
 /** The files of a plan, by their sha256. Steps that can run on any control plane bring none. */

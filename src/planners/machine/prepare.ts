@@ -1,8 +1,9 @@
 import type { Action, ActionKind } from '../../actions/action.ts';
+import { sparingPresent } from '../../actions/kinds/images.ts';
 import { TEST_POD_MANIFEST } from '../../actions/kinds/test-pod-shell.ts';
 import { addonImageActions } from '../../addons/plan/plan-addon-steps.ts';
 import { everyHostPackage } from '../../catalogue/distributions.ts';
-import { unitKey } from '../../facts/keys.ts';
+import { imageKey, unitKey } from '../../facts/keys.ts';
 import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import { CLOUD_HOSTS_TEMPLATES } from '../../facts/preflight/cloud-hosts-templates.ts';
 import type { NodeContext } from '../../model/cluster.ts';
@@ -204,12 +205,16 @@ function draftPrepare(
   const machine =
     typeof why === 'string' ? turns.refuse(prepareId, hostId, why) : turns.require({ ...draft, ...named });
   const title = planning.wide.pull === undefined ? 'import images' : 'pull images';
+  const sparing = (each: Planned<Action>): Planned<Action> =>
+    each.action.kind === 'images'
+      ? { ...each, action: sparingPresent(each.action, (image) => board.reading(hostId).read(imageKey(image))) }
+      : each;
   const images = board.add({
     id: imagesId,
     title,
     on: { hostId },
     needs: after(machine),
-    actions: [...imageActions(planning, context, unpacked), ...addonImageActions(planning, context)],
+    actions: [...imageActions(planning, context, unpacked), ...addonImageActions(planning, context)].map(sparing),
   });
   const programs = board.add({
     id: `${name}/programs`,
