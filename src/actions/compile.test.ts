@@ -104,6 +104,13 @@ describe('a file', () => {
     expect(root.read('modes')).not.toMatch(/[1-7]$/m);
   });
 
+  it('is on the disk before it replaces the old file, which stays if the disk fails', () => {
+    const path = put(root.at('file'), 'old');
+    root.standIn('sync', `case $2 in *.kubewright-new) cat "$2" > ${root.at('synced')}; exit 1;; esac`);
+    expect(root.run([write(path, { sha256: sha256('old') })], values).exitCode).toBe(1);
+    expect([root.read('synced'), root.read('file')]).toEqual([NEW, 'old']);
+  });
+
   it('is in the ledger before it changes: path, digest, whether it was there, backup, run', () => {
     const path = put(root.at('etc', 'hosts'), 'old\n');
     root.run([write(path, { sha256: sha256('old\n') }), write(root.at('etc', 'fresh'))], values);

@@ -2,7 +2,7 @@
 # - `kw_sha FILE`: prints the sha256. `kw_hash FILE` sets `$kw_hashed` to it, which needs no subshell.
 # - `kw_expect PATH SHA256|absent|'link TARGET'`: fails as drifted if the file differs.
 # - `kw_ledger`, `kw_mkdir`: see `shell/ledger.sh`.
-# - `kw_put PATH MODE OWNER`: moves `$KW_IN/new` to the path by rename.
+# - `kw_put PATH MODE OWNER`: moves `$KW_IN/new` to the path by rename, synced, so that a power cut cannot empty it.
 #   Until then, its name begins with a dot, so that the kubelet does not take it for a static pod.
 # - `kw_put_secret`: like `kw_put`, but records a secret in the ledger. `kw_replace` records nothing.
 # - `kw_rewrite PATH`: like `kw_replace`, and keeps the mode and the owner. For files of kubeadm.
@@ -48,7 +48,7 @@ kw_replace() {
   beside=${1%/*}/.${1##*/}.kubewright-new
   if [ -e "$beside" ] || [ -L "$beside" ]; then rm -f "$beside"; fi
   (umask 077; exec cp "$KW_IN/new" "$beside") && chown "${3:-root:root}" "$beside" && chmod "$2" "$beside" &&
-    mv -fT "$beside" "$1" || { set -- $?; rm -f "$beside"; return "$1"; }
+    sync -d "$beside" && mv -fT "$beside" "$1" || { set -- $?; rm -f "$beside"; return "$1"; }
   kw_label "$1"; rm -f "$KW_IN/new"
 }
 kw_rewrite() { kw_replace "$1" "$(stat -c %a "$1")" "$(stat -c %U:%G "$1")"; }

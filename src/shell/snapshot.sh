@@ -50,7 +50,7 @@ kw_save() {
   . "$SAVE" "$dir/new.db" \
     > "$dir/new.log" 2>&1 || { tail -n 1 "$dir/new.log"; return 1; }
   kw_is_whole "$dir/new.db" || { rm -f "$dir"/new.*; echo 'no snapshot: what etcd wrote is damaged'; return 1; }
-  sync "$dir/new.db"
+  sync "$dir"/new.*
   [ ! -f "$dir/new.json" ] || mv -f "$dir/new.json" "$dir/$1.encryption.json"
   mv -f "$dir/new.tar" "$dir/$1.pki.tar"
   mv -f "$dir/new.db" "$dir/$1.db"

@@ -123,7 +123,7 @@ function restoreShell({ node, version, pods }: KubeadmUpgradedAction): string {
       `'{{.status.reason}} {{.status.message}}' "$c" | grep StartError || :; crictl logs --tail 200 "$c"; } 2>&1 | ` +
       "grep -E '^[EF][0-9]{4}|[Ee]rror|[Uu]nknown|[Ii]nvalid' | tail -n 4 | cut -c 1-400; done",
     `for f in ${UPGRADE_DIR}/*.yaml; do to=${manifestPath('kube-apiserver').replace(/[^/]*$/, '')}; ` +
-      'cp -p "$f" "$to.${f##*/}.kubewright-new"; mv -f "$to.${f##*/}.kubewright-new" "$to${f##*/}"; done',
+      'beside=$to.${f##*/}.kubewright-new; cp -p "$f" "$beside"; sync -d "$beside"; mv -f "$beside" "$to${f##*/}"; done',
     ...(server === undefined
       ? []
       : [

@@ -131,7 +131,7 @@ export const kubeconfigServerKind: Kind<KubeconfigServerAction> = {
       ...connectShell(to),
       `is_tried || { rm -f "$new"; printf '%s does not answer: %s\\n' "$KW_TO" "$answer"; exit 1; }`,
       'kw_ledger "$file" secret "$(kw_seal "$new")"',
-      'mv -f "$new" "$file"',
+      'sync -d "$new"; mv -f "$new" "$file"',
       'fi',
       ...restartShell(reader),
     ].join('\n'),

@@ -109,7 +109,7 @@ export function placeKubeletCertificate(certificate: string, link: string): stri
     // Clocks may differ by seconds, and the certificate is new.
     `openssl verify -no_check_time -partial_chain -CAfile ${CLUSTER_CA} ${certificate} > /dev/null`,
     `pki=$(dirname ${link}); file=${name}-$(date -u +%Y-%m-%d-%H-%M-%S).pem`,
-    `(umask 077; cat ${certificate} ${KEY} > "$file")`,
+    `(umask 077; cat ${certificate} ${KEY} > "$file"); sync -d "$file"`,
     `ln -sfn "$file" "$pki/.kubewright-new"; mv -fT "$pki/.kubewright-new" ${link}`,
   ].join('\n');
 }

@@ -12,13 +12,13 @@ CLUSTER_CA=
 kw_new_ca() {
   file="$CA_ROTATION_DIR/new/$1"
   (umask 077; mkdir -p "$(dirname "$file")"; cat "$2" > "$file.part")
-  mv -f "$file.part" "$file"
+  sync -d "$file.part"; mv -f "$file.part" "$file"
 }
 kw_first() { sed '/-END CERTIFICATE-/q' "$1"; }
 kw_trust() {
   old="$CA_ROTATION_DIR/old/$1.crt"; new="$CA_ROTATION_DIR/new/$1.crt"; file="$PKI_DIR/$1.crt"
   if [ ! -e "$old" ]; then (umask 077; mkdir -p "$(dirname "$old")"; cat "$file" > "$old.part")
-    mv -f "$old.part" "$old"; fi
+    sync -d "$old.part"; mv -f "$old.part" "$old"; fi
   case $2 in
     both) cat "$old"; kw_first "$new" ;;
     issued) kw_first "$new"; cat "$old" ;;

@@ -64,7 +64,7 @@ function signingShell(state: ControlPlaneCasAction['state'], issuers: string | u
       ? []
       : [
           `kw_first ${CA_ROTATION_DIR}/${state === 'both' ? 'old' : 'new'}/ca.crt > ${SIGNING_CA}.part; ` +
-            `mv -f ${SIGNING_CA}.part ${SIGNING_CA}`,
+            `sync -d ${SIGNING_CA}.part; mv -f ${SIGNING_CA}.part ${SIGNING_CA}`,
         ]),
     `signing=--cluster-signing-cert-file=${state === 'new' ? CLUSTER_CA : SIGNING_CA}`,
     `sed "s|--cluster-signing-cert-file=[^\\"' ]*|$signing|${ofPods}" ${manifest} > "$KW_IN/new"`,
@@ -149,7 +149,7 @@ make() {
   ${keyLike(`"${PKI_DIR}/$1.key"`, '"$new/$1.key"')}
   openssl req -new -x509 -sha256 -days ${VALID_DAYS} -config "$KW_IN/openssl.cnf" \
 -subj "/CN=$2-$now" -key "$new/$1.key" -out "$new/$1.part"
-  mv -f "$new/$1.part" "$new/$1.crt"
+  sync -d "$new/$1.key" "$new/$1.part"; mv -f "$new/$1.part" "$new/$1.crt"
 }`.trim();
 
 export const newCasKind: MeansKind<NewCasAction> = {

@@ -48,13 +48,16 @@ export interface ControllersRestartedAction {
   readonly health: ComponentHealth;
 }
 
+/** The public key marks the pair as whole, so both are on the disk first. */
+const KEEP_NEW_KEYS = `sync -d ${NEW_SA_KEY} ${NEW_SA_PUBLIC_KEY}.part; mv -f ${NEW_SA_PUBLIC_KEY}.part ${NEW_SA_PUBLIC_KEY}`;
+
 /** The new key is of the same type as the old one, which the cluster file or a person chose. */
 const MAKE = `
 if [ ! -e ${NEW_SA_PUBLIC_KEY} ]; then
   umask 077; mkdir -p ${SA_ROTATION_DIR}
   ${keyLike(SA_KEY, NEW_SA_KEY)}
   openssl pkey -in ${NEW_SA_KEY} -pubout -out ${NEW_SA_PUBLIC_KEY}.part
-  mv -f ${NEW_SA_PUBLIC_KEY}.part ${NEW_SA_PUBLIC_KEY}
+  ${KEEP_NEW_KEYS}
 fi`.trim();
 
 export const newSaKeyKind: MeansKind<NewSaKeyAction> = {
@@ -85,7 +88,7 @@ export const saKeysKind: MeansKind<SaKeysAction> = {
       STATIC_POD_SHELL,
       `(umask 077; mkdir -p ${SA_ROTATION_DIR}; cat "$KW_IN/${inputName(next.key)}" > ${NEW_SA_KEY}; ` +
         `cat "$KW_IN/${inputName(next.publicKey)}" > ${NEW_SA_PUBLIC_KEY}.part)`,
-      `mv -f ${NEW_SA_PUBLIC_KEY}.part ${NEW_SA_PUBLIC_KEY}`,
+      KEEP_NEW_KEYS,
       `touch ${SA_ROTATION_MARKS.apiServer}`,
       ...(state === 'signing'
         ? [
