@@ -4,7 +4,8 @@ import { deployOperation, type DeployVerbs } from '../app/deploy/deploy-operatio
 import { knownDown, type BeforeRun } from '../app/deploy/known-down.ts';
 import { verifyApplied } from '../app/deploy/verify-applied.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
-import { verifyCluster, type VerifyRequest } from '../app/inspect/verify.ts';
+import type { VerifyRequest } from '../app/inspect/verify-request.ts';
+import { verifyCluster } from '../app/inspect/verify.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { NODE_SERVICES } from '../facts/node-services.ts';
 import type { Host } from '../hosts/host.ts';

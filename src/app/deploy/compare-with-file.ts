@@ -21,7 +21,7 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import { loadedAt } from '../files/loaded-at.ts';
 import { lookForLock } from '../files/lock-file.ts';
 import { askNode } from '../fleet/ask-node.ts';
-import type { FileComparison } from '../inspect/verify.ts';
+import type { FileComparison } from '../inspect/verify-request.ts';
 import { observeFleet } from '../look/observe-fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 import type { ArtifactSource } from '../releases/artifact-source.ts';

@@ -3,7 +3,7 @@ import { reportJson, type FindingJson, type ReportJson } from '../../contract/re
 import { AppError } from '../../errors/app-error.ts';
 import { bareSnapshot } from '../../facts/bare-host.ts';
 import type { PollClock } from '../../util/poll.ts';
-import type { VerifyRequest } from '../inspect/verify.ts';
+import type { VerifyRequest } from '../inspect/verify-request.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { verifyApplied, type AppliedRequest } from './verify-applied.ts';
 

@@ -4,7 +4,8 @@ import { exitCodes } from '../../errors/codes.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import { pollUntil, type PollClock } from '../../util/poll.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
-import { verifyCluster, type VerifyRequest } from '../inspect/verify.ts';
+import type { VerifyRequest } from '../inspect/verify-request.ts';
+import { verifyCluster } from '../inspect/verify.ts';
 import type { Verification } from '../flow/operation.ts';
 import { knownDown, type BeforeRun } from './known-down.ts';
 

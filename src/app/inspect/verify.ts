@@ -1,91 +1,37 @@
 import { presumedRelease } from '../../catalogue/catalogue.ts';
 import type { FindingJson, ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { downAmong, otherWorkersOf } from '../../facts/decisions/node-owners.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { imageIn, imageVersion } from '../../facts/node-versions.ts';
 import { hostOfNode } from '../../facts/observed.ts';
-import type { PodViewPatience } from '../../facts/pod-view/await-probes.ts';
 import type { PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { API_SERVER_PORT, roles, type Cluster } from '../../model/cluster.ts';
 import { unknown, type Fact } from '../../plan/fact.ts';
 import { toHostId, type HostId } from '../../plan/plan.ts';
 import { memberNodesOf } from '../../rules/damage/member-nodes.ts';
-import { damageProbes } from '../../rules/damage/suspects.ts';
-import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
-import { controlPlanesOf, expectedOf, type ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
+import { expectedOf, type ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import { stoppedServices } from '../../rules/machine/machines.ts';
-import { nodeSettingsProbes } from '../../rules/machine/settings.ts';
 import type { VerifyInput } from '../../rules/verify/verify-input.ts';
-import { verifyPlaces, verifyProbes } from '../../rules/verify/verify-rules.ts';
+import { verifyPlaces } from '../../rules/verify/verify-rules.ts';
 import { ChannelOf } from '../../util/channel.ts';
 import { count } from '../../util/count.ts';
 import { plainVersion } from '../../util/plain-version.ts';
-import type { OnProgress } from '../../util/progress.ts';
 import { diagnoseSettled, type Diagnosis, type DiagnosisRequest } from '../damage/diagnose-damage.ts';
-import type { Fleet } from '../fleet/fleet.ts';
-import { readinessOf } from '../look/api-readiness.ts';
-import { HEAD_START_MS, runsApiServer } from '../look/look-at-fleet.ts';
-import { observeFleet } from '../look/observe-fleet.ts';
-import { observePodView } from '../look/observe-pod-view.ts';
-import { observeReach } from '../look/observe-reach.ts';
-import { partListsOf } from '../look/part-lists-of.ts';
+import { runsApiServer } from '../look/look-at-fleet.ts';
 import { observeAddons } from './observe-addons.ts';
 import { heldAndDown } from '../../facts/decisions/held-nodes.ts';
 import { mayBeSymptom } from '../../rules/verify/causes.ts';
 import { symptomsOfChecks } from '../../rules/verify/symptoms-of-checks.ts';
 import { surveyMembers } from '../damage/survey-members.ts';
-import { finalReport, NO_PODS, reportOf, type Advise, type Checked } from './verify-report.ts';
-import { DNS_CACHE_ADDRESS } from '../../model/dns-cache.ts';
-import { settingChecks } from '../../planners/machine/settings/node-settings.ts';
+import { finalReport, NO_PODS, reportOf, type Checked } from './verify-report.ts';
 import { clusterHost } from '../fleet/api-servers.ts';
-
-/**
- * Enough for an image that the node already has, and for two scrapes of metrics-server.
- * Shorter if a node is not Ready, because it will have neither.
- */
-const PATIENCE: PodViewPatience = { seconds: 60, secondsUnready: 15 };
-
-/** A request for checks from pods. */
-interface PodsRequest extends Required<Omit<VerifyRequest, 'withPods' | 'onEarlyFindings' | 'advise' | 'compare'>> {
-  /** Nodes that cannot start containers. */
-  readonly unable: ReadonlySet<string>;
-  /**
-   * Versions of the API servers. Until an upgrade is complete, the cluster file has another one,
-   * whose images the nodes may lack.
-   */
-  readonly versions: ReadonlyMap<HostId, string>;
-  readonly needless?: AbortSignal;
-}
-
-export interface FileComparison extends Pick<VerifyRequest, 'fleet' | 'signal'> {
-  /** The first look of `verify`. */
-  readonly snapshot: Snapshot;
-}
-
-export interface VerifyRequest {
-  readonly cluster: Cluster;
-  /** Nodes that are not in it are checked only through the API. */
-  readonly fleet: Fleet;
-  readonly signal: AbortSignal;
-  /** Receives one line per activity. */
-  readonly onProgress?: OnProgress;
-  /**
-   * Default: true. Without probe pods, nothing changes in the cluster, and the report lacks the checks that need them.
-   */
-  readonly withPods?: boolean;
-  /** Receives what the machines and the API show, if the probe pods have not answered by then. */
-  readonly onEarlyFindings?: (findings: ReportJson['findings']) => void;
-  readonly advise?: Advise;
-  /** Finds manual and pending changes. The checks after a run have none, because its plan has shown what it leaves. */
-  readonly compare?: (request: FileComparison) => Promise<VerifyInput['drift']>;
-  /** Workers that were down before a run, each with the evidence. No check contacts them or waits for them. */
-  readonly leftOut?: ReadonlyMap<string, string>;
-  readonly isAfterRun?: boolean;
-}
+import { compareAhead } from './compare-ahead.ts';
+import { observeFromOutside, type Outside } from './verify-from-outside.ts';
+import { fromTrusted, observeFromPods, observeUnlessNeedless } from './verify-from-pods.ts';
+import type { PodsRequest, VerifyRequest } from './verify-request.ts';
 
 /**
  * Compares the cluster with the cluster file: on every host, through the API of a healthy control plane, and from
@@ -95,32 +41,6 @@ export interface VerifyRequest {
 export async function verifyCluster(request: VerifyRequest): Promise<ReportJson> {
   const fleet = new Map([...request.fleet].filter(([hostId]) => request.leftOut?.has(hostId) !== true));
   return finalReport(await checkCluster({ ...request, fleet }), { ...request, fleet });
-}
-
-interface Comparison extends AsyncDisposable {
-  readonly driftIn: (diagnosis: Diagnosis & { readonly look: Outside }) => Promise<VerifyInput['drift']>;
-}
-
-/** Compares the first look with the file while its damages are diagnosed, because most clusters have none. */
-function compareAhead(first: Outside, compare: VerifyRequest['compare'], { fleet, signal }: PodsRequest): Comparison {
-  const driftOf = async ({ snapshot }: Outside, stop: AbortSignal): Promise<VerifyInput['drift']> =>
-    snapshot.cluster.state === 'known' ? compare?.({ snapshot, fleet, signal: stop }) : undefined;
-  const needless = new AbortController();
-  const ahead = driftOf(first, AbortSignal.any([signal, needless.signal]));
-  // The error is thrown where the answer is awaited.
-  const ended = ahead.catch(() => undefined);
-  return {
-    driftIn: async ({ look, damages }) => {
-      if (damages.length === 0 && look === first) return ahead;
-      needless.abort();
-      // A damage has its own finding, with the repair.
-      return damages.length === 0 ? driftOf(look, signal) : undefined;
-    },
-    [Symbol.asyncDispose]: async () => {
-      needless.abort();
-      await ended;
-    },
-  };
 }
 
 const withDefaults = ({
@@ -213,8 +133,6 @@ async function withSecondLook(
   };
 }
 
-type Outside = Pick<VerifyInput, 'expected' | 'reach' | 'parts' | 'settings' | 'snapshot' | 'leftOut' | 'isAfterRun'>;
-
 function diagnose(
   first: Outside,
   request: PodsRequest,
@@ -238,16 +156,6 @@ function blamedNodes({ findings }: ReportJson, { seen }: Diagnosis): readonly st
     : undefined;
 }
 
-/** Undefined if `needless` has ended it. */
-async function observeUnlessNeedless(
-  request: PodsRequest,
-  apiServers: AsyncIterable<HostId>,
-  needless: AbortSignal,
-): Promise<PodsSeen | undefined> {
-  const seen = await observeFromPods({ ...request, needless }, expectedOf(request.cluster), apiServers);
-  return needless.aborted ? undefined : seen;
-}
-
 /** A look that reaches less must not take back what an earlier one has found. */
 function withEarlierFacts(later: Snapshot, earlier: Snapshot): Snapshot {
   const seen = Object.entries(later.hosts).filter(([, fact]) => fact.state === 'known');
@@ -266,38 +174,6 @@ function unexplainedPods(report: ReportJson, podView: Fact<PodViewFacts>, snapsh
   );
 }
 
-interface HostListener {
-  readonly onHost?: (hostId: HostId, fact: Fact<HostFacts>) => void;
-  readonly onHostsSeen?: () => void;
-}
-
-/** Looks at the machines and the cluster, and asks each machine what it reaches of the API. */
-async function observeFromOutside(
-  { cluster, fleet, signal, onProgress, leftOut, isAfterRun }: PodsRequest,
-  expected: ExpectedCluster,
-  { onHost = () => undefined, onHostsSeen }: HostListener = {},
-): Promise<Outside> {
-  const settings = settingChecks();
-  const ofSettings = nodeSettingsProbes(expected, settings);
-  const probes = [...roles.flatMap((role) => verifyProbes({ role })), ...ofSettings, ...damageProbes];
-  const controlPlanes = controlPlaneIds(expected.nodes);
-  const targets = {
-    endpointHost: expected.endpoint.host,
-    apiPort: API_SERVER_PORT,
-    virtualAddress: expected.virtualAddress,
-    controlPlanes: controlPlanesOf(expected),
-    kubelets: expected.nodes.flatMap(({ name, isHeld }) => (isHeld === true || leftOut.has(name) ? [] : name)),
-  };
-  const look = { signal, controlPlanes, headStartMs: HEAD_START_MS, onHost, onProgress };
-  const [seen, reach] = await Promise.all([
-    observeFleet(fleet, probes, look).finally(onHostsSeen),
-    observeReach(fleet, targets, signal),
-  ]);
-  const away = [...leftOut].map(([name, why]) => [name, { state: 'unreachable', why }] as const);
-  const snapshot = { ...seen, hosts: { ...seen.hosts, ...Object.fromEntries(away) } };
-  return { expected, snapshot, reach, leftOut, isAfterRun, settings, parts: partListsOf(cluster, snapshot) };
-}
-
 async function addonFacts(
   { cluster, fleet, signal, onProgress, leftOut }: PodsRequest,
   snapshot: Snapshot,
@@ -313,18 +189,6 @@ async function addonFacts(
   const heldDown = [...heldAndDown(cluster.nodes, snapshot, leftOut), ...downAmong(otherWorkersOf(seen, cluster))]
     .length;
   return observeAddons({ cluster, host, heldDown, records: seen.addonRecords ?? {}, signal }, release, withPods);
-}
-
-/** Returns what the pods saw. If the control plane that was asked has another CA than most, asks another one. */
-async function fromTrusted(
-  { via, fact }: PodsSeen,
-  { hosts }: Snapshot,
-  { request, expected }: { readonly request: PodsRequest; readonly expected: ExpectedCluster },
-): Promise<Fact<PodViewFacts>> {
-  const { trusted, split } = compareAuthorities(hosts, controlPlaneIds(expected.nodes));
-  if (split.length > 0) return unknown(splitWords(split));
-  if (via === undefined || trusted.includes(via)) return fact;
-  return (await observeFromPods(request, expected, trusted)).fact;
 }
 
 /** All machines that answered. Undefined if a control plane did not answer, because it may have a cluster. */
@@ -359,51 +223,4 @@ function noCluster(reached: number): AppError {
 function versionIn({ files }: HostFacts): string {
   const manifest = files[manifestPath('kube-apiserver')];
   return imageVersion(imageIn(manifest?.type === 'file' ? (manifest.text ?? '') : ''));
-}
-
-interface PodsSeen {
-  /** The control plane that was asked. Undefined if none was ready. */
-  readonly via?: HostId;
-  readonly fact: Fact<PodViewFacts>;
-}
-
-/**
- * Uses the first of these control planes whose API server is ready. It does not wait until all machines have answered.
- */
-async function observeFromPods(
-  { cluster, fleet, signal, onProgress, unable, versions, needless, leftOut }: PodsRequest,
-  { nodes }: ExpectedCluster,
-  apiServers: AsyncIterable<HostId> | Iterable<HostId>,
-): Promise<PodsSeen> {
-  const { dnsDomain, ipv6 } = cluster.wide.network;
-  const ask = {
-    dnsDomain,
-    nodes: nodes.length,
-    clusterDNS: cluster.wide.dns?.cache === true ? [DNS_CACHE_ADDRESS] : cluster.wide.dns?.clusterDNS,
-    isDualStack: ipv6 !== undefined,
-    nodesWithMetrics: partListsOf(cluster).hasMetrics ? nodes.length : 0,
-    patience: PATIENCE,
-    leftOut: [...leftOut.keys()],
-    ...(needless !== undefined && { needless }),
-  };
-  for await (const hostId of apiServers) {
-    const host = fleet.get(hostId);
-    if (host === undefined || (await readinessOf(host, undefined, signal)) !== 'ready') continue;
-    const release = presumedRelease(versions.get(hostId) ?? '') ?? presumedRelease(cluster.wide.kubernetesVersion);
-    if (release === undefined)
-      return {
-        via: hostId,
-        fact: unknown(`the catalogue has no probe image for Kubernetes ${cluster.wide.kubernetesVersion}`),
-      };
-    return {
-      via: hostId,
-      fact: await observePodView(
-        host,
-        { ...ask, image: release.images.agnhost, unable: [...unable] },
-        signal,
-        onProgress,
-      ),
-    };
-  }
-  return { fact: unknown('no reachable API server is ready') };
 }
