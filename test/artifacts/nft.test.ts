@@ -133,6 +133,12 @@ ${table(`${own === 'debian-13' ? 'map s { type ifname : verdict; }' : ''}\n${inp
     expect(printed(rules([...services, ...foreign]))).toEqual(printed(rules(foreign)));
   });
 
+  it.runIf(own === 'debian-12')('is not read if its parts together are too slow', () => {
+    const slowParts = 'timeout() { shift; case $* in *" chain "* | *" table "*) sleep 3.5 ;; esac; "$@"; }';
+    const foreign = Array.from({ length: 20 }, (_, index) => `chain other${index} {\n}`);
+    expect(printed(rules([...services, ...foreign]), slowParts)).toContain('unread|124');
+  });
+
   it('is listed whole if a name is no plain word', () => {
     expect(printed(rules(services, 'a/b'), slowAsWhole)).toContain('unread|124');
     expect(printed(rules(services, 'a/b'))).toEqual(printed(rules([], 'a/b')));

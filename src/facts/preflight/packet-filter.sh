@@ -7,7 +7,8 @@ MOST_LINES=
 kw_nft_seconds=$((4 * ${KW_FACTOR:-1}))
 # The rules for thousands of services take longer to list than a look may, and no check needs them.
 # So a large rule set is listed in parts: other tables whole, and the other chains of the table `nat` one by one.
-# Each part has the time limit, so more than 30 are listed whole instead. So are names that nft may not take as words.
+# More than 30 parts are listed whole instead, and so are names that nft may not take as words.
+# Each part has the time limit, and none starts after twice that.
 kw_ruleset() {
   parts=ruleset
   all=$(exec timeout "$kw_nft_seconds" nft list chains) || return
@@ -17,7 +18,10 @@ kw_ruleset() {
     /^table / { table = $2 "," $3; if ($3 != "nat" && $3 != "kube-proxy") add("table," table) }
     /^\tchain / && table ~ /^(ip|inet),nat$/ && $2 !~ others { add("chain," table "," $2) }
     END { print is_whole ? "ruleset" : "sets maps" parts }')
+  IFS=. read -r began _ < /proc/uptime
   for part in $parts; do
+    IFS=. read -r now _ < /proc/uptime
+    [ $((now - began)) -le $((2 * kw_nft_seconds)) ] || return 124
     IFS=,; set -- $part; unset IFS
     timeout "$kw_nft_seconds" nft -a -t list "$@" || return
   done

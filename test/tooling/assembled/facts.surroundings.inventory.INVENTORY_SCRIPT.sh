@@ -30,7 +30,10 @@ kw_ruleset() {
     /^table / { table = $2 "," $3; if ($3 != "nat" && $3 != "kube-proxy") add("table," table) }
     /^\tchain / && table ~ /^(ip|inet),nat$/ && $2 !~ others { add("chain," table "," $2) }
     END { print is_whole ? "ruleset" : "sets maps" parts }')
+  IFS=. read -r began _ < /proc/uptime
   for part in $parts; do
+    IFS=. read -r now _ < /proc/uptime
+    [ $((now - began)) -le $((2 * kw_nft_seconds)) ] || return 124
     IFS=,; set -- $part; unset IFS
     timeout "$kw_nft_seconds" nft -a -t list "$@" || return
   done
