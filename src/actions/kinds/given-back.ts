@@ -42,7 +42,7 @@ kw_copy_back() {
   mkdir -p "$(dirname "$1")"
   # An owner without a name on this machine has only the numbers of the copy.
   cp -p "$2" "$beside" && { chown "$4" "$beside" 2> /dev/null || chown --reference="$2" "$beside"; } &&
-    chmod "$3" "$beside" && mv -fT "$beside" "$1" || { rm -f "$beside"; exit 1; }
+    chmod "$3" "$beside" && sync -d "$beside" && mv -fT "$beside" "$1" || { rm -f "$beside"; exit 1; }
   kw_label "$1"
 }
 kw_link_back() {

@@ -121,8 +121,9 @@ export const FORGET_KUBELET_KEY = `rm -rf ${KEY_DIR}`;
  * A kubelet that signed its own serving certificate makes a new one only if there is none.
  */
 export const LEAVE_OLD_KUBELET_CERTIFICATES = [
-  `sed -i 's|client-certificate-data: .*|client-certificate: ${KUBELET_CLIENT_CERTIFICATE}|; ` +
-    `s|client-key-data: .*|client-key: ${KUBELET_CLIENT_CERTIFICATE}|' ${KUBELET_CONF}`,
+  `sed 's|client-certificate-data: .*|client-certificate: ${KUBELET_CLIENT_CERTIFICATE}|; ` +
+    `s|client-key-data: .*|client-key: ${KUBELET_CLIENT_CERTIFICATE}|' ${KUBELET_CONF} > "$KW_IN/new"`,
+  `kw_rewrite "$(readlink -f ${KUBELET_CONF})"`,
   'if [ -e "$pki/kubelet.crt" ] && ! openssl x509 -noout -checkend 0 -in "$pki/kubelet.crt" > /dev/null; then ' +
     'rm -f "$pki/kubelet.crt" "$pki/kubelet.key"; fi',
 ].join('\n');
