@@ -1,3 +1,6 @@
+import { randomUUID } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { AppError } from '../errors/app-error.ts';
 import type { PackedForm } from '../hosts/packed-file.ts';
@@ -5,7 +8,7 @@ import { sha256 } from '../util/sha256.ts';
 import type { ImageRecord } from './artifact.ts';
 import { blob, descriptor, jsonBlob, mediaTypes, type Image, type ImageBlob } from './oci-image.ts';
 import { readTar } from './read-tar.ts';
-import { bytesContent, type SizedContent } from './tar.ts';
+import { bytesContent, fileContent, type SizedContent } from './tar.ts';
 
 type Part = Pick<ImageRecord, 'digest'>;
 
@@ -39,7 +42,7 @@ export async function compressLayers(
   const isLayer = (wanted: string): boolean => layers.some(({ digest }) => digest === wanted);
   const toBlob = async (bytes: Buffer, digest: string): Promise<ImageBlob> =>
     blob(bytesContent(isLayer(digest) ? await compress(bytes) : bytes));
-  const blobOf = await readParts(archive, [...layers, ...manifests.map(({ config }) => config)], toBlob);
+  const blobOf = await readParts(archive, [...layers, ...manifests.map(({ config }) => config)], inMemory(toBlob));
   return Promise.all(
     images.map(async (image) => {
       const original = manifestOf(image);
@@ -53,19 +56,20 @@ export async function compressLayers(
   );
 }
 
-/** These images of an archive, as they are. */
-export async function readImages(archive: SizedContent, images: readonly ImageRecord[]): Promise<readonly Image[]> {
+/** These images of an archive, as they are. Their parts become files in `folder`, because layers have no size limit. */
+export async function readImages(
+  archive: SizedContent,
+  images: readonly ImageRecord[],
+  folder: string,
+): Promise<readonly Image[]> {
   const manifestOf = await readManifests(archive, images);
-  const partsOf = (image: ImageRecord): readonly Part[] => [
-    image,
-    manifestOf(image).config,
-    ...manifestOf(image).layers,
-  ];
-  const toBlob = async (bytes: Buffer, digest: string): Promise<ImageBlob> => ({
-    digest,
-    content: bytesContent(bytes),
+  const partsOf = (image: Part): readonly Part[] => [image, manifestOf(image).config, ...manifestOf(image).layers];
+  const blobOf = await readParts(archive, images.flatMap(partsOf), async (bytes) => {
+    const path = join(folder, randomUUID());
+    await writeFile(path, bytes);
+    const value = await blob(await fileContent(path));
+    return { digest: value.digest, value };
   });
-  const blobOf = await readParts(archive, images.flatMap(partsOf), toBlob);
   return images.map((image) => ({
     name: image.name,
     manifest: blobOf(image),
@@ -74,8 +78,23 @@ export async function readImages(archive: SizedContent, images: readonly ImageRe
   }));
 }
 
+/** Reads a part, and gives its true digest. */
+type PartReader<T> = (bytes: AsyncIterable<Uint8Array>) => Promise<{ readonly digest: string; readonly value: T }>;
+
+const inMemory =
+  <T>(convert: (bytes: Buffer, digest: string) => Promise<T>): PartReader<T> =>
+  async (stream) => {
+    const bytes = await buffer(stream);
+    const digest = `sha256:${sha256(bytes)}`;
+    return { digest, value: await convert(bytes, digest) };
+  };
+
 const readManifests = (archive: SizedContent, images: readonly Part[]): Promise<(image: Part) => Manifest> =>
-  readParts(archive, images, async (bytes) => JSON.parse(bytes.toString()) as Manifest);
+  readParts(
+    archive,
+    images,
+    inMemory(async (bytes) => bytes.toString()),
+  ).then((textOf) => (image: Part) => JSON.parse(textOf(image)) as Manifest);
 
 /**
  * Reads these parts of an archive one by one. The returned function throws for a part that is missing
@@ -84,15 +103,15 @@ const readManifests = (archive: SizedContent, images: readonly Part[]): Promise<
 async function readParts<T>(
   archive: SizedContent,
   parts: readonly Part[],
-  convert: (bytes: Buffer, digest: string) => Promise<T>,
+  readPart: PartReader<T>,
 ): Promise<(part: Part) => T> {
   const wanted = new Set(parts.map(({ digest }) => digest));
   const found = new Map<string, T>();
   for await (const { path, read } of readTar(archive.read())) {
     const digest = path.replace('blobs/sha256/', 'sha256:');
     if (!wanted.has(digest)) continue;
-    const bytes = await buffer(read());
-    if (digest === `sha256:${sha256(bytes)}`) found.set(digest, await convert(bytes, digest));
+    const part = await readPart(read());
+    if (part.digest === digest) found.set(digest, part.value);
   }
   return ({ digest }) => {
     const value = found.get(digest);

@@ -90,7 +90,7 @@ export function packedArtifacts(options: PackingOptions): PackedArtifacts {
     if (found === undefined) await pack(original, await chosen(), options);
     return worthwhile(found ?? (await findPacked(root, original.sha256)));
   };
-  const copyImages: PackedArtifacts['images'] = async ({ path, sha256, images }, needed) => {
+  const copyImages: PackedArtifacts['images'] = async ({ path, sha256, sizeBytes, images }, needed) => {
     if (images === undefined) return undefined;
     const folder = imagesFolder(root, sha256);
     const whole = await ensurePackedImages({ path, images }, { folder, compressor: forImages, signal });
@@ -98,7 +98,9 @@ export function packedArtifacts(options: PackingOptions): PackedArtifacts {
     if (some.length === images.length) return whole;
     // A prune removes this folder, because only one run needs it.
     const place = { folder: `${folder}-${digestOf(JSON.stringify(some)).slice(0, 16)}`, signal };
-    return ensureSomeImages({ path: whole?.path ?? path, images: some }, place);
+    const part = await ensureSomeImages({ path: whole?.path ?? path, images: some }, place);
+    // After an interruption, nodes may have the whole already.
+    return part !== undefined && part.sizeBytes <= (whole?.sizeBytes ?? sizeBytes) * WORTHWHILE ? part : whole;
   };
   return {
     packed: (original) => {

@@ -49,7 +49,7 @@ export function ensurePackedImages(original: Archive, packing: Packing): Promise
 
 /** The same for a copy that has only `images` of the archive. */
 export function ensureSomeImages({ path, images }: Archive, place: Place): Promise<PackedImages | undefined> {
-  return ensureCopy(place, async () => readImages(await fileContent(path), images));
+  return ensureCopy(place, async (draft) => readImages(await fileContent(path), images, draft));
 }
 
 async function ensureCopy(place: Place, make: Making): Promise<PackedImages | undefined> {
