@@ -211,7 +211,7 @@ function peer({ version, rounds }: z.infer<typeof peerFigures>): Measurement {
       '`KUBEWRIGHT_BENCH_PEER` names a folder with `k0sctl` and with `k0s-VERSION`, built without embedded programs. ' +
       "In kubewright's favour: k0sctl uploads those programs uncompressed, which is more than a published k0s. " +
       "In k0sctl's favour: its cluster has no API proxy, so the worker depends on one control plane. It has no " +
-      'encryption at rest, no audit log, no NetworkPolicies and one metrics-server. Its control plane runs without pods.',
+      'encryption at rest, no audit log, no NetworkPolicies, for which flannel would hold new pods, and one metrics-server. Its control plane runs without pods.',
   };
 }
 

@@ -39,6 +39,28 @@ it('accepts the reviewed plan, and what is left of it after a run that was kille
   expect(refusal(left, reviewed)).toEqual([]);
 });
 
+it.each([
+  ['one of its archives of images', 'action.finished', 'cp-1/images'],
+  ['its start on one control plane', 'step.finished', 'cp-1/init'],
+  ['its start on the last control plane', 'step.finished', 'cp-3/init'],
+])('accepts the rest of a new cluster after %s', async (_, type, step) => {
+  const world = newWorld();
+  const reviewed = await planNow(world);
+  const isReached = (record: object): boolean => [type, step].every((value) => Object.values(record).includes(value));
+  // The steps of a killed workstation would go on, so the machines lose their power too.
+  await applyOn(world, loaded, {
+    onRecord: ({ operator, records }) => {
+      if (!isReached(records.at(-1)!)) return;
+      operator.kill();
+      for (const { name } of cluster.nodes) world.machine(name).cut();
+    },
+  });
+  for (const { name } of cluster.nodes) world.machine(name).boot();
+  const left = await planNow(world);
+  expect(left.steps.length).toBeGreaterThan(0);
+  expect(refusal(left, reviewed)).toEqual([]);
+});
+
 it('rejects what was not reviewed, with the facts that have changed since', async () => {
   const world = newWorld();
   await applyOn(world, loaded);

@@ -4,7 +4,7 @@ import { known, type Fact } from '../../plan/fact.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { BLOB_DIR } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
-import type { BlobRef, Kind, MeansKind } from '../kind.ts';
+import { DRIFTED_EXIT, type BlobRef, type Kind, type MeansKind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { unpackImagesShell } from './unpack-images-shell.ts';
 
@@ -68,6 +68,10 @@ export function sparingPresent(action: ImagesAction, factOf: ImageFacts): Images
 
 const pinShell = (name: string): string => `${command(...CTR, 'label', name, PINNED)} > /dev/null`;
 
+/** The kubelet may have removed an image that was not pinned. */
+const keepShell = (name: string): string =>
+  `${pinShell(name)} || { ${command('printf', '%s\\n', `the image ${name} is gone`)}; exit ${DRIFTED_EXIT}; }`;
+
 /** The runtime compares the image with the requested digest. Then the image gets its usual name. */
 function pullShell(image: ImageRef): readonly string[] {
   const given = byDigest(image);
@@ -112,18 +116,16 @@ function proofOfPull(name: string): string {
 }
 
 export const imagesKind: Kind<ImagesAction> = {
-  words: (action) =>
-    `${action.isPulled === true ? 'pull' : 'import'} ${count(lackingImages(action).length, 'image')} (${action.archive})`,
+  // These do not depend on `present`, so that the review of a plan holds after an interruption.
+  words: ({ archive, images: list, isPulled }) =>
+    `${isPulled === true ? 'pull' : 'import'} ${count(list.length, 'image')} (${archive})`,
   effects: 'none',
-  details: (action) => {
-    const list = lackingImages(action);
-    return {
-      command:
-        action.isPulled === true
-          ? list.map((image) => command('crictl', 'pull', byDigest(image))).join('; ')
-          : `ctr -n k8s.io images import --local ARCHIVE   # ${list.map(({ name }) => name).join(' ')}`,
-    };
-  },
+  details: ({ images: list, isPulled }) => ({
+    command:
+      isPulled === true
+        ? list.map((image) => command('crictl', 'pull', byDigest(image))).join('; ')
+        : `ctr -n k8s.io images import --local ARCHIVE   # ${list.map(({ name }) => name).join(' ')}`,
+  }),
   probes: () => [{ probe: 'images' }],
   progress: (action, reading) => {
     const factOf: ImageFacts = (name) => reading.read(imageKey(name));
@@ -133,8 +135,8 @@ export const imagesKind: Kind<ImagesAction> = {
   script: (action) => ({
     shell: [
       ...(action.pulledByPods ?? []).map(proofOfPull),
-      ...(action.present ?? []).map(pinShell),
       ...(action.isPulled === true ? lackingImages(action).flatMap(pullShell) : [importShell(action)]),
+      ...(action.present ?? []).map(keepShell),
       ...(action.firstImages === undefined ? [] : [unpackImagesShell(action.firstImages)]),
     ].join('\n'),
   }),

@@ -27,7 +27,12 @@ export function unreviewedOf(steps: readonly PlanStepJson[], reviewed: PlanJson)
   const before = new Map(reviewed.steps.map((step) => [step.id, step]));
   // Batches have other nodes after an interruption, so the review of a drain holds in any step.
   const drains = new Set(reviewed.steps.flatMap(({ actions }) => actions.filter(isDrain).map(canonicalJson)));
+  // The start of a node ends with the same clean-up, unless it is interrupted.
+  const tidied = new Set(
+    reviewed.steps.map(({ id }) => id.replace(/\/(init|join)$/, '/tidy')).filter((id) => !before.has(id)),
+  );
   return steps.flatMap((step) => {
+    if (tidied.has(step.id)) return [];
     const actions = step.actions.filter((action) => !isDrain(action) || !drains.has(canonicalJson(action)));
     return unreviewedIn({ ...step, actions }, before.get(step.id) ?? before.get(formerId(step)));
   });
@@ -53,6 +58,10 @@ const IMPLIED: ReadonlySet<string> = new Set([
   'file-recorded',
   'attempt-noted',
   'attempts-closed',
+  // After an interruption, the nodes that are left get their token and their CA in other steps.
+  'token-generate',
+  'token-create',
+  'read-files',
 ]);
 
 function unreviewedIn(step: PlanStepJson, reviewed: PlanStepJson | undefined): readonly string[] {
@@ -63,11 +72,15 @@ function unreviewedIn(step: PlanStepJson, reviewed: PlanStepJson | undefined): r
   // After an interruption, the new key is read where it is, instead of made anywhere.
   if (step.actions.every(({ kind }) => kind === 'encryption-secret')) return [];
   if (canonicalJson(step.on) !== canonicalJson(reviewed.on)) return [`not reviewed: ${step.id} on another node`];
-  const known = new Set(reviewed.actions.map(canonicalJson));
+  const known = new Set(reviewed.actions.map(comparedText));
   return actions
-    .filter((action) => !known.has(canonicalJson(action)))
+    .filter((action) => !known.has(comparedText(action)))
     .map(({ title }) => `not reviewed: ${step.id}: ${title}`);
 }
+
+/** Its file says what `kubeadm init` creates. The command skips more phases once another founder has finished. */
+const comparedText = (action: PlanStepJson['actions'][number]): string =>
+  canonicalJson(action.kind === 'kubeadm-init' ? { ...action, command: '' } : action);
 
 /** What the planner read differently this time. */
 function changesSince({ desired, basis }: PlanJson, reviewed: PlanJson): readonly string[] {

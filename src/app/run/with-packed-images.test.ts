@@ -35,9 +35,9 @@ it('nodes get the copy of an archive instead of its original, and label images w
 });
 
 it.each([
-  ['only the new images', [], 'import 1 image (images-node)', 1],
-  ['all images, if a machine joins too', ['w-2'], 'import 1 image (images-node)', 7],
-])('an upgrade sends %s', async (_, joining, words, count) => {
+  ['only the new images', [], 1],
+  ['all images, if a machine joins too', ['w-2'], 7],
+])('an upgrade sends %s', async (_, joining, count) => {
   const more = joining.map((name) => ({ ...plainEntry.nodes.at(-1)!, name, address: '10.0.0.99' }));
   const wanted = clusterOf({ ...plainEntry, version: '1.36.3', nodes: [...plainEntry.nodes, ...more] });
   const world = new SimWorld(wanted, new VirtualClock());
@@ -50,7 +50,6 @@ it.each([
   expect(needed.get(archive.sha256)).toContain('registry.k8s.io/kube-proxy:v1.36.3');
   expect(needed.get(archive.sha256)!.size).toBe(count);
   const { action } = shown.plan.steps.find(({ id }) => id === 'w-1/images')!.actions[0]!;
-  expect(kindOf(action).words()).toBe(words);
   const pins = kindOf(action)
     .script()
     .shell.match(/images label .*pinned=pinned/g);
