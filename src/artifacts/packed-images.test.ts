@@ -112,9 +112,9 @@ it.each(['uncompressed', 'compressed'])('a copy of %s layers has only the needed
   const digests = [two, config as typeof two, ...own].map(({ digest }) => digest);
   expect([...parts.keys()].sort()).toEqual(['index.json', 'oci-layout', ...digests].sort());
   for (const digest of digests) expect(`sha256:${sha256(parts.get(digest)!)}`).toBe(digest);
-  expect(JSON.parse(String(parts.get('index.json'))).manifests).toMatchObject([
-    { digest: two.digest, annotations: { 'io.containerd.image.name': two.name } },
-  ]);
+  expect(JSON.parse(String(parts.get('index.json')))).toMatchObject({
+    manifests: [{ digest: two.digest, annotations: { 'io.containerd.image.name': two.name } }],
+  });
   const other = (await packing().images(archive, new Set([compressed.images[0]!.name])))!;
   expect(other.images).toEqual([compressed.images[0]]);
   expect((await unusedPacked(root, new Set([archive.sha256]))).map(({ path }) => join(path, 'images.tar'))).toEqual(
