@@ -153,8 +153,8 @@ function seen(): readonly EtcdMemberFact[] {
 }
 
 /** Writes until etcd accepts no more. */
-function fill(keyOf: (index: number) => string, valueBytes = VALUE_BYTES): void {
-  const value = 'x'.repeat(valueBytes);
+function fill(keyOf: (index: number) => string): void {
+  const value = 'x'.repeat(VALUE_BYTES);
   for (let index = 0; index < 100; index += 1)
     if (ctl('put', keyOf(index), value).output.includes('database space exceeded')) return;
   throw new Error('etcd accepts everything');
@@ -261,23 +261,29 @@ it('a full etcd is seen as full and healthy, and accepts changes again afterward
 
 it('a full etcd that has lost a member accepts changes again, but only after a defragmentation', async () => {
   const lost = members[2]!;
-  // The files of the members differ by a write or two, and the lost one may be the largest.
-  fill(() => 'counter', VALUE_BYTES * 0.35);
+  fill(() => 'counter');
   run(lost.name, { kind: 'etcd-handed-over', node: lost.name });
   await running.get(lost.name)!.stop();
   writeFileSync(LOST, '');
   const left = seen().filter(({ isHealthy }) => isHealthy);
   expect(left.map(({ name }) => name).sort()).toEqual(['cp-1', 'cp-2']);
   expect(run('cp-1', { kind: 'etcd-compacted' })).toMatchObject({ exitCode: 0 });
-  // The quota counts the file, so the first write brings the alarm back.
+  // The quota counts the file, so the first write brings the alarm back. The lost member may have had the largest file.
+  const room = QUOTA_BYTES - Math.min(...left.map(({ database }) => database!.sizeBytes));
+  const input = 'x'.repeat(Math.max(room, VALUE_BYTES));
+  const put = () =>
+    spawnSync(program, [`--endpoints=${members[0]!.client}`, '--command-timeout=30s', 'put', 'counter'], {
+      input,
+      encoding: 'utf8',
+    });
   expect(ctl('alarm', 'disarm').exitCode).toBe(0);
-  expect(ctl('put', 'counter', 'x'.repeat(VALUE_BYTES * 1.3)).output).toContain('database space exceeded');
+  expect(put().stderr).toContain('database space exceeded');
   for (const { name } of left.toSorted((a, b) => Number(a.isLeader) - Number(b.isLeader))) {
     expect(run(name, { kind: 'etcd-handed-over', node: name })).toMatchObject({ exitCode: 0 });
     expect(run(name, { kind: 'etcd-defragmented', node: name })).toMatchObject({ exitCode: 0 });
   }
   expect(run('cp-1', { kind: 'etcd-alarm-absent' })).toMatchObject({ exitCode: 0 });
-  expect(ctl('put', 'counter', 'x'.repeat(VALUE_BYTES)).exitCode).toBe(0);
+  expect(put().status).toBe(0);
   expect(seen().flatMap(({ alarms = [] }) => alarms)).toEqual([]);
 
   // The member returns with its large file.
