@@ -134,7 +134,8 @@ ${table(`${own === 'debian-13' ? 'map s { type ifname : verdict; }' : ''}\n${inp
   });
 
   it.runIf(own === 'debian-12')('is not read if its parts together are too slow', () => {
-    const slowParts = 'timeout() { shift; case $* in *" chain "* | *" table "*) sleep 3.5 ;; esac; "$@"; }';
+    const slowParts =
+      'KW_FACTOR=1; timeout() { shift; case $* in *" chain "* | *" table "*) sleep 3.5 ;; esac; "$@"; }';
     const foreign = Array.from({ length: 20 }, (_, index) => `chain other${index} {\n}`);
     expect(printed(rules([...services, ...foreign]), slowParts)).toContain('unread|124');
   });
