@@ -71,7 +71,7 @@ it('rejects what was not reviewed, with the facts that have changed since', asyn
   expect(refusal(await planNow(world), reviewed)).toMatchInlineSnapshot(`
     [
       "not reviewed: w-1/prepare: update kubewright's files and services",
-      "changed since: w-1: file /etc/crictl.yaml: sha256 cc22ee83c67e, 644, root:root -> sha256 df97460881f2, 644, root:root",
+      "changed since: w-1: file /etc/crictl.yaml: was sha256 cc22ee83c67e, 644, root:root; is now sha256 df97460881f2, 644, root:root",
     ]
   `);
 });

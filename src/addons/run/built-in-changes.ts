@@ -32,7 +32,9 @@ export function builtInChanges({ steps, texts }: DeployPlan, { cluster }: Snapsh
           : 'upgrade';
       const why = isDrift
         ? 'somebody has changed its objects in the cluster'
-        : 'the cluster file or kubewright has other objects for it';
+        : operation === 'install'
+          ? 'the cluster does not have it yet'
+          : 'the cluster file or kubewright has other objects for it';
       return objects.length === 0
         ? []
         : [{ name: action.title, operation, why, objects, regenerated: [], hooks: [], notes: [] }];

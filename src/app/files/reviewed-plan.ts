@@ -16,9 +16,9 @@ export async function readReviewedPlan(path: string, signal: AbortSignal): Promi
   if (plan !== undefined) return plan;
   throw new AppError(
     'local-file',
-    `plan ${path} cannot be read: ${'refused' in read ? read.refused : 'it is no plan of kubewright'}`,
+    `plan ${path} cannot be read: ${'refused' in read ? read.refused : 'it is cut off, or is no plan of kubewright'}`,
     {
-      hint: 'write one with kubewright plan -o json > plan.json',
+      hint: 'copy the reviewed file again, or write one with kubewright plan -o json > plan.json',
     },
   );
 }

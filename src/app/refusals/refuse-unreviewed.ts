@@ -92,7 +92,7 @@ function changesSince({ desired, basis }: PlanJson, reviewed: PlanJson): readonl
       if (was === undefined || was.digest === relied.digest) return [];
       return [
         `changed since: ${relied.lane === undefined ? '' : `${relied.lane}: `}${relied.fact}` +
-          (was.shown === relied.shown ? '' : `: ${was.shown} -> ${relied.shown}`),
+          (was.shown === relied.shown ? '' : `: was ${was.shown}; is now ${relied.shown}`),
       ];
     }),
   ];
