@@ -7,7 +7,7 @@ import { ADMIN_CONF, CLUSTER_CA } from '../../../src/facts/kubernetes-paths.ts';
 import { LocalPrograms } from '../../artifacts/local-programs.ts';
 import type { Daemon } from '../daemons.ts';
 import { DOWN, FAST, serveWithKwok } from './kwok.ts';
-import { largeNode, nodeName, noise, podTemplate, times } from './large-objects.ts';
+import { largeNode, noise, podTemplate, times } from './large-objects.ts';
 
 export const REPLICAS = 10;
 const NAMESPACES = 20;
@@ -26,12 +26,10 @@ export class LargeCluster {
   #agent: Agent | undefined;
   #manager: Daemon | undefined;
   #apps = 0;
-  #nodes = 0;
 
   async start(nodes: number, signal: AbortSignal): Promise<void> {
     const { local } = this;
-    this.#nodes = nodes;
-    // Each pod is written twice. Their old revisions would fill etcd.
+    // Each pod is written three times. Their old revisions would fill etcd.
     await serveWithKwok(local, { 'etcd-compaction-interval': '1m' }, signal);
     this.#agent = new Agent({ keepAlive: true, ca: readFileSync(local.root.at(CLUSTER_CA)) });
     await this.#each(NAMESPACES, (each) =>
@@ -107,15 +105,14 @@ export class LargeCluster {
       metadata: { name: `${name}-${hash}`, ...owned('Deployment', name, deployment) },
       spec: { replicas: REPLICAS, selector: { matchLabels: labels }, template },
     });
-    // The scheduler would double the writes. It still places the pods that replace these.
-    for (let replica = 0; replica < REPLICAS; replica++)
+    for (const pod of times(REPLICAS, (replica) => `${name}-${hash}-${replica}`))
       await this.create(`/api/v1/${within}/pods`, {
         metadata: {
-          name: `${name}-${hash}-${replica}`,
+          name: pod,
           annotations: { noise: noise(noiseBytes) },
           ...owned('ReplicaSet', `${name}-${hash}`, set),
         },
-        spec: { ...template.spec, nodeName: nodeName((app * REPLICAS + replica) % this.#nodes) },
+        spec: template.spec,
       });
     await this.create(`/apis/policy/v1/${within}/poddisruptionbudgets`, {
       metadata: { name },
