@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { DRIFTED_EXIT } from '../kind.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
 
 // Starts programs, which takes longer on a busy machine.
@@ -93,4 +94,24 @@ it.each([
 it('gives a worker the directory of manifests, whose absence its kubelet would log every second', () => {
   join({ unpack: ':', kubeadm: `test -d ${root.at('/etc/kubernetes/manifests')} && echo found > ${root.at('seen')}` });
   expect(root.read('seen')).toBe('found\n');
+});
+
+it.each([
+  [0, 0],
+  [1, DRIFTED_EXIT],
+])('pins an image that the node had in the plan: if that ends with %i, the step ends with %i', (status, exitCode) => {
+  root.standIn('systemctl');
+  root.standIn('ctr', `case "$*" in *' label pause:1 '*) exit ${status} ;; esac`);
+  const action = {
+    kind: 'images',
+    archive: 'images-node',
+    blob: { sha256: 'ab', artifact: 'images-node', sizeBytes: 1 },
+    images: [
+      { name: 'pause:1', digest: 'sha256:aa' },
+      { name: 'proxy:2', digest: 'sha256:bb' },
+    ],
+    present: ['pause:1'],
+  } as const;
+  expect(root.run([{ role: 'goal', action }]).exitCode).toBe(exitCode);
+  expect(root.calls()).toContain('ctr -n k8s.io images label pause:1 io.cri-containerd.pinned=pinned');
 });
